@@ -49,7 +49,7 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
   return {
     async admit({ subject }) {
       const { subject: kind, times } = getSubjectContext(subjectContexts, subject);
-      const causes = kind.causes.map((cause) => cause.class);
+      const causes = kind.modes.map(({ id }) => id);
       const beginAfterMs = waitInARow();
       const waits = { ...(await deps.getWaitTimeouts()), ...(beginAfterMs > 0 && { beginAfterMs }) };
       return { ...(await deps.getAdmissionSettings(subject)), causes, times: { ...times, ...waits } };

@@ -32,7 +32,8 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
   return {
     async recall({ ticket, violations }) {
       const subject = getTicketSubject(ticket);
-      const { causes } = getSubjectContext(subjectContexts, subject).subject;
+      const { modes } = getSubjectContext(subjectContexts, subject).subject;
+      const causes = modes.map(({ id, title }) => ({ class: id, title }));
       const question = { subject, violations, causes, now: instant(now()) };
       const [found, odd] = await Promise.all([knowledge.recall(question), settings(subject)]);
       const named = odd.map(async (one): Promise<NonDefaultSetting> => {

@@ -5,7 +5,7 @@ import { showsFault } from '../src/domain/diagnosis/probe-verdict.js';
 import { type Call, describeCall, serializeCall } from '../src/domain/diagnosis/query.js';
 import { setPeerCheck } from '../src/domain/drift/comparison.js';
 import { type EvidenceId, getTicketSubject, instant, type Target, type TicketId } from '../src/domain/ids.js';
-import type { SubjectNode } from '../src/subject/capabilities/nodes.js';
+import type { SubjectNode } from '../src/subject/members.js';
 import type { ProbeActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listViolations } from './health.js';

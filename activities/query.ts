@@ -10,6 +10,7 @@ import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
 import { runFilteredRead } from '../src/host/filtered-read.js';
 import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
+import { serializeState } from '../src/subject/definition.js';
 import type { QueryActivities, StateObservation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listUnknownChecks, listViolations } from './health.js';
@@ -82,7 +83,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         call: null,
         exit: 0,
         durationMs: deps.now() - began,
-        body: JSON.stringify(clusterState),
+        body: serializeState(context.subject, clusterState),
       });
       return {
         run: getCurrentRunId(),
@@ -116,7 +117,7 @@ function chooseInitialQueries(
 ): readonly Call[] {
   const isKnown = expects !== undefined && reasoner.name === 'rules';
   const expected = isKnown ? listExpectedCauseQueries(subject, { violations, clusterState, expects }) : null;
-  return expected ?? subject.initialQueries?.(violations, clusterState) ?? [];
+  return expected ?? subject.initialQueries(violations, clusterState);
 }
 
 /** Checks whether the response is complete and has exit code 0 or an HTTP 2xx status. */

@@ -187,7 +187,7 @@ function checkCauseGone(
   cause: { class: string; target: string },
   probed: ProbeRun | undefined,
 ): CheckVerdict {
-  const own = context.subject.causes.find((c) => c.class === cause.class)?.isGone(state, cause.target);
+  const own = context.subject.modes.find(({ id }) => id === cause.class)?.isGone(state, cause.target);
   if (!probed) return own ?? { verdict: 'unknown', reason: `there is no check for the cause ${cause.class}` };
   const byProbe = { verdict: IS_GONE[probed.showsFault], reason: describeProbeSample(probed) };
   return own && own.verdict !== 'yes' && byProbe.verdict !== 'no' ? own : byProbe;

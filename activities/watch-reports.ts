@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import type { Instant } from '../src/domain/ids.js';
 import type { WatchFindings } from '../src/domain/monitor/watch-state.js';
-import { withPriority } from '../src/reasoner/rules/matching.js';
+import { withPriority } from '../src/subject/diagnosis.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import type { SubjectContext, SubjectContexts } from './subject-context.js';
 
@@ -37,7 +37,7 @@ const ROUTINE_REPORTS_PER_SECOND = 2;
  */
 export function createReporter(
   { dispatcher, now, warn, subjectContexts }: ReporterDeps,
-  { name: subject, rules }: SubjectContext['subject'],
+  { name: subject, symptoms }: SubjectContext['subject'],
   memory: ReportMemory,
 ) {
   const watch = randomUUID();
@@ -55,7 +55,7 @@ export function createReporter(
     if (summary.active === last.active && cleared.length === 0 && now() - last.atMs < waitMs) return false;
     seq += 1;
     try {
-      const active = findings.active.map((violation) => withPriority(rules, violation));
+      const active = findings.active.map((violation) => withPriority(symptoms, violation));
       await dispatcher.report({ subject, watch, seq, at, givenOutMs, ...findings, active });
       last = { ...summary, atMs: now() };
       for (const fingerprint of cleared) memory.uncleared.delete(fingerprint);

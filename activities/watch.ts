@@ -12,8 +12,8 @@ import {
   type WatchFindings,
 } from '../src/domain/monitor/watch-state.js';
 import type { Pacer, Priority } from '../src/host/pacer.js';
-import type { MissingSource } from '../src/subject/capabilities/status-reporting.js';
 import { listMissingSources } from '../src/subject/coverage.js';
+import type { MissingSource } from '../src/subject/sources.js';
 import type { WatchActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { startHeartbeat } from './heartbeats.js';

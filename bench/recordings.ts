@@ -23,7 +23,7 @@ const { sampleMs } = PROFILES.real.watch;
 
 /** Replays a recording and returns the cluster states that Medic observed at its sample interval. */
 async function observeRecording(moments: readonly TimedState[]): Promise<readonly TimedState[]> {
-  const [all] = [...moments].sort((a, b) => b.clusterState.vitals.stores.length - a.clusterState.vitals.stores.length);
+  const [all] = [...moments].sort((a, b) => b.clusterState.health.stores.length - a.clusterState.health.stores.length);
   if (!all) return [];
   const player = await startPlayer(all.clusterState);
   let now = moments[0] ?? all;

@@ -1,6 +1,6 @@
 import type { ProfileName } from '../src/domain/profile.js';
+import type { ServiceDefinition } from '../src/subject/definition.js';
 import type { ClusterSpec, LabShape } from '../src/subject/onboarding.js';
-import type { Subject } from '../src/subject/protocol.js';
 import type { KnownType, OpenDeps, OpenSubject } from '../src/subject/type.js';
 import type { Decoys, Lab, LabClients, LabOptions, LaunchedLab, LoadPattern } from './lab.js';
 import type { Fault, Symptoms } from './protocol.js';
@@ -92,7 +92,7 @@ export interface MachinesType {
    * Returns the service definition for a cluster on these machines, with only the health checks that give a result
    * every time Medic polls the cluster. An evaluation waits for these checks to pass before it injects a fault.
    */
-  getSubject(): Subject<unknown>;
+  getSubject(): ServiceDefinition<unknown>;
 }
 
 export interface MachinesOptions {

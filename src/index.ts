@@ -14,11 +14,19 @@ export { quote } from './host/quote.js';
 export type { CommandClass, CommandClassifier, HttpClassifier, Influence } from './policy/classifier.js';
 export type { QuorumState } from './policy/quorum-state.js';
 export type { Action } from './subject/action.js';
-export type { SubjectNode } from './subject/capabilities/nodes.js';
+export type { Assessment, CandidateCause, Facts, RepairPlan } from './subject/candidate.js';
 export { defineSubjectType, type SubjectTypeDefinition } from './subject/define-type.js';
-export type { Assessment, CandidateCause, DiagnosisRule, Facts, RepairPlan } from './subject/diagnosis-rule.js';
-export type { CauseClass, CheckVerdict, HealthCheck } from './subject/health-check.js';
+export type { FailureMode } from './subject/failure-mode.js';
+export type { CheckVerdict, HealthCheck } from './subject/health-check.js';
+export type { SubjectNode } from './subject/members.js';
 export type { HttpResult, ObservationTier, SubjectObserver } from './subject/observer.js';
-export type { Subject, SubjectCore } from './subject/protocol.js';
+export type {
+  CauseClass,
+  DiagnosisRule,
+  OpenPlugin as OpenSubject,
+  PluginType as SubjectType,
+  Subject,
+  SubjectCore,
+} from './subject/released.js';
 export type { HostSettings, SubjectSettings } from './subject/settings.js';
-export type { OpenDeps, OpenSubject, SubjectType } from './subject/type.js';
+export type { OpenDeps } from './subject/type.js';

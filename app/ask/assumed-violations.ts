@@ -1,6 +1,6 @@
 import { instant, type Target } from '../../src/domain/ids.js';
 import { fingerprint, type Violation } from '../../src/domain/monitor/violation.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 
 const WORD = /[\p{L}\p{N}][\p{L}\p{N}._:-]*/gu;
 
@@ -9,7 +9,11 @@ export const splitWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(WORD) ?? []).map((word) => word.replace(/[.:]+$/, ''));
 
 /** Returns the member that a text names, as in `why is TiKV-2 slow?`, or `null` if it names none. */
-export function findNamedTarget<P>(text: string, { quorum }: Pick<Subject<P>, 'quorum'>, state: P): Target | null {
+export function findNamedTarget<P>(
+  text: string,
+  { quorum }: Pick<ServiceDefinition<P>, 'quorum'>,
+  state: P,
+): Target | null {
   const questionWords = new Set(splitWords(text));
   return quorum(state).members.find(({ id }) => questionWords.has(id.toLowerCase()))?.id ?? null;
 }
@@ -25,7 +29,7 @@ export interface AssumptionInput<P> {
  * `checkAliases` lists the candidate checks for the node and their keywords. Returns an empty list if there are none.
  */
 export function buildAssumedViolations<P>(
-  { name, checkAliases }: Pick<Subject<P>, 'name' | 'checkAliases'>,
+  { name, checkAliases }: Pick<ServiceDefinition<P>, 'name' | 'checkAliases'>,
   { text, target, clusterState }: AssumptionInput<P>,
 ): readonly Violation[] {
   const words = splitWords(text);

@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { checkQuorum, findTightestMargin, type QuorumInput, type QuorumResult } from '../../src/policy/quorum.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { findNamedNodes } from './named-nodes.js';
 
 /** The result of the quorum check for a question such as "is it safe to restart tikv-1?". */
@@ -16,7 +16,7 @@ export interface DisruptionCheck {
 type QuorumFacts = Omit<QuorumInput, 'influence'>;
 
 export interface DisruptionInput<P> extends Omit<QuorumFacts, 'quorumState'> {
-  readonly subject: Subject<P>;
+  readonly subject: ServiceDefinition<P>;
   readonly clusterState: P;
 }
 

@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isLoopback } from '../../src/policy/inventory.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { splitWords } from './assumed-violations.js';
 
 /** The nodes that a user's question asks about taking out of service. */
@@ -27,7 +27,7 @@ const NODE_REFERENCE_PATTERN =
  * Finds the nodes that a question names. Every named node counts, so "restart tikv-1 while tikv-2 is down" assumes that
  * both are out of service.
  */
-export function findNamedNodes<P>(text: string, subject: Subject<P>, state: P): NamedNodes {
+export function findNamedNodes<P>(text: string, subject: ServiceDefinition<P>, state: P): NamedNodes {
   const all = listNodes(subject, state);
   const parts = text.split(SEPARATOR).map((part) => ({ part: part.trim(), found: matchNodes(part, all) }));
   const named = parts.flatMap(({ found }) => found);
@@ -47,7 +47,7 @@ export function findNamedNodes<P>(text: string, subject: Subject<P>, state: P): 
 const affectsWholeHost = (text: string, host: string): boolean =>
   /\b(?:host|machine|box|vm)s?\b/i.test(text) || (/\b(?:reboot|power)/i.test(text) && !isLoopback(host));
 
-function listNodes<P>({ quorum, getParameters }: Subject<P>, state: P): Node[] {
+function listNodes<P>({ quorum, getParameters }: ServiceDefinition<P>, state: P): Node[] {
   return quorum(state).members.map(({ id, aka = [] }) => {
     const { host, address } = getParameters?.(state, id) ?? {};
     return { id, names: toLowerCase([id, ...aka, address]), hosts: toLowerCase([host, address?.replace(/:\d+$/, '')]) };

@@ -11,6 +11,7 @@ import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js
 import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { addMs } from '../../src/domain/ticket/waits.js';
+import { parseState } from '../../src/subject/definition.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { buildAssumedViolations, findNamedTarget } from './assumed-violations.js';
 import { checkDisruption, type DisruptionCheck, describeDisruption } from './disruption-check.js';
@@ -104,7 +105,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
   const subjectContext = getSubjectContext(inquiry.subjectContexts, name);
   const { subject } = subjectContext;
   const observation = await inquiry.observeState(name);
-  const seen: unknown = JSON.parse(await inquiry.evidence.get(observation.evidence.sha256));
+  const seen = parseState(subject, await inquiry.evidence.get(observation.evidence.sha256));
   const intent = classifyQuestion(text);
   const now = addMs(observation.evidence.at, observation.evidence.durationMs);
   const maxStateAgeMs = MAX_STATE_AGE_SAMPLES * subjectContext.watch.sampleMs;
@@ -135,7 +136,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
     notChecked: observation.unknown,
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
     stateEvidence: [observation.evidence],
-    queries: await runQueries(inquiry, name, subject.initialQueries?.(about, seen) ?? []),
+    queries: await runQueries(inquiry, name, subject.initialQueries(about, seen)),
     board: [],
     transcript: null,
     usd: 0,

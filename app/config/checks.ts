@@ -61,7 +61,7 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
     ...support,
     placeholders: support.placeholders ?? DEFAULT_PLACEHOLDERS,
     codedChecks: support.codedChecks ?? knowledge.checks,
-    causes: knowledge.causes.map((cause) => cause.class),
+    causes: knowledge.modes.map(({ id }) => id),
     rules: {
       ...rules,
       hosts: owner.subject?.hosts.flatMap(({ name, address }) => [name, address]),

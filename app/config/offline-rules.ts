@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ClassificationRules } from '../../src/policy/classify.js';
+import { withToolRules } from '../../src/tools/contribution.js';
 import { getSubjectTools, openTools } from '../../src/tools/open.js';
-import { withToolRules } from '../../src/tools/with-tools.js';
 import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { listOwnPaths } from '../instance/own-paths.js';
 import { openJsonStore } from '../worker/json-store.js';

@@ -1,6 +1,6 @@
 import { type Finding, fix } from '../../src/domain/finding.js';
 import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
-import { badDeploy } from '../../src/source/roll-back.js';
+import { badDeploy } from '../../src/source/candidates.js';
 import { findClosestMatch } from '../../src/util/closest.js';
 import { findKnownType, getSubjectType } from '../../subjects/registry.js';
 import { loadSubjectChecks } from './checks.js';
@@ -30,11 +30,11 @@ export async function checkPlaybookReferences(
 
 async function listCauses(subject: FleetSubject, configFile: string | null): Promise<readonly string[]> {
   const type = getSubjectType(subject.type);
-  const [{ causes }, { checks }] = await Promise.all([
+  const [{ modes }, { checks }] = await Promise.all([
     type.describe(),
     loadSubjectChecks({ type, subject }, configFile),
   ]);
-  return [...[...causes, badDeploy].map((cause) => cause.class), ...checks.map(({ id }) => id)];
+  return [...modes, badDeploy, ...checks].map(({ id }) => id);
 }
 
 function listProblems(

@@ -1,11 +1,12 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Host } from '../../src/host/host.js';
 import { createOwnHost, OWN_HOST } from '../../src/host/own-host.js';
-import { type PreparedPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
+import { contributePlaybooks, type PreparedPlaybook } from '../../src/playbooks/actions.js';
 import { type PreparedPlay, preparePlay } from '../../src/playbooks/ansible/prepare-play.js';
 import { type Ansible, type AnsibleSearch, findAnsible } from '../../src/playbooks/ansible/program.js';
 import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import { attach } from '../../src/subject/attach.js';
+import { extendService, type ServiceDefinition } from '../../src/subject/definition.js';
 import type { HostSettings } from '../../src/subject/settings.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import type { Env } from '../../src/util/env.js';
@@ -53,19 +54,17 @@ export interface WithRecordedPlaybooks {
  * do not need Ansible.
  */
 export async function withBuiltInPlaybooks(
-  subject: Subject<unknown>,
+  subject: ServiceDefinition<unknown>,
   type: string,
   { playbooks = [] }: WithRecordedPlaybooks = {},
-): Promise<Subject<unknown>> {
+): Promise<ServiceDefinition<unknown>> {
   const builtIn = await installedPlaybooks({ type, folder: undefined });
   const usable = [
     ...playbooks.map((playbook): LoadedPlaybook => ({ ...playbook, file: playbook.name, projects: new Map() })),
     ...builtIn.filter(({ name, projects }) => projects.size === 0 && !playbooks.some((own) => own.name === name)),
   ];
-  return withPlaybooks(
-    subject,
-    usable.map((playbook) => ({ playbook, plays: new Map() })),
-  );
+  const ready = usable.map((playbook) => ({ playbook, plays: new Map() }));
+  return extendService(subject, contributePlaybooks(ready, subject));
 }
 
 /** Returns the folder in the user's cache for Medic's private Ansible installation and its copies of Ansible plays. */
@@ -103,27 +102,17 @@ export async function attachPlaybooks(
   if (left.length > 0)
     deps.warn(`Ansible was not found, so these playbooks are disabled: ${left.map(({ name }) => name).join(', ')}`);
   const ready = await Promise.all(usable.map((playbook) => preparePlaybook(playbook, deps)));
-  const hosts = ansible ? new Map([...open.hosts, [OWN_HOST, createAnsibleHost(ansible, deps.env)]]) : open.hosts;
-  return {
-    ...open,
-    subject: withPlaybooks(open.subject, ready),
-    observer: recordPlaybooks(open.observer, usable),
-    hosts,
-  };
-}
-
-function recordPlaybooks(observer: OpenSubject['observer'], all: readonly LoadedPlaybook[]): OpenSubject['observer'] {
-  const playbooks = all.flatMap(({ projects, file: _, ...playbook }) =>
+  const playbooks = usable.flatMap(({ projects, file: _, ...playbook }) =>
     playbook.isShipped || projects.size > 0 ? [] : [playbook],
   );
-  if (playbooks.length === 0) return observer;
-  return {
-    ...observer,
+  return attach(open, {
+    contribution: contributePlaybooks(ready, open.subject),
+    hosts: new Map(ansible ? [[OWN_HOST, createAnsibleHost(ansible, deps.env)]] : []),
     async observe(tier, signal, cause) {
-      const state = await observer.observe(tier, signal, cause);
-      return tier === 'placement' && !cause ? { ...(state as object), playbooks } : state;
+      const state = await open.observer.observe(tier, signal, cause);
+      return playbooks.length > 0 && tier === 'placement' && !cause ? { ...(state as object), playbooks } : state;
     },
-  };
+  });
 }
 
 /** Prepares a playbook's Ansible plays to run on the service's hosts. */

@@ -6,6 +6,7 @@ import { resolveFilePaths } from '../../src/config/file-paths.js';
 import { NAME } from '../../src/config/name.js';
 import { parseYamlSource, type YamlText } from '../../src/config/yaml-source.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
+import { adaptPluginType, type PluginType } from '../../src/subject/released.js';
 import type { SubjectType } from '../../src/subject/type.js';
 import { findKnownType } from '../../subjects/registry.js';
 import { addSubjectType } from './subject.js';
@@ -22,6 +23,9 @@ const ExportedType = z.object({
   openRecorded: Callable,
   rules: Callable,
 });
+
+/** Lets a module that is loaded twice be told apart from another module that uses the same type name. */
+const adaptedTypes = new WeakMap<PluginType, SubjectType>();
 
 /** A service whose `module` could not be loaded. */
 export interface ModuleProblem {
@@ -75,9 +79,11 @@ async function loadModule({ module: path, type }: z.infer<typeof Entry>): Promis
       return `The default export of ${path} is not a service type. Export the result of \`defineSubjectType()\`.`;
     const { name } = parsed.data;
     if (name !== type.toLowerCase()) return `The module ${path} defines the type \`${name}\`, not \`${type}\`.`;
+    const adapted = adaptedTypes.get(exported) ?? adaptPluginType(exported);
+    adaptedTypes.set(exported, adapted);
     const registered = findKnownType(name);
-    if (!registered) await addSubjectType(exported as SubjectType);
-    else if (registered !== exported)
+    if (!registered) await addSubjectType(adapted);
+    else if (registered !== adapted)
       return `The type \`${name}\` already exists. Give the type in ${path} another name.`;
     return null;
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 import type { Service } from '../../subjects/shared/processes/manager.js';
 import { withBuiltInPlaybooks } from '../config/playbooks.js';
 import type { LiveClaudeDeps } from '../worker/claude.js';
@@ -14,7 +14,7 @@ import { getServiceType, listReasonerCalls, type Recording } from './whatif/reco
  * model's prompt.
  */
 export interface RecordedSubject {
-  readonly forRules: Subject<unknown>;
+  readonly forRules: ServiceDefinition<unknown>;
   readonly forPrompt: Pick<LiveClaudeDeps, 'subject' | 'hosts'>;
 }
 

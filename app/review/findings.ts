@@ -2,7 +2,7 @@ import { findRecordedCheck } from '../../src/checks/health-checks.js';
 import type { RecordedCheck } from '../../src/checks/outcome.js';
 import type { Target } from '../../src/domain/ids.js';
 import { type CheckResult, isMoreSevere, type Risk, type Severity } from '../../src/domain/monitor/violation.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 
 /** A check that fails on one node or other part of the service. */
 export interface ReviewFinding {
@@ -39,7 +39,7 @@ type CheckOutcome = Omit<CheckReview, 'passed'>;
  * Evaluates all of a service's checks on one cluster state. Unlike the monitor, this function also reports checks that
  * never open tickets, and latent risks that already existed when monitoring began.
  */
-export function reviewChecks<P>({ checks }: Pick<Subject<P>, 'checks'>, state: P): CheckReview {
+export function reviewChecks<P>({ checks }: Pick<ServiceDefinition<P>, 'checks'>, state: P): CheckReview {
   const outcomes = checks.map(({ name, use, check }) => {
     const recorded = findRecordedCheck(state, name);
     return recorded ? reviewYamlCheck(recorded) : reviewCodedCheck(check(state), use === 'files');

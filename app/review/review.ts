@@ -1,5 +1,6 @@
 import { getSubjectContext } from '../../activities/subject-context.js';
 import { listMissingSources } from '../../src/subject/coverage.js';
+import { parseState } from '../../src/subject/definition.js';
 import type { Inquiry } from '../ask/inquiry.js';
 import { answerQuestion } from '../ask/question.js';
 import { type CheckReview, reviewChecks } from './findings.js';
@@ -30,7 +31,7 @@ export interface ReviewRequest {
 export async function reviewSubject(inquiry: Inquiry, { subject, by, asksModel }: ReviewRequest): Promise<Review> {
   const context = getSubjectContext(inquiry.subjectContexts, subject);
   const { evidence, lines } = await inquiry.observeState(subject);
-  const state: unknown = JSON.parse(await inquiry.evidence.get(evidence.sha256));
+  const state = parseState(context.subject, await inquiry.evidence.get(evidence.sha256));
   const checks = reviewChecks(context.subject, state);
   const review = {
     subject,

@@ -33,7 +33,7 @@ import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
 import { quoteIfNeeded } from '../../src/host/quote.js';
 import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 import type { Metrics } from '../../src/telemetry/metrics.js';
 import { MEDIC } from '../../src/util/command-name.js';
 import { inferSubjectType } from '../../subjects/registry.js';
@@ -70,7 +70,7 @@ import type { SettingsTracker } from './settings-tracker.js';
 import { loadSubjectPolicy } from './subject-policy.js';
 
 interface Deployment {
-  readonly subject: Subject<unknown>;
+  readonly subject: ServiceDefinition<unknown>;
   readonly hosts: readonly string[];
   /** The kind of service, such as `redis`. */
   readonly type: string;

@@ -30,7 +30,7 @@ export async function openAgentReasoners(
 
 /** Returns placeholder service details for the prompt of an agent that analyses files and has no service or hosts. */
 export const describeAgentSubject = (name: string): Pick<LiveClaudeDeps, 'subject' | 'hosts'> => ({
-  subject: { name, causes: [], actions: [], promptContext: PROMPT_CONTEXT },
+  subject: { name, modes: [], upstream: [], actions: [], promptContext: PROMPT_CONTEXT },
   hosts: [],
 });
 

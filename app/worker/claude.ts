@@ -17,7 +17,7 @@ import { buildPrompt, type Prompt } from '../../src/reasoner/claude/prompt.js';
 import { createSettler } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { listActionsInScope } from '../../src/subject/agent-scope.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 import type { ContentFiles } from '../config/content.js';
 
 export interface LiveClaudeDeps {
@@ -30,8 +30,8 @@ export interface LiveClaudeDeps {
    */
   readonly claude?: ClaudeConfig;
   readonly subject: Pick<
-    Subject<never>,
-    'name' | 'causes' | 'upstream' | 'actions' | 'adminCalls' | 'exampleHostCommands' | 'tools' | 'promptContext'
+    ServiceDefinition<never>,
+    'name' | 'modes' | 'upstream' | 'actions' | 'adminCalls' | 'exampleHostCommands' | 'tools' | 'promptContext'
   > &
     Partial<Pick<PromptInputs, 'playbooks'>>;
   readonly hosts: readonly string[];
@@ -118,8 +118,8 @@ export async function currentPrompt(
 function buildCatalogue({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'hosts'>, agent: Agent): Catalogue {
   const actionsInScope = listActionsInScope(agent, subject);
   return {
-    causes: subject.causes.map(({ class: name, title }) => ({ class: name, title })),
-    upstream: subject.upstream ?? [],
+    causes: subject.modes.map(({ id, title }) => ({ class: id, title })),
+    upstream: subject.upstream,
     actions: [
       ...(subject.playbooks ?? []).map(({ name, cures }) => ({ name, cures, capacity: false })),
       ...subject.actions

@@ -2,14 +2,14 @@ import { type Archive, createArchive } from '../../src/evidence/archive.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createRecordedReasoner } from '../../src/reasoner/recorded.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import type { LiveClaudeDeps } from './claude.js';
 import type { WorkerSettings } from './settings.js';
 
 export type ReasonerDeps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'rules'> & {
   readonly archive: Archive;
-  readonly subject: Subject<unknown>;
+  readonly subject: ServiceDefinition<unknown>;
 };
 
 /**

@@ -4,16 +4,16 @@ import type { SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
 import type { WatchTimings } from '../../src/domain/profile.js';
-import { withDrift } from '../../src/drift/with-drift.js';
+import { openDrift } from '../../src/drift/open.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import type { Pacer } from '../../src/host/pacer.js';
 import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../src/playbooks/try-first.js';
 import { openSource } from '../../src/source/open.js';
 import type { SourceSettings } from '../../src/subject/settings.js';
-import type { OpenSubject } from '../../src/subject/type.js';
+import type { KnownType, OpenSubject } from '../../src/subject/type.js';
+import { attachTools } from '../../src/tools/contribution.js';
 import { getSubjectTools, openTools } from '../../src/tools/open.js';
-import { withTools } from '../../src/tools/with-tools.js';
 import type { Env } from '../../src/util/env.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import type { TicketTimes } from '../../workflows/contract.js';
@@ -77,41 +77,39 @@ interface OpenedSubject extends Pick<SubjectContext, 'configuredHosts'> {
 }
 
 async function openLab(dir: string, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
-  const { profile, stateDir } = settings;
   const type = await detectLabType(dir);
-  const watch = type.watch[profile];
-  const found = await type.openLab(dir, { ...deps, profile });
-  const checked = await attachChecks(found, { type }, { ...deps, settings, watch });
-  const open = await attachSource(checked, found.source, { ...deps, stateDir, watch });
-  const equipped = await attachPlaybooks(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] });
-  return {
-    open: attachDrift(equipped, undefined, { ...deps, stateDir, watch }),
-    watch,
-    learning: { type: type.name, folder: getPlaybookFolder(settings.home) },
-  };
+  const open = await type.openLab(dir, { ...deps, profile: settings.profile });
+  return attachAll(open, { type }, { ...deps, settings });
 }
 
-async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
+async function openSubject(subject: FleetSubject, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
   const { stateDir, profile, subjects } = settings;
-  const type = getSubjectType(fleetSubject.type);
-  const memory = openJsonStore(stateDir, `subjects/${fleetSubject.name}.json`);
-  const podMemory = openJsonStore(stateDir, `subjects/${fleetSubject.name}.pods.json`);
-  const hosts = openHosts(fleetSubject.hosts, deps.env);
-  const watch = type.watch[profile];
-  const found = await type.open(fleetSubject, { ...deps, profile, memory, podMemory, watched: subjects.length, hosts });
-  const checked = await attachChecks(found, { type, subject: fleetSubject }, { ...deps, settings, watch });
-  const open = await attachSource(checked, fleetSubject.source, { ...deps, stateDir, watch });
-  const equipped = await attachPlaybooks(
-    open,
-    { type: fleetSubject.type, folder: fleetSubject.playbooks },
-    { ...deps, hosts: fleetSubject.hosts },
-  );
-  const compared = attachDrift(equipped, fleetSubject.snapshotInterval, { ...deps, stateDir, watch });
+  const type = getSubjectType(subject.type);
+  const memory = openJsonStore(stateDir, `subjects/${subject.name}.json`);
+  const podMemory = openJsonStore(stateDir, `subjects/${subject.name}.pods.json`);
+  const hosts = openHosts(subject.hosts, deps.env);
+  const open = await type.open(subject, { ...deps, profile, memory, podMemory, watched: subjects.length, hosts });
+  return attachAll(open, { type, subject }, { ...deps, settings });
+}
+
+/** Adds the contributions that any service can have, in this order. Those that are not configured are left out. */
+async function attachAll(
+  own: OpenSubject,
+  { type, subject }: { readonly type: KnownType; readonly subject?: FleetSubject },
+  { settings, ...shared }: Deps & { readonly settings: WorkerSettings },
+): Promise<OpenedSubject> {
+  const watch = type.watch[settings.profile];
+  const deps = { ...shared, settings, stateDir: settings.stateDir, watch, hosts: subject?.hosts ?? [] };
+  let open = await attachChecks(own, { type, subject }, deps);
+  open = await attachSource(open, subject ? subject.source : own.source, deps);
+  open = await attachPlaybooks(open, { type: type.name, folder: subject?.playbooks }, deps);
+  open = attachDrift(open, subject?.snapshotInterval, deps);
+  open = attachTools(open, subject ? openTools(getSubjectTools(subject), deps.env) : []);
   return {
-    open: withTools(compared, openTools(getSubjectTools(fleetSubject), deps.env)),
-    configuredHosts: fleetSubject.hosts.flatMap(({ name, address }) => [name, address]),
+    open,
+    configuredHosts: subject?.hosts.flatMap(({ name, address }) => [name, address]),
     watch,
-    learning: { type: fleetSubject.type, folder: getPlaybookFolder(settings.home, fleetSubject.playbooks) },
+    learning: { type: type.name, folder: getPlaybookFolder(settings.home, subject?.playbooks) },
   };
 }
 
@@ -125,7 +123,7 @@ function attachDrift(
   { stateDir, snapshotDir = stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<OpenedSubject, 'watch'>,
 ): OpenSubject {
   const interval = setting === 'off' ? setting : (parseDuration(setting ?? '') ?? undefined);
-  return withDrift(open, { ...deps, interval, objects: openHomeStore(snapshotDir), limit: limitSnapshots });
+  return openDrift(open, { ...deps, interval, objects: openHomeStore(snapshotDir), limit: limitSnapshots });
 }
 
 /** Attaches the service's source repository, if one is configured. */

@@ -33,7 +33,7 @@ interface MockPort {
  */
 export async function startPlayer(first: TikvState): Promise<Player> {
   let now = first;
-  const { pd, stores } = first.vitals;
+  const { pd, stores } = first.health;
   const members = await Promise.all(
     pd.map(({ name }) =>
       openMockPort((request, response) =>
@@ -64,19 +64,19 @@ export async function startPlayer(first: TikvState): Promise<Player> {
       ),
     async serveState(state) {
       now = state;
-      const { vitals } = state;
+      const { health } = state;
       const answers: PortBehaviour = { kind: 'answers' };
       await Promise.all([
-        ...meet(members, pd, new Map(vitals.pd.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers]))),
+        ...meet(members, pd, new Map(health.pd.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers]))),
         ...meet(
           statuses,
           stores,
-          new Map(vitals.stores.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers])),
+          new Map(health.stores.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers])),
         ),
         ...meet(
           clients,
           stores,
-          new Map(vitals.stores.map(({ name, clientPort }) => [name, getValueOrNull(clientPort) ?? answers])),
+          new Map(health.stores.map(({ name, clientPort }) => [name, getValueOrNull(clientPort) ?? answers])),
         ),
       ]);
     },
@@ -128,22 +128,22 @@ interface RequestContext {
 
 /** Responds as PD v8.5 does. Requests that need a leader fail while there is none. */
 function handlePdRequest(url: string, response: ServerResponse, requestContext: RequestContext): void {
-  const { vitals } = requestContext.now;
+  const { health } = requestContext.now;
   const { pathname, search } = new URL(url, 'http://pd');
   const respond = (body: unknown, status = 200) =>
     void response.writeHead(status).end(typeof body === 'string' ? body : JSON.stringify(body));
-  const me = vitals.pd.find(({ name }) => name === requestContext.name);
-  const health = me && getValueOrNull(me.quorum);
+  const me = health.pd.find(({ name }) => name === requestContext.name);
+  const quorum = me && getValueOrNull(me.quorum);
   if (pathname === '/health')
     return respond(
-      { health: String(health?.healthy ?? false), reason: health?.reason ?? '' },
-      health?.healthy ? 200 : 503,
+      { health: String(quorum?.healthy ?? false), reason: quorum?.reason ?? '' },
+      quorum?.healthy ? 200 : 503,
     );
   if (pathname === '/pd/api/v1/status')
     return respond({
       start_timestamp: Math.floor(Date.parse((me && getValueOrNull(me.startedAt)) ?? LONG_AGO) / 1_000),
     });
-  const leader = getValueOrNull(vitals.leadership)?.leader ?? null;
+  const leader = getValueOrNull(health.leadership)?.leader ?? null;
   if (leader === null) return respond('[PD:apiutil:ErrRedirect]redirect failed\n', 500);
   if (pathname === '/metrics')
     return respond(leader === requestContext.name ? renderMetrics(requestContext.now) : '# it does not lead\n');
@@ -155,7 +155,7 @@ const LONG_AGO = '2026-01-01T00:00:00Z';
 
 /** Returns the PD leader's response. Followers forward these requests to the leader. */
 function buildLeaderResponse(path: string, leader: string, { now, places }: RequestContext): unknown {
-  const { pd, scheduling, regions, stores } = now.vitals;
+  const { pd, scheduling, regions, stores } = now.health;
   const members = pd.map(({ name }) => {
     const urls = [`http://${places.pd.get(name)}`];
     return { name, client_urls: urls, peer_urls: urls, binary_version: 'v8.5.5' };
@@ -220,7 +220,7 @@ const buildStoreCounts = (pdStore: PdStore) => ({
   ...(pdStore.slowScore !== null && { slow_score: pdStore.slowScore }),
 });
 
-function renderMetrics({ vitals: { regions } }: TikvState): string {
+function renderMetrics({ health: { regions } }: TikvState): string {
   const kinds = {
     'pending-peer': regions.pendingPeer,
     'down-peer': regions.downPeer,

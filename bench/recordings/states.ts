@@ -133,7 +133,7 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
     const isOn = s >= 0 && s < replay.healedAtS;
     const seen = { at: clusterState.at, source: 'pd' };
     const away = gap('not available: no host can be queried', seen);
-    const { pd, stores, ...vitals } = clusterState.vitals;
+    const { pd, stores, ...health } = clusterState.health;
     const scheduling: Scheduling = {
       schedulers: known(isOn && schedulers_seen ? schedulers_seen[1] : DEFAULT_SCHEDULERS, seen),
       paused: known([], seen),
@@ -161,12 +161,12 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
       clusterState: {
         ...clusterState,
         units: [],
-        vitals: {
-          ...vitals,
+        health: {
+          ...health,
           pd: pd.map((member) => ({ ...member, witness: away })),
           stores: stores.map((store) => ({ ...store, witness: away })),
           probe: gap('not available: no test writes are sent', seen),
-          scheduling: vitals.leadership.known ? scheduling : vitals.scheduling,
+          scheduling: health.leadership.known ? scheduling : health.scheduling,
         },
       },
     };
@@ -225,7 +225,7 @@ function buildTimedStates(recording: Recording): TimedState[] {
       clusterState: {
         at,
         profile: 'real',
-        vitals: {
+        health: {
           pd,
           leadership,
           stores,
@@ -476,7 +476,7 @@ function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed:
     if (!(id in listedEntries) && epoch - last >= 12_000) heartbeats.set(id, epoch - 5_000);
 }
 
-function buildRegionReadings({ row, at }: RowContext): TikvState['vitals']['regions'] {
+function buildRegionReadings({ row, at }: RowContext): TikvState['health']['regions'] {
   const seen = { at, source: 'pd' };
   const none = gap('no answer from any PD member', seen);
   if (row.regions === 'no answer' || row.check === 'no answer' || row.stores === 'no answer')

@@ -1,5 +1,5 @@
 import type { Target } from '../domain/ids.js';
-import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../subject/members.js';
 import { type Check, coversNode, isShipped, type ShownExpression } from './definition.js';
 import { type Expression, MAX_STEPS, type Scope, type Term } from './expression/scope.js';
 import { describeType, formatValue, Unknown } from './expression/value.js';

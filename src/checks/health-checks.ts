@@ -1,7 +1,7 @@
 import type { Target } from '../domain/ids.js';
 import type { CheckResult } from '../domain/monitor/violation.js';
-import type { MissingSource } from '../subject/capabilities/status-reporting.js';
-import type { CauseClass, CheckVerdict, HealthCheck } from '../subject/health-check.js';
+import type { CheckVerdict, HealthCheck } from '../subject/health-check.js';
+import type { MissingSource } from '../subject/sources.js';
 import {
   type ChecksState,
   CLUSTER,
@@ -27,7 +27,7 @@ function listTargets(state: unknown, { scope, roles }: RecordedCheck): readonly 
   return nodes.filter(([, role]) => roles?.includes(role) ?? true).map(([name]) => name);
 }
 
-const getGenericTitle = ({ id, title = id }: RecordedCheck): string =>
+export const getGenericTitle = ({ id, title = id }: RecordedCheck): string =>
   title.replace(/\{\{\s*node\s*\}\}/g, 'a node').replace(/\{\{\s*(\w+)\s*\}\}/g, '$1');
 
 /**
@@ -75,16 +75,6 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
     ...(!known && lost.length === 0 && { neverKnown: true }),
   };
 }
-
-/**
- * Defines the root cause that a ticket can name when this YAML check fails. The cause counts as fixed once the check's
- * failure condition is false.
- */
-export const buildCause = (check: RecordedCheck): CauseClass<unknown> => ({
-  class: check.id,
-  title: getGenericTitle(check),
-  isGone: (state, target) => checkPasses(state, check.id, target),
-});
 
 export function checkPasses(state: unknown, id: string, target: Target): CheckVerdict {
   const recorded = findRecordedCheck(state, id);

@@ -1,19 +1,20 @@
 import type { Target } from '../domain/ids.js';
 import type { WatchTimings } from '../domain/profile.js';
+import { attach } from '../subject/attach.js';
 import type { CauseUnderVerification, HttpResult, SubjectObserver } from '../subject/observer.js';
 import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
+import { contributeChecks } from './contribution.js';
 import { type Check, type CheckSet, formatMistake, isShipped, listEnabledChecks } from './definition.js';
 import { createEvaluator, type Evaluator } from './evaluator.js';
 import { type KnownTargets, loadKnownTargets } from './known-targets.js';
 import { type ChecksState, CLUSTER, type RecordedTuning } from './outcome.js';
-import { formatCheckResponse, isCheckQuery } from './query.js';
+import { formatCheckResponse } from './query.js';
 import { describeEvaluation, recordCheck, recordDefinition } from './record.js';
 import { createRedactor, type Redactor } from './redactor.js';
 import { createRotation, type Rotation } from './rotation.js';
 import { createSampler, type FreshnessRule, type Sampler, type SamplerDeps } from './sampler.js';
 import { listSourceUses, planSources } from './sources/plan.js';
-import { withChecks } from './subject.js';
-import { createTuningRecorder, tuneChecks } from './tuning.js';
+import { createTuningRecorder, tuneCheck } from './tuning.js';
 
 export interface ChecksDeps extends Omit<SamplerDeps, 'open'> {
   readonly watch: Pick<WatchTimings, 'sampleMs' | 'requestMs'>;
@@ -37,19 +38,12 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
   if (checks.length + set.tunings.length + set.mistakes.length === 0) return open;
   const monitor = new CheckMonitor(open, set, await loadKnownTargets(checks, deps.memory), deps);
   const results = checks.map((check) => recordDefinition(check, deps.repairable));
-  return {
-    ...open,
-    subject: withChecks(open.subject, { results, tuned: set.tunings }),
-    observer: {
-      ...open.observer,
-      observe: (...args) => monitor.observe(...args),
-      http: (call, signal) =>
-        isCheckQuery(call) ? monitor.query(call.path.slice(1), call.node) : open.observer.http(call, signal),
-      async close() {
-        await Promise.all([monitor.close(), open.observer.close()]);
-      },
-    },
-  };
+  return attach(open, {
+    contribution: contributeChecks({ results, tuned: set.tunings }, open.subject),
+    observe: (...args) => monitor.observe(...args),
+    answer: (call) => monitor.query(call.path.slice(1), call.node),
+    close: () => monitor.close(),
+  });
 }
 
 /** How long a check that is run on demand waits for its data sources. A query on a host has the same timeout. */
@@ -272,7 +266,9 @@ class CheckMonitor {
   }
 
   private findFailingTargets(state: unknown): ReadonlySet<Target | null> {
-    const checks = tuneChecks(this.open.subject.checks, this.set.tunings).filter(({ use }) => use === 'files');
+    const checks = this.open.subject.checks
+      .flatMap((check) => tuneCheck(check, this.set.tunings) ?? [])
+      .filter(({ use }) => use === 'files');
     return new Set(checks.flatMap((check) => check.check(state).broken.map(({ target }) => target)));
   }
 }

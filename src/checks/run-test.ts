@@ -1,5 +1,5 @@
 import type { YamlPath } from '../config/yaml-source.js';
-import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../subject/members.js';
 import type { CheckSet } from './definition.js';
 import { createEvaluator, type Evaluation, type Round } from './evaluator.js';
 import { suggestName } from './expression/translation.js';

@@ -1,5 +1,5 @@
 import { instant } from '../domain/ids.js';
-import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../subject/members.js';
 import type { Check, CheckSet } from './definition.js';
 import type { Round } from './evaluator.js';
 import type { Redactor } from './redactor.js';

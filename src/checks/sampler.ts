@@ -2,7 +2,7 @@ import type { Target } from '../domain/ids.js';
 import type { WatchTimings } from '../domain/profile.js';
 import type { Pacer } from '../host/pacer.js';
 import { startTimeout } from '../host/responsive-clock.js';
-import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../subject/members.js';
 import { type CheckSet, findVariant } from './definition.js';
 import type { Round } from './evaluator.js';
 import type { PlannedSource } from './sources/plan.js';

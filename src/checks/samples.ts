@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { parseDuration } from '../config/parse-duration.js';
 import { MASK } from '../domain/text/redact.js';
-import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../subject/members.js';
 import { findVariant, getFormat, type Source } from './definition.js';
 import { VERDICTS } from './evaluator.js';
 import { isMapping, Metric } from './expression/value.js';

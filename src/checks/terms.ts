@@ -1,4 +1,4 @@
-import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../subject/members.js';
 import { median } from '../util/statistics.js';
 import { findDifferences } from './expression/differences.js';
 import type { Expression, Term } from './expression/scope.js';

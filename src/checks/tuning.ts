@@ -3,19 +3,17 @@ import type { HealthCheck } from '../subject/health-check.js';
 import type { Tuning } from './definition.js';
 import { getChecksState, type RecordedTuning } from './outcome.js';
 
-/** Applies the user's overrides to a service's built-in health checks. */
-export function tuneChecks(
-  checks: readonly HealthCheck<unknown>[],
+/** Applies the user's override to a built-in health check. Returns `null` if it switches the check off. */
+export function tuneCheck(
+  check: HealthCheck<unknown>,
   tunings: readonly RecordedTuning[],
-): readonly HealthCheck<unknown>[] {
-  return checks.flatMap((check) => {
-    const tuning = tunings.find(({ id }) => id === check.name);
-    if (tuning?.enabled === false) return [];
-    return [tuning ? tuneCheck(check, tuning) : check];
-  });
+): HealthCheck<unknown> | null {
+  const tuning = tunings.find(({ id }) => id === check.name);
+  if (tuning?.enabled === false) return null;
+  return tuning ? applyTuning(check, tuning) : check;
 }
 
-const tuneCheck = (original: HealthCheck<unknown>, { id, severity }: RecordedTuning): HealthCheck<unknown> => ({
+const applyTuning = (original: HealthCheck<unknown>, { id, severity }: RecordedTuning): HealthCheck<unknown> => ({
   ...original,
   use: severity === undefined ? original.use : severity === 'info' ? 'evidence' : 'files',
   check(state) {

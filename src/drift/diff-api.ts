@@ -10,7 +10,7 @@ import type { Target } from '../domain/ids.js';
 import { sortBySeverity } from '../domain/monitor/violation.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { type HttpClassifier, READ } from '../policy/classifier.js';
-import type { Subject } from '../subject/protocol.js';
+import type { Contribution } from '../subject/contribution.js';
 import type { FactRequest } from './compare/comparer.js';
 import {
   describeBasis,
@@ -58,33 +58,28 @@ export function parseDiffPath(path: string): ({ readonly node: Target } & Partia
 
 export const isDiffCall = (call: Call): boolean => call.kind === 'http' && call.api === DIFF_API;
 
-/**
- * Extends a service's definition with the `diff` API, which compares a node with its healthy state. Adds policy rules
- * for the API's requests, a comparison at the start of a ticket, and response formatting. Does no I/O.
- */
-export function withDiffApi(subject: Subject<unknown>): Subject<unknown> {
-  const render = (body: string, format: (comparison: Comparison) => string) => {
-    const comparison = parseComparisonBody(body);
-    return comparison ? format(comparison) : body;
-  };
-  return {
-    ...subject,
-    rulesVersion: `${subject.rulesVersion} ${RULES_VERSION}`,
-    httpClassifiers: [...CLASSIFIERS, ...subject.httpClassifiers],
-    initialQueries(violations, state) {
-      const nodes = new Set(subject.describeNodes?.(state).map(({ name }) => name));
-      const causes = sortBySeverity(violations).sort((a, b) => Number(!!a.causedBy) - Number(!!b.causedBy));
-      const node = causes.map(({ target }) => target).find((target) => target !== null && nodes.has(target));
-      return [...(node ? [buildDiffCall(node)] : []), ...(subject.initialQueries?.(violations, state) ?? [])];
-    },
-    maskResponse: (call, body) => (isDiffCall(call) ? body : (subject.maskResponse?.(call, body) ?? body)),
-    describeResponse: (call, body) =>
-      isDiffCall(call) ? render(body, summarizeComparison) : (subject.describeResponse?.(call, body) ?? null),
-    condenseResponse: (call, body) =>
-      isDiffCall(call) ? render(body, condense) : (subject.condenseResponse?.(call, body) ?? null),
-    tools: [...(subject.tools ?? []), DIFF_API],
-  };
-}
+const render = (body: string, format: (comparison: Comparison) => string): string => {
+  const comparison = parseComparisonBody(body);
+  return comparison ? format(comparison) : body;
+};
+
+/** Contributes the `diff` API, which compares a node with its healthy state, and a comparison at the start of a ticket. */
+export const contributeDiff = (): Contribution<unknown> => ({
+  name: 'diff',
+  rulesVersion: RULES_VERSION,
+  httpClassifiers: CLASSIFIERS,
+  tools: [DIFF_API],
+  leadingQueries({ service, violations, state }) {
+    const nodes = new Set(service.describeNodes?.(state).map(({ name }) => name));
+    const causes = sortBySeverity(violations).sort((a, b) => Number(!!a.causedBy) - Number(!!b.causedBy));
+    const node = causes.map(({ target }) => target).find((target) => target !== null && nodes.has(target));
+    return node ? [buildDiffCall(node)] : [];
+  },
+  ownsCall: isDiffCall,
+  maskResponse: (_, body) => body,
+  describeResponse: (_, body) => render(body, summarizeComparison),
+  condenseResponse: (_, body) => render(body, condense),
+});
 
 const CLASSIFIERS: readonly HttpClassifier[] = [
   { api: DIFF_API, method: 'GET', path: NODE_PATH, classify: () => READ },

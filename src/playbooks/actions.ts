@@ -4,9 +4,10 @@ import type { Call, ShellCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import { OWN_HOST } from '../host/own-host.js';
 import type { Action } from '../subject/action.js';
-import type { Playbook } from '../subject/capabilities/playbooks.js';
+import type { Contribution } from '../subject/contribution.js';
+import type { ServiceDefinition } from '../subject/definition.js';
 import type { CheckVerdict } from '../subject/health-check.js';
-import type { Subject } from '../subject/protocol.js';
+import type { Playbook } from '../subject/operations.js';
 import { type PreparedPlay, toDryRunCommand } from './ansible/prepare-play.js';
 import { fillPlaceholders, isName, listPlaceholders, type ResolvedParameters, resolveParameters } from './fill.js';
 import type { LoadedPlaybook } from './load.js';
@@ -21,18 +22,15 @@ export interface PreparedPlaybook {
   readonly plays: ReadonlyMap<string, PreparedPlay>;
 }
 
-/**
- * Adds playbooks to a monitored service's definition. Each playbook step becomes an action that plans can use, under
- * the same rules as a built-in action.
- */
-export function withPlaybooks<P>(subject: Subject<P>, ready: readonly PreparedPlaybook[]): Subject<P> {
-  if (ready.length === 0) return subject;
-  return {
-    ...subject,
-    actions: [...subject.actions, ...ready.flatMap((one) => buildActions(one, subject))],
-    playbooks: ready.map(({ playbook }) => toCatalogueEntry(playbook)),
-  };
-}
+/** Each playbook step becomes an action that plans can use, under the same rules as a built-in action. */
+export const contributePlaybooks = <P>(
+  ready: readonly PreparedPlaybook[],
+  subject: ServiceDefinition<P>,
+): Contribution<P> => ({
+  name: 'playbooks',
+  actions: ready.flatMap((one) => buildActions(one, subject)),
+  playbooks: ready.map(({ playbook }) => toCatalogueEntry(playbook)),
+});
 
 const toCatalogueEntry = ({
   name,
@@ -56,7 +54,7 @@ const toCatalogueEntry = ({
   steps: steps.length,
 });
 
-function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly Action<P>[] {
+function buildActions<P>(ready: PreparedPlaybook, subject: ServiceDefinition<P>): readonly Action<P>[] {
   const { playbook } = ready;
   return playbook.steps.map((step, at): Action<P> => {
     const own = { name: `${playbook.name}/${at + 1}`, cures: playbook.cures };
@@ -86,7 +84,7 @@ function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly
 function buildCommandAction<P>(
   step: PlaybookStep,
   ready: PreparedPlaybook,
-  subject: Subject<P>,
+  subject: ServiceDefinition<P>,
 ): Omit<Action<P>, 'name' | 'cures'> {
   const filled = (state: P, target: Target) =>
     resolveStepValues(step, ready, { ...subject.getParameters?.(state, target), target });

@@ -12,8 +12,8 @@ import { buildDiffCall, type Difference } from '../domain/drift/comparison.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { MASK } from '../domain/text/redact.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
-import type { SubjectNode } from '../subject/capabilities/nodes.js';
-import type { Subject } from '../subject/protocol.js';
+import { parseState, type ServiceDefinition } from '../subject/definition.js';
+import type { SubjectNode } from '../subject/members.js';
 import { listPlaceholders } from './fill.js';
 import { type DifferenceValues, getDifferenceValues, mapStrings } from './probed.js';
 import { findProbedDifference, getProbedFact } from './probed-difference.js';
@@ -23,7 +23,7 @@ export type PlaybookDraft =
   | { readonly kind: 'unsuitable'; readonly why: string };
 
 export interface DraftDeps {
-  readonly subject: Pick<Subject<unknown>, 'nodes'>;
+  readonly subject: Pick<ServiceDefinition<unknown>, 'nodes' | 'contributions'>;
   /** The type of service, such as `redis`. */
   readonly type: string;
   readonly readBody: (evidence: Evidence) => Promise<string>;
@@ -48,7 +48,7 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
   if (ticket.phase !== 'resolved' || !past?.probe || !past.changes || past.playbook !== undefined) return null;
   const { cause, probe, changes } = past;
   const state = ticket.evidence.findLast(({ call, host }) => call === null && host === 'picture');
-  const nodes = state ? deps.subject.nodes?.(JSON.parse(await deps.readBody(state))) : [];
+  const nodes = state ? deps.subject.nodes?.(parseState(deps.subject, await deps.readBody(state))) : [];
   const node = nodes?.find(({ name }) => name === cause.target);
   if (!node || changes.some(({ target }) => target !== node.name))
     return unsuitable('the diagnosed cause and the repair steps are not all on the same node');

@@ -4,7 +4,7 @@ import type { Change } from '../domain/changes/change.js';
 import type { Probe } from '../domain/diagnosis/probe.js';
 import { parseQuery } from '../domain/diagnosis/query.js';
 import type { Difference } from '../domain/drift/comparison.js';
-import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../subject/members.js';
 import { fillPlaceholders, isName, listPlaceholders, resolveParameters } from './fill.js';
 
 /**

@@ -10,7 +10,7 @@ import { buildDiffCall } from '../domain/drift/comparison.js';
 import type { EvidenceId } from '../domain/ids.js';
 import type { Reasoner, ReasonerTools } from '../reasoner/reasoner.js';
 import { hashRulesVersion, NO_MODEL } from '../reasoner/rules.js';
-import type { Subject } from '../subject/protocol.js';
+import { parseState, type ServiceDefinition } from '../subject/definition.js';
 import { type FilledPlaybook, fillPlaybook, getDifferenceValues, type ProbedPlaybook } from './probed.js';
 import { findProbedDifference } from './probed-difference.js';
 
@@ -32,7 +32,7 @@ const MAX_QUERIES = 2 * MAX_CALLS_PER_QUERY;
 const MAX_PROPOSALS = 3;
 
 export interface PlaybookDeps {
-  readonly subject: Pick<Subject<unknown>, 'nodes'>;
+  readonly subject: Pick<ServiceDefinition<unknown>, 'nodes' | 'contributions'>;
   /** Returns the service's current playbooks. It is called in every round of an investigation. */
   readonly load: () => Promise<readonly ProbedPlaybook[]>;
 }
@@ -63,7 +63,7 @@ async function listCandidates(
 ): Promise<readonly FilledPlaybook[]> {
   const playbooks = await load();
   if (playbooks.length === 0) return [];
-  const nodes = (subject.nodes?.(JSON.parse(await body(stateSummary.evidence))) ?? []).filter(
+  const nodes = (subject.nodes?.(parseState(subject, await body(stateSummary.evidence))) ?? []).filter(
     ({ name }) =>
       violations.some(({ target, unknown }) => target === name && !unknown) &&
       !expected.some(({ target }) => target === name),

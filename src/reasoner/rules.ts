@@ -4,7 +4,8 @@ import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
 import { buildDiffCall } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
-import type { Subject } from '../subject/protocol.js';
+import { parseState, type ServiceDefinition } from '../subject/definition.js';
+import { findSymptom, listCandidates } from '../subject/diagnosis.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
 import { chooseNodesToCompare, planComparison, planWiderSearch } from './rules/compared-nodes.js';
 import { decideNextStep } from './rules/decide.js';
@@ -13,29 +14,24 @@ import { selectHypothesesToQuery } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
 import { addObservations } from './rules/handover.js';
 import { assessCandidates, type Hypotheses, toHypothesisUpdates } from './rules/hypotheses.js';
-import { findMatchingRule } from './rules/matching.js';
 import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
 import { listCandidateQueries, planNextQueries } from './rules/queries.js';
 import { discountEarlierCrashes } from './rules/retry.js';
 
-/** The parts of a service's definition that the rule engine needs. */
-export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks' | 'tools' | 'nodes'> &
-  Partial<Pick<Subject<P>, 'causes' | 'actions' | 'upstream'>>;
-
 /**
- * Creates the rule engine, which diagnoses a ticket without a model. It follows the first rule that matches the failing
+ * Creates the rule engine, which diagnoses a ticket without a model. It follows the first symptom that matches the failing
  * checks, runs every query that could refute a candidate cause, and proposes the repair for the cause that the evidence
  * supports. If no cause is supported, two are tied, or the repair was already tried, it escalates and reports what was
  * ruled out.
  *
  * The cluster state must be stored as JSON in the ticket's evidence.
  */
-export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
-  const promptSha = hashRulesVersion(ruleSet.rulesVersion);
+export function createRulesReasoner<P>(service: ServiceDefinition<P>): Reasoner {
+  const promptSha = hashRulesVersion(service.rulesVersion);
   return {
     name: 'rules',
     async reason(reasonerInput, tools) {
-      const step = await runRules({ ruleSet, reasonerInput, tools });
+      const step = await runRules({ service, reasonerInput, tools });
       return { ...step, promptSha, ...NO_MODEL };
     },
   };
@@ -55,29 +51,25 @@ export const NO_MODEL = {
 } as const;
 
 interface Turn<P> {
-  readonly ruleSet: RuleSet<P>;
+  readonly service: ServiceDefinition<P>;
   readonly reasonerInput: ReasonerInput;
   readonly tools: ReasonerTools;
 }
 
 async function runRules<P>({
-  ruleSet,
+  service,
   reasonerInput,
   tools,
 }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
-  const clusterState = JSON.parse(await tools.body(reasonerInput.picture.evidence)) as P;
+  const clusterState = parseState(service, await tools.body(reasonerInput.picture.evidence));
   if (reasonerInput.violations.length > 0 && reasonerInput.violations.every(({ unknown }) => unknown))
     return { nextStep: { kind: 'escalate', why: describeUnknownChecks(reasonerInput) }, hypotheses: [] };
 
   const symptoms = getSymptoms(reasonerInput);
-  const followed = findMatchingRule(ruleSet.rules, symptoms);
-  const target = followed?.target ?? null;
-  const nodes = chooseNodesToCompare(ruleSet, clusterState, { target, symptoms });
+  const target = findSymptom(service.symptoms, symptoms)?.target ?? null;
+  const nodes = chooseNodesToCompare(service, clusterState, { target, symptoms });
   const { affected, others } = nodes;
-  const candidates = (followed?.rule.candidates(followed.target, clusterState, symptoms) ?? []).map((candidate) => ({
-    advice: ruleSet.causes?.find((one) => one.class === candidate.cause.class)?.advice,
-    ...candidate,
-  }));
+  const candidates = listCandidates({ service, state: clusterState, violations: symptoms });
   const facts = await gatherFacts({
     reasonerInput,
     clusterState,
@@ -85,18 +77,18 @@ async function runRules<P>({
     body: tools.body,
   });
   const known = discountEarlierCrashes(assessCandidates(candidates, facts), reasonerInput);
-  const healthyConclusion = concludeIfHealthy({ reasonerInput, checks: ruleSet.checks, clusterState, board: known });
+  const healthyConclusion = concludeIfHealthy({ reasonerInput, checks: service.checks, clusterState, board: known });
   if (healthyConclusion) return { nextStep: healthyConclusion, hypotheses: [] };
 
   const compared = {
     ...nodes,
     reasonerInput,
     facts,
-    playbooks: ruleSet.playbooks ?? [],
-    actions: ruleSet.actions ?? [],
+    playbooks: service.playbooks ?? [],
+    actions: service.actions,
   };
   const hypotheses = addDifference(known, compared);
-  const step = chooseNextStep({ ruleSet, reasonerInput, clusterState, target }, hypotheses);
+  const step = chooseNextStep({ service, reasonerInput, clusterState, target }, hypotheses);
   return {
     nextStep:
       (affected === null ? null : planComparison(reasonerInput, affected, step, facts)) ??
@@ -114,15 +106,15 @@ interface AssessedTurn<P> extends Omit<Turn<P>, 'tools'> {
 }
 
 function chooseNextStep<P>(
-  { ruleSet, reasonerInput, clusterState, target }: AssessedTurn<P>,
+  { service, reasonerInput, clusterState, target }: AssessedTurn<P>,
   board: Hypotheses<P>,
 ): NextStep {
   const about = target ?? board[0]?.candidate.cause.target;
   if (about === undefined) return { kind: 'escalate', why: describeNoMatchingRule(reasonerInput) };
   const step =
-    planNextQueries({ reasonerInput, board: selectHypothesesToQuery(board, reasonerInput.expects, ruleSet) }) ??
-    waitForClear({ reasonerInput, checks: ruleSet.checks, clusterState, board }) ??
-    decideNextStep({ reasonerInput, board, target: about, playbooks: ruleSet.playbooks ?? [] });
+    planNextQueries({ reasonerInput, board: selectHypothesesToQuery(board, reasonerInput.expects, service) }) ??
+    waitForClear({ reasonerInput, checks: service.checks, clusterState, board }) ??
+    decideNextStep({ reasonerInput, board, target: about, playbooks: service.playbooks ?? [] });
   // Do not escalate until every available query has been run.
   return step.kind === 'escalate' ? (planNextQueries({ reasonerInput, board }) ?? step) : step;
 }

@@ -1,7 +1,8 @@
 import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
-import type { Assessment, CandidateCause, DiagnosisRule, Facts } from '../subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, Facts } from '../subject/candidate.js';
+import type { FailureMode } from '../subject/failure-mode.js';
 import {
   type DeploymentState,
   getPreDeployFailureTime,
@@ -11,59 +12,19 @@ import {
   type WithDeploymentState,
 } from './deployed.js';
 import { formatPathArguments } from './revisions.js';
-import { ROLL_BACK } from './roll-back.js';
+import { ROLL_BACK, rollBack } from './roll-back.js';
 
-type Rule = DiagnosisRule<WithDeploymentState>;
-
-/**
- * Adds the latest deploy as a candidate cause to each of a service's diagnosis rules. Also adds a fallback rule for
- * failing checks that no other rule explains.
- */
-export const withDeployCandidates = (rules: readonly Rule[]): readonly Rule[] => [
-  ...rules.map(
-    (rule): Rule => ({
-      ...rule,
-      candidates: (target, state, violations) => addDeployCandidates(rule.candidates(target, state, violations), state),
-    }),
-  ),
-  {
-    name: 'since-a-deploy',
-    matches: (violations) => (violations.length > 0 ? 'cluster' : null),
-    candidates: (_, state) => addDeployCandidates([], state),
+export const badDeploy: FailureMode<WithDeploymentState> = {
+  id: BAD_DEPLOY,
+  title: 'a deployed revision is faulty; the target is that revision',
+  explains: 'any',
+  diagnose({ state: { deployed }, rivals }) {
+    const change = deployed && getRevisionChange(deployed);
+    if (!change) return [];
+    return [buildNewRevisionCandidate({ deployed, change }, rivals), buildOldRevisionCandidate({ deployed, change })];
   },
-];
-
-function addDeployCandidates(
-  others: readonly CandidateCause<WithDeploymentState>[],
-  { deployed }: WithDeploymentState,
-): readonly CandidateCause<WithDeploymentState>[] {
-  const change = deployed && getRevisionChange(deployed);
-  if (!change) return others;
-  const deploy = buildNewRevisionCandidate({ deployed, change }, others);
-  return [
-    ...others.map((other) => (other.isSymptom ? rankBelow(other, deploy) : other)),
-    deploy,
-    buildOldRevisionCandidate({ deployed, change }),
-  ];
-}
-
-/**
- * Cap on the confidence in a candidate cause that only restates a failing check. The cap applies while the evidence
- * points to a faulty deploy, so that the deploy ranks higher.
- */
-const MAX_SYMPTOM_CONFIDENCE = 0.5;
-
-const rankBelow = (
-  symptom: CandidateCause<WithDeploymentState>,
-  deploy: CandidateCause<WithDeploymentState>,
-): CandidateCause<WithDeploymentState> => ({
-  ...symptom,
-  assess(facts) {
-    const assessment = symptom.assess(facts);
-    if (deploy.assess(facts).status !== 'supported') return assessment;
-    return { ...assessment, confidence: Math.min(assessment.confidence, MAX_SYMPTOM_CONFIDENCE) };
-  },
-});
+  isGone: rollBack.isDone,
+};
 
 interface DeployContext {
   readonly deployed: DeploymentState;

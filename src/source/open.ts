@@ -3,14 +3,15 @@ import type { WatchTimings } from '../domain/profile.js';
 import { EMPTY_OUTCOME, type Host } from '../host/host.js';
 import { createOwnHost, OWN_HOST } from '../host/own-host.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
+import { attach } from '../subject/attach.js';
+import type { ServiceDefinition } from '../subject/definition.js';
 import type { SubjectObserver } from '../subject/observer.js';
-import type { Subject } from '../subject/protocol.js';
 import type { SourceSettings } from '../subject/settings.js';
 import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
 import type { Env } from '../util/env.js';
+import { contributeSource } from './contribution.js';
 import { createGitHost } from './git-host.js';
 import { createPatchTester } from './patches.js';
-import { withSource } from './subject.js';
 import { type DeployWatch, watchDeploys } from './watch-deploys.js';
 
 export interface SourceDeps {
@@ -42,13 +43,15 @@ export async function openSource(open: OpenSubject, source: SourceSettings, deps
     provenMs: watch.proofWindowMs,
     everyMs: POLL_INTERVAL_SAMPLES * watch.sampleMs,
   });
-  return {
-    ...open,
-    hosts: new Map([...open.hosts, [on, host], [SOURCE_HOST, git]]),
-    observer: { ...open.observer, observe: observeWithDeploys(open, deploys) },
-    subject: withSource(open.subject, source.deploy),
+  return attach(open, {
+    contribution: contributeSource(source.deploy),
+    hosts: new Map([
+      [on, host],
+      [SOURCE_HOST, git],
+    ]),
+    observe: observeWithDeploys(open, deploys),
     patches: createPatchTester({ source, git, env }),
-  };
+  });
 }
 
 const createUnreachableHost = (name: string): Host => ({
@@ -70,7 +73,7 @@ const observeWithDeploys =
  * Checks whether the service is healthy. Returns `null` if nothing is known to be broken but some checks could not be
  * evaluated.
  */
-function isSubjectHealthy({ checks: invariants }: Subject<unknown>, state: unknown): boolean | null {
+function isSubjectHealthy({ checks: invariants }: ServiceDefinition<unknown>, state: unknown): boolean | null {
   const checks = invariants.filter(({ use }) => use === 'files').map((healthCheck) => healthCheck.check(state));
   if (checks.some(({ broken }) => broken.length > 0)) return false;
   return checks.every(allowsRecovery) ? true : null;

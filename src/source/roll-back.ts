@@ -6,7 +6,7 @@ import { OWN_HOST } from '../host/own-host.js';
 import { fillPlaceholders } from '../playbooks/fill.js';
 import type { CommandClassifier } from '../policy/classifier.js';
 import type { Action } from '../subject/action.js';
-import type { CauseClass, CheckVerdict } from '../subject/health-check.js';
+import type { CheckVerdict } from '../subject/health-check.js';
 import { type DeploymentState, shortenRevision, type WithDeploymentState } from './deployed.js';
 
 export const ROLL_BACK = 'roll-back';
@@ -15,12 +15,6 @@ export const ROLL_BACK = 'roll-back';
 const DEPLOY_TIMEOUT_MS = 10 * 60_000;
 
 /** The cause class for a faulty deploy. The cause counts as gone as soon as no node runs the faulty revision. */
-export const badDeploy: CauseClass<WithDeploymentState> = {
-  class: BAD_DEPLOY,
-  title: 'a deployed revision is faulty; the target is that revision',
-  isGone: ({ deployed }, target) => negateVerdict(checkRevisionRunning(deployed, target)),
-};
-
 /** Replaces the target revision with the last good one. */
 export const rollBack: Action<WithDeploymentState> = {
   name: ROLL_BACK,
@@ -42,7 +36,7 @@ export const rollBack: Action<WithDeploymentState> = {
       deployed?.deploys.findLast(({ revision }) => matchesRevision(revision, target))?.revision ?? target,
     ),
   }),
-  isDone: badDeploy.isGone,
+  isDone: ({ deployed }, target) => negateVerdict(checkRevisionRunning(deployed, target)),
   requiresApproval: ({ deployed }) => {
     const schema = deployed?.changed?.schema ?? [];
     return schema.length > 0 ? `the deploy changed the schema (${schema.join(', ')})` : null;

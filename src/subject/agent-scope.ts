@@ -1,5 +1,5 @@
 import type { Agent } from '../domain/agents/agent.js';
-import type { Subject } from './protocol.js';
+import type { ServiceDefinition } from './definition.js';
 
 /**
  * Lists the actions that an agent may propose. These are normally just the actions named in the agent's definition.
@@ -8,7 +8,7 @@ import type { Subject } from './protocol.js';
  */
 export const listActionsInScope = (
   agent: Pick<Agent, 'actions'>,
-  subject: Pick<Subject<unknown>, 'actions' | 'isUserDefined'>,
+  subject: Pick<ServiceDefinition<unknown>, 'actions' | 'isUserDefined'>,
 ): readonly string[] =>
   subject.isUserDefined
     ? [...agent.actions, ...subject.actions.flatMap(({ name, playbookStep }) => (playbookStep ? [] : name))]

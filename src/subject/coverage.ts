@@ -1,5 +1,5 @@
 import { NOT_AVAILABLE } from '../domain/diagnosis/evidence.js';
-import type { MissingSource } from './capabilities/status-reporting.js';
+import type { MissingSource } from './sources.js';
 import type { OpenSubject } from './type.js';
 
 /**

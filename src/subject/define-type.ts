@@ -1,9 +1,9 @@
 import type * as z from 'zod';
 import { DEFAULT_WATCH } from '../domain/profile.js';
 import type { HttpResult, SubjectObserver } from './observer.js';
-import type { Subject } from './protocol.js';
+import type { PluginType, Subject } from './released.js';
 import type { SubjectSettings } from './settings.js';
-import type { OpenDeps, SubjectType } from './type.js';
+import type { OpenDeps } from './type.js';
 
 /** What a user supplies to define a new type of service. `P` is its cluster state, and `Shape` its settings schema. */
 export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
@@ -37,7 +37,7 @@ export function defineSubjectType<P, Shape extends z.ZodRawShape = Record<never,
   settings,
   subject,
   createObserver,
-}: SubjectTypeDefinition<P, Shape>): SubjectType {
+}: SubjectTypeDefinition<P, Shape>): PluginType {
   const apis = [...new Set(subject.httpClassifiers.map(({ api }) => api))];
   const withName = (subjectName: string) =>
     ({ ...subject, name: subjectName, isUserDefined: true, tools: apis }) as Subject<unknown>;

@@ -41,18 +41,6 @@ export interface HealthCheck<P> {
   isDefinite?(state: P, target: Target): boolean;
 }
 
-export interface CauseClass<P> {
-  readonly class: string;
-  readonly title: string;
-  /** What a person can do about this cause if Medic does not repair it. */
-  readonly advice?: string;
-  /**
-   * Checks whether the cause is gone after a repair, using every source that Medic has access to: the service's API,
-   * its ports and its hosts.
-   */
-  isGone(state: P, target: Target): CheckVerdict;
-}
-
 /** A verdict with a one-line reason. */
 export interface CheckVerdict {
   readonly verdict: Verdict;

@@ -1,6 +1,7 @@
 import type { Action } from './action.js';
-import type { CandidateCause, DiagnosisRule } from './diagnosis-rule.js';
-import type { CauseClass, HealthCheck } from './health-check.js';
+import type { CandidateCause } from './candidate.js';
+import type { HealthCheck } from './health-check.js';
+import type { CauseClass, DiagnosisRule } from './released.js';
 
 /*
  * One service can be part of another, such as the data store behind a rate limiter. These functions adapt the inner

@@ -8,10 +8,10 @@ import type { CheckResult, Violation } from '../domain/monitor/violation.js';
 import type { ProfileName, WatchTimings } from '../domain/profile.js';
 import type { Host } from '../host/host.js';
 import type { Env } from '../util/env.js';
+import type { ServiceDefinition } from './definition.js';
 import type { CheckVerdict } from './health-check.js';
 import type { SubjectObserver } from './observer.js';
 import type { DiscoveryOption, Onboarding } from './onboarding.js';
-import type { Subject } from './protocol.js';
 import type { SettingsProblem, SourceSettings, SubjectSettings } from './settings.js';
 
 /**
@@ -19,17 +19,17 @@ import type { SettingsProblem, SourceSettings, SubjectSettings } from './setting
  * `subjects/registry.ts`. A new type needs its own folder and one line in that file. Function members load their code
  * lazily, which keeps `./medic --help` fast.
  */
-export interface KnownType {
+export interface KnownType<Definition = ServiceDefinition<unknown>> {
   /** The `type` value in medic.yaml, such as `tikv`. Also the default name of a service of this type. */
   readonly name: string;
   /** Display name, such as `TiKV`. */
   readonly title: string;
   readonly watch: Readonly<Record<ProfileName, WatchTimings>>;
   /**
-   * Returns the type's checks, causes, actions and rules without connecting to a service. The result has nothing
-   * specific to one deployment, and is also used for test labs.
+   * Returns the type's definition without connecting to a service. The result has nothing specific to one
+   * deployment, and is also used for test labs.
    */
-  describe(): Promise<Subject<unknown>>;
+  describe(): Promise<Definition>;
   /**
    * Returns the node roles, placeholders and data sources that YAML health checks can use with this type.
    *
@@ -42,11 +42,14 @@ export interface KnownType {
    * Opens a recorded cluster state as if it were a live service, so that `medic whatif` can rerun a past ticket.
    * `state` is the value that the service's observer returned.
    */
-  openRecorded(state: unknown): Promise<OpenSubject>;
+  openRecorded(state: unknown): Promise<OpenSubject<unknown, Definition>>;
 }
 
 /** A service type that also runs outside Medic's test lab, such as `type: tikv` in medic.yaml. */
-export interface SubjectType<Settings extends SubjectSettings = SubjectSettings> extends KnownType {
+export interface SubjectType<
+  Settings extends SubjectSettings = SubjectSettings,
+  Definition = ServiceDefinition<unknown>,
+> extends KnownType<Definition> {
   /** Returns the schema of the medic.yaml settings that are specific to this service type. */
   settings?(): Promise<z.ZodRawShape>;
   /** Lists mistakes that involve several settings, such as a reference to a host that is not defined. */
@@ -61,13 +64,13 @@ export interface SubjectType<Settings extends SubjectSettings = SubjectSettings>
    * Sets up access to a user's service (as opposed to a test lab), for monitoring and repair. Does not throw if the
    * service is not responding.
    */
-  open(settings: Settings, deps: OpenDeps): Promise<OpenSubject>;
+  open(settings: Settings, deps: OpenDeps): Promise<OpenSubject<unknown, Definition>>;
   /** Returns the rules that classify commands for the service, as far as they are known without contacting it. */
   rules(settings: Settings, memory: SubjectStateStore): Promise<SubjectRules>;
 }
 
 /** The rules for classifying commands. `endpoints` maps each `host:port` to the name of the API that it serves. */
-export interface SubjectRules extends Pick<Subject<unknown>, 'commandClassifiers' | 'httpClassifiers'> {
+export interface SubjectRules extends Pick<ServiceDefinition<unknown>, 'commandClassifiers' | 'httpClassifiers'> {
   readonly endpoints: Readonly<Record<string, string>>;
 }
 
@@ -111,8 +114,8 @@ export interface SubjectStateStore {
 }
 
 /** A service's definition, together with its observer, hosts and endpoints. */
-export interface OpenSubject<P = unknown> {
-  readonly subject: Subject<P>;
+export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
+  readonly subject: Definition;
   /** Reads the service's state. Call its `close` method to release all resources held for the service. */
   readonly observer: SubjectObserver<P>;
   /** The hosts on which shell commands can run, by name. */

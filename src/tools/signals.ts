@@ -1,9 +1,9 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { parseAddress } from '../subject/address.js';
-import type { MetricSignal } from '../subject/capabilities/integrations.js';
-import type { Assessment, CandidateCause, DiagnosisRule, Facts, QueryResponse } from '../subject/diagnosis-rule.js';
-import type { Subject } from '../subject/protocol.js';
+import type { Assessment, CandidateCause, Facts, QueryResponse } from '../subject/candidate.js';
+import type { Fallback, TicketFacts } from '../subject/contribution.js';
+import type { MetricSignal } from '../subject/failure-mode.js';
 import { ALERTMANAGER, ALERTS_QUERY, parseAlerts } from './alertmanager.js';
 import { buildPromQuery, PROMETHEUS } from './prometheus.js';
 import { findPartialWarning, parsePromValues } from './prometheus-response.js';
@@ -13,29 +13,21 @@ type TargetParameters = Readonly<Record<string, string>>;
 /** Names of the tools that can be queried for metrics and alerts. */
 export type AvailableTools = ReadonlySet<string>;
 
-/**
- * Extends a service's diagnosis rules so that Prometheus metrics and Alertmanager alerts can support or refute
- * candidate causes that are still undecided. Direct evidence from the service and its hosts takes precedence over these
- * signals.
- */
-export function withSignals<P>(
-  { rules, signals = [], getParameters }: Pick<Subject<P>, 'rules' | 'signals' | 'getParameters'>,
+/** Lets Prometheus metrics and Alertmanager alerts support or refute a hypothesis that direct evidence leaves open. */
+export function findSignals<P>(
+  { cause }: CandidateCause<P>,
+  { service, state }: TicketFacts<P>,
   tools: AvailableTools,
-): readonly DiagnosisRule<P>[] {
-  const usable = signals.filter(
-    ({ alerts, query }) => (alerts && tools.has(ALERTMANAGER)) || (query && tools.has(PROMETHEUS)),
+): Fallback<P> | null {
+  const signals = service.modes.find(({ id }) => id === cause.class)?.signals ?? [];
+  const signalQueries = signals.flatMap((signal) =>
+    buildSignalQueries(signal, service.getParameters?.(state, cause.target) ?? {}, tools),
   );
-  if (usable.length === 0) return rules;
-  return rules.map((rule) => ({
-    ...rule,
-    candidates: (target, state, violations) =>
-      rule.candidates(target, state, violations).map((candidate) => {
-        const own = usable.filter(({ cause }) => cause === candidate.cause.class);
-        const known = getParameters?.(state, candidate.cause.target) ?? {};
-        const signalQueries = own.flatMap((metricSignal) => buildSignalQueries(metricSignal, known, tools));
-        return signalQueries.length > 0 ? attachSignals(candidate, signalQueries) : candidate;
-      }),
-  }));
+  if (signalQueries.length === 0) return null;
+  return {
+    queries: signalQueries.map(({ call }) => call),
+    assess: (open, facts) => assessBySignals(open, signalQueries, facts) ?? open,
+  };
 }
 
 /** A query for a metric or alert that can indicate a cause, and how to interpret its response. */
@@ -87,15 +79,6 @@ function buildSignalQueries(
 
 /** Escapes text for use in a regular expression inside a PromQL string. */
 const escapePromRegex = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
-
-const attachSignals = <P>(candidate: CandidateCause<P>, signalQueries: readonly SignalQuery[]): CandidateCause<P> => ({
-  ...candidate,
-  queries: [...candidate.queries, ...signalQueries.map(({ call }) => call)],
-  assess: (facts) => {
-    const assessed = candidate.assess(facts);
-    return assessed.status === 'open' ? (assessBySignals(assessed, signalQueries, facts) ?? assessed) : assessed;
-  },
-});
 
 /**
  * Confidence in a cause that an external metric or alert supports. It is lower than for direct evidence from the

@@ -1,7 +1,8 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isFullyEvaluated } from '../../src/domain/monitor/violation.js';
-import type { CauseClass, CheckVerdict, HealthCheck } from '../../src/subject/health-check.js';
+import type { CheckVerdict, HealthCheck } from '../../src/subject/health-check.js';
 import { liftCause } from '../../src/subject/lift.js';
+import type { CauseClass } from '../../src/subject/released.js';
 import { CAUSES as OF_REDIS } from '../redis/causes.js';
 import { describeProcessStatus } from '../shared/processes/status.js';
 import { allOf, no, unknown, yes } from '../shared/verdicts/verdict.js';

@@ -1,8 +1,8 @@
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
 import { liftRule } from '../../src/subject/lift.js';
+import type { DiagnosisRule } from '../../src/subject/released.js';
 import { buildRedisCall } from '../redis/commands.js';
 import { RULES as OF_REDIS, RULES_VERSION as REDIS_VERSION } from '../redis/rules.js';
 import { isUnresponsive, listPrimaries, listReplicaSets } from '../redis/state/lookup.js';

@@ -2,9 +2,11 @@ import type { ApprovalFact } from '../../src/domain/approval/proposal.js';
 import type { Expectation } from '../../src/domain/diagnosis/expectation.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Member, QuorumState } from '../../src/policy/quorum-state.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import { extendService, type ServiceDefinition } from '../../src/subject/definition.js';
+import { adaptSubject } from '../../src/subject/released.js';
 import { REDIS } from '../redis/lab.js';
 import { listMissingRedisSources } from '../redis/state/sources.js';
+import { STORAGE as REDIS_STORAGE } from '../redis/state/storage.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import { describeProcessStatus } from '../shared/processes/status.js';
 import { listIfMissing, listIfMissingOnNodes } from '../shared/verdicts/missing-sources.js';
@@ -19,33 +21,44 @@ import { describeLimitChanges, findNode, getChangedLimits, getNodeStatus } from 
 import { summarizeClients, summarizeLimiterState } from './state/summary.js';
 import type { LimiterNode, LimiterState } from './state.js';
 
-/** A three-node rate limiter that stores its counters in Redis. */
-export const RATE_LIMITER: Subject<LimiterState> = {
-  name: 'rate-limiter',
-  checks: HEALTH_CHECKS,
-  causes: CAUSES,
-  upstream: UPSTREAM_CAUSES,
-  actions: ACTIONS,
-  commandClassifiers: COMMAND_CLASSIFIERS,
-  httpClassifiers: HTTP_CLASSIFIERS,
-  rules: RULES,
-  rulesVersion: RULES_VERSION,
-  quorum: buildQuorumState,
-  identity: getIdentityFacts,
-  initialQueries: getInitialQueries,
-  expectations: listExpectations,
-  clients: summarizeClients,
-  missingSources: ({ nodes, clients, redis }) => [
-    ...listIfMissing('the client report', clients),
-    ...listIfMissingOnNodes('the status', nodes, ({ status }) => status),
-    ...listMissingRedisSources(redis),
-  ],
-  summary: summarizeLimiterState,
-  describeResponse: REDIS.describeResponse,
-  maskResponse: REDIS.maskResponse,
-  exampleHostCommands: () => [...LABCTL.listExampleQueries(), 'limiterctl revision', 'limiterctl limits'],
-  promptContext: PROMPT_CONTEXT,
+const STORAGE = {
+  write: (state: LimiterState) => ({ ...state, redis: REDIS_STORAGE.write(state.redis) }),
+  read: (stored: unknown) => ({
+    ...(stored as LimiterState),
+    redis: REDIS_STORAGE.read((stored as LimiterState).redis),
+  }),
 };
+
+/** A three-node rate limiter that stores its counters in Redis. */
+export const RATE_LIMITER: ServiceDefinition<LimiterState> = extendService(
+  adaptSubject<LimiterState>({
+    name: 'rate-limiter',
+    checks: HEALTH_CHECKS,
+    causes: CAUSES,
+    upstream: UPSTREAM_CAUSES,
+    actions: ACTIONS,
+    commandClassifiers: COMMAND_CLASSIFIERS,
+    httpClassifiers: HTTP_CLASSIFIERS,
+    rules: RULES,
+    rulesVersion: RULES_VERSION,
+    quorum: buildQuorumState,
+    identity: getIdentityFacts,
+    initialQueries: getInitialQueries,
+    expectations: listExpectations,
+    clients: summarizeClients,
+    missingSources: ({ nodes, clients, redis }) => [
+      ...listIfMissing('the client report', clients),
+      ...listIfMissingOnNodes('the status', nodes, ({ status }) => status),
+      ...listMissingRedisSources(redis),
+    ],
+    summary: summarizeLimiterState,
+    describeResponse: REDIS.describeResponse,
+    maskResponse: REDIS.maskResponse,
+    exampleHostCommands: () => [...LABCTL.listExampleQueries(), 'limiterctl revision', 'limiterctl limits'],
+    promptContext: PROMPT_CONTEXT,
+  }),
+  { name: 'storage', storage: STORAGE },
+);
 
 /**
  * Describes how many nodes a repair must leave running: one rate limiter node, plus those that the Redis deployment

@@ -1,6 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
 import { negateVerdict } from '../../src/domain/monitor/reading.js';
-import type { CauseClass, CheckVerdict, HealthCheck } from '../../src/subject/health-check.js';
+import type { CheckVerdict, HealthCheck } from '../../src/subject/health-check.js';
+import type { CauseClass } from '../../src/subject/released.js';
 import { checkStatus, isRunning } from '../shared/processes/actions.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/verdict.js';
 import { isChanged } from './actions/restore-setting.js';

@@ -1,4 +1,4 @@
-import type { ChangeSupport } from '../../src/subject/capabilities/changes.js';
+import type { Operations } from '../../src/subject/operations.js';
 import { buildRedisCall, classifyRedisCommand } from './commands.js';
 import type { RedisState } from './state.js';
 
@@ -12,7 +12,7 @@ const UNSAFE_SETTING =
 const SERVER_ROLES = ['primary', 'replica', 'unknown'];
 
 /** The Redis commands with which a repair plan can change a runtime setting or make an administrative call. */
-export const REDIS_CHANGES: ChangeSupport<RedisState> = {
+export const REDIS_CHANGES: Pick<Operations<RedisState>, 'getSettingAccess' | 'adminCalls'> = {
   getSettingAccess(_, node, name) {
     if (UNSAFE_SETTING.test(name)) return { refusal: `changing ${name} could overwrite files or lock Medic out` };
     // `classifyRedisCommand` does not count `CONFIG GET` as a safe read if it may reveal a password. It accepts only

@@ -1,7 +1,7 @@
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
+import type { DiagnosisRule } from '../../src/subject/released.js';
 import { listRuleQueries } from '../shared/initial-queries.js';
 import { listModeCandidates } from './checks/failure-modes/failure-mode.js';
 import { FAILURE_MODES } from './checks/failure-modes.js';

@@ -76,7 +76,7 @@ export interface Server {
   /** The last `INFO` that the server reported, or `null` if it has never responded. */
   readonly before: ServerInfo | null;
   /** Recent counter increases, or `null` if the counters have been read only once. */
-  readonly lately: RecentCounters | null;
+  readonly recent: RecentCounters | null;
   /**
    * Settings from `CONFIG GET`, which some servers refuse. The last known values are kept while the server is not
    * responding.

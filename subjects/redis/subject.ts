@@ -1,5 +1,6 @@
 import type { Expectation } from '../../src/domain/diagnosis/expectation.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import { extendService, type ServiceDefinition } from '../../src/subject/definition.js';
+import { adaptSubject } from '../../src/subject/released.js';
 import { listPlannedStop } from '../shared/processes/actions.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { ACTIONS } from './actions.js';
@@ -19,6 +20,7 @@ import { describeRedisNodes } from './state/node-descriptions.js';
 import { listRedisNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
 import { listMissingRedisSources } from './state/sources.js';
+import { STORAGE } from './state/storage.js';
 import { summarizeRedisState } from './state/summary.js';
 import type { RedisState } from './state.js';
 
@@ -31,7 +33,7 @@ export interface FleetOptions {
 /**
  * Creates the service definition for a Redis deployment in medic.yaml. Medic can control only the processes in `units`.
  */
-export function createFleetRedis({ name, units }: FleetOptions): Subject<RedisState> {
+export function createFleetRedis({ name, units }: FleetOptions): ServiceDefinition<RedisState> {
   return createRedisSubject(name, createServicesManager(units));
 }
 
@@ -39,8 +41,8 @@ export function createFleetRedis({ name, units }: FleetOptions): Subject<RedisSt
  * Assembles the checks, diagnosis rules and repairs for Redis and Valkey. Supports a single server, replicas, Sentinels
  * and Redis Cluster.
  */
-export function createRedisSubject(name: string, manager: ProcessManager): Subject<RedisState> {
-  return {
+export function createRedisSubject(name: string, manager: ProcessManager): ServiceDefinition<RedisState> {
+  const adapted = adaptSubject<RedisState>({
     name,
     checks: REDIS_HEALTH_CHECKS,
     causes: CAUSES,
@@ -73,7 +75,8 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
     maskResponse: maskResponse,
     exampleHostCommands: manager.listExampleQueries,
     promptContext: PROMPT_CONTEXT,
-  };
+  });
+  return extendService(adapted, { name: 'storage', storage: STORAGE });
 }
 
 /** Lists the servers and Sentinels that are expected to be down because they were stopped on purpose. */

@@ -1,4 +1,4 @@
-import type { CauseClass } from '../../src/subject/health-check.js';
+import type { CauseClass } from '../../src/subject/released.js';
 import { checkStatus, isRunning } from '../shared/processes/actions.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/verdict.js';
 import { describeOutage, findNode } from './state/nodes.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../src/domain/ids.js';
-import type { SubjectNode } from '../../src/subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../src/subject/members.js';
 import { createContainerManager } from '../shared/processes/containers.js';
 import {
   buildPlaceholderCommands,

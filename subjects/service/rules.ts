@@ -1,6 +1,6 @@
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
+import type { DiagnosisRule } from '../../src/subject/released.js';
 import { SERVICE_HEALTH_CHECKS } from './checks.js';
 import { listConfigQueries, listDiskQueries, listLogQueries } from './commands.js';
 import { getProcessCommands } from './processes.js';

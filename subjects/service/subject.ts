@@ -1,4 +1,5 @@
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
+import { adaptSubject } from '../../src/subject/released.js';
 import { listPlannedStop } from '../shared/processes/actions.js';
 import { describeProcessResponse } from '../shared/processes/describe-response.js';
 import { ACTIONS } from './actions.js';
@@ -22,9 +23,9 @@ import type { ServiceLayout, ServiceState } from './state.js';
 export function createServiceSubject(
   layout: ServiceLayout,
   getState: () => ServiceState | null = () => null,
-): Subject<ServiceState> {
+): ServiceDefinition<ServiceState> {
   const manager = createProcessManager(layout);
-  return {
+  return adaptSubject<ServiceState>({
     name: layout.name,
     checks: SERVICE_HEALTH_CHECKS,
     causes: CAUSES,
@@ -47,7 +48,7 @@ export function createServiceSubject(
     missingSources: listMissingServiceSources,
     describeResponse: (call, body) => (call.kind === 'shell' ? describeProcessResponse(manager, call, body) : null),
     exampleHostCommands: () => [...manager.listExampleQueries(), ...listFileCommands(layout)],
-  };
+  });
 }
 
 const MAX_FILE_COMMANDS = 12;

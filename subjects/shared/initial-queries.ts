@@ -1,6 +1,6 @@
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
+import type { DiagnosisRule } from '../../src/subject/released.js';
 
 /**
  * Finds the first diagnosis rule that matches the failing health checks. Returns the queries that distinguish between

@@ -1,6 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isUnavailable } from '../../src/domain/monitor/reading.js';
-import type { CauseClass, CheckVerdict } from '../../src/subject/health-check.js';
+import type { CheckVerdict } from '../../src/subject/health-check.js';
+import type { CauseClass } from '../../src/subject/released.js';
 import { allOf, ifAvailable } from '../shared/verdicts/verdict.js';
 import { ADVICE } from './causes/advice.js';
 import {
@@ -92,8 +93,8 @@ const pdStale: CauseClass<ClusterState> = {
     allOf(
       checkPdServing(state),
       checkLeaderKnowsStores(state),
-      ...state.vitals.stores.map(({ name }) => checkPdReportsUp(state, name)),
-      ...state.vitals.pd.flatMap(({ name, witness }) => ifAvailable(witness, checkHostReportsRunning(state, name))),
+      ...state.health.stores.map(({ name }) => checkPdReportsUp(state, name)),
+      ...state.health.pd.flatMap(({ name, witness }) => ifAvailable(witness, checkHostReportsRunning(state, name))),
     ),
 };
 
@@ -107,7 +108,7 @@ const pdDataLost: CauseClass<ClusterState> = {
   class: 'pd-data-lost',
   title: 'PD has lost its data and reports a different cluster ID',
   isGone: (state) =>
-    allOf(checkPdServing(state), ...state.vitals.stores.map(({ name }) => checkPdReportsUp(state, name))),
+    allOf(checkPdServing(state), ...state.health.stores.map(({ name }) => checkPdReportsUp(state, name))),
 };
 
 const pdMemberDead: CauseClass<ClusterState> = {
@@ -129,7 +130,7 @@ const linkSlow: CauseClass<ClusterState> = {
     allOf(
       checkStoreServing(state, store),
       checkNetworkHealthy(state, store),
-      ...ifAvailable(state.vitals.probe, checkStoreLatency(state, store)),
+      ...ifAvailable(state.health.probe, checkStoreLatency(state, store)),
     ),
 };
 
@@ -249,7 +250,7 @@ const checkRunningAndResponding = (state: ClusterState, node: Target): readonly 
  * those hosts, in which case the quorum that PD itself reports is enough.
  */
 const checkPdMajorityIfAvailable = (state: ClusterState): readonly CheckVerdict[] =>
-  state.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [checkPdMajorityRunning(state)];
+  state.health.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [checkPdMajorityRunning(state)];
 
 function checkStoreServing(state: ClusterState, store: Target): CheckVerdict {
   return allOf(...checkRunningAndResponding(state, store), checkPdReportsUp(state, store));
@@ -263,7 +264,7 @@ function checkStoreNotSlow(state: ClusterState, store: Target): CheckVerdict {
   return allOf(
     checkStoreServing(state, store),
     checkSlowScoreNormal(state, store),
-    ...ifAvailable(state.vitals.probe, checkStoreLatency(state, store)),
+    ...ifAvailable(state.health.probe, checkStoreLatency(state, store)),
   );
 }
 
@@ -282,4 +283,4 @@ function checkPdMemberServing(state: ClusterState, member: Target): CheckVerdict
   return allOf(...checkRunningAndResponding(state, member), checkMemberInQuorum(state, member));
 }
 
-const isPdMember = ({ vitals }: ClusterState, target: Target): boolean => vitals.pd.some(({ name }) => name === target);
+const isPdMember = ({ health }: ClusterState, target: Target): boolean => health.pd.some(({ name }) => name === target);

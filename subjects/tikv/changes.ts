@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { ChangeSupport, SettingAccess } from '../../src/subject/capabilities/changes.js';
+import type { Operations, SettingAccess } from '../../src/subject/operations.js';
 import { buildPdMutation } from './services.js';
 import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
@@ -16,7 +16,7 @@ const buildStoreCall = (node: Target, method: HttpCall['method'], path: string):
 /**
  * The TiKV and PD API requests with which a repair plan can change a runtime setting or make an administrative call.
  */
-export const TIKV_CHANGES: ChangeSupport<TikvState> = {
+export const TIKV_CHANGES: Pick<Operations<TikvState>, 'getSettingAccess' | 'adminCalls'> = {
   getSettingAccess(state, target, name) {
     if (/^(security|cluster-version|pd-server\.key-type)/.test(name))
       return { refusal: `a change of ${name} cannot be rolled back safely` };

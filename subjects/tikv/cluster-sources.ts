@@ -22,7 +22,7 @@ export const CLUSTER_SOURCES = {
 };
 
 function readPdGroup(state: TikvState): Reading<unknown> {
-  const { pd, leadership } = state.vitals;
+  const { pd, leadership } = state.health;
   const led = getValueOrNull(leadership);
   const alarms = pd.flatMap(({ quorum }) => getValueOrNull(quorum)?.reason.match(/^ALARM (\w+)/)?.[1] ?? []);
   const hasAnswer = pd.some(({ quorum }) => quorum.known);
@@ -43,7 +43,7 @@ function readRegions(state: TikvState): Reading<unknown> {
   // A new PD leader reports zero regions with missing peers until it has received their heartbeats, so treat that zero
   // as unknown.
   const newLeader = explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
-  const { total, missingPeer, pendingPeer, downPeer } = state.vitals.regions;
+  const { total, missingPeer, pendingPeer, downPeer } = state.health.regions;
   if (newLeader !== null && getValueOrNull(missingPeer) === 0) return gap(newLeader, getOrigin(state));
   return mapReading(missingPeer, (count) => ({
     missingPeer: count,
@@ -54,7 +54,7 @@ function readRegions(state: TikvState): Reading<unknown> {
 }
 
 function readPlacement(state: TikvState): Reading<unknown> {
-  const { stores, scheduling } = state.vitals;
+  const { stores, scheduling } = state.health;
   const unread = stores.find(({ pd }) => !pd.known);
   const listed = stores.flatMap(({ pd }) => getValueOrNull(pd) ?? []);
   if (!scheduling.copies || unread || listed.length === 0) return gap('PD lists no stores', getOrigin(state));

@@ -70,7 +70,7 @@ function resolveLogFile({ command, folder }: { readonly command: string; readonl
  * A cluster-wide target gets the PD leader's parameters. An unknown node gets none.
  */
 export function getPlaybookParameters(state: TikvState, target: Target): Readonly<Record<string, string>> {
-  const { pd, stores, leadership } = state.vitals;
+  const { pd, stores, leadership } = state.health;
   const isNode = [...pd, ...stores].some(({ name }) => name === target);
   const isClusterWide = !isNode && /^(cluster|pd|region-\d+)$/.test(target);
   const node = (isClusterWide && leadership.known && leadership.value.leader) || target;
@@ -80,7 +80,7 @@ export function getPlaybookParameters(state: TikvState, target: Target): Readonl
   return { ...(unit && { host: unit.host, unit: unit.name }), ...(address && { address }), ...(volume && { volume }) };
 }
 
-function getNodeAddress({ vitals: { pd, stores } }: TikvState, node: Target): string | undefined {
+function getNodeAddress({ health: { pd, stores } }: TikvState, node: Target): string | undefined {
   const member = pd.find(({ name }) => name === node);
   if (member) return new URL(member.clientUrl).host;
   const pdReading = stores.find(({ name }) => name === node)?.pd;

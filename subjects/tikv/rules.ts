@@ -2,7 +2,8 @@ import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { CandidateCause, DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
+import type { CandidateCause } from '../../src/subject/candidate.js';
+import type { DiagnosisRule } from '../../src/subject/released.js';
 import { listRuleQueries } from '../shared/initial-queries.js';
 import { listClusterWideCandidates } from './rules/cluster-wide-candidates.js';
 import { buildPdDataLostCandidate, buildPdStaleCandidate, listMemberCandidates } from './rules/pd-candidates.js';
@@ -100,7 +101,7 @@ function findFailingStoreWithSpace(violations: readonly Violation[]): Target | n
  * the same reason.
  */
 function findSlowestStore(state: TikvState): Target | null {
-  const scoreRises = state.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
+  const scoreRises = state.health.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
   return scoreRises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
 }
 
@@ -180,10 +181,10 @@ function findViolationTarget(violations: readonly Violation[], checkName: string
  * that cause rather than as competing causes.
  */
 function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
-  if (state.vitals.clusterIdChange) return [buildPdDataLostCandidate()];
+  if (state.health.clusterIdChange) return [buildPdDataLostCandidate()];
   const hasQuorum = listMembersInQuorum(state).length >= getPdMajority(state).need;
   if (!hasQuorum) return listQuorumCandidates(state);
-  const unresponsive = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  const unresponsive = state.health.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
   return [buildQuorumLostCandidate(state), ...unresponsive.flatMap(({ name }) => listMemberCandidates(name, state))];
 }
 
@@ -192,7 +193,7 @@ function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvSt
  * measured network fault, reports of slowness, then pending peers.
  */
 function findOutlierStore(state: TikvState): Target | null {
-  const names = state.vitals.stores.map(({ name }) => name);
+  const names = state.health.stores.map(({ name }) => name);
   const first = (predicate: (name: Target) => boolean) => names.find(predicate) ?? null;
   return (
     first((name) => isExitedOrPaused(state, name)) ??
@@ -218,8 +219,8 @@ function isClientPortRefusing(state: TikvState, name: Target): boolean {
   return endpoint?.known === true && endpoint.value.kind === 'refused';
 }
 
-function findStoreWithMostPending({ vitals }: TikvState): Target | null {
-  const missed = vitals.stores.map(({ name, pd }) => ({ name, peers: (pd.known && pd.value?.pendingPeers) || 0 }));
+function findStoreWithMostPending({ health }: TikvState): Target | null {
+  const missed = health.stores.map(({ name, pd }) => ({ name, peers: (pd.known && pd.value?.pendingPeers) || 0 }));
   const worstStore = missed.reduce((a, b) => (b.peers > a.peers ? b : a), { name: '', peers: 0 });
   return worstStore.peers > 0 ? worstStore.name : null;
 }

@@ -35,8 +35,8 @@ export const buildStoresQuery = (): HttpCall => buildGetCall({ api: 'pd', path: 
 export const getPdStoreId = (state: TikvState, store: Target): string | null => findPdStore(state, store)?.id ?? null;
 
 /** Returns PD's entry for a store, or `null` if PD does not list it or could not be read. */
-export function findPdStore({ vitals }: TikvState, store: Target): PdStore | null {
-  const pd = vitals.stores.find(({ name }) => name === store)?.pd;
+export function findPdStore({ health }: TikvState, store: Target): PdStore | null {
+  const pd = health.stores.find(({ name }) => name === store)?.pd;
   return pd?.known ? pd.value : null;
 }
 

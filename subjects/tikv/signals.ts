@@ -1,4 +1,4 @@
-import type { MetricSignal } from '../../src/subject/capabilities/integrations.js';
+import type { MetricSignal } from '../../src/subject/failure-mode.js';
 import type { CauseName } from './causes.js';
 
 /**

@@ -14,7 +14,7 @@ export interface TikvState {
   readonly at: Instant;
   /** Which set of timing thresholds applies: `real` for TiKV's defaults, or `fast` for the sped-up simulator. */
   readonly profile: ProfileName;
-  readonly vitals: Vitals;
+  readonly health: ClusterHealth;
   /**
    * The stores that hold each region. Missing unless requested, because fetching all regions from PD is too expensive
    * for every sample.
@@ -46,7 +46,7 @@ export interface MajorityLoss {
 }
 
 /** The health data that Medic collects each time it polls the cluster. */
-export interface Vitals {
+export interface ClusterHealth {
   /** One entry per PD member in the inventory. */
   readonly pd: readonly PdMember[];
   /** Leadership as the PD leader reports it. Missing if no member could reach a leader. */

@@ -1,7 +1,7 @@
 import type { CheckSupport, SourceVariant } from '../../src/checks/definition.js';
 import { parseBytes } from '../../src/checks/expression/functions.js';
 import { gap, getValueOrNull, known, type Reading } from '../../src/domain/monitor/reading.js';
-import type { SubjectNode } from '../../src/subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../src/subject/members.js';
 import type { TikvSettings } from './settings.js';
 import { getAgeMs } from './state/lookup.js';
 import { listTikvNodes } from './state/nodes.js';
@@ -50,7 +50,7 @@ export const getStoreSources = (settings: TikvSettings | undefined): NonNullable
  * as "tikv-1 is down". Checks that depend on this value then do not report the same problem again.
  */
 function checkStoresStable(state: TikvState): Reading<true> {
-  for (const store of state.vitals.stores) {
+  for (const store of state.health.stores) {
     const trouble = describeTrouble(state, store);
     if (trouble) return gap(`${store.name} ${trouble}, which may affect this check`, getOrigin(state));
   }
@@ -93,7 +93,7 @@ function readMachine(state: TikvState, { name, parameters }: SubjectNode): Readi
 }
 
 function listMachines(state: TikvState): ReadonlyMap<string | undefined, Machine> {
-  const capacities = new Map(state.vitals.stores.map(({ name, pd }) => [name, getValueOrNull(pd)?.capacity]));
+  const capacities = new Map(state.health.stores.map(({ name, pd }) => [name, getValueOrNull(pd)?.capacity]));
   const machines = new Map<string | undefined, Machine>();
   for (const { name, parameters } of listTikvNodes(state)) {
     const machine = machines.get(parameters.hostname) ?? { firstNode: name, dataDisks: [] };

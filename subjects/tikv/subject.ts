@@ -1,5 +1,6 @@
 import type { CommandClassifier } from '../../src/policy/classifier.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import { extendService, type ServiceDefinition } from '../../src/subject/definition.js';
+import { adaptSubject } from '../../src/subject/released.js';
 import { buildHostFaultClassifiers } from '../shared/host-diagnostics/classifiers.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { ACTIONS } from './actions.js';
@@ -23,6 +24,7 @@ import { describeTikvNodes } from './state/node-descriptions.js';
 import { listTikvNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
 import { listMissingTikvSources } from './state/sources.js';
+import { STORAGE } from './state/storage.js';
 import { summarizeTikvState } from './state/summary.js';
 import type { TikvState } from './state.js';
 
@@ -41,7 +43,12 @@ export interface FleetOptions {
  * host only if it knows the node's service unit. A diagnosis still lists the queries that could not run, along with the
  * access that they need.
  */
-export function createFleetTikv({ name, units, hosts, hasClients = false }: FleetOptions): Subject<TikvState> {
+export function createFleetTikv({
+  name,
+  units,
+  hosts,
+  hasClients = false,
+}: FleetOptions): ServiceDefinition<TikvState> {
   return createTikvSubject({
     name,
     manager: createServicesManager(units),
@@ -63,9 +70,9 @@ export interface TikvDeployment {
 }
 
 /** Assembles the health checks, diagnosis rules and repairs for a TiKV cluster, including PD. */
-export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState> {
+export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition<TikvState> {
   const { name, manager, clientData, hostClassifiers = [], hostPrompt } = deployment;
-  return {
+  const adapted = adaptSubject<TikvState>({
     name,
     checks: buildHealthChecks(clientData),
     causes: CAUSES,
@@ -82,8 +89,8 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
     processStatus: getProcessStatus,
     describeNodes: describeTikvNodes,
     getParameters: getPlaybookParameters,
-    checkAliases: ({ vitals }, target) =>
-      vitals.pd.some((member) => member.name === target)
+    checkAliases: ({ health }, target) =>
+      health.pd.some((member) => member.name === target)
         ? [{ check: 'pd-members' }]
         : [{ check: 'store-reachable' }, { check: 'store-has-space', keywords: ['space', 'full'] }],
     // The prefixes of the alert rules that TiUP installs.
@@ -99,7 +106,8 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
     condenseResponse: condenseResponse,
     exampleHostCommands: manager.listExampleQueries,
     promptContext: hostPrompt ? `${PROMPT_CONTEXT}\n${hostPrompt}` : PROMPT_CONTEXT,
-  };
+  });
+  return extendService(adapted, { name: 'storage', storage: STORAGE });
 }
 
 const NO_HOSTS_PROMPT = `- Medic cannot query any host of this cluster, and does not read or write its keys. Process state can only be inferred

@@ -100,7 +100,7 @@ function buildBusyState({ afterMs, heartbeatAgoMs, leaders, counts, answerMs, p9
       reach: reach({ kind: 'answers', status: 200, ms: answerMs }),
     }) as typeof state;
   const probe = { regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms, byStore: {} };
-  return { at, clusterState: later({ ...state, vitals: { ...state.vitals, probe: fact(probe) } }) };
+  return { at, clusterState: later({ ...state, health: { ...state.health, probe: fact(probe) } }) };
 }
 
 describe('the approval facts of a proposal', () => {

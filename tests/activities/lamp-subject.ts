@@ -4,7 +4,7 @@ import type { SubjectContext } from '../../activities/subject-context.js';
 import type { CheckResult } from '../../src/domain/monitor/violation.js';
 import { createLocalHost } from '../../src/host/local.js';
 import type { CheckVerdict } from '../../src/subject/health-check.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import { definePlugin } from '../support/diagnosis.js';
 
 /** A mock service for Medic to monitor: a lamp that is on or off. Its switch is a file on the local machine. */
 export interface Lamp {
@@ -29,7 +29,7 @@ const checkLampIsOn = (lamp: Lamp): CheckResult => ({
   broken: lamp.on === false ? [{ target: 'lamp', severity: 'high', message: 'the lamp is off' }] : [],
 });
 
-export const LAMP_SUBJECT: Subject<Lamp> = {
+export const LAMP_SUBJECT = definePlugin<Lamp>({
   name: 'lamp',
   checks: [{ name: 'lamp-on', title: 'the lamp is on', use: 'files', check: checkLampIsOn }],
   causes: [{ class: 'lamp-dark', title: 'it is dark', isGone: (lamp) => getLampVerdict(lamp, true) }],
@@ -91,7 +91,7 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
   identity: (lamp) => [{ fact: 'serial', value: lamp.serial, compare: 'equal' }],
   summary: (lamp) => [`the lamp is ${lamp.on === null ? 'unknown' : lamp.on ? 'on' : 'off'}`],
   promptContext: '',
-};
+});
 
 /** Sets up the mock lamp as a monitored service. `bin` is the directory with the test's `switch` program. */
 export function createLampContext(lamp: Lamp, bin: string): SubjectContext<Lamp> {

@@ -8,7 +8,7 @@ import { correlate } from '../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../src/domain/ids.js';
 import { type Gap, gap } from '../../src/domain/monitor/reading.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
 import { REDIS } from '../../subjects/redis/lab.js';
 import { createFleetTikv } from '../../subjects/tikv/subject.js';
@@ -26,7 +26,7 @@ const repeat = <P>(state: P, samples: number): P[] => Array.from({ length: sampl
  * Runs the monitoring activity once for each list of cluster states in `runs`, in the same worker. Returns all the
  * health reports that it sent.
  */
-async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<Report[]> {
+async function watch<P>(subject: ServiceDefinition<P>, ...runs: readonly P[][]): Promise<Report[]> {
   const reports: Report[] = [];
   let queue: P[] = [];
   const observe = async () => queue.shift() ?? Promise.reject(new Error('no more samples'));
@@ -60,10 +60,10 @@ const listUnknownChecks = (reports: readonly Report[]): string[] => [
 ];
 
 const withoutStoreList = (state = healthy()) =>
-  state.vitals.stores.reduce((all, { name }) => withStore(all, name, { pd: NO_RESPONSE }), state);
+  state.health.stores.reduce((all, { name }) => withStore(all, name, { pd: NO_RESPONSE }), state);
 
 const withoutMetrics = () =>
-  healthy({ regions: { ...healthy().vitals.regions, pendingPeer: NO_RESPONSE, downPeer: NO_RESPONSE } });
+  healthy({ regions: { ...healthy().health.regions, pendingPeer: NO_RESPONSE, downPeer: NO_RESPONSE } });
 
 describe('a check that stays unknown', () => {
   it('opens one ticket if it is a core check, even if it never worked', async () => {

@@ -118,10 +118,10 @@ function listPatchIds(): string[] {
 async function listSubjectIds(): Promise<string[]> {
   const ids: string[] = [];
   for (const type of listKnownTypes()) {
-    const { checks, causes, actions } = await type.describe();
+    const { checks, modes, actions } = await type.describe();
     ids.push(
       ...checks.map(({ name }) => `${type.name} check ${name}`),
-      ...causes.map((cause) => `${type.name} cause ${cause.class}`),
+      ...modes.map(({ id }) => `${type.name} cause ${id}`),
       ...actions.map(({ name }) => `${type.name} action ${name}`),
     );
   }

@@ -5,7 +5,7 @@ import type { SubjectContext } from '../../activities/subject-context.js';
 import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import { ticketId } from '../../src/domain/ids.js';
 import { gap } from '../../src/domain/monitor/reading.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
 import { slotsCoveredCheck } from '../../subjects/redis/checks/slots.js';
 import { REDIS } from '../../subjects/redis/lab.js';
@@ -18,13 +18,13 @@ import { AT, fact, healthy, NO_RESPONSE, REFUSED, withPd, withStore } from './ti
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}Medic has no access`, { at: AT, source: 'test' });
 
-function verify<P>(subject: Subject<P>, state: P, cause: string, target: string) {
-  return subject.causes.find((one) => one.class === cause)!.isGone(state, target);
+function verify<P>(subject: ServiceDefinition<P>, state: P, cause: string, target: string) {
+  return subject.modes.find((one) => one.id === cause)!.isGone(state, target);
 }
 
 /** Returns a healthy cluster as Medic sees it when it can neither access the hosts nor send test traffic. */
 function withoutHosts(): TikvState {
-  const { pd, stores } = healthy().vitals;
+  const { pd, stores } = healthy().health;
   const state = healthy({
     pd: pd.map((member) => ({ ...member, witness: unavailable })),
     stores: stores.map((store) => ({ ...store, witness: unavailable })),
@@ -43,7 +43,7 @@ function takeVerificationSample(state: TikvState, cause: string, target: string)
 
 describe('verifying a TiKV repair without host access', () => {
   const onHost = ['packet-filter', 'slow-queue', 'link-flapping'];
-  const others = TIKV.causes.map((cause) => cause.class).filter((cause) => !onHost.includes(cause));
+  const others = TIKV.modes.map((cause) => cause.id).filter((cause) => !onHost.includes(cause));
 
   it.each(others)('uses PD and the ports for %s', (cause) => {
     const { verdict, reason } = verify(TIKV, withoutHosts(), cause, cause === 'pd-member-dead' ? 'pd-1' : 'tikv-2');
@@ -52,7 +52,7 @@ describe('verifying a TiKV repair without host access', () => {
   });
 
   it('succeeds when only PD is reachable', async () => {
-    const { stores } = withoutHosts().vitals;
+    const { stores } = withoutHosts().health;
     const state = stores.reduce(
       (all, { name }) => withStore(all, name, { reach: unavailable, clientPort: unavailable }),
       withoutHosts(),
@@ -100,7 +100,7 @@ describe('a fact that could not be read', () => {
   });
 
   it('is not summarised as a running TiKV store', () => {
-    const { stores } = withoutHosts().vitals;
+    const { stores } = withoutHosts().health;
     const unread = stores.map((store) => ({ ...store, pd: NO_RESPONSE, reach: unavailable }));
     expect(TIKV.summary(healthy({ leadership: NO_RESPONSE, stores: unread })).join('\n')).toContain('4 not checked');
   });
@@ -127,7 +127,7 @@ describe('verifying a Redis repair', () => {
 
   it('is unknown for a server that is not in the cluster state', () => {
     const state = redis.buildRedisState([redis.server('redis-0')]);
-    for (const { class: cause } of REDIS.causes.filter((one) => one.class !== 'slots-lost'))
+    for (const { id: cause } of REDIS.modes.filter((one) => one.id !== 'slots-lost'))
       expect([cause, verify(REDIS, state, cause, 'redis-9').verdict]).toEqual([cause, 'unknown']);
   });
 

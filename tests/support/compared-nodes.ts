@@ -1,14 +1,15 @@
 import pLimit from 'p-limit';
 import { buildDiffCall, buildFactCall, type Comparison, setPeerCheck } from '../../src/domain/drift/comparison.js';
 import { redact } from '../../src/domain/text/redact.js';
+import { openDrift } from '../../src/drift/open.js';
 import type { FactId } from '../../src/drift/snapshot/snapshot.js';
 import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
-import { withDrift } from '../../src/drift/with-drift.js';
 import { openFolder } from '../../src/evidence/folder.js';
 import type { Host } from '../../src/host/host.js';
-import type { NodeDescription } from '../../src/subject/capabilities/node-descriptions.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
+import type { NodeDescription } from '../../src/subject/members.js';
 import type { SubjectObserver } from '../../src/subject/observer.js';
-import type { Subject } from '../../src/subject/protocol.js';
+import { definePlugin } from './diagnosis.js';
 import { until } from './until.js';
 
 export interface ComparedNodesOptions {
@@ -24,7 +25,7 @@ export interface ComparedNodesOptions {
  * says which nodes are up.
  */
 export interface ComparedNodes {
-  readonly subject: Subject<unknown>;
+  readonly subject: ServiceDefinition<unknown>;
   /** Reports every node as healthy, and waits until Medic has taken a snapshot of each node's files and settings. */
   takeSnapshots(): Promise<void>;
   /** Returns how a node differs from its healthy snapshot, with secrets redacted. */
@@ -42,25 +43,14 @@ export interface ComparedNodes {
 
 export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOptions): ComparedNodes {
   let down: string | null = null;
-  const subject: Subject<unknown> = {
-    name: 'app',
-    ...{ checks: [], causes: [], actions: [], commandClassifiers: [], httpClassifiers: [], rules: [] },
-    rulesVersion: '1',
-    promptContext: '',
-    quorum: () => {
-      throw new Error('a comparison needs no quorum');
-    },
-    identity: () => [],
-    summary: () => [],
-    describeNodes: () => nodes.map((node) => ({ ...node, isUp: node.name !== down })),
-  };
+  const subject = definePlugin({ describeNodes: () => nodes.map((node) => ({ ...node, isUp: node.name !== down })) });
   const observer = {
     observe: async () => ({}),
     http: http ?? (async () => ({ status: null, body: '', node: null })),
     close: async () => {},
   };
   const objects = openFolder(dir);
-  const open = withDrift(
+  const open = openDrift(
     { subject, observer, hosts, endpoints: () => ({}) },
     { objects, secrets: [], watch: { sampleMs: 5_000 }, limit: pLimit(2), now: Date.now, warn: () => {} },
   );

@@ -171,7 +171,7 @@ function buildEvidenceBodies(activity: RecordedActivity): (readonly [EvidenceId,
   if (activity.name === 'lookAtPicture') return [[id, serializeStateAt(buildDeadStoreState(), activity.askedAt)]];
   const { call } = getActivityResult<Evidence>(activity) ?? { call: null };
   if (call?.kind !== 'shell') return call?.kind === 'http' && call.api === 'pd' ? [[id, '{}']] : [];
-  const processStatus = buildDeadStoreState().vitals.stores[0]?.witness;
+  const processStatus = buildDeadStoreState().health.stores[0]?.witness;
   const isInspect = call.command.startsWith('labctl inspect');
   const body =
     isInspect && processStatus?.known

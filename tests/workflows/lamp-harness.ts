@@ -10,10 +10,11 @@ import type { Inverse } from '../../src/domain/approval/proposal.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { openFolder } from '../../src/evidence/folder.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
-import { type PreparedPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
+import { contributePlaybooks, type PreparedPlaybook } from '../../src/playbooks/actions.js';
 import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { SelfScope } from '../../src/policy/classifiers/self.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
+import { defineService, extendService } from '../../src/subject/definition.js';
 import { createLampContext, type Lamp } from '../activities/lamp-subject.js';
 import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
 import { type AllActivities, createActivityCalls, createMockActivities } from './ticket-double.js';
@@ -130,8 +131,10 @@ function createSubjectContext(house: LampHarness, folder: string): SubjectContex
   const [switchOn] = context.subject.actions;
   if (!switchOn) throw new Error('the lamp has no switch');
   const action = { ...switchOn, name: 'start-store', inverse: () => house.inverse, timeoutMs: 20_000 };
-  const known = { ...context.subject, name: 'tikv', actions: [action], getParameters: () => ({ host: 'house' }) };
-  const subject = withPlaybooks(known, house.playbooks);
+  const known = defineService('tikv', [
+    { ...context.subject.contributions[0], actions: [action], getParameters: () => ({ host: 'house' }) },
+  ]);
+  const subject = extendService(known, contributePlaybooks(house.playbooks, known));
   // Policy rejects a cluster state that is more than a few sample intervals old. Use a long interval, so that this does
   // not happen on a slow machine.
   return { ...context, subject, watch: { ...context.watch, sampleMs: 10_000 } } as SubjectContext;

@@ -4,7 +4,7 @@ import { createRedactor, type Redactor } from '../../../src/checks/redactor.js';
 import { createSampler, type Sampler } from '../../../src/checks/sampler.js';
 import type { PlannedSource } from '../../../src/checks/sources/plan.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../../src/subject/members.js';
 import type { OpenSubject } from '../../../src/subject/type.js';
 import { getSubjectType } from '../../../subjects/registry.js';
 import {

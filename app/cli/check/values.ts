@@ -4,7 +4,7 @@ import { listValues } from '../../../src/checks/list-values.js';
 import { EVERYTHING } from '../../../src/checks/sources/parse-body.js';
 import { listSourceUses } from '../../../src/checks/sources/plan.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../../src/subject/members.js';
 import { EXIT } from '../exit-codes.js';
 import { printJson, type Screen } from '../screen.js';
 import {

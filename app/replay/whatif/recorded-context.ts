@@ -1,12 +1,13 @@
 import type { SubjectContext } from '../../../activities/subject-context.js';
+import { contributeChecks } from '../../../src/checks/contribution.js';
 import { getChecksState } from '../../../src/checks/outcome.js';
-import { withChecks } from '../../../src/checks/subject.js';
-import { type WithDiffApi, withDiffApi } from '../../../src/drift/diff-api.js';
+import { contributeDiff, type WithDiffApi } from '../../../src/drift/diff-api.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
+import { contributeSource } from '../../../src/source/contribution.js';
 import type { WithDeploymentState } from '../../../src/source/deployed.js';
-import { withSource } from '../../../src/source/subject.js';
+import { extendService, parseState } from '../../../src/subject/definition.js';
+import { contributePods } from '../../../subjects/shared/pods/contribution.js';
 import type { WithPods } from '../../../subjects/shared/pods/state.js';
-import { withPods } from '../../../subjects/shared/pods/subject.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { type WithRecordedPlaybooks, withBuiltInPlaybooks } from '../../config/playbooks.js';
 import { loadRecordedType } from '../recorded-type.js';
@@ -28,17 +29,23 @@ export async function openRecordedContext({
   times,
   service,
 }: RecordedContextOptions): Promise<SubjectContext> {
-  const seen: WithDeploymentState & WithRecordedPlaybooks & WithDiffApi & Partial<WithPods> = JSON.parse(stateJson);
   const type = await loadRecordedType(service);
+  const seen = parseState(await type.describe(), stateJson) as WithDeploymentState &
+    WithRecordedPlaybooks &
+    WithDiffApi &
+    Partial<WithPods>;
   const open = await type.openRecorded(seen);
   const checks = getChecksState(seen);
-  const own = seen.kubernetes ? withPods(open.subject, () => seen as WithPods) : open.subject;
-  const checked = checks ? withChecks(own, checks) : own;
-  const subject = seen.deployed ? withSource(checked, seen.deployed.source.deploy) : checked;
-  const equipped = await withBuiltInPlaybooks(subject, type.name, seen);
+  const subject = extendService<unknown, WithPods & WithDeploymentState>(
+    open.subject,
+    ...(seen.kubernetes ? [contributePods(open.subject, () => seen as WithPods)] : []),
+    ...(checks ? [contributeChecks(checks, open.subject)] : []),
+    ...(seen.deployed ? [contributeSource(seen.deployed.source.deploy)] : []),
+    ...(seen.hasDiffApi ? [contributeDiff()] : []),
+  );
   return {
     ...open,
-    subject: seen.hasDiffApi ? withDiffApi(equipped) : equipped,
+    subject: await withBuiltInPlaybooks(subject, type.name, seen),
     reasoner: FAILING_REASONER,
     watch: { ...type.watch.real, sampleMs: times.proof.sampleMs },
     times,

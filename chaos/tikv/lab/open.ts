@@ -4,7 +4,8 @@ import { createStoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { createLocalHost } from '../../../src/host/local.js';
-import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import { extendService } from '../../../src/subject/definition.js';
+import type { NodeDescription } from '../../../src/subject/members.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
 import {
@@ -61,7 +62,10 @@ export function openLab(
     isOnDemand,
   });
   return {
-    subject: { ...TIKV, describeNodes: (state) => describeLabNodes(state, { dir: resolve(dir), host, inventory }) },
+    subject: extendService(TIKV, {
+      name: 'lab',
+      describeNodes: (state) => describeLabNodes(state, { dir: resolve(dir), host, inventory }),
+    }),
     observer: {
       ...observer,
       http: async (call, signal) => (call.api === 'tidb' ? NO_TIDB : observer.http(call, signal)),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { openHosts } from '../../../app/config/hosts.js';
 import { getDifferenceKey } from '../../../src/domain/drift/comparison.js';
-import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../../src/subject/members.js';
 import { type ComparedNodes, openComparedNodes } from '../../../tests/support/compared-nodes.js';
 import { getSharingSshConfigPath } from '../../machines/access.js';
 import { runInMachine } from '../../machines/machine-exec.js';

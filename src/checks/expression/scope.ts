@@ -1,4 +1,4 @@
-import type { SubjectNode } from '../../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../subject/members.js';
 import type { SourceReading } from '../sources/reading.js';
 import { isMapping, Metric, Unknown } from './value.js';
 

@@ -1,4 +1,4 @@
-import type { SubjectNode } from '../../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../subject/members.js';
 import { type Check, type CheckSet, coversNode, findVariant, type Source } from '../definition.js';
 import type { SourceNeeds } from './parse-body.js';
 

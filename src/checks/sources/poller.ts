@@ -1,7 +1,7 @@
 import pLimit, { type LimitFunction } from 'p-limit';
 import type { Target } from '../../domain/ids.js';
 import type { Pacer } from '../../host/pacer.js';
-import type { SubjectNode } from '../../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../subject/members.js';
 import { findVariant, type RequestVariant } from '../definition.js';
 import { listReadTargets, type PlannedSource } from './plan.js';
 import type { ReadRequest } from './read.js';

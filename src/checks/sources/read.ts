@@ -11,7 +11,7 @@ import { createOwnHost, OWN_HOST } from '../../host/own-host.js';
 import { responsiveNow, withTimeout } from '../../host/responsive-clock.js';
 import type { SelfScope } from '../../policy/classifiers/self.js';
 import type { ClassificationRules } from '../../policy/classify.js';
-import type { SubjectNode } from '../../subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../subject/members.js';
 import type { HttpResult } from '../../subject/observer.js';
 import type { OpenSubject } from '../../subject/type.js';
 import { buildPromQuery } from '../../tools/prometheus.js';

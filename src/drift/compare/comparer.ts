@@ -1,6 +1,6 @@
 import { type Comparison, type Difference, getDifferenceKey, type Hunk } from '../../domain/drift/comparison.js';
 import type { Target } from '../../domain/ids.js';
-import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../subject/members.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
 import { type ErrorOptions, listErrors } from '../snapshot/errors.js';
 import { parseSpaceUsers } from '../snapshot/host-facts.js';

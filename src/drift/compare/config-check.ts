@@ -4,7 +4,7 @@ import { shortenLine } from '../../domain/drift/recorded.js';
 import { redact } from '../../domain/text/redact.js';
 import { runAndCollect } from '../../host/collect.js';
 import { quote } from '../../host/quote.js';
-import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../subject/members.js';
 import type { CollectDeps } from '../snapshot/collect.js';
 import { getFact, type Snapshot } from '../snapshot/snapshot.js';
 

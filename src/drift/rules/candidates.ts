@@ -3,7 +3,7 @@ import { describeChange } from '../../domain/changes/describe.js';
 import { buildDiffCall, buildFactCall } from '../../domain/drift/comparison.js';
 import type { RecordedComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
-import type { CandidateCause, RepairPlan } from '../../subject/diagnosis-rule.js';
+import type { CandidateCause, RepairPlan } from '../../subject/candidate.js';
 import { isInert } from '../compare/hunks.js';
 import { describeLink, describeRelated, describeSuspect, getCauseClass } from './describe.js';
 import type { Suspect } from './explain.js';

@@ -4,7 +4,7 @@ import { redact } from '../../domain/text/redact.js';
 import { explainMissingExitCode, runAndCollect } from '../../host/collect.js';
 import type { Host } from '../../host/host.js';
 import { parseAddress } from '../../subject/address.js';
-import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../subject/members.js';
 import type { HttpResult, SubjectObserver } from '../../subject/observer.js';
 import {
   describeClock,

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { FactKind, SpaceUser } from '../../domain/drift/comparison.js';
-import type { NodeRunner } from '../../subject/capabilities/node-descriptions.js';
+import type { NodeRunner } from '../../subject/members.js';
 import type { Records } from './records.js';
 import { CHURNING_NAME, isBelow } from './snapshot.js';
 

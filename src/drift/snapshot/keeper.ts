@@ -1,6 +1,6 @@
 import type { Target } from '../../domain/ids.js';
 import type { CheckResult } from '../../domain/monitor/violation.js';
-import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../subject/members.js';
 import type { LogMark } from './errors.js';
 import type { Snapshot } from './snapshot.js';
 import { advanceBaseline, type BaselineStore } from './store.js';

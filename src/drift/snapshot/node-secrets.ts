@@ -1,7 +1,7 @@
 import pTimeout from 'p-timeout';
 import type { Target } from '../../domain/ids.js';
 import { listSecretValues } from '../../domain/text/redact.js';
-import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../subject/members.js';
 import type { ManagerReport } from './process-facts.js';
 import type { Records } from './records.js';
 

@@ -1,5 +1,5 @@
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { RuntimeSettings } from '../../subject/capabilities/node-descriptions.js';
+import type { RuntimeSettings } from '../../subject/members.js';
 import type { HttpResult } from '../../subject/observer.js';
 import type { Fact } from './host-facts.js';
 import { redactValue } from './secrets.js';

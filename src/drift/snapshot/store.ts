@@ -2,7 +2,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { getDifferenceKey } from '../../domain/drift/comparison.js';
 import type { Target } from '../../domain/ids.js';
 import type { ObjectStore } from '../../evidence/object-store.js';
-import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../subject/members.js';
 import { isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
 import { redactStored } from './stored-masks.js';
 

@@ -6,7 +6,7 @@ import { buildDiffCall, DIFF_API } from '../../domain/drift/comparison.js';
 import { getComparison, type Responses } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
 import type { Violation } from '../../domain/monitor/violation.js';
-import type { Subject } from '../../subject/protocol.js';
+import type { ServiceDefinition } from '../../subject/definition.js';
 import { getLatestEvidence } from './facts.js';
 import type { Hypotheses } from './hypotheses.js';
 import { hasTurnsToSpare } from './queries.js';
@@ -23,7 +23,7 @@ export interface ComparedNodes {
 }
 
 export function chooseNodesToCompare<P>(
-  { tools, nodes }: Pick<Subject<P>, 'tools' | 'nodes'>,
+  { tools, nodes }: Pick<ServiceDefinition<P>, 'tools' | 'nodes'>,
   state: P,
   { target, symptoms }: { readonly target: Target | null; readonly symptoms: readonly Violation[] },
 ): ComparedNodes {

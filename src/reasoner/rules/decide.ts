@@ -4,8 +4,8 @@ import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { serializeCall } from '../../domain/diagnosis/query.js';
 import type { PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { type EvidenceId, msBetween, type Target } from '../../domain/ids.js';
-import type { Playbook } from '../../subject/capabilities/playbooks.js';
-import type { CandidateOutcome, RepairPlan } from '../../subject/diagnosis-rule.js';
+import type { CandidateOutcome, RepairPlan } from '../../subject/candidate.js';
+import type { Playbook } from '../../subject/operations.js';
 import type { Hypotheses, ScoredCause } from './hypotheses.js';
 import { hasTurnsToSpare, requeryCandidate } from './queries.js';
 

@@ -14,8 +14,8 @@ import {
   type Suspect,
 } from '../../drift/rules/explain.js';
 import type { Action } from '../../subject/action.js';
-import type { Playbook } from '../../subject/capabilities/playbooks.js';
-import type { CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
+import type { CandidateCause, Facts } from '../../subject/candidate.js';
+import type { Playbook } from '../../subject/operations.js';
 import { type ComparedNodes, listComparisons } from './compared-nodes.js';
 import { chooseRepairPlan } from './decide.js';
 import { assessCandidates, type Hypotheses, type ScoredCause } from './hypotheses.js';

@@ -1,17 +1,17 @@
 import type { Violation } from '../../domain/monitor/violation.js';
-import type { CandidateCause } from '../../subject/diagnosis-rule.js';
-import type { Subject } from '../../subject/protocol.js';
+import type { CandidateCause } from '../../subject/candidate.js';
+import type { ServiceDefinition } from '../../subject/definition.js';
+import { listCandidates } from '../../subject/diagnosis.js';
 import { MIN_CONFIDENCE_GAP } from './decide.js';
 import type { Hypotheses } from './hypotheses.js';
-import { findMatchingRule } from './matching.js';
 import { listCandidateQueries } from './queries.js';
 
 /**
  * The parts of a service's definition that concern repairs by scaling or rebalancing. `actions` identifies those
  * repairs, and `upstream` gives the causes that must be ruled out before one is used.
  */
-export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
-  readonly actions?: readonly Pick<Subject<never>['actions'][number], 'name' | 'capacity'>[];
+export type RepairCatalogue = Partial<Pick<ServiceDefinition<never>, 'upstream'>> & {
+  readonly actions?: readonly Pick<ServiceDefinition<never>['actions'][number], 'name' | 'capacity'>[];
 };
 
 /**
@@ -67,19 +67,14 @@ const isSupported = <P>({ assessment }: Hypotheses<P>[number]): boolean => asses
  * cause.
  */
 export function listExpectedCauseQueries<P>(
-  subject: Pick<Subject<P>, 'rules'> & RepairCatalogue,
+  subject: ServiceDefinition<P>,
   {
     violations,
     clusterState,
     expects,
   }: { readonly violations: readonly Violation[]; readonly clusterState: P; readonly expects: string },
 ): readonly CandidateCause<P>['queries'][number][] | null {
-  const followed = findMatchingRule(subject.rules, violations);
-  if (!followed) return null;
-  const first = prioritizeExpectedCause(
-    followed.rule.candidates(followed.target, clusterState, violations),
-    expects,
-    subject,
-  );
+  const candidates = listCandidates({ service: subject, state: clusterState, violations });
+  const first = prioritizeExpectedCause(candidates, expects, subject);
   return first && listCandidateQueries(first);
 }

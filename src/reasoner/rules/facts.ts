@@ -2,7 +2,7 @@ import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import { type Call, serializeCall } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../domain/ids.js';
-import type { Facts, QueryResponse } from '../../subject/diagnosis-rule.js';
+import type { Facts, QueryResponse } from '../../subject/candidate.js';
 import type { ReasonerTools } from '../reasoner.js';
 
 /**

@@ -1,7 +1,7 @@
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import type { EvidenceId } from '../../domain/ids.js';
-import type { Assessment, CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, Facts } from '../../subject/candidate.js';
 
 /** A candidate cause and its assessment. */
 export interface ScoredCause<P> {
@@ -12,8 +12,16 @@ export interface ScoredCause<P> {
 /** The possible causes that a diagnosis rule lists, in the same order, each with its assessment. */
 export type Hypotheses<P> = readonly ScoredCause<P>[];
 
+/** The most confidence that a hypothesis gets if it only restates a failing check while a deeper cause is supported. */
+const MAX_SYMPTOM_CONFIDENCE = 0.5;
+
 export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {
-  return candidates.map((candidate) => ({ candidate, assessment: candidate.assess(facts) }));
+  const all = candidates.map((candidate) => ({ candidate, assessment: candidate.assess(facts) }));
+  if (!all.some(({ candidate, assessment }) => !candidate.isSymptom && assessment.status === 'supported')) return all;
+  return all.map(({ candidate, assessment }) => {
+    const confidence = Math.min(assessment.confidence, candidate.isSymptom ? MAX_SYMPTOM_CONFIDENCE : 1);
+    return { candidate, assessment: { ...assessment, confidence } };
+  });
 }
 
 /** Converts the assessed causes into hypothesis updates for the ticket, dropping citations of unknown evidence IDs. */

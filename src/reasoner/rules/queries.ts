@@ -2,7 +2,7 @@ import { isNotAvailable } from '../../domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { type Call, serializeCall } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
-import type { CandidateCause } from '../../subject/diagnosis-rule.js';
+import type { CandidateCause } from '../../subject/candidate.js';
 import { listFreshEvidence } from './facts.js';
 import { hasActed } from './has-acted.js';
 import type { Hypotheses } from './hypotheses.js';

@@ -1,6 +1,6 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/candidate.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildLimitsQuery, buildNodeStatusQuery } from '../services.js';
 import {

@@ -55,14 +55,14 @@ export const evictionCheck: RedisHealthCheck = {
   explains: ['settings-differ'],
   use: 'files',
   check: ({ servers }) =>
-    checkEach('keeps-keys', servers, ({ name, info, lately, changes }) => {
-      if (!info.known || lately === null) return unknownWithout(info);
+    checkEach('keeps-keys', servers, ({ name, info, recent, changes }) => {
+      if (!info.known || recent === null) return unknownWithout(info);
       const { policy, maxBytes } = info.value.memory;
       const isCache = policy.startsWith('allkeys') && !changes.some((change) => change.name === 'maxmemory');
-      if (lately.evictedKeys === 0 || isCache) return PASSED;
+      if (recent.evictedKeys === 0 || isCache) return PASSED;
       return broken(
         'high',
-        `${name} evicted ${lately.evictedKeys} keys: maxmemory of ${formatBytes(maxBytes)} is not enough (${policy})`,
+        `${name} evicted ${recent.evictedKeys} keys: maxmemory of ${formatBytes(maxBytes)} is not enough (${policy})`,
       );
     }),
 };

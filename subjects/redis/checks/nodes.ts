@@ -119,11 +119,11 @@ export const acceptsClientsCheck: RedisHealthCheck = {
   explainsUnknown: true,
   check: ({ servers }) =>
     checkEach('takes-clients', servers, (server) => {
-      const { name, info, lately } = server;
+      const { name, info, recent } = server;
       if (isAtClientLimit(server)) return broken('high', `${name} is not accepting new clients`);
       if (!info.known) return unknownWithout(info);
       const { connected, max } = info.value.clients;
-      const refused = lately?.rejectedClients ?? 0;
+      const refused = recent?.rejectedClients ?? 0;
       if (refused > 0)
         return broken('high', `${name} rejected ${refused} clients: ${connected} connected, limit ${max ?? 'unknown'}`);
       return PASSED;

@@ -92,10 +92,10 @@ export const fullSyncLoopCheck: RedisHealthCheck = {
           source,
         })),
       ({ source }) => {
-        const { name, info, lately } = source;
-        if (!info.known || lately === null) return unknownWithout(info);
+        const { name, info, recent } = source;
+        if (!info.known || recent === null) return unknownWithout(info);
         if (!isInResyncLoop(state, source)) return PASSED;
-        return broken('high', `${name} recently served ${lately.fullSyncs} full syncs to replicas`);
+        return broken('high', `${name} recently served ${recent.fullSyncs} full syncs to replicas`);
       },
     ),
 };

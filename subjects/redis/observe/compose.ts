@@ -141,7 +141,7 @@ function chooseClusterState(nodes: readonly DiscoveredNode[]): RedisState['clust
 }
 
 function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
-  const { name, address, info, before, lately, settings, changes, clusterView, largestClients } = node;
+  const { name, address, info, before, recent, settings, changes, clusterView, largestClients } = node;
   const upstream = getUpstreamAddress(node, found.getReportedPrimary);
   const set = found.sets.get(name) ?? name;
   const processStatus = found.statusOf(name);
@@ -153,7 +153,7 @@ function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
     reach,
     info: reach.known ? info : reach,
     before,
-    lately,
+    recent,
     settings,
     changes,
     witness: processStatus,

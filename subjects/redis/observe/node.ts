@@ -38,7 +38,7 @@ export interface NodeObservation {
   readonly before: ServerInfo | null;
   /** IDs of the replication streams that the node's data comes from. */
   readonly streams: readonly string[];
-  readonly lately: RecentCounters | null;
+  readonly recent: RecentCounters | null;
   readonly settings: Reading<Settings>;
   readonly changes: readonly SettingChange[];
   /** The primaries that the node monitors, if it is a Sentinel. */
@@ -109,7 +109,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
     const { cluster = null, clusterView } = fields.get('cluster_enabled') === '1' ? await observeCluster(signal) : {};
     return {
       info: known(info, seen()),
-      lately: trackCounters(info.runId, { atMs, counts: info.counts }),
+      recent: trackCounters(info.runId, { atMs, counts: info.counts }),
       cluster,
       clusterView,
       ...(shouldListClients(info) && { largestClients: await observeClients(signal) }),
@@ -184,7 +184,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
         runId,
         streams,
         info: silent,
-        lately: null,
+        recent: null,
         watched: silent,
         cluster: null,
         names: [],

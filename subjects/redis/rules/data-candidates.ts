@@ -1,7 +1,7 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { parseAddress } from '../../../src/subject/address.js';
-import type { CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { CandidateCause } from '../../../src/subject/candidate.js';
 import { open, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { clientBuffers } from '../checks/failure-modes/client-buffers.js';
 import { listModeCandidates } from '../checks/failure-modes/failure-mode.js';
@@ -44,7 +44,7 @@ function assessMemory(server: Server, state: RedisState): ServerSignal {
     ? `, which can evict only the ${expiring} of ${keys} keys with an expiry`
     : '';
   return {
-    isPresent: getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0,
+    isPresent: getWriteRefusal(server)?.kind === 'memory' || (server.recent?.evictedKeys ?? 0) > 0,
     description: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} of memory is in use, and maxmemory-policy is ${policy}${evictable}`,
   };
 }

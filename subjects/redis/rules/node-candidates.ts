@@ -1,6 +1,6 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import {
   assessCrashLoop,
   assessDead,

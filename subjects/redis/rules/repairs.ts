@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { RepairPlan } from '../../../src/subject/candidate.js';
 import { describeBufferLimit, type ReplicaBufferLimit } from '../state/buffer-limit.js';
 import { buildSettingTarget, getTargetServer, getTargetSetting } from '../state/changes.js';
 import { formatBytes } from '../state/format.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { CandidateCause } from '../../../src/subject/candidate.js';
 import { getProcessCommands } from '../processes.js';
 import {
   describeBufferLimit,
@@ -77,7 +77,7 @@ const withLastError = (candidate: RedisCandidate, replica: Target, state: RedisS
   },
 });
 
-const isRepeatingSyncs = (source: Server | null): boolean => (source?.lately?.fullSyncs ?? 0) > 1;
+const isRepeatingSyncs = (source: Server | null): boolean => (source?.recent?.fullSyncs ?? 0) > 1;
 
 /**
  * A buffer overflow is assumed once the bytes written per full sync reach this fraction of the buffer limit. The
@@ -97,7 +97,7 @@ function overflowsBuffer(source: Server): boolean {
 
 function describeSyncs(source: Server): string {
   const limit = getReplicaBufferLimit(source);
-  const syncs = `${source.name} recently served ${source.lately?.fullSyncs ?? 0} full syncs`;
+  const syncs = `${source.name} recently served ${source.recent?.fullSyncs ?? 0} full syncs`;
   if (!isRepeatingSyncs(source)) return syncs;
   return `${syncs} and received about ${formatBytes(getBytesPerSync(source))} of writes per sync; its client-output-buffer-limit for replicas is ${limit ? describeBufferLimit(limit) : 'unknown'}`;
 }
@@ -119,7 +119,7 @@ const hasReplicationPassword = ({ settings }: Server): string | undefined =>
 function explainAuthFailure(replica: Server, state: RedisState): string | null {
   const source = findUpstream(state, replica);
   if (!source || !isLinkDown(replica) || isInFullSync(state, replica) || isRepeatingSyncs(source)) return null;
-  const rejected = source.lately?.authFailures ?? 0;
+  const rejected = source.recent?.authFailures ?? 0;
   if (rejected === 0) return null;
   const passwords = { no: 'has no masterauth', yes: 'has masterauth set, possibly to the wrong password' };
   const password = passwords[hasReplicationPassword(replica) as 'yes' | 'no'] ?? 'cannot connect';

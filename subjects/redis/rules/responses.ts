@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
-import type { Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Facts } from '../../../src/subject/candidate.js';
 import { gatherNodeFacts, type NodeFacts } from '../../shared/processes/assess.js';
 import { getReportedLog } from '../../shared/processes/reported.js';
 import { getProcessCommands, getProcessManager } from '../processes.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { buildRedisCall } from '../commands.js';

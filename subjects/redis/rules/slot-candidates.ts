@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { CandidateCause } from '../../../src/subject/candidate.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { buildRedisCall } from '../commands.js';
 import { isResponding, isUnresponsive } from '../state/lookup.js';

@@ -37,8 +37,8 @@ export const describeBufferLimit = ({ hardBytes, softBytes, softSeconds }: Repli
  * Returns the bytes that a primary recently wrote to the replication stream, divided by the number of full syncs that
  * it served in the same period.
  */
-export const getBytesPerSync = ({ lately }: Server): number =>
-  Math.round((lately?.streamBytes ?? 0) / Math.max(1, lately?.fullSyncs ?? 0));
+export const getBytesPerSync = ({ recent }: Server): number =>
+  Math.round((recent?.streamBytes ?? 0) / Math.max(1, recent?.fullSyncs ?? 0));
 
 /** Redis's default hard limit. */
 const DEFAULT_HARD_BYTES = 256 * 1024 ** 2;

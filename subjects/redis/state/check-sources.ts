@@ -31,7 +31,7 @@ export function readServerSource(state: RedisState, name: Target): Reading<unkno
     clients: info.clients.connected,
     maxclients: info.clients.max ?? undefined,
     restarts: listEvents(state, 'restart', RESTART_WINDOW_MS).filter((event) => event.server === name).length,
-    readonlyErrors: server.lately?.refused.READONLY ?? 0,
+    readonlyErrors: server.recent?.refused.READONLY ?? 0,
     replicaLagBytes: Math.max(0, ...info.replicas.filter(isOnline).map(({ behindBytes }) => behindBytes)),
     ...describeFailover(state, server),
     ...(server.settings.known && describeSettings(state, server, server.settings.value)),

@@ -1,5 +1,5 @@
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
-import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../../src/subject/members.js';
 import { describeRunner } from '../../shared/processes/describe-runner.js';
 import { buildRedisCall } from '../commands.js';
 import type { RedisState, Sentinel, Server } from '../state.js';

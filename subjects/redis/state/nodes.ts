@@ -1,5 +1,5 @@
 import { getAddressParameters } from '../../../src/subject/address.js';
-import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../../src/subject/members.js';
 import type { RedisState, Server } from '../state.js';
 import { getLastInfo } from './lookup.js';
 

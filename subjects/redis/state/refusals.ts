@@ -19,10 +19,10 @@ export interface RefusedWrites {
  * if it accepts writes.
  */
 export function getWriteRefusal(server: Server): RefusedWrites | null {
-  const { info, lately, settings } = server;
+  const { info, recent, settings } = server;
   if (!info.known || info.value.role !== 'primary') return null;
   const { memory, persistence, goodReplicas } = info.value;
-  const got = lately?.refused;
+  const got = recent?.refused;
   const set = settings.known ? settings.value : {};
   const isFull = memory.maxBytes > 0 && memory.usedBytes >= memory.maxBytes && memory.policy === 'noeviction';
   if (got && got.OOM > 0 && memory.usedBytes < NEARLY_FULL_SHARE * memory.maxBytes)

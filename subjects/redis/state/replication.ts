@@ -69,7 +69,7 @@ export const SYNC_WINDOW_SAMPLES = 60;
 export function isInResyncLoop(state: RedisState, server: Server): boolean {
   const followers = listFollowers(state, server);
   const replicas = Math.max(1, followers.length, getLastInfo(server)?.replicas.length ?? 0);
-  if ((server.lately?.fullSyncs ?? 0) <= getLimits(state).fullSyncs * replicas) return false;
+  if ((server.recent?.fullSyncs ?? 0) <= getLimits(state).fullSyncs * replicas) return false;
   const stableMs = STABLE_SAMPLES * getSampleMs(state);
   const hasNewSync = listEvents(state, 'full-sync', stableMs).some((event) => event.server === server.name);
   return hasNewSync || followers.some(isLinkDown);

@@ -1,4 +1,4 @@
-import type { MissingSource } from '../../../src/subject/capabilities/status-reporting.js';
+import type { MissingSource } from '../../../src/subject/sources.js';
 import { listIfMissing, listIfMissingOnNodes } from '../../shared/verdicts/missing-sources.js';
 import type { RedisState } from '../state.js';
 

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/candidate.js';
 import { parseVolumes } from '../../shared/host-diagnostics/volume.js';
 import {
   assessCrashLoop,

@@ -1,5 +1,5 @@
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { MissingSource } from '../../../src/subject/capabilities/status-reporting.js';
+import type { MissingSource } from '../../../src/subject/sources.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { listIfMissingOnNodes } from '../../shared/verdicts/missing-sources.js';
 import type { ServiceNode, ServiceState } from '../state.js';

@@ -1,7 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { CauseClass, CheckVerdict } from '../../../src/subject/health-check.js';
+import type { FailureMode } from '../../../src/subject/failure-mode.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../verdicts/verdict.js';
 import { describePod, findPod, findWorkload } from './lookup.js';
+import { listPodCandidates } from './rules/candidates.js';
 import type { WithPods } from './state.js';
 
 const TITLES = {
@@ -39,8 +41,13 @@ function checkReady(state: WithPods, target: Target): CheckVerdict {
   return yes(own ? describePod(own) : `${target} was replaced, and all ${pods.length} pods are ready`);
 }
 
-export const POD_CAUSES: readonly CauseClass<WithPods>[] = Object.entries(TITLES).map(([name, title]) => ({
-  class: name,
+export const POD_MODES: readonly FailureMode<WithPods>[] = Object.entries(TITLES).map(([id, title]) => ({
+  id,
   title,
+  explains: 'any',
+  diagnose({ service, state, target }) {
+    const all = listPodCandidates(target, state, service.quorum(state));
+    return all[0]?.cause.class === id ? all : [];
+  },
   isGone: checkReady,
 }));

@@ -5,9 +5,11 @@ import type { Target } from '../../../src/domain/ids.js';
 import { mapReading } from '../../../src/domain/monitor/reading.js';
 import { createKubernetesClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
 import { parseAddress } from '../../../src/subject/address.js';
-import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import { attach } from '../../../src/subject/attach.js';
+import type { SubjectNode } from '../../../src/subject/members.js';
 import type { HttpResult } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import { contributePods } from './contribution.js';
 import { findPod, formatWorkload, listWorkloads } from './lookup.js';
 import { WORKLOADS_API } from './names.js';
 import { createPodWatcher, type PodDirectory } from './observe/directory.js';
@@ -18,7 +20,6 @@ import { buildPodReport } from './observe/report.js';
 import { executeRepair } from './repair/execute.js';
 import { parseRepairCall } from './repair/requests.js';
 import type { WithPods, Workload } from './state.js';
-import { withPods } from './subject.js';
 
 /** Timeout for each Kubernetes request during a sample, so that a hung API server cannot stall monitoring. */
 const SAMPLE_REQUEST_MS = 3_000;
@@ -64,22 +65,18 @@ export async function openInPods<P>(
     return executeRepair(repair, { ...context, workload, signal });
   }
 
-  return {
-    ...own,
+  return attach(own, {
     ...(own.hosts.size === 0 && { noHostReason: `${NOT_AVAILABLE}the nodes run in pods` }),
-    subject: withPods(own.subject, () => ticketState),
-    observer: {
-      ...own.observer,
-      async observe(tier, signal, proving) {
-        const workloads = await watcher.read(tier === 'placement', signal);
-        const ownState = await own.observer.observe(tier, signal, proving);
-        nodes = own.subject.nodes?.(ownState) ?? [];
-        const state = { ...(ownState as object), ...toState(workloads) };
-        if (tier === 'placement') ticketState = state;
-        return state;
-      },
-      http: (call, signal) => (call.api === WORKLOADS_API ? answer(call, signal) : own.observer.http(call, signal)),
+    contribution: contributePods(own.subject, () => ticketState),
+    async observe(tier, signal, proving) {
+      const workloads = await watcher.read(tier === 'placement', signal);
+      const ownState = await own.observer.observe(tier, signal, proving);
+      nodes = own.subject.nodes?.(ownState) ?? [];
+      const state = { ...(ownState as object), ...toState(workloads) };
+      if (tier === 'placement') ticketState = state;
+      return state;
     },
+    answer,
     getViewLink: (call) =>
       call.kind === 'http' && call.api === WORKLOADS_API && /^\/pods\/[\w.-]+$/.test(call.path)
         ? `kubectl describe --namespace ${namespace} ${call.path.slice(1)}`
@@ -89,7 +86,7 @@ export async function openInPods<P>(
       const [only, other] = nodes.filter((node) => pod !== undefined && findPodOf(node, watcher) === pod);
       return own.findNodeAt?.(address) ?? (only && !other ? only.name : null);
     },
-  };
+  });
 }
 
 const respond = (status: number, body: string): HttpResult => ({ status, body, node: null });

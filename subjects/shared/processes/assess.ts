@@ -1,7 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Instant, Target } from '../../../src/domain/ids.js';
 import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Assessment, CandidateOutcome, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateOutcome, Facts } from '../../../src/subject/candidate.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
 import { getProcessCondition, isFailingToStart, type ProcessCondition } from './condition.js';
 import { type Clue, quoteExitReason } from './exit-reason.js';

@@ -1,4 +1,4 @@
-import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../../src/subject/members.js';
 import type { Service } from './manager.js';
 
 /** Describes where and how a service runs, for use by `medic diff`. */

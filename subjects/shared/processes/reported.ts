@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
-import type { Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Facts } from '../../../src/subject/candidate.js';
 import type { LogTail, ProcessManager, ProcessQueryResult } from './manager.js';
 import type { ProcessStatus } from './status.js';
 

@@ -1,5 +1,5 @@
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { Assessment } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment } from '../../../src/subject/candidate.js';
 
 /**
  * IDs of the evidence for and against a cause. The ID is `null` for a query that has not run yet, and is then left out

@@ -1,7 +1,7 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { MissingSource } from '../../../src/subject/capabilities/status-reporting.js';
+import type { MissingSource } from '../../../src/subject/sources.js';
 
 /**
  * Lists a data source as missing if any of its readings is unknown. Returns one entry in that case, and an empty list

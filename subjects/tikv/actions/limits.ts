@@ -23,7 +23,7 @@ export const restoreLimit: Action<TikvState> = {
   precondition: (state, target) => checkLimit(state, target, (value) => value === 0),
   call: (target) => buildSetLimitCall(target, isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 0),
   inverse: (state, target) => {
-    const old = (isLimit(target) && getScheduleLimit(state.vitals.scheduling, target)) || 0;
+    const old = (isLimit(target) && getScheduleLimit(state.health.scheduling, target)) || 0;
     return { kind: 'restore', describe: `set ${target} to ${old}`, call: buildSetLimitCall(target, old) };
   },
   isDone: (state, target) => checkLimit(state, target, (value) => value > 0),
@@ -65,7 +65,7 @@ const buildSetLimitCall = (name: string, value: number): HttpCall =>
 
 function checkLimit(state: TikvState, target: Target, predicate: (value: number) => boolean): CheckVerdict {
   if (!isLimit(target)) return no(`${target} is not a limit that Medic can restore`);
-  const value = getScheduleLimit(state.vitals.scheduling, target);
+  const value = getScheduleLimit(state.health.scheduling, target);
   if (value === null) return unknown(`the current value of ${target} is not known`);
   return predicate(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
 }

@@ -64,7 +64,7 @@ function buildSchedulerRollback(target: string): Inverse {
   return { kind: 'restore', describe: `add ${target} again`, call: buildPdMutation('POST', '/schedulers', body) };
 }
 
-function checkSchedulerPresent({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
+function checkSchedulerPresent({ health: { scheduling } }: TikvState, target: string): CheckVerdict {
   const foreign = listForeignSchedulers(scheduling);
   if (foreign === null) return unknown("PD's schedulers are not known");
   const ofStore = parseStoreScheduler(target);
@@ -77,7 +77,7 @@ function checkSchedulerPresent({ vitals: { scheduling } }: TikvState, target: st
     : no(`PD has no ${target}`);
 }
 
-function isPaused({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
+function isPaused({ health: { scheduling } }: TikvState, target: string): CheckVerdict {
   const { paused } = scheduling;
   if (!paused.known) return unknown("PD's paused schedulers are not known");
   const is = target === 'all' ? paused.value.length > 0 : paused.value.includes(target);

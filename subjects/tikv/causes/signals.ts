@@ -62,10 +62,10 @@ export function checkHeartbeatSinceStart(state: TikvState, name: Target): CheckV
 export function checkPdServing(state: TikvState): CheckVerdict {
   const changed = describeClusterIdChange(state);
   if (changed !== null) return no(changed);
-  const { leadership } = state.vitals;
+  const { leadership } = state.health;
   const { voters, need } = getPdMajority(state);
   const count = listMembersInQuorum(state).length;
-  const unchecked = state.vitals.pd.filter(isUnchecked).length;
+  const unchecked = state.health.pd.filter(isUnchecked).length;
   if (count < need && count + unchecked >= need)
     return unknown(`${unchecked} of ${voters.length} PD members could not be checked`);
   if (!leadership.known) return no(`Medic cannot read from PD: ${leadership.reason}`);

@@ -73,7 +73,7 @@ export function checkSlowScoreNormal(state: TikvState, store: Target): CheckVerd
 
 /** Checks that the store is not slower than the others. A store that serves no regions is not compared and passes. */
 export function checkStoreLatency(state: TikvState, store: Target): CheckVerdict {
-  if (!state.vitals.probe.known) return unknown(`the client probe has no result: ${state.vitals.probe.reason}`);
+  if (!state.health.probe.known) return unknown(`the client probe has no result: ${state.health.probe.reason}`);
   const service = getStoreLatency(state, store);
   if (!service?.isSlow) return yes(`${store} is no slower than the other stores`);
   return no(
@@ -98,7 +98,7 @@ export function hasSpace(state: TikvState, name: Target): CheckVerdict {
   return ratio >= getMinFreeRatio(state) ? yes(message) : no(message);
 }
 
-export function checkNoForeignScheduler({ vitals: { scheduling } }: TikvState): CheckVerdict {
+export function checkNoForeignScheduler({ health: { scheduling } }: TikvState): CheckVerdict {
   const foreign = listForeignSchedulers(scheduling);
   if (foreign === null) return unknown("PD's schedulers are not known");
   return foreign.length === 0

@@ -27,7 +27,7 @@ export const storeHasSpaceCheck: HealthCheck<TikvState> = {
   use: 'evidence',
   optional: true,
   check: (state) =>
-    checkEach('store-has-space', state.vitals.stores, (store) => {
+    checkEach('store-has-space', state.health.stores, (store) => {
       const pdView = getPdStoreView(state, store);
       if (pdView.kind === 'unlisted') return PASSED;
       return pdView.kind === 'listed' ? checkFreeSpace(store.name, pdView.store, state) : UNKNOWN;
@@ -35,7 +35,7 @@ export const storeHasSpaceCheck: HealthCheck<TikvState> = {
 };
 
 function checkLeaderBalance(state: TikvState): Finding {
-  const opinions = state.vitals.stores
+  const opinions = state.health.stores
     .filter((store) => !isTiFlashStore(store))
     .map((store) => getPdStoreView(state, store));
   const counts = opinions.flatMap((pdView) => (pdView.kind === 'listed' ? [pdView.store.leaders] : []));

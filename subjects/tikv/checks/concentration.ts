@@ -46,7 +46,7 @@ export const leadersSpreadCheck: HealthCheck<TikvState> = {
 };
 
 function checkLeaderSpread(state: TikvState): Finding {
-  const stores = state.vitals.stores.filter((store) => !isTiFlashStore(store));
+  const stores = state.health.stores.filter((store) => !isTiFlashStore(store));
   const listed: { readonly name: string; readonly opinion: Extract<PdStoreView, { kind: 'listed' }> }[] = [];
   for (const store of stores) {
     const opinion = getPdStoreView(state, store);
@@ -81,8 +81,8 @@ function checkLeaderSpread(state: TikvState): Finding {
  * Checks whether the configuration explains why one store holds most of the leaders. With one replica, each store leads
  * every region it holds. Placement rules may also allow only one store to lead.
  */
-function isConcentrationIntended({ vitals }: TikvState, up: readonly PdStore[]): boolean {
-  const replicaRules = vitals.scheduling.copies;
+function isConcentrationIntended({ health }: TikvState, up: readonly PdStore[]): boolean {
+  const replicaRules = health.scheduling.copies;
   if (!replicaRules?.known) return false;
   const { mostVoters, leadersOn } = replicaRules.value;
   return (

@@ -14,10 +14,10 @@ export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
   use: 'files',
   optional: true,
   check(state) {
-    const { majorityLoss: loss, vitals } = state;
+    const { majorityLoss: loss, health } = state;
     // This check has no result if PD cannot be read or the regions of the down stores cannot all be counted. Other
     // checks already report the unreadable PD and the down stores.
-    if (!vitals.leadership.known || loss?.known === false || (loss?.value.isPartial && loss.value.regions === 0))
+    if (!health.leadership.known || loss?.known === false || (loss?.value.isPartial && loss.value.regions === 0))
       return { invariant: NAME, known: false, broken: [], explained: true, unavailable: true };
     const isLost = loss !== undefined && loss.value.regions > 0;
     return { invariant: NAME, known: true, broken: isLost ? [describeLoss(state, loss.value)] : [] };

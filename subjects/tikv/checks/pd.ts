@@ -15,7 +15,7 @@ export const pdMembersCheck: HealthCheck<TikvState> = {
   use: 'files',
   optional: true,
   check: (state) =>
-    checkEach('pd-members', state.vitals.pd, (member) => (isGroupDown(state) ? UNKNOWN : checkMember(member, state))),
+    checkEach('pd-members', state.health.pd, (member) => (isGroupDown(state) ? UNKNOWN : checkMember(member, state))),
 };
 
 /**
@@ -52,7 +52,7 @@ export const pdClusterIdCheck: HealthCheck<TikvState> = {
 };
 
 function checkClusterId(state: TikvState): Finding {
-  if (!state.vitals.leadership.known) return UNKNOWN;
+  if (!state.health.leadership.known) return UNKNOWN;
   const changed = describeClusterIdChange(state);
   return changed === null ? PASSED : broken('critical', changed);
 }
@@ -66,8 +66,8 @@ function isGroupDown(state: TikvState): boolean {
   return voters.length - countUnresponsive(state) < need;
 }
 
-const countUnresponsive = ({ vitals }: TikvState): number =>
-  vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value)).length;
+const countUnresponsive = ({ health }: TikvState): number =>
+  health.pd.filter(({ reach }) => reach.known && !isResponding(reach.value)).length;
 
 function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Finding {
   if (isUnavailable(reach) && quorum.known)
@@ -78,7 +78,7 @@ function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Findi
 }
 
 function checkPdQuorum(state: TikvState): Finding {
-  const { leadership, pd } = state.vitals;
+  const { leadership, pd } = state.health;
   const { voters, need } = getPdMajority(state);
   const inQuorum = listMembersInQuorum(state).length;
   if (inQuorum >= need && leadership.known) return PASSED;
@@ -103,12 +103,12 @@ function checkPdQuorum(state: TikvState): Finding {
 
 /** Checks whether a leader election may still be in progress. PD cannot be read until the new leader takes over. */
 function isElecting(state: TikvState): boolean {
-  const { leaderlessSince } = state.vitals.trends;
+  const { leaderlessSince } = state.health.trends;
   return leaderlessSince !== undefined && getAgeMs(state, leaderlessSince) <= getTimings(state).pdTakeoverMs;
 }
 
 function checkPdLeader(state: TikvState): Finding {
-  const { leadership } = state.vitals;
+  const { leadership } = state.health;
   if (!leadership.known) return UNKNOWN;
   const { leader, etcdLeader } = leadership.value;
   if (leader === null && isElecting(state)) return UNKNOWN;

@@ -33,7 +33,7 @@ export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
   check: (state) =>
     withOldestReadingTime(
       buildCheck('regions-have-leader', null, checkRegionLeaders(state)),
-      state.vitals.regions.total,
+      state.health.regions.total,
     ),
 };
 
@@ -56,7 +56,7 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
   check: (state) => {
     const whole = buildCheck('regions-no-pending-peer', null, checkPeerCount(state, 'pendingPeer', 'medium'));
     const found = ignoreBriefPendingPeers(state, attributeToLostStores(state, whole, 'pendingPeer'));
-    return withOldestReadingTime(found, state.vitals.regions.pendingPeer);
+    return withOldestReadingTime(found, state.health.regions.pendingPeer);
   },
 };
 
@@ -64,8 +64,8 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
 function ignoreBriefPendingPeers(state: TikvState, result: CheckResult): CheckResult {
   const onLostStores = result.broken.filter(({ target }) => target !== null);
   if (onLostStores.length === result.broken.length) return result;
-  if (!hasManyPendingPeers(state.vitals.regions)) return { ...result, broken: onLostStores };
-  const since = state.vitals.trends.pendingSince;
+  if (!hasManyPendingPeers(state.health.regions)) return { ...result, broken: onLostStores };
+  const since = state.health.trends.pendingSince;
   if (since === undefined || getAgeMs(state, since) >= PENDING_HEARTBEATS * getTimings(state).regionHeartbeatMs)
     return result;
   return { ...result, known: onLostStores.length > 0, broken: onLostStores };
@@ -81,7 +81,7 @@ export const noDownPeerCheck: HealthCheck<TikvState> = {
   optional: true,
   check: (state) => {
     const whole = buildCheck('regions-no-down-peer', null, checkPeerCount(state, 'downPeer', 'high'));
-    return withOldestReadingTime(attributeToLostStores(state, whole, 'downPeer'), state.vitals.regions.downPeer);
+    return withOldestReadingTime(attributeToLostStores(state, whole, 'downPeer'), state.health.regions.downPeer);
   },
 };
 
@@ -103,7 +103,7 @@ const PEER_PROBLEM_LABELS = {
 } as const;
 
 function checkPeerCount(state: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS, severity: Severity): Finding {
-  const count: Reading<number> = state.vitals.regions[kind];
+  const count: Reading<number> = state.health.regions[kind];
   if (!count.known) return unknownWithout(count);
   if (count.value > 0) return broken(severity, `${formatRegionsHave(count.value)} ${PEER_PROBLEM_LABELS[kind]}`);
   return explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) === null ? PASSED : UNKNOWN;
@@ -115,14 +115,14 @@ function checkPeerCount(state: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS
  */
 function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pendingPeer' | 'downPeer'): CheckResult {
   const [found] = whole.broken;
-  const on = state.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
+  const on = state.health.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
   if (!found || !on?.known) return whole;
-  const lost = state.vitals.stores.flatMap((store) => {
+  const lost = state.health.stores.flatMap((store) => {
     const onStore = on.value[getValueOrNull(store.pd)?.id ?? ''];
     if (onStore === undefined || !isStoreLost(state, store)) return [];
     // In a large cluster, `onStore` is an estimate: the number of regions on the store. PD may not have marked all of
     // those peers as pending or down yet, so cap the estimate at PD's cluster-wide count.
-    const count = Math.min(onStore, getValueOrNull(state.vitals.regions[kind]) ?? onStore);
+    const count = Math.min(onStore, getValueOrNull(state.health.regions[kind]) ?? onStore);
     return [
       {
         ...found,
@@ -135,7 +135,7 @@ function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pend
 }
 
 function checkRegionLeaders(state: TikvState): Finding {
-  const { total, withLeader } = state.vitals.regions;
+  const { total, withLeader } = state.health.regions;
   if (!total.known || !withLeader.known) return UNKNOWN;
   const without = total.value - withLeader.value;
   if (without <= 0) return PASSED;
@@ -150,7 +150,7 @@ function checkRegionLeaders(state: TikvState): Finding {
  * of the leader's process if known, and otherwise the time Medic first saw that leader.
  */
 function mayHaveJustStarted(state: TikvState): boolean {
-  const { leadership } = state.vitals;
+  const { leadership } = state.health;
   if (!leadership.known || leadership.value.leader === null) return false;
   const startedAt = findPdMember(state, leadership.value.leader)?.startedAt;
   const since = startedAt?.known ? startedAt.value : leadership.value.seenSince;

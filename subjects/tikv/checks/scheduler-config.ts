@@ -29,7 +29,7 @@ export const defaultSchedulingCheck: HealthCheck<TikvState> = {
   optional: true,
   configOnly: true,
   check: (state) => {
-    const { schedulers, paused, limits } = state.vitals.scheduling;
+    const { schedulers, paused, limits } = state.health.scheduling;
     const foreign = listLeftoverSchedulers(state);
     const blockers = listSchedulingBlockers(state);
     const descriptions = [

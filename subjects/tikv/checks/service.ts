@@ -35,7 +35,7 @@ export const clientsServedCheck: HealthCheck<TikvState> = {
   use: 'files',
   optional: true,
   check: (state) => {
-    const { clients } = state.vitals;
+    const { clients } = state.health;
     if (!clients?.known) return buildCheck('clients-served', null, clients ? gapToFinding(clients, state) : UNKNOWN);
     const stores = Object.entries(clients.value).map(([name, served]) => ({ name, served }));
     const isMajority = (some: typeof stores) => some.length > 1 && 2 * some.length > stores.length;
@@ -61,7 +61,7 @@ export const clientsServedCheck: HealthCheck<TikvState> = {
 };
 
 function checkProbe(state: TikvState): Finding {
-  const { probe } = state.vitals;
+  const { probe } = state.health;
   if (!probe.known) return gapToFinding(probe, state);
   const { regionsOk, regionsFailed, errors } = probe.value;
   if (regionsFailed === 0) return PASSED;
@@ -72,7 +72,7 @@ function checkProbe(state: TikvState): Finding {
   );
 }
 
-function checkProbeLatency({ profile, vitals: { probe } }: TikvState): Finding {
+function checkProbeLatency({ profile, health: { probe } }: TikvState): Finding {
   if (!probe.known || probe.value.p99Ms === null) return UNKNOWN;
   const { p99Ms } = probe.value;
   if (p99Ms <= PROFILES[profile].thresholds.probeP99Ms) return PASSED;

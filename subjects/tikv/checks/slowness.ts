@@ -28,12 +28,12 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
   optional: true,
   check: (state) => {
     const slow = listSlowLinks(state);
-    return checkEach('peers-fast', state.vitals.stores, ({ name }) => {
+    return checkEach('peers-fast', state.health.stores, ({ name }) => {
       if (!slow.known) return UNKNOWN;
       const links = slow.value.find(({ store }) => store === name);
       if (!links || links.worst < PROFILES[state.profile].thresholds.filedScore) return PASSED;
       const only =
-        links.to.length === 1 && state.vitals.stores.length > 2 ? `, but the other links of ${name} are not slow` : '';
+        links.to.length === 1 && state.health.stores.length > 2 ? `, but the other links of ${name} are not slow` : '';
       return broken(
         'medium',
         `the network between ${name} and ${links.to.join(', ')} is slow (TiKV slow score ${links.worst} of 100)${only}`,
@@ -52,7 +52,7 @@ export const responseLatencyCheck: HealthCheck<TikvState> = {
   title: 'no store responds much more slowly than usual',
   use: 'evidence',
   check: (state) =>
-    checkEach('answers-quick', state.vitals.stores, ({ name }) => {
+    checkEach('answers-quick', state.health.stores, ({ name }) => {
       const slow = getSlowResponseTimes(state, name);
       if (!slow) return PASSED;
       const { quickestMs, usualMs } = slow;
@@ -70,7 +70,7 @@ export const storeNotSlowCheck: HealthCheck<TikvState> = {
   use: 'evidence',
   optional: true,
   check: (state) => {
-    const { stores } = state.vitals;
+    const { stores } = state.health;
     const check = checkEach('store-not-slow', stores, ({ name }) => {
       const scoreRise = getSlowScoreRise(state, name);
       if (!scoreRise.known) return UNKNOWN;
@@ -92,7 +92,7 @@ export const leaderLatencyCheck: HealthCheck<TikvState> = {
   title: 'no store is much slower than the others',
   use: 'evidence',
   check: (state) =>
-    checkEach('leaders-fast', state.vitals.stores, ({ name }) => {
+    checkEach('leaders-fast', state.health.stores, ({ name }) => {
       const service = getStoreLatency(state, name);
       if (!service) return UNKNOWN;
       if (!service.isSlow) return PASSED;
@@ -108,7 +108,7 @@ export const leaderRetentionCheck: HealthCheck<TikvState> = {
   title: 'no running store is losing its leaders',
   use: 'evidence',
   check: (state) =>
-    checkEach('leaders-stay', state.vitals.stores, (store): Finding => {
+    checkEach('leaders-stay', state.health.stores, (store): Finding => {
       const loss = getLeaderLoss(state, store.name);
       if (!loss?.known || getPdStoreView(state, store).kind !== 'listed') return UNKNOWN;
       if (!isDrained(state, store.name)) return PASSED;

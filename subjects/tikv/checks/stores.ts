@@ -26,15 +26,15 @@ export const storeReachableCheck: HealthCheck<TikvState> = {
   check: (state) => {
     const isUnresponsive = ({ reach }: Store) => reach.known && !isResponding(reach.value);
     const formatMessage = (count: number) =>
-      `${count} of ${state.vitals.stores.length} stores are not responding on their status ports`;
+      `${count} of ${state.health.stores.length} stores are not responding on their status ports`;
     return mergeWidespreadFailures(
-      checkEach('store-reachable', state.vitals.stores, (store) => checkReachable(state, store)),
-      state.vitals.stores,
+      checkEach('store-reachable', state.health.stores, (store) => checkReachable(state, store)),
+      state.health.stores,
       { isAffected: isUnresponsive, formatMessage },
     );
   },
-  isDefinite: ({ vitals }, target) =>
-    vitals.stores.some(({ name, reach }) => name === target && reach.known && reach.value.kind === 'refused'),
+  isDefinite: ({ health }, target) =>
+    health.stores.some(({ name, reach }) => name === target && reach.known && reach.value.kind === 'refused'),
 };
 
 /**
@@ -48,7 +48,7 @@ export const storeServesCheck: HealthCheck<TikvState> = {
   use: 'evidence',
   optional: true,
   check: (state) =>
-    checkEach('store-serves', state.vitals.stores, (store): Finding => {
+    checkEach('store-serves', state.health.stores, (store): Finding => {
       const { name, clientPort, reach } = store;
       if (!clientPort.known) return unknownWithout(clientPort);
       // A store that is not responding at all is reported by `store-reachable`.
@@ -67,8 +67,8 @@ export const storeUpCheck: HealthCheck<TikvState> = {
   use: 'files',
   check: (state) =>
     mergeWidespreadFailures(
-      checkEach('store-up', state.vitals.stores, (store) => checkStoreUp(state, store)),
-      state.vitals.stores,
+      checkEach('store-up', state.health.stores, (store) => checkStoreUp(state, store)),
+      state.health.stores,
       {
         isAffected: (store) => isMissingHeartbeats(state, store),
         formatMessage: (count) => describeDisconnectedStores(state, count),
@@ -76,8 +76,8 @@ export const storeUpCheck: HealthCheck<TikvState> = {
     ),
   // Report a store that is being removed (`Offline`) without delay. The removal can be cancelled only until PD has
   // moved the store's last region, which takes seconds for a small store.
-  isDefinite: ({ vitals }, target) =>
-    vitals.stores.some(({ name, pd }) => name === target && pd.known && pd.value?.state === 'Offline'),
+  isDefinite: ({ health }, target) =>
+    health.stores.some(({ name, pd }) => name === target && pd.known && pd.value?.state === 'Offline'),
 };
 
 const isMissingHeartbeats = (state: TikvState, store: Store): boolean => {
@@ -87,7 +87,7 @@ const isMissingHeartbeats = (state: TikvState, store: Store): boolean => {
 
 function describeDisconnectedStores(state: TikvState, count: number): string {
   const answers = ({ reach }: Store) => reach.known && isResponding(reach.value);
-  const answering = state.vitals.stores.filter((store) => isMissingHeartbeats(state, store) && answers(store)).length;
+  const answering = state.health.stores.filter((store) => isMissingHeartbeats(state, store) && answers(store)).length;
   const message = `PD is missing heartbeats from ${count} stores at once`;
   return answering === 0
     ? message

@@ -65,7 +65,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
   let failures = 0;
 
   function getDelayMs(): number {
-    const canRetry = failures > 0 && last?.vitals.leadership.known;
+    const canRetry = failures > 0 && last?.health.leadership.known;
     return canRetry ? Math.min(FIRST_RETRY_MS * 2 ** (failures - 1), everyMs) : everyMs;
   }
 
@@ -74,7 +74,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     lastQueriedAt = clock();
     const seen = await discover(found.inventory);
     // Do not increase the retry delay while PD is down, so that discovery runs again soon after PD recovers.
-    failures = seen.known ? 0 : 1 + (last?.vitals.leadership.known ? failures : 0);
+    failures = seen.known ? 0 : 1 + (last?.health.leadership.known ? failures : 0);
     if (!seen.known) return;
     const { clusterId, inventory } = seen.value;
     if (found.clusterId !== null && found.clusterId !== clusterId)
@@ -109,13 +109,13 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
  * Checks whether the cluster's membership differs from the inventory. Returns true if PD lists an unknown store, omits
  * a known store, reports a different store address, or has different members.
  */
-function hasMembershipChanged({ vitals }: TikvState, { pd, stores }: TikvInventory): boolean {
+function hasMembershipChanged({ health }: TikvState, { pd, stores }: TikvInventory): boolean {
   const knownAddresses = new Map(stores.map(({ name, address }) => [name, address]));
-  const isOther = vitals.stores.some(({ name, pd: pdView }) => {
+  const isOther = health.stores.some(({ name, pd: pdView }) => {
     if (!knownAddresses.has(name) || (pdView.known && pdView.value === null)) return true;
     return pdView.known && pdView.value?.address !== undefined && pdView.value.address !== knownAddresses.get(name);
   });
-  if (isOther || !vitals.leadership.known) return isOther;
+  if (isOther || !health.leadership.known) return isOther;
   const names = (members: readonly string[]) => [...members].sort().join();
-  return names(vitals.leadership.value.members) !== names(pd.map(({ name }) => name));
+  return names(health.leadership.value.members) !== names(pd.map(({ name }) => name));
 }

@@ -1,7 +1,7 @@
 import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { describeClientProblem, isFailing } from '../state/clients.js';
-import type { ClientStatsByStore, Vitals } from '../state.js';
+import type { ClientStatsByStore, ClusterHealth } from '../state.js';
 
 /**
  * If Medic's own event loop stalls for at least this fraction of the request timeout, a timeout no longer shows that
@@ -16,18 +16,18 @@ export interface LocalStall {
   readonly busy?: string;
 }
 
-type ObservedVitals = Omit<Vitals, 'trends'>;
+type ObservedHealth = Omit<ClusterHealth, 'trends'>;
 
 /**
  * Discards failures that Medic may have caused itself. Port timeouts and failed test requests count as unknown if
  * Medic's event loop stalled or its machine is overloaded. Refused connections are kept, as are timeouts of a process
  * that its host reports as not running.
  */
-export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs, requestMs, busy }: LocalStall): T {
+export function discountLocalStall<T extends ObservedHealth>(health: T, { lostMs, requestMs, busy }: LocalStall): T {
   const stood =
     lostMs < STALL_DEADLINE_RATIO * requestMs ? undefined : `Medic itself stalled for ${lostMs} ms during the check`;
   const reason = busy ?? stood;
-  if (reason === undefined) return vitals;
+  if (reason === undefined) return health;
   const doubted = <T>(reading: Reading<T>, isDoubtful: (value: T) => boolean): Reading<T> =>
     reading.known && isDoubtful(reading.value)
       ? gap(reason, { at: reading.observedAt, source: reading.source })
@@ -35,10 +35,10 @@ export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs
   const isSilent = ({ kind }: { readonly kind: string }) => kind === 'silent';
   // The PD leader's response may just have been late. If the members report a quorum, do not conclude that the leader
   // is unresponsive.
-  const isUnheard = !vitals.leadership.known;
+  const isUnheard = !health.leadership.known;
   return {
-    ...vitals,
-    pd: vitals.pd.map((member) => {
+    ...health,
+    pd: health.pd.map((member) => {
       if (isDown(member.witness)) return member;
       const isPartlyResponding = isUnheard && member.quorum.known && member.quorum.value.healthy;
       return {
@@ -47,13 +47,13 @@ export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs
         quorum: doubted(member.quorum, () => isPartlyResponding),
       };
     }),
-    stores: vitals.stores.map((store) =>
+    stores: health.stores.map((store) =>
       isDown(store.witness)
         ? store
         : { ...store, reach: doubted(store.reach, isSilent), clientPort: doubted(store.clientPort, isSilent) },
     ),
-    probe: doubted(vitals.probe, ({ regionsFailed }) => regionsFailed > 0),
-    ...(busy !== undefined && vitals.clients ? { clients: doubted(vitals.clients, hasClientProblems) } : {}),
+    probe: doubted(health.probe, ({ regionsFailed }) => regionsFailed > 0),
+    ...(busy !== undefined && health.clients ? { clients: doubted(health.clients, hasClientProblems) } : {}),
   };
 }
 
@@ -72,5 +72,5 @@ const isDown = (processStatus: Reading<ProcessStatus>): boolean =>
  * Checks whether any node is definitely down. If one is, slow responses may be due to that outage rather than to load
  * on Medic's machine.
  */
-export const isSomethingDown = ({ pd, stores }: Pick<ObservedVitals, 'pd' | 'stores'>): boolean =>
+export const isSomethingDown = ({ pd, stores }: Pick<ObservedHealth, 'pd' | 'stores'>): boolean =>
   [...pd, ...stores].some(({ witness, reach }) => isDown(witness) || (reach.known && reach.value.kind === 'refused'));

@@ -37,7 +37,7 @@ export function createMajorityLossQuery(reader: PdReader) {
   let last: { readonly key: string; readonly untilMs: number; readonly loss: Reading<MajorityLoss> } | null = null;
   return async (state: TikvState, signal?: AbortSignal): Promise<Reading<MajorityLoss> | null> => {
     const down = listDownStores(state);
-    const { copies } = state.vitals.scheduling;
+    const { copies } = state.health.scheduling;
     const voters = (copies && getValueOrNull(copies)?.fewestVoters) || DEFAULT_VOTERS;
     if (2 * down.length < voters) return null;
     const key = down.map(({ id }) => id).join();
@@ -50,7 +50,7 @@ export function createMajorityLossQuery(reader: PdReader) {
 
 /** Lists the stores that have regions but neither send heartbeats to PD nor respond to Medic. */
 const listDownStores = (state: TikvState): readonly DownStore[] =>
-  state.vitals.stores.flatMap((store) => {
+  state.health.stores.flatMap((store) => {
     const pdView = getPdStoreView(state, store);
     if (pdView.kind !== 'listed' || pdView.store.state === 'Up' || isTiFlashStore(store)) return [];
     const { id, regions } = pdView.store;

@@ -14,7 +14,7 @@ import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { TikvInventory } from '../inventory.js';
 import type { Profile } from '../profiles.js';
-import type { ClientStatsByStore, Placement, Probe, TikvState, Vitals } from '../state.js';
+import type { ClientStatsByStore, ClusterHealth, Placement, Probe, TikvState } from '../state.js';
 import { createApiClient } from './api-client.js';
 import { readWithInspection } from './host-inspection.js';
 import type { HttpAccess } from './http.js';
@@ -185,11 +185,11 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const slower = slowdown.worst();
     const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;
     const lostMs = Math.round(totalStallMs() - stalledBeforeMs);
-    const vitals = discountLocalStall(seen, { lostMs, requestMs, busy });
+    const health = discountLocalStall(seen, { lostMs, requestMs, busy });
     const state: TikvState = {
       at,
       profile: profile.name,
-      vitals: { ...vitals, trends: trackTrends({ at, ...vitals }) },
+      health: { ...health, trends: trackTrends({ at, ...health }) },
       placement: buildPlacementReading({ held, stores, names, seen: { at, source: 'pd' } }),
       ...(units && { units }),
       ...(busy && isColocated && !isSomethingDown(seen) && { late: busy }),
@@ -202,7 +202,10 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   return { observe, http, close: async () => slowdown.close() };
 }
 
-function compareClusterId(expected: string | undefined, members: Reading<PdMembers>): Pick<Vitals, 'clusterIdChange'> {
+function compareClusterId(
+  expected: string | undefined,
+  members: Reading<PdMembers>,
+): Pick<ClusterHealth, 'clusterIdChange'> {
   const found = getValueOrNull(members)?.header?.cluster_id;
   // Ignore a cluster ID of 0, which a PD member reports while it is still starting.
   if (expected === undefined || found === undefined || found === '0' || found === expected) return {};

@@ -224,7 +224,7 @@ const SMALL_CLUSTER_REGIONS = 1_000;
 function isExpensiveQuery({ api, path }: HttpCall, state: TikvState | null): boolean {
   if (api !== 'pd') return false;
   if (/^\/pd\/api\/v1\/regions\/?(\?|$)/.test(path)) return true;
-  const total = state?.vitals.regions.total;
+  const total = state?.health.regions.total;
   const isSmall = total?.known === true && total.value <= SMALL_CLUSTER_REGIONS;
   return !isSmall && /^\/pd\/api\/v1\/regions\/(check\/(?!hist-)|store\/)/.test(path);
 }

@@ -1,4 +1,4 @@
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildStoresQuery } from '../services.js';
 import { isResponding } from '../state/lookup.js';
@@ -32,7 +32,7 @@ interface DisconnectedCounts {
 }
 
 function countDisconnectedStores(state: TikvState): DisconnectedCounts {
-  const silent = state.vitals.stores.flatMap((store) => {
+  const silent = state.health.stores.flatMap((store) => {
     const pdView = getPdStoreView(state, store);
     return pdView.kind === 'listed' && ['Disconnected', 'Down'].includes(pdView.store.state)
       ? [{ store, leaders: pdView.store.leaders }]
@@ -46,7 +46,7 @@ function countDisconnectedStores(state: TikvState): DisconnectedCounts {
 }
 
 const knowsAllStores = (state: TikvState): boolean =>
-  state.vitals.stores.every((store) => getPdStoreView(state, store).kind !== 'unknown');
+  state.health.stores.every((store) => getPdStoreView(state, store).kind !== 'unknown');
 
 const getEvidenceIds = (facts: TikvFacts) => [facts.stateId, getEvidenceId(facts, buildStoresQuery())];
 

@@ -1,7 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { FactKind } from '../../../src/domain/drift/comparison.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/candidate.js';
 import { buildFirewallJobsQuery, buildHostStateQuery, buildNftQuery } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildHostFaultTarget } from '../actions/host-faults.js';

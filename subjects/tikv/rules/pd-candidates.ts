@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import { assessDead, assessFrozen, assessStopped } from '../../shared/processes/assess.js';
 import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
@@ -29,7 +29,7 @@ export function buildPdStaleCandidate(): TikvCandidate {
 }
 
 function assessStale(facts: TikvFacts): Assessment {
-  const { leadership } = facts.state.vitals;
+  const { leadership } = facts.state.health;
   const evidenceIds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
   if (!leadership.known) return open(0.2, `PD cannot be read: ${leadership.reason}`);
   const newLeaderReason = explainNewPdLeader(facts.state, getTimings(facts.state).disconnectedMs);

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/candidate.js';
 import { getProcessCondition, isFailingToStart } from '../../shared/processes/condition.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
@@ -24,7 +24,7 @@ export const listQuorumCandidates = (state: TikvState): readonly TikvCandidate[]
 ];
 
 export function buildQuorumLostCandidate(state: TikvState): TikvCandidate {
-  const members = state.vitals.pd.map(({ name }) => name);
+  const members = state.health.pd.map(({ name }) => name);
   const repair = planQuorumRepair(state);
   return {
     cause: { class: 'pd-quorum-lost', target: 'pd' },
@@ -45,7 +45,7 @@ export function buildQuorumLostCandidate(state: TikvState): TikvCandidate {
 function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Assessment {
   const { voters, need } = getPdMajority(facts.state);
   const inQuorum = listMembersInQuorum(facts.state).length;
-  const seen = facts.state.vitals.pd.map(describePdMember).join(', ');
+  const seen = facts.state.health.pd.map(describePdMember).join(', ');
   if (inQuorum >= need)
     return refuted(`${inQuorum} of ${voters.length} PD members report a quorum`, { against: [facts.stateId] });
   const hosts = members.map((member) => ({ member, host: getHostReport(facts, member) }));
@@ -74,7 +74,7 @@ function describeLostMember(facts: Facts<TikvState>, member: Target, processStat
  */
 function planQuorumRepair(state: TikvState): RepairPlan | null {
   const back = listRecoverableMembers(state);
-  const running = state.vitals.pd.filter(({ witness }) => witness.known && witness.value.state === 'running');
+  const running = state.health.pd.filter(({ witness }) => witness.known && witness.value.state === 'running');
   if (back.length === 0 || running.length + back.length < getPdMajority(state).need) return null;
   return buildRestoreQuorumRepair(
     back.map((member) => ({ member, isFrozen: getMemberProcessStatus(state, member)?.state === 'paused' })),
@@ -86,7 +86,7 @@ function planQuorumRepair(state: TikvState): RepairPlan | null {
  * purpose are excluded.
  */
 function listRecoverableMembers(state: TikvState): readonly Target[] {
-  return state.vitals.pd.map(({ name }) => name).filter((name) => isRecoverable(getMemberProcessStatus(state, name)));
+  return state.health.pd.map(({ name }) => name).filter((name) => isRecoverable(getMemberProcessStatus(state, name)));
 }
 
 const isRecoverable = (processStatus: ProcessStatus | null): boolean =>

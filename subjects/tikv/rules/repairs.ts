@@ -1,6 +1,6 @@
 import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { RepairPlan } from '../../../src/subject/candidate.js';
 import type { StrayFile } from '../../shared/host-diagnostics/volume.js';
 
 /**

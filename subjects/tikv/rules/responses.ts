@@ -2,7 +2,7 @@ import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call, ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
-import type { Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Facts } from '../../../src/subject/candidate.js';
 import { gatherNodeFacts, type NodeFacts } from '../../shared/processes/assess.js';
 import type { LogTail } from '../../shared/processes/manager.js';
 import {

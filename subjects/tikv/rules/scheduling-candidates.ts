@@ -1,4 +1,4 @@
-import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/candidate.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { buildPausedSchedulersQuery, buildScheduleConfigQuery, buildSchedulersQuery } from '../services.js';
 import { IMPORT_PAUSE_NOTE, isLikelyImporting } from '../state/maintenance.js';
@@ -116,7 +116,7 @@ const SECONDARY_CONFIDENCE = 0.6;
  * if all stores are healthy.
  */
 function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment | null {
-  const missing = state.vitals.stores.filter((store) => {
+  const missing = state.health.stores.filter((store) => {
     const isOver = store.witness.known && store.witness.value.state !== 'running';
     return isOver || !isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
   });
@@ -129,7 +129,7 @@ function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment
  * result is undecided if a store recently lost region leaders, and unlikely otherwise.
  */
 function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: string): Assessment {
-  const moved = facts.state.vitals.stores.filter(({ name }) => {
+  const moved = facts.state.health.stores.filter(({ name }) => {
     const loss = getLeaderLoss(facts.state, name);
     return loss?.known && loss.value.isLoss;
   });

@@ -10,7 +10,7 @@ import type { TikvState } from '../state.js';
  * scheduler's stores are unknown.
  */
 export function buildSchedulerRemovalSteps(state: TikvState): readonly StepDraft[] | null {
-  const { scheduling } = state.vitals;
+  const { scheduling } = state.health;
   const foreign = listLeftoverSchedulers(state);
   if (foreign === null || !scheduling.held.known) return null;
   const held = scheduling.held.value;

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
 import { buildStatusPortQuery, buildStoreQuery } from '../services.js';
@@ -134,7 +134,7 @@ function assessLinks(slowness: SlownessFacts): Assessment {
   if (!hasFreshHeartbeat(facts.state, store))
     return refuted(`PD is not receiving heartbeats from ${store}`, { against: [facts.stateId] });
   const loss = getLeaderLoss(facts.state, store);
-  const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.lately]);
+  const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.recent]);
   if (reporters.size > 1 && network.about.length > 0) {
     if (!hasHeartbeatSinceRise(slowness))
       return tooEarly(0.4, `${store} has sent no heartbeat since other stores reported it as slow`);
@@ -169,7 +169,7 @@ function assessPeerLink(slowness: SlownessFacts): Assessment {
     return refuted(`the store's links to ${[...network.with].join(', ')} are slow, so more than one link is affected`, {
       against: all,
     });
-  const others = [...network.lately].filter((name) => name !== other);
+  const others = [...network.recent].filter((name) => name !== other);
   if (others.length > 0)
     return refuted(`${others.join(', ')} also reported the store as slow in the last minute`, { against: all });
   const otherProblems = getNetworkProblems(facts.state, other);

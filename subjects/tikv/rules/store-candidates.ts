@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import { assessCrashLoop, assessDead, assessStopped } from '../../shared/processes/assess.js';
 import { isFailingToStart } from '../../shared/processes/condition.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
@@ -257,7 +257,7 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
  * requests. The network may have only just recovered. The failures do not last long, because clients soon stop sending
  * requests to a store that has lost its region leaders.
  */
-function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
+function assessRecentlyRecovered({ health: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
   if (!served || !isFailing(served.now)) return null;
   return tooEarly(

@@ -1,4 +1,4 @@
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
@@ -52,7 +52,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
 
 /** Returns the process statuses from the cluster state. Each host was already queried when that state was collected. */
 function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<ReadonlyMap<string, ProcessStatus>> {
-  const nodes = [...state.vitals.pd, ...state.vitals.stores];
+  const nodes = [...state.health.pd, ...state.health.stores];
   const hidden = nodes.map(({ witness }) => witness).find(({ known }) => !known);
   if (hidden && !hidden.known) return { value: null, id, why: hidden.reason };
   const known = nodes.flatMap(({ name, witness }) => (witness.known ? [[name, witness.value] as const] : []));
@@ -66,7 +66,7 @@ function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<R
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());
   const { state, stateId } = facts;
-  const hasFreshHeartbeats = state.vitals.stores.every((store) =>
+  const hasFreshHeartbeats = state.health.stores.every((store) =>
     isUpWithFreshHeartbeat(state, getPdStoreView(state, store)),
   );
   if (storesEvidenceId === null || !hasFreshHeartbeats) return null;
@@ -78,7 +78,7 @@ function assessByHeartbeats(facts: TikvFacts): Assessment | null {
 function assessLinks(facts: TikvFacts): Assessment {
   const { state, stateId } = facts;
   const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());
-  const unheard = state.vitals.stores.filter((store) => !isUpWithFreshHeartbeat(state, getPdStoreView(state, store)));
+  const unheard = state.health.stores.filter((store) => !isUpWithFreshHeartbeat(state, getPdStoreView(state, store)));
   if (storesEvidenceId === null) return open(0.2, "PD's store list has not been queried yet");
   if (unheard.length === 0)
     return refuted('PD has recent heartbeats from every store', { against: [storesEvidenceId, stateId] });

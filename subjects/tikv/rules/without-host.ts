@@ -1,5 +1,6 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
-import type { CandidateCause, DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
+import type { CandidateCause } from '../../../src/subject/candidate.js';
+import type { DiagnosisRule } from '../../../src/subject/released.js';
 import { refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { findStore, getAgeMs, getReachability, isResponding } from '../state/lookup.js';

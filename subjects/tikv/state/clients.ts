@@ -38,7 +38,7 @@ const MAX_STORES_SHOWN = 6;
  * Summarizes the client metrics, for example `clients: tikv-2 4 of 50 fail, p99 900 ms (usually 0, 14 ms); other stores
  * 0 fail, p99 15 ms`. Returns `null` if there is no source of client metrics.
  */
-export function summarizeClients({ vitals: { clients } }: TikvState): string | null {
+export function summarizeClients({ health: { clients } }: TikvState): string | null {
   if (!clients) return null;
   if (!clients.known) return clients.reason;
   const stores = Object.entries(clients.value);

@@ -1,5 +1,5 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { DefaultSettingsCheck } from '../../../src/subject/capabilities/default-settings.js';
+import type { DefaultSettingsCheck } from '../../../src/subject/sources.js';
 
 const buildPdQuery = (path: string): HttpCall => ({ kind: 'http', api: 'pd', method: 'GET', path });
 

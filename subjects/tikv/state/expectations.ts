@@ -15,8 +15,8 @@ export const listExpectations = (state: TikvState): readonly Expectation[] => [
 ];
 
 /** Finds processes that the host reports as stopped on request. */
-function listPlannedStops({ vitals }: TikvState): Expectation[] {
-  return [...vitals.stores, ...vitals.pd].flatMap(({ name, witness }) =>
+function listPlannedStops({ health }: TikvState): Expectation[] {
+  return [...health.stores, ...health.pd].flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
       ? [{ kind: 'planned-stop', target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
       : [],
@@ -29,7 +29,7 @@ function listPlannedStops({ vitals }: TikvState): Expectation[] {
  * PD there would let a real PD outage be dismissed as normal too.
  */
 function listColdStartExpectations(state: TikvState): Expectation[] {
-  const { leadership } = state.vitals;
+  const { leadership } = state.health;
   if (!leadership.known || leadership.value.leader === null) return [];
   const { leader } = leadership.value;
   const startedAt = findPdMember(state, leader)?.startedAt;
@@ -46,7 +46,7 @@ function listColdStartExpectations(state: TikvState): Expectation[] {
  * counts, so stores with different weights or sizes have uneven counts.
  */
 function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
-  const opinions = clusterState.vitals.stores
+  const opinions = clusterState.health.stores
     .filter((store) => !isTiFlashStore(store))
     .map((store) => getPdStoreView(clusterState, store));
   const stores = opinions.flatMap((pdView) => (pdView.kind === 'listed' ? [pdView.store] : []));

@@ -11,8 +11,8 @@ export function getFreeRatio({ available, capacity }: Pick<PdStore, 'available' 
 }
 
 /** Returns the fraction of a disk that must stay free: 1 minus PD's `low-space-ratio`, or a default if unknown. */
-export function getMinFreeRatio({ vitals, profile }: TikvState): number {
-  const lowSpaceRatio = getValueOrNull(vitals.scheduling.limits)?.lowSpaceRatio;
+export function getMinFreeRatio({ health, profile }: TikvState): number {
+  const lowSpaceRatio = getValueOrNull(health.scheduling.limits)?.lowSpaceRatio;
   return lowSpaceRatio === undefined ? PROFILES[profile].thresholds.freeRatio : 1 - lowSpaceRatio;
 }
 

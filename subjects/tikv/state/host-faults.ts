@@ -83,12 +83,12 @@ function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTra
  * Checks whether a firewall rule is the catch-all deny rule at the end of an allowlist. A rule is treated as such if it
  * closes a port but some stores can still connect.
  */
-function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: RuleFinding): boolean {
+function isAllowlist({ units = [], health }: TikvState, { scope, connections }: RuleFinding): boolean {
   const getHost = (name: Target) => units.find((unit) => unit.node === name)?.host;
   const targets = new Set(connections.map(({ to }) => getHost(to)));
   const sources = new Set(connections.map(({ from }) => getHost(from)));
   const getsPast = (host?: string) => host !== undefined && !targets.has(host) && !sources.has(host);
-  return scope === 'ports' && targets.size === 1 && vitals.stores.some(({ name }) => getsPast(getHost(name)));
+  return scope === 'ports' && targets.size === 1 && health.stores.some(({ name }) => getsPast(getHost(name)));
 }
 
 /**

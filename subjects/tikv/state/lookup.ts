@@ -10,14 +10,14 @@ export const getTimings = ({ profile }: TikvState): ClusterTimes => PROFILES[pro
 
 const storeIndexes = new WeakMap<readonly Store[], ReadonlyMap<Target, Store>>();
 
-export function findStore({ vitals: { stores } }: TikvState, name: Target): Store | null {
+export function findStore({ health: { stores } }: TikvState, name: Target): Store | null {
   const index = storeIndexes.get(stores) ?? new Map(stores.map((store) => [store.name, store]));
   storeIndexes.set(stores, index);
   return index.get(name) ?? null;
 }
 
-export const findPdMember = ({ vitals }: TikvState, name: Target): PdMember | null =>
-  vitals.pd.find((member) => member.name === name) ?? null;
+export const findPdMember = ({ health }: TikvState, name: Target): PdMember | null =>
+  health.pd.find((member) => member.name === name) ?? null;
 
 /** Returns the process status of a store or PD member, as reported by its host. */
 export function getProcessStatus(state: TikvState, node: Target): Reading<ProcessStatus> {

@@ -16,7 +16,7 @@ const MAX_EVICTION_MS = 15 * 60_000;
  *   probably left behind by mistake.
  */
 export function findStoreBeingRestarted(state: TikvState): Target | null {
-  const { scheduling, trends, stores } = state.vitals;
+  const { scheduling, trends, stores } = state.health;
   const [id, ...others] = (scheduling.held.known && scheduling.held.value[EVICT_LEADER_SCHEDULER]) || [];
   const since = id === undefined ? undefined : trends.heldSince?.[id];
   if (others.length > 0 || since === undefined || getAgeMs(state, since) > MAX_EVICTION_MS) return null;
@@ -26,7 +26,7 @@ export function findStoreBeingRestarted(state: TikvState): Target | null {
 /**
  * Returns the versions of the stores and the PD leader if they differ because an upgrade is in progress or has stalled.
  */
-export function describeMixedVersions({ vitals: { leadership, stores } }: TikvState): readonly string[] {
+export function describeMixedVersions({ health: { leadership, stores } }: TikvState): readonly string[] {
   const pd = normalizeVersions([leadership.known ? leadership.value.version : undefined]);
   const ofStores = normalizeVersions(stores.map((store) => (store.pd.known ? store.pd.value?.version : undefined)));
   return hasMixedVersions({ pd, stores: ofStores }) ? normalizeVersions([...pd, ...ofStores]).sort() : [];
@@ -39,7 +39,7 @@ const normalizeVersions = (reported: readonly (string | undefined)[]): string[] 
 /** Schedulers that BR and TiDB Lightning pause together during a restore or import, and resume afterwards. */
 const PAUSED_BY_IMPORTS = ['balance-leader-scheduler', 'balance-region-scheduler', 'balance-hot-region-scheduler'];
 
-export const isLikelyImporting = ({ vitals: { scheduling } }: TikvState): boolean => {
+export const isLikelyImporting = ({ health: { scheduling } }: TikvState): boolean => {
   const { paused } = scheduling;
   return paused.known && PAUSED_BY_IMPORTS.every((name) => paused.value.includes(name));
 };

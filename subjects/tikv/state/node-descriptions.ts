@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../../src/subject/members.js';
 import { describeRunner } from '../../shared/processes/describe-runner.js';
 import type { PdMember, Reachability, Store, TikvState } from '../state.js';
 import { isTiFlashStore } from './engine.js';
@@ -17,9 +17,9 @@ export function describeTikvNodes(state: TikvState): readonly NodeDescription[] 
   });
 }
 
-export const listClusterNodes = ({ vitals }: TikvState): readonly ClusterNode[] => [
-  ...vitals.stores.map(describeStore),
-  ...vitals.pd.map(describeMember),
+export const listClusterNodes = ({ health }: TikvState): readonly ClusterNode[] => [
+  ...health.stores.map(describeStore),
+  ...health.pd.map(describeMember),
 ];
 
 const buildGet = (api: string, node: string, path: string): HttpCall => ({

@@ -1,11 +1,11 @@
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import { getAddressParameters } from '../../../src/subject/address.js';
-import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../../src/subject/members.js';
 import type { Store, TikvState } from '../state.js';
 import { isTiFlashStore } from './engine.js';
 
 /** Lists the stores and the PD members. Stores that were removed are left out. */
-export function listTikvNodes({ vitals, units = [] }: TikvState): readonly SubjectNode[] {
+export function listTikvNodes({ health, units = [] }: TikvState): readonly SubjectNode[] {
   const unitsByNode = new Map(units.map((unit) => [unit.node, unit]));
   const toNode = (name: string, role: string, address?: string, id?: string): SubjectNode => {
     const unit = unitsByNode.get(name);
@@ -15,11 +15,11 @@ export function listTikvNodes({ vitals, units = [] }: TikvState): readonly Subje
     return { name, role, parameters };
   };
   return [
-    ...vitals.stores.filter(isInService).map((store) => {
+    ...health.stores.filter(isInService).map((store) => {
       const record = getValueOrNull(store.pd);
       return toNode(store.name, isTiFlashStore(store) ? 'tiflash' : 'store', record?.address, record?.id);
     }),
-    ...vitals.pd.map(({ name, clientUrl }) => toNode(name, 'pd', new URL(clientUrl).host)),
+    ...health.pd.map(({ name, clientUrl }) => toNode(name, 'pd', new URL(clientUrl).host)),
   ];
 }
 

@@ -2,15 +2,15 @@ import type { PdMember, TikvState } from '../state.js';
 import { describeReachability } from './format.js';
 
 /** Returns the voters of the PD group and the number needed for a majority. */
-export function getPdMajority({ vitals }: TikvState): { readonly voters: readonly string[]; readonly need: number } {
-  const { leadership, pd } = vitals;
+export function getPdMajority({ health }: TikvState): { readonly voters: readonly string[]; readonly need: number } {
+  const { leadership, pd } = health;
   const voters = leadership.known ? leadership.value.members : pd.map(({ name }) => name);
   return { voters, need: Math.floor(voters.length / 2) + 1 };
 }
 
 /** Members whose etcd sees a quorum. */
-export const listMembersInQuorum = ({ vitals }: TikvState): readonly PdMember[] =>
-  vitals.pd.filter(({ quorum }) => quorum.known && quorum.value.healthy);
+export const listMembersInQuorum = ({ health }: TikvState): readonly PdMember[] =>
+  health.pd.filter(({ quorum }) => quorum.known && quorum.value.healthy);
 
 /** Describes a member's state, for example `pd-0 connection refused` or `pd-2 RAFT NO LEADER`. */
 export function describePdMember({ name, reach, quorum }: PdMember): string {

@@ -46,7 +46,7 @@ export function isStoreLost(state: TikvState, store: Store): boolean {
 
 /** Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. */
 export function explainNewPdLeader(state: TikvState, withinMs: number): string | null {
-  const { leadership } = state.vitals;
+  const { leadership } = state.health;
   if (!leadership.known) return `PD cannot be read: ${leadership.reason}`;
   const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
   if (leader !== etcdLeader)
@@ -60,7 +60,7 @@ export function explainNewPdLeader(state: TikvState, withinMs: number): string |
 const isDisconnectedOrDown = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
 
 function explainStalePdView(state: TikvState, store: PdStore): string | null {
-  const { leadership } = state.vitals;
+  const { leadership } = state.health;
   if (!leadership.known) return `PD cannot be read: ${leadership.reason}`;
   if (store.lastHeartbeat === null) return explainFirstHeartbeatWait(state, store);
   if (hasReceivedHeartbeat(leadership.value, store)) return null;

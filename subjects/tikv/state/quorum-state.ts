@@ -15,15 +15,15 @@ import { explainNewPdLeader, getPdStoreView, type PdStoreView } from './pd-store
  * Builds the Raft groups and their members for the quorum check. There is one group per region and one for PD itself.
  */
 export function buildQuorumState(state: TikvState): QuorumState {
-  const { placement, vitals } = state;
+  const { placement, health } = state;
   const regions = placement.known ? placement.value.regions : [];
   return {
     observedAt: getOldestReadingTime(state),
     groups: [buildPdGroup(state), ...regions.map(buildRegionGroup)],
     ...buildUnlistedGroups(state),
     members: [
-      ...vitals.stores.map((store) => storeToQuorumMember(state, store)),
-      ...vitals.pd.map((member) => pdToQuorumMember(member)),
+      ...health.stores.map((store) => storeToQuorumMember(state, store)),
+      ...health.pd.map((member) => pdToQuorumMember(member)),
     ],
     gap: explainIncompleteData(state),
   };
@@ -34,8 +34,8 @@ export function buildQuorumState(state: TikvState): QuorumState {
  * they are fully replicated, or their state is unknown.
  */
 function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
-  const { placement, vitals } = state;
-  const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
+  const { placement, health } = state;
+  const stores = health.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
   const unlisted = (why: string, affected = stores) => ({ unlisted: { of: affected, why } });
   if (!placement.known) return unlisted(`region placement is unknown: ${placement.reason}`);
   const { others, regions } = placement.value;
@@ -150,7 +150,7 @@ function describePdImpairment(member: PdMember): string | null {
 const explainIncompleteData = (state: TikvState): string | null =>
   explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
 
-function getOldestReadingTime({ at, placement, vitals }: TikvState): Instant {
-  const facts = [placement, vitals.leadership, ...vitals.stores.flatMap(({ pd, witness }) => [pd, witness])];
+function getOldestReadingTime({ at, placement, health }: TikvState): Instant {
+  const facts = [placement, health.leadership, ...health.stores.flatMap(({ pd, witness }) => [pd, witness])];
   return [at, ...facts.map(({ observedAt }) => observedAt)].sort()[0] ?? at;
 }

@@ -103,9 +103,9 @@ export const describeCpuPressure = (node: Target, { percent, othersPercent }: Cp
   `${node} waits for CPU ${Math.round(percent)}% of the time, other nodes ${Math.round(othersPercent)}%`;
 
 /** Lists every node with the address that other nodes use for its host. */
-const listMembers = ({ vitals }: TikvState): readonly { readonly name: Target; readonly address: string }[] => [
-  ...vitals.pd.map(({ name, clientUrl }) => ({ name, address: new URL(clientUrl).hostname })),
-  ...vitals.stores.flatMap(({ name, pd }) =>
+const listMembers = ({ health }: TikvState): readonly { readonly name: Target; readonly address: string }[] => [
+  ...health.pd.map(({ name, clientUrl }) => ({ name, address: new URL(clientUrl).hostname })),
+  ...health.stores.flatMap(({ name, pd }) =>
     pd.known && pd.value?.address !== undefined ? [{ name, address: parseAddress(pd.value.address).host }] : [],
   ),
 ];

@@ -16,7 +16,7 @@ export const listForeignSchedulers = ({ schedulers }: Scheduling): readonly stri
 export function listLeftoverSchedulers(state: TikvState): readonly string[] | null {
   const isInHand = findStoreBeingRestarted(state) !== null;
   return (
-    listForeignSchedulers(state.vitals.scheduling)?.filter((name) => !isInHand || !name.startsWith('evict-leader')) ??
+    listForeignSchedulers(state.health.scheduling)?.filter((name) => !isInHand || !name.startsWith('evict-leader')) ??
     null
   );
 }
@@ -60,10 +60,10 @@ export type SchedulingBlocker =
  * be read.
  */
 export function listSchedulingBlockers(state: TikvState): readonly SchedulingBlocker[] | null {
-  const { paused, limits } = state.vitals.scheduling;
+  const { paused, limits } = state.health.scheduling;
   const blockers: readonly SchedulingBlocker[] = [
     ...(paused.known ? paused.value.map((scheduler) => ({ kind: 'paused' as const, scheduler })) : []),
-    ...listZeroLimits(state.vitals.scheduling),
+    ...listZeroLimits(state.health.scheduling),
     ...(limits.known && limits.value.halted ? [{ kind: 'halt' as const }] : []),
     ...listThrottledStores(state),
     ...listZeroWeightStores(state),
@@ -104,7 +104,7 @@ export function getStoreLimit(state: TikvState, store: string, name: StoreLimitN
   return id === undefined ? null : getStoreLimitById(state, id, name);
 }
 
-function getStoreLimitById({ vitals: { scheduling } }: TikvState, id: string, name: StoreLimitName): number | null {
+function getStoreLimitById({ health: { scheduling } }: TikvState, id: string, name: StoreLimitName): number | null {
   const { limits } = scheduling;
   return (limits.known && limits.value.stores[id]?.[name]) || null;
 }
@@ -125,10 +125,10 @@ function listThrottledStores(state: TikvState): SchedulingBlocker[] {
   );
 }
 
-const listZeroWeightStores = ({ vitals }: TikvState): SchedulingBlocker[] =>
-  vitals.stores.flatMap(({ name: store, pd }): SchedulingBlocker[] =>
+const listZeroWeightStores = ({ health }: TikvState): SchedulingBlocker[] =>
+  health.stores.flatMap(({ name: store, pd }): SchedulingBlocker[] =>
     pd.known && pd.value?.weights?.leader === 0 ? [{ kind: 'leader-weight', store }] : [],
   );
 
-const listStoreIds = ({ vitals }: TikvState) =>
-  vitals.stores.flatMap(({ name, pd }) => (pd.known && pd.value ? [{ name, id: pd.value.id }] : []));
+const listStoreIds = ({ health }: TikvState) =>
+  health.stores.flatMap(({ name, pd }) => (pd.known && pd.value ? [{ name, id: pd.value.id }] : []));

@@ -1,10 +1,10 @@
-import type { MissingSource } from '../../../src/subject/capabilities/status-reporting.js';
+import type { MissingSource } from '../../../src/subject/sources.js';
 import { listIfMissing, listIfMissingOnNodes } from '../../shared/verdicts/missing-sources.js';
 import type { TikvState } from '../state.js';
 
 /** Lists the monitoring data sources, such as PD, that returned nothing. The most important come first. */
-export function listMissingTikvSources({ vitals }: TikvState): readonly MissingSource[] {
-  const { leadership, pd, stores, regions, scheduling, probe } = vitals;
+export function listMissingTikvSources({ health }: TikvState): readonly MissingSource[] {
+  const { leadership, pd, stores, regions, scheduling, probe } = health;
   const fromPd = leadership.known
     ? [
         ...listIfMissing("PD's store list", ...stores.map((store) => store.pd)),

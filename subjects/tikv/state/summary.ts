@@ -19,7 +19,7 @@ const MAX_STORES_SHOWN = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */
 export function summarizeTikvState(state: TikvState): readonly string[] {
-  const troubled = state.vitals.stores.filter(
+  const troubled = state.health.stores.filter(
     (store) => !isStoreHealthy(state, store) && !isOnlyMissingPdData(state, store),
   );
   return [
@@ -36,7 +36,7 @@ export function summarizeTikvState(state: TikvState): readonly string[] {
 }
 
 function formatHeadline(state: TikvState): string {
-  const { pendingPeer } = state.vitals.regions;
+  const { pendingPeer } = state.health.regions;
   const pending = pendingPeer.known ? pendingPeer.value : 0;
   const extra = pending > 0 ? `, ${formatRegionsHave(pending)} a pending peer` : '';
   return `${describeStoreCounts(state)}, ${describePdStatus(state)}${extra}`;
@@ -47,7 +47,7 @@ function formatHeadline(state: TikvState): string {
  * 2 unknown`.
  */
 function describeStoreCounts(state: TikvState): string {
-  const { stores } = state.vitals;
+  const { stores } = state.health;
   const unknown = stores.filter((store) => getStoreState(state, store) === 'unknown').length;
   if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
   const up = stores.filter((store) => getStoreState(state, store) === 'Up');
@@ -70,11 +70,11 @@ function describeStoreProblem({ reach, witness }: Store): string {
 }
 
 function describePdStatus(state: TikvState): string {
-  if (state.vitals.clusterIdChange) return "PD's cluster ID has changed";
-  const { leadership } = state.vitals;
+  if (state.health.clusterIdChange) return "PD's cluster ID has changed";
+  const { leadership } = state.health;
   const { voters, need } = getPdMajority(state);
   const count = listMembersInQuorum(state).length;
-  const unchecked = state.vitals.pd.filter(isUnchecked).length;
+  const unchecked = state.health.pd.filter(isUnchecked).length;
   if (leadership.known && unchecked > 0)
     return `${count} of ${voters.length} PD members in quorum (${unchecked} not checked)`;
   if (count < need || !leadership.known) return 'PD unreadable';
@@ -95,7 +95,7 @@ function isRunningAndResponding(store: Store): boolean {
  * all such stores.
  */
 function isOnlyMissingPdData(state: TikvState, store: Store): boolean {
-  return !state.vitals.leadership.known && !store.pd.known && isRunningAndResponding(store);
+  return !state.health.leadership.known && !store.pd.known && isRunningAndResponding(store);
 }
 
 function getStoreState(state: TikvState, store: Store): string {
@@ -121,12 +121,12 @@ function describePdStoreView(clusterState: TikvState, store: Store): string {
 }
 
 function formatPdLine(state: TikvState): string {
-  const { leadership, pd } = state.vitals;
+  const { leadership, pd } = state.health;
   const leader = leadership.known ? `leader ${leadership.value.leader ?? 'none'}` : `unreadable: ${leadership.reason}`;
   return `PD: ${leader}; ${pd.map(describePdMember).join(', ')}`;
 }
 
-function formatRegionsLine({ vitals: { regions, leadership } }: TikvState): string {
+function formatRegionsLine({ health: { regions, leadership } }: TikvState): string {
   const { total, withLeader, pendingPeer, downPeer, missingPeer } = regions;
   if (![total, withLeader, pendingPeer, downPeer, missingPeer].some(({ known }) => known))
     return `regions: unknown${leadership.known ? ` (${total.known ? '' : total.reason})` : ''}`;
@@ -142,14 +142,14 @@ const MIN_STORES_TO_GROUP = 3;
 
 /** Summarizes leader counts, for example `leaders: tikv-2 0, 6 each on 3 other stores`. */
 function formatLeadersLine(state: TikvState): string {
-  const { stores, leadership } = state.vitals;
+  const { stores, leadership } = state.health;
   if (!leadership.known && stores.every(({ pd }) => !pd.known)) {
     const answering = stores.filter((store) => store.reach.known && isRunningAndResponding(store)).length;
     const unchecked = stores.filter(({ reach }) => !reach.known).length;
     const rest = unchecked > 0 ? `, ${unchecked} not checked` : '';
     return `leaders: unknown; ${answering} of ${stores.length} stores are running and respond to Medic${rest}`;
   }
-  const counts = state.vitals.stores.map((store) => {
+  const counts = state.health.stores.map((store) => {
     const pdView = getPdStoreView(state, store);
     return { name: store.name, count: pdView.kind === 'listed' ? String(pdView.store.leaders) : '?' };
   });
@@ -162,7 +162,7 @@ function formatLeadersLine(state: TikvState): string {
 }
 
 function formatProbeLine(state: TikvState): string {
-  const { probe } = state.vitals;
+  const { probe } = state.health;
   const clients = summarizeClients(state);
   if (clients !== null) return clients;
   if (!probe.known) return `probe: ${probe.reason}`;
@@ -173,7 +173,7 @@ function formatProbeLine(state: TikvState): string {
 }
 
 /** Lists the data sources that are permanently inaccessible, so that an investigation does not wait for them. */
-function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly string[] {
+function formatUnavailableLine({ health: { stores } }: TikvState): readonly string[] {
   const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
   const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MAX_STORES_SHOWN).join(', ')}` : '';
@@ -186,7 +186,7 @@ function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly stri
 
 /** Summarizes trends and non-default scheduler configuration. Returns no line if there is nothing to report. */
 function formatSignalsLine(state: TikvState): readonly string[] {
-  const { scheduling, stores, trends } = state.vitals;
+  const { scheduling, stores, trends } = state.health;
   const scoreRises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
   const drained = stores.filter(({ name }) => isDrained(state, name)).map(({ name }) => `${name} lost its leaders`);
   const held = getValueOrNull(scheduling.held) ?? {};

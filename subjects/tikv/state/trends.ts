@@ -17,7 +17,7 @@ export interface NetworkProblems {
    * Stores that gave this store an elevated network slow score, but began to lower it within the last region heartbeat
    * interval. The link may still be faulty, because scores rise and fall repeatedly under packet loss.
    */
-  readonly lately: ReadonlySet<string>;
+  readonly recent: ReadonlySet<string>;
   /**
    * True if a score in `about` has reached the `networkScore` threshold. It may still be false just after packet loss
    * starts, because the scores rise only slightly at first.
@@ -28,7 +28,7 @@ export interface NetworkProblems {
 /** Returns any increases in TiKV's network slow score for the links between this store and other stores. */
 export function getNetworkProblems(state: TikvState, store: Target): Reading<NetworkProblems> {
   const { networkScore } = PROFILES[state.profile].thresholds;
-  return mapReading(state.vitals.trends.rises, (scoreRises) => {
+  return mapReading(state.health.trends.rises, (scoreRises) => {
     const network = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
     const fallen = scoreRises.filter(
       ({ kind, fellAt, about }) => kind === 'network' && fellAt !== null && about === store,
@@ -39,7 +39,7 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
       about,
       by,
       with: new Set([...about.map(({ reporter }) => reporter), ...by.map((scoreRise) => scoreRise.about)]),
-      lately: new Set(fallen.map(({ reporter }) => reporter)),
+      recent: new Set(fallen.map(({ reporter }) => reporter)),
       isSlow: about.some(({ to }) => to >= networkScore),
     };
   });
@@ -53,7 +53,7 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
 export function getSlowScoreRise(state: TikvState, store: Target): Reading<ScoreRise | null> {
   const { slowScore } = PROFILES[state.profile].thresholds;
   return mapReading(
-    state.vitals.trends.rises,
+    state.health.trends.rises,
     (scoreRises) =>
       scoreRises.find(
         ({ kind, about, from, to, fellAt }) =>
@@ -75,7 +75,7 @@ export interface SlowLinks {
  * most slow links is blamed, and those links are not counted against its peers. If only two stores are involved, the
  * one that was first reported as slow is blamed, so that the choice stays the same across samples.
  */
-export function listSlowLinks({ profile, vitals: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
+export function listSlowLinks({ profile, health: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
   const { networkScore } = PROFILES[profile].thresholds;
   return mapReading(trends.rises, (scoreRises) => {
     let left = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
@@ -113,7 +113,7 @@ const compareBySlowLinks = (a: StoreLinks, b: StoreLinks): number =>
  * faulty store also reports its healthy peers as slow.
  */
 export function findMostBlamedStore(state: TikvState): Target | null {
-  const blamed = state.vitals.stores.map(({ name }) => {
+  const blamed = state.health.stores.map(({ name }) => {
     const networkProblems = getNetworkProblems(state, name);
     return {
       name,
@@ -137,7 +137,7 @@ export function getLeaderLoss(state: TikvState, name: Target): Reading<LeaderLos
   if (!store?.pd.known || store.pd.value === null) return null;
   const now = store.pd.value.leaders;
   const { leaderLoss } = PROFILES[state.profile].thresholds;
-  return mapReading(state.vitals.trends.mostLeaders, (counts) => {
+  return mapReading(state.health.trends.mostLeaders, (counts) => {
     const maxCount = Math.max(now, counts[name] ?? now);
     return { most: maxCount, now, isLoss: maxCount - now >= leaderLoss && now <= maxCount / 2 };
   });
@@ -157,13 +157,13 @@ export function isDrained(state: TikvState, name: Target): boolean {
 
 /** Returns how long the status port has been unresponsive, or 0 if it responds. */
 export function getUnresponsiveMs(state: TikvState, name: Target): number {
-  const since = state.vitals.trends.deafSince[name];
+  const since = state.health.trends.deafSince[name];
   return since === undefined ? 0 : getAgeMs(state, since);
 }
 
 /** Returns how long the client port has not accepted connections, or 0 if it accepts them or was not checked. */
 export function getClientPortClosedMs(state: TikvState, name: Target): number {
-  const since = state.vitals.trends.shutSince[name];
+  const since = state.health.trends.shutSince[name];
   return since === undefined ? 0 : getAgeMs(state, since);
 }
 
@@ -171,7 +171,7 @@ export function getClientPortClosedMs(state: TikvState, name: Target): number {
  * Returns a store's response times if it has become much slower than usual, or `null` if not. The increase must far
  * exceed that of most other stores, because a shared slowdown points to Medic's own network or to general load.
  */
-export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): ResponseTimes | null {
+export function getSlowResponseTimes({ profile, health: { trends } }: TikvState, name: Target): ResponseTimes | null {
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].thresholds;
   const { answers = {} } = trends;
   const own = answers[name];
@@ -193,7 +193,7 @@ export interface StoreLatency {
 }
 
 /** Compares a store's latency with the others. Returns `null` if too few stores served requests recently. */
-export function getStoreLatency({ profile, vitals: { probe } }: TikvState, name: Target): StoreLatency | null {
+export function getStoreLatency({ profile, health: { probe } }: TikvState, name: Target): StoreLatency | null {
   if (!probe.known) return null;
   const { [name]: p50Ms, ...others } = probe.value.byStore;
   const times = Object.values(others).sort((a, b) => a - b);

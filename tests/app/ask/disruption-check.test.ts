@@ -1,18 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import { checkDisruption } from '../../../app/ask/disruption-check.js';
 import { classifyQuestion } from '../../../app/ask/question-intent.js';
-import type { Subject } from '../../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../../src/subject/definition.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { deadServer, buildRedisState as redis, server } from '../../subjects/redis/states.js';
 import { healthy, justKilled, pdUnreadable } from '../../subjects/tikv/states.js';
 
-const check = <P extends { at: string }>(text: string, subject: Subject<P>, clusterState: P) =>
+const check = <P extends { at: string }>(text: string, subject: ServiceDefinition<P>, clusterState: P) =>
   checkDisruption(text, { subject, clusterState, now: clusterState.at, maxStateAgeMs: 15_000 });
 
 /** `tikv-1` and `pd-1` share the host `kv-1`, and so on. */
-const ON_HOSTS: Subject<TikvState> = { ...TIKV, getParameters: (_, node) => ({ host: `kv-${node.at(-1)}` }) };
+const ON_HOSTS: ServiceDefinition<TikvState> = { ...TIKV, getParameters: (_, node) => ({ host: `kv-${node.at(-1)}` }) };
 
 describe('the intent of a question', () => {
   it.each([

@@ -95,7 +95,7 @@ describe('a question', () => {
       since: secondsAgo(60),
       fellAt: null,
     } as const;
-    const slow = healthy({ trends: { ...healthy().vitals.trends, rises: fact([scoreRise]) } });
+    const slow = healthy({ trends: { ...healthy().health.trends, rises: fact([scoreRise]) } });
     const possible = (await getAnswerText('why is tikv-2 slow?', slow)).possible;
     expect(possible).toContainEqual(
       expect.stringMatching(/^disk-slow\/tikv-2: slow_score of tikv-2 rose from 1 to 80, while/),
@@ -180,10 +180,10 @@ it('matches member names case-insensitively, and infers the suspected check from
 it.each([
   [TIKV, ['store-reachable', 'store-has-space', 'pd-members']],
   [REDIS, REDIS.checkAliases?.({} as RedisState, 'r-1').map(({ check }) => check) ?? []],
-])('maps each suspected problem to a health check that a rule investigates', ({ checks, rules }, names) => {
+])('maps each suspected problem to a health check that a rule investigates', ({ checks, symptoms }, names) => {
   const about = { fingerprint: 'f', target: 'm-1', severity: 'high', message: '', since: '' } as const;
   const followed = names.filter((checkName) =>
-    rules.some(({ matches }) => matches([{ invariant: checkName, ...about }]) === 'm-1'),
+    symptoms.some(({ matches }) => matches([{ invariant: checkName, ...about }]) === 'm-1'),
   );
   expect(followed).toEqual(names);
   expect(checks.map(({ name }) => name)).toEqual(expect.arrayContaining([...names]));

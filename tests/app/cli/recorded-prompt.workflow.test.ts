@@ -10,7 +10,7 @@ import { ticketId } from '../../../src/domain/ids.js';
 import type { TicketSettings } from '../../../src/domain/ticket/ticket.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
-import type { Subject } from '../../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../../src/subject/definition.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import { buildService } from '../../../subjects/shared/processes/build-service.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
@@ -25,7 +25,7 @@ const UNITS = HOSTS.map((name, index) =>
 );
 
 let record: KilledStoreRecord;
-let production: Subject<unknown>;
+let production: ServiceDefinition<unknown>;
 const { ANTHROPIC_API_KEY: apiKey } = process.env;
 
 beforeAll(async () => {
@@ -56,7 +56,7 @@ const editPayloads = (history: string, edit: (key: string, value: unknown) => un
  */
 async function diffPrompts(
   home: string,
-  subject: Subject<unknown>,
+  subject: ServiceDefinition<unknown>,
   admission: Partial<TicketSettings>,
 ): Promise<string[]> {
   const { sha256: promptSha } = await currentPrompt({ files: contentFiles(), subject, hosts: HOSTS });

@@ -75,7 +75,7 @@ describe('the claude section of medic.yaml', () => {
   });
 
   it("appends the user's instructions to the prompt, up to a limit", async () => {
-    const subject = { name: 'lamps', causes: [], actions: [], promptContext: '' };
+    const subject = { name: 'lamps', modes: [], upstream: [], actions: [], promptContext: '' };
     const build = (text: string) =>
       currentPrompt({ files: contentFiles(), subject, hosts: [], claude: { promptFile: write('extra.md', text) } });
     const prompt = await build('Never restart lamp-1.\n');

@@ -88,7 +88,7 @@ describe('a change to a real Redis', () => {
 });
 
 describe('a setting of TiKV or PD', () => {
-  const state = { vitals: { stores: [{ name: 'tikv-1' }], pd: [{ name: 'pd-0' }] } };
+  const state = { health: { stores: [{ name: 'tikv-1' }], pd: [{ name: 'pd-0' }] } };
 
   it("is read and written through a store's status port", () => {
     const access = TIKV_CHANGES.getSettingAccess(state, 'tikv-1', 'gc.batch-keys');

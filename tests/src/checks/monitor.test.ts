@@ -1,10 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
+import { contributeChecks } from '../../../src/checks/contribution.js';
 import { openChecks } from '../../../src/checks/open.js';
 import { getCheckOutcomes, getChecksState } from '../../../src/checks/outcome.js';
 import { recordPasses } from '../../../src/checks/passed-targets.js';
 import { buildCheckQuery } from '../../../src/checks/query.js';
-import { withChecks } from '../../../src/checks/subject.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { evidenceId, instant } from '../../../src/domain/ids.js';
 import { groupByCause } from '../../../src/domain/monitor/consequences.js';
@@ -16,9 +16,11 @@ import {
   listCurrentViolations,
 } from '../../../src/domain/monitor/watch-state.js';
 import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
-import { findMatchingRule } from '../../../src/reasoner/rules/matching.js';
-import type { Subject } from '../../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../../src/subject/definition.js';
+import { extendService } from '../../../src/subject/definition.js';
+import { listCandidates } from '../../../src/subject/diagnosis.js';
 import type { OpenSubject } from '../../../src/subject/type.js';
+import { definePlugin } from '../../support/diagnosis.js';
 import { APP_CLASSIFIERS, loadChecks, NO_SELF } from './fixtures.js';
 
 interface AppState {
@@ -27,7 +29,7 @@ interface AppState {
 
 const WATCH = { sampleMs: 5_000, requestMs: 3_000, graceSamples: 3, clearSamples: 6 };
 
-const APP: Subject<AppState> = {
+const APP = definePlugin<AppState>({
   name: 'app',
   checks: [
     {
@@ -67,7 +69,7 @@ const APP: Subject<AppState> = {
   summary: () => [],
   promptContext: '',
   nodes: () => ['a', 'b'].map((name) => ({ name, role: 'primary', parameters: {} })),
-};
+});
 
 /**
  * Creates a mock service with two nodes. Its data source `data` returns a node's entry in `values`, and fails if the
@@ -142,6 +144,9 @@ async function startMonitor(world: World, checks: string, source = '', origin?: 
 
 const HIGH = '{ id: high, title: "{{node}} is high", severity: critical, when: data > 5, advice: Lower it. }';
 const MEDIUM = '{ id: high, when: data > 5 }';
+
+const withChecks = (service: ServiceDefinition<unknown>, checks: Parameters<typeof contributeChecks>[0]) =>
+  extendService(service, contributeChecks(checks, service));
 
 describe('monitoring with YAML checks', () => {
   it('leaves a service unchanged if it has no YAML checks', async () => {
@@ -252,7 +257,7 @@ describe('monitoring with YAML checks', () => {
     const set = await loadChecks(
       `sources: { q: { command: "${command}", readOnly: true } }\nchecks: [{ id: a, when: q > 1 }]`,
     );
-    const subject = withChecks(APP as Subject<unknown>, { results: set.checks });
+    const subject = withChecks(APP as ServiceDefinition<unknown>, { results: set.checks });
     const rules = { ...subject, endpoints: {}, self: NO_SELF };
     expect(evaluateQueryPolicy({ kind: 'shell', host: 'here', command }, rules).kind).not.toBe('read');
     expect(evaluateQueryPolicy(buildCheckQuery('a', 'b'), rules).kind).toBe('read');
@@ -263,7 +268,7 @@ describe('verification', () => {
   async function verify(world: World, open: OpenSubject, id: string) {
     world.nowMs += WATCH.sampleMs;
     const state = await open.observer.observe('placement', undefined, { class: id, target: 'a', since: instant(0) });
-    return open.subject.causes.find((cause) => cause.class === id)?.isGone(state, 'a').verdict;
+    return open.subject.modes.find((cause) => cause.id === id)?.isGone(state, 'a').verdict;
   }
 
   it('reads a rarely polled source again, instead of trusting the last reading', async () => {
@@ -295,8 +300,8 @@ describe('diagnosis', () => {
   /** Assesses the candidate causes from a JSON copy of the cluster state, without the monitor's in-memory data. */
   async function diagnose(world: World, open: OpenSubject, active: readonly Violation[]) {
     const state: unknown = JSON.parse(JSON.stringify(await open.observer.observe('placement')));
-    const { rules } = withChecks(world.inner.subject, getChecksState(state) ?? { results: [] });
-    const candidates = findMatchingRule(rules, active)?.rule.candidates('a', state, active) ?? [];
+    const service = withChecks(world.inner.subject, getChecksState(state) ?? { results: [] });
+    const candidates = listCandidates({ service, state, violations: active });
     const bodies = new Map<string, string>();
     for (const call of candidates.flatMap(({ queries }) => queries))
       if (call.kind === 'http') bodies.set(JSON.stringify(call), (await open.observer.http(call)).body);
@@ -373,7 +378,7 @@ describe('shipped checks', () => {
     expect(open.subject.missingSources?.(state)).toEqual([
       { name: 'the values of 3 shipped checks', reason: expect.any(String), unavailable: true },
     ]);
-    expect(open.subject.causes.find((one) => one.class === 'high')?.isGone(state, 'a').verdict).toBe('unknown');
+    expect(open.subject.modes.find((one) => one.id === 'high')?.isGone(state, 'a').verdict).toBe('unknown');
   });
 
   it('keep a failure open while its data is missing, also after a restart, and clear it despite a gap elsewhere', async () => {

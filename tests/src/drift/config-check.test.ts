@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { addConfigCheck } from '../../../src/drift/compare/config-check.js';
 import type { CommandOutcome, Host } from '../../../src/host/host.js';
-import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../../src/subject/members.js';
 import { CONFIG, comparisonWith, edited, fatal } from './comparisons.js';
 import { diagnose, RESTART } from './diagnose.js';
 import { buildSnapshot } from './snapshots.js';

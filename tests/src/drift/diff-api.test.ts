@@ -1,21 +1,17 @@
 import { expect, it } from '@jest/globals';
 import { buildDiffCall, buildFactCall, DIFF_API } from '../../../src/domain/drift/comparison.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import { parseDiffPath, withDiffApi } from '../../../src/drift/diff-api.js';
-import { withDrift } from '../../../src/drift/with-drift.js';
+import { contributeDiff, parseDiffPath } from '../../../src/drift/diff-api.js';
+import { openDrift } from '../../../src/drift/open.js';
 import { openFolder } from '../../../src/evidence/folder.js';
 import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
-import type { Subject } from '../../../src/subject/protocol.js';
-import { TIKV } from '../../../subjects/tikv/lab.js';
+import { extendService } from '../../../src/subject/definition.js';
+import { definePlugin } from '../../support/diagnosis.js';
 import { comparisonWith } from './comparisons.js';
 
 const NODE = { role: 'store', host: 'a', sudo: false, runner: { kind: 'unknown' }, isUp: true, addresses: [] } as const;
-const plain = {
-  ...TIKV,
-  initialQueries: () => [],
-  describeNodes: () => ['kv-1', 'kv-2'].map((name) => ({ ...NODE, name })),
-} as Subject<unknown>;
-const subject = withDiffApi(plain);
+const plain = definePlugin({ describeNodes: () => ['kv-1', 'kv-2'].map((name) => ({ ...NODE, name })) });
+const subject = extendService(plain, contributeDiff());
 
 it('allows only reading a node or one of its facts', () => {
   const self = { paths: [], endpoints: [], programs: [], pids: [] };
@@ -52,7 +48,7 @@ it('is not offered for a service without host access', () => {
     http: async () => ({ status: null, body: '', node: null }),
     close: async () => {},
   };
-  const open = withDrift(
+  const open = openDrift(
     { subject: plain, observer, hosts: new Map(), endpoints: () => ({}) },
     {
       objects: openFolder('/unused'),
@@ -64,7 +60,7 @@ it('is not offered for a service without host access', () => {
     },
   );
 
-  expect([subject.tools, open.subject.tools]).toEqual([[DIFF_API], undefined]);
+  expect([subject.tools, open.subject.tools]).toEqual([[DIFF_API], []]);
 });
 
 it.each([

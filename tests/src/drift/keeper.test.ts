@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { listFailingTargets, SnapshotKeeper } from '../../../src/drift/snapshot/keeper.js';
 import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
 import type { Baseline } from '../../../src/drift/snapshot/store.js';
-import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../../src/subject/members.js';
 import { buildBaseline, buildSnapshot } from './snapshots.js';
 
 const NODE: NodeDescription = {

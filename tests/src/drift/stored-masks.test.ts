@@ -6,7 +6,7 @@ import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
 import { openBaselineStore } from '../../../src/drift/snapshot/store.js';
 import { alignMasks } from '../../../src/drift/snapshot/stored-masks.js';
 import type { ObjectStore } from '../../../src/evidence/object-store.js';
-import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../../src/subject/members.js';
 import { buildBaseline, buildContext, buildSnapshot } from './snapshots.js';
 
 const PATH = '/etc/app.conf';

@@ -15,8 +15,9 @@ import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
 import { draftPlaybook } from '../../../src/playbooks/draft.js';
 import { getPlaybookFolder, readProbedPlaybooks, saveDraft } from '../../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../../src/playbooks/try-first.js';
-import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import type { SubjectNode } from '../../../src/subject/members.js';
 import { createMockScreen } from '../../app/cli/mock-screen.js';
+import { definePlugin } from '../../support/diagnosis.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 import { buildReasonerResult, evidence, ticketInput, violation } from '../../workflows/ticket-double.js';
 import { buildReasonerInput, hypothesis } from '../reasoner/claude/fixtures.js';
@@ -27,7 +28,7 @@ const node = (n: number, part: Partial<SubjectNode> = {}): SubjectNode => ({
   parameters: { host: `kv${n}`, unit: `db-700${n}.service`, address: `10.0.0.${n}:700${n}`, port: `700${n}` },
   ...part,
 });
-const subject = { nodes: (state: unknown) => state as SubjectNode[] };
+const subject = definePlugin({ nodes: (state: unknown) => state as SubjectNode[] });
 const NODES = [node(1), node(2), node(3, { role: 'arbiter' })];
 
 const grep = (n: number): Call => ({ kind: 'shell', host: `kv${n}`, command: `grep limit /srv/db-700${n}/db.conf` });

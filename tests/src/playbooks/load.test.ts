@@ -2,10 +2,10 @@ import { appendFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadPolicy } from '../../../src/config/policy.js';
-import { withPlaybooks } from '../../../src/playbooks/actions.js';
+import { contributePlaybooks } from '../../../src/playbooks/actions.js';
 import { loadPlaybook, loadPlaybooks } from '../../../src/playbooks/load.js';
 import { classify } from '../../../src/policy/classify.js';
-import type { Subject } from '../../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../../src/subject/definition.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { RULES } from '../policy/rules.js';
 import { buildPlaybookYaml, withFiles } from './folder.js';
@@ -114,8 +114,8 @@ describe('a playbook step', () => {
   const loadStep = (text: string, getParameters: () => Record<string, string>) =>
     withFiles({ 'tidy.yaml': text }, async (folder) => {
       const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
-      const subject = { actions: [], getParameters } as unknown as Subject<null>;
-      return withPlaybooks(subject, [{ playbook, plays: new Map() }]).actions[0]!;
+      const subject = { actions: [], getParameters } as unknown as ServiceDefinition<null>;
+      return contributePlaybooks([{ playbook, plays: new Map() }], subject).actions[0]!;
     });
 
   it('does not run while its host is unknown', async () => {

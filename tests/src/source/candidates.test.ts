@@ -1,5 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { withDeployCandidates } from '../../../src/source/candidates.js';
+import { contributeSource } from '../../../src/source/contribution.js';
+import { extendService } from '../../../src/subject/definition.js';
+import { listCandidates } from '../../../src/subject/diagnosis.js';
+import { definePlugin } from '../../support/diagnosis.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
 const deploy = (revision: string, more: object) => ({
@@ -26,8 +29,9 @@ it("adds a recent deploy to the candidate causes of the service's own rules", ()
     queries: [],
     assess: () => ({}),
   };
-  const [rule] = withDeployCandidates([{ name: 'down', matches: () => 'web-1', candidates: () => [own] }]);
-  const listCauses = (state) => rule.candidates('web-1', state).map(({ cause }) => cause.class);
+  const plugin = definePlugin({ rules: [{ name: 'down', matches: () => 'web-1', candidates: () => [own] }] });
+  const service = extendService(plugin, contributeSource(undefined));
+  const listCauses = (state) => listCandidates({ service, state, violations: [] }).map(({ cause }) => cause.class);
   expect(listCauses({ deployed })).toEqual(['process-dead', 'bad-deploy', 'other']);
   expect(listCauses({})).toEqual(['process-dead']);
 });

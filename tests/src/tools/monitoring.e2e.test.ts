@@ -7,11 +7,10 @@ import { startIntake } from '../../../app/intake/server.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
 import { applyAlertReport, NO_ALERTS } from '../../../src/domain/dispatch/alert-tracker.js';
-import type { DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import { parsePromValues } from '../../../src/tools/prometheus-response.js';
-import type { TikvState } from '../../../subjects/tikv/state.js';
 import { assessCandidates, type Reply } from '../../subjects/tikv/rule-hypotheses.js';
 import { healthy, pdStore, withStore } from '../../subjects/tikv/states.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { serveHttp } from '../../support/http-server.js';
 import { until } from '../../support/until.js';
 import { type Monitoring, withMonitoring } from './monitoring.js';
@@ -45,16 +44,15 @@ describe("a team's Prometheus and Alertmanager", () => {
       withMonitoring({ instance: '10.0.1.4:9100', metrics: buildSlowDiskMetrics, rules: RULES }, async (at) => {
         const { subjectContext, ask, tell, reply } = createQueryHelpers(buildToolSettings(at));
         const state = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
-        const rules = subjectContext.subject.rules as readonly DiagnosisRule<TikvState>[];
-        const candidateQueries = rules
-          .find(({ name }) => name === 'store-trouble')!
-          .candidates('tikv-2', state)
-          .flatMap((one) => one.queries);
+        const service = subjectContext.subject;
+        const candidateQueries = listHypotheses(service, 'store-trouble', 'tikv-2', state).flatMap(
+          (one) => one.queries,
+        );
         const monitoringQueries = candidateQueries.filter(
           (call) => call.kind === 'http' && ['prometheus', 'alertmanager'].includes(call.api),
         );
         const diskIn = (replies: readonly Reply[]) =>
-          assessCandidates(state, replies, ['store-trouble', 'tikv-2'], rules)['disk-slow/tikv-2'];
+          assessCandidates(state, replies, ['store-trouble', 'tikv-2'], service)['disk-slow/tikv-2'];
         expect(diskIn([])).toMatchObject({ status: 'open' });
 
         let replies: readonly Reply[] = [];

@@ -2,10 +2,9 @@ import type { IncomingMessage } from 'node:http';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { Tools } from '../../../src/config/tools.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
-import type { DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
-import type { TikvState } from '../../../subjects/tikv/state.js';
 import { assessCandidates } from '../../subjects/tikv/rule-hypotheses.js';
 import { healthy, pdStore, withStore } from '../../subjects/tikv/states.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { refusingServer, serveHttp, type TestServer } from '../../support/http-server.js';
 import { createQueryHelpers } from './query-helpers.js';
 
@@ -37,13 +36,12 @@ const ask = () => helpers().ask(parseQuery(QUERY)!);
 async function assessDisk() {
   const { subjectContext, reply } = helpers();
   const state = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
-  const rules = subjectContext.subject.rules as readonly DiagnosisRule<TikvState>[];
-  const calls = rules
-    .find(({ name }) => name === 'store-trouble')!
-    .candidates('tikv-2', state)
-    .flatMap(({ queries }) => queries.filter((call) => call.kind === 'http' && call.api === 'prometheus'));
+  const service = subjectContext.subject;
+  const calls = listHypotheses(service, 'store-trouble', 'tikv-2', state).flatMap(({ queries }) =>
+    queries.filter((call) => call.kind === 'http' && call.api === 'prometheus'),
+  );
   const replies = await Promise.all(calls.map(reply));
-  return assessCandidates(state, replies, ['store-trouble', 'tikv-2'], rules)['disk-slow/tikv-2']?.status;
+  return assessCandidates(state, replies, ['store-trouble', 'tikv-2'], service)['disk-slow/tikv-2']?.status;
 }
 
 describe('a response from Prometheus', () => {

@@ -8,8 +8,8 @@ import { type Call, parseQuery } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';
 import { formatEvidenceLine } from '../../../src/domain/render/narrative.js';
 import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
+import { attachTools } from '../../../src/tools/contribution.js';
 import { openTools } from '../../../src/tools/open.js';
-import { withTools } from '../../../src/tools/with-tools.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { createLampContext } from '../../activities/lamp-subject.js';
 import type { Reply } from '../../subjects/tikv/rule-hypotheses.js';
@@ -23,7 +23,7 @@ export function createQueryHelpers(tools: ToolsConfig) {
     ...createLampContext({ on: true, serial: 's' }, '/usr/bin'),
     subject: TIKV,
   } as unknown as SubjectContext;
-  const subjectContext: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
+  const subjectContext: SubjectContext = { ...lamp, ...attachTools(lamp, openTools(tools, process.env)) };
   const evidence = createOverlayStore({});
   const { look } = createQueryActivities({
     subjectContexts: new Map([['tikv', subjectContext]]),

@@ -51,7 +51,7 @@ describe('rate limiter health checks', () => {
 
   it('fail on keys that never expire and on any violation in the underlying Redis', () => {
     const full = server('redis-0', { keys: 1_009, expiring: 9 });
-    const refuses = { ...full, lately: { ...full.lately!, rejectedClients: 4 } };
+    const refuses = { ...full, recent: { ...full.recent!, rejectedClients: 4 } };
     expect(listFailures(buildLimiterState({ redis: redis({ servers: [refuses] }) }))).toEqual([
       'keys-expire redis-0: 1000 keys on redis-0 never expire',
       'takes-clients redis-0: redis-0 rejected 4 clients: 9 connected, limit 200',

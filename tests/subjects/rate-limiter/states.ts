@@ -85,7 +85,7 @@ export const server = (name: string, info: Partial<ServerInfo> = {}): Server => 
   changes: [],
   reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, READING_META),
   info: known({ ...INFO, ...info }, READING_META),
-  lately: { ...INFO.counts, fullSyncs: 0 },
+  recent: { ...INFO.counts, fullSyncs: 0 },
   settings: known({}, READING_META),
   witness: known(RUNNING, READING_META),
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { evidenceId, instant } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
-import { findMatchingRule } from '../../../src/reasoner/rules/matching.js';
+import { listCandidates } from '../../../src/subject/diagnosis.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import { createHistoryRecorder } from '../../../subjects/redis/observe/history.js';
 import { getRaisedBufferLimit } from '../../../subjects/redis/state/buffer-limit.js';
@@ -26,10 +26,10 @@ const MB = 1024 ** 2;
 const START = buildRedisState([]).at;
 const fact = <T>(value: T) => known(value, { at: START, source: 'test' });
 
-interface Changes extends Partial<Omit<Server, 'info' | 'lately' | 'settings'>> {
+interface Changes extends Partial<Omit<Server, 'info' | 'recent' | 'settings'>> {
   readonly info?: Partial<ServerInfo>;
   readonly details?: Partial<ServerDetails>;
-  readonly lately?: Partial<RecentCounters>;
+  readonly recent?: Partial<RecentCounters>;
   readonly settings?: Settings;
 }
 
@@ -45,7 +45,7 @@ const DETAILS: ServerDetails = {
   isAofRewriteFailing: false,
 };
 
-function change(base: Server, { info, details, lately, settings, ...rest }: Changes): Server {
+function change(base: Server, { info, details, recent, settings, ...rest }: Changes): Server {
   const value = {
     ...base.before!,
     runId: rest.name ?? base.name,
@@ -53,12 +53,12 @@ function change(base: Server, { info, details, lately, settings, ...rest }: Chan
     details: { ...DETAILS, ...details },
     ...info,
   };
-  const counters = { ...base.lately!, ...lately };
+  const counters = { ...base.recent!, ...recent };
   return {
     ...base,
     info: fact(value),
     before: value,
-    lately: counters,
+    recent: counters,
     settings: fact({ save: '', ...settings }),
     ...rest,
   };
@@ -95,9 +95,8 @@ const listFailures = (state: RedisState) =>
 
 /** Returns each cause that the evidence supports, with its repair steps. */
 function diagnose(state: RedisState) {
-  const match = findMatchingRule(REDIS.rules, listViolations(state));
   const getResponse = () => ({ evidence: { id: evidenceId(2), exit: 200 } as Evidence, body: '' });
-  return (match?.rule.candidates(match.target, state) ?? [])
+  return listCandidates({ service: REDIS, state, violations: listViolations(state) })
     .filter(({ assess }) => assess({ state, stateId: evidenceId(1), getResponse }).status === 'supported')
     .map(({ cause, repair }) => [
       cause.class,
@@ -130,7 +129,7 @@ describe('several primaries', () => {
     [0, []],
     [5, ['one-primary cluster']],
   ])('are a violation without Sentinel only if both receive writes: %d', (writes, failures) => {
-    const state = buildRedisState([primary({ lately: { writes: 9 } }), other({ lately: { writes } })]);
+    const state = buildRedisState([primary({ recent: { writes: 9 } }), other({ recent: { writes } })]);
     expect(listFailures(lasting(60, state))).toEqual(failures);
   });
 });
@@ -271,7 +270,7 @@ describe('a replica without a link', () => {
   const syncing = { replicas: [{ address: 'redis-1', state: 'wait_bgsave', lagS: 0, behindBytes: 0 }] };
 
   it('is blamed on its password if the primary rejects logins, even if it claims to be syncing', () => {
-    const state = buildRedisState([primary({ lately: { authFailures: 9 } }), unlinked({}, true)]);
+    const state = buildRedisState([primary({ recent: { authFailures: 9 } }), unlinked({}, true)]);
     expect(listFailures(state)).toEqual(['replicates redis-1']);
     expect(diagnose(state)).toEqual([['replica-auth']]);
     expect(diagnose(buildRedisState([primary(), unlinked()]))).toEqual([['replica-cut-off']]);
@@ -291,7 +290,7 @@ describe('a replica without a link', () => {
   ])('that repeats full syncs gets a larger buffer only if the writes overflow it: %d bytes', (streamBytes, cause) => {
     const settings = { 'client-output-buffer-limit': `normal 0 0 0 slave ${2 * MB} 0 0` };
     const state = buildRedisState([
-      primary({ info: syncing, settings, lately: { fullSyncs: 4, streamBytes } }),
+      primary({ info: syncing, settings, recent: { fullSyncs: 4, streamBytes } }),
       unlinked({}, true),
     ]);
     expect(listFailures(state)).toEqual(['syncs-once redis-1']);
@@ -300,7 +299,7 @@ describe('a replica without a link', () => {
 
   it('is reported on the primary if every replica has lost it', () => {
     const state = buildRedisState([
-      primary({ lately: { authFailures: 9 } }),
+      primary({ recent: { authFailures: 9 } }),
       unlinked(),
       unlinked({ name: 'redis-2' }),
     ]);
@@ -360,7 +359,7 @@ it.each([
   'with %d bytes of client buffers, %d in use and maxmemory %d, blames %s',
   (clientBytes, usedBytes, maxBytes, cause) => {
     const info = { memory: { usedBytes, maxBytes, policy: 'noeviction' } };
-    const state = buildRedisState([primary({ info, details: { clientBytes }, lately: { evictedKeys: 1 } })]);
+    const state = buildRedisState([primary({ info, details: { clientBytes }, recent: { evictedKeys: 1 } })]);
     expect(diagnose(state)).toEqual([[cause]]);
   },
 );

@@ -3,7 +3,8 @@ import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { checkQuorum } from '../../../src/policy/quorum.js';
-import type { QueryResponse } from '../../../src/subject/diagnosis-rule.js';
+import type { QueryResponse } from '../../../src/subject/candidate.js';
+import { listCandidates } from '../../../src/subject/diagnosis.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import type { RedisState } from '../../../subjects/redis/state.js';
 import { buildRedisState, DIED, deadServer, RUNNING, sentinel, server } from './states.js';
@@ -24,9 +25,7 @@ function listRemainingCauses(seen: RedisState) {
   const violations = REDIS.checks.flatMap(({ name, check }) =>
     check(seen).broken.map((one) => ({ ...one, invariant: name, fingerprint: name, since: seen.at })),
   );
-  const rule = REDIS.rules.find(({ matches }) => matches(violations) !== null);
-  const target = rule?.matches(violations) ?? '';
-  return (rule?.candidates(target, seen) ?? [])
+  return listCandidates({ service: REDIS, state: seen, violations })
     .map((candidate) => ({
       candidate,
       assessed: candidate.assess({ state: seen, stateId: evidenceId(1), getResponse: simulateResponses(seen) }),

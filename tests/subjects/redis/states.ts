@@ -59,7 +59,7 @@ export const server = (name: 'redis-0' | 'redis-1', more: Partial<Server> = {}):
     reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, READING_META),
     info: known(info, READING_META),
     before: info,
-    lately: COUNTS,
+    recent: COUNTS,
     settings: known({ save: '' }, READING_META),
     changes: [],
     witness: known(RUNNING, READING_META),

@@ -1,16 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
+import { contributeChecks } from '../../../src/checks/contribution.js';
 import type { ChecksState } from '../../../src/checks/outcome.js';
-import { withChecks } from '../../../src/checks/subject.js';
 import { type Evidence, NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
 import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
-import type { Subject } from '../../../src/subject/protocol.js';
+import { extendService } from '../../../src/subject/definition.js';
 import { countRestarts, NO_RESTARTS } from '../../../subjects/service/observe/restarts.js';
 import type { ServiceNode, ServiceState } from '../../../subjects/service/state.js';
 import { createServiceSubject } from '../../../subjects/service/subject.js';
 import { RULES } from '../../src/policy/rules.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { buildState, DEAD, NOW, REFUSED, RUNNING, THREE_NODES } from './states.js';
 
 const UNIT = {
@@ -57,7 +58,7 @@ function assess(state: ServiceState, { unit, ps = '', journal = JOURNAL, log = '
     evidence: { id: evidenceId(2), exit: 0 } as Evidence,
     body: bodies[call.kind === 'shell' ? (call.command.split(' ')[0] ?? '') : ''] ?? '',
   });
-  return (createServiceSubject(state).rules[0]?.candidates('db-1', state) ?? []).map((candidate) => ({
+  return listHypotheses(createServiceSubject(state), 'node-down', 'db-1', state).map((candidate) => ({
     cause: candidate.cause.class,
     repair: candidate.repair?.title,
     ...candidate.assess({ state, stateId: evidenceId(1), getResponse }),
@@ -152,7 +153,8 @@ describe('the rules for a service', () => {
       results: [{ id: 'answers', severity: 'critical', failing }],
     };
     const state = { ...buildState({ 'db-1': { process: stopped } }), checks };
-    const subject = withChecks(createServiceSubject(state) as Subject<unknown>, checks);
+    const own = createServiceSubject(state);
+    const subject = extendService(own, contributeChecks(checks, own));
     expect(subject.checks.find(({ name }) => name === 'answers')?.check(state).broken).toMatchObject([
       { target: 'db-2' },
     ]);

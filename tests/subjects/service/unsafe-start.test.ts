@@ -7,6 +7,7 @@ import { evaluateStepPolicy } from '../../../src/policy/evaluate.js';
 import { openRecorded } from '../../../subjects/service/open.js';
 import type { ServiceNode, ServiceState } from '../../../subjects/service/state.js';
 import { RULES } from '../../src/policy/rules.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { buildState, DEAD, NOW, parseService, RUNNING, THREE_NODES } from './states.js';
 
 const PAIR = [...THREE_NODES, 'nodes: [{ host: db-1, role: primary }, { host: db-2, role: replica }]'];
@@ -63,9 +64,9 @@ const decide = (state: ServiceState, command: string, node?: string) =>
   evaluate(state, toStep(command, node)).ruling.kind;
 
 const findCandidate = (state: ServiceState, cause: string) =>
-  openRecorded(state)
-    .subject.rules[0]?.candidates('db-1', state)
-    .find((candidate) => candidate.cause.class === cause);
+  listHypotheses(openRecorded(state).subject, 'node-down', 'db-1', state).find(
+    (candidate) => candidate.cause.class === cause,
+  );
 
 describe('starting a dead primary', () => {
   const DECLARED = '[{ roles: [primary], check: promoted }]';

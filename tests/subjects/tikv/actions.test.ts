@@ -4,7 +4,7 @@ import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { PdStore, Store, TikvState, Vitals } from '../../../subjects/tikv/state.js';
+import type { ClusterHealth, PdStore, Store, TikvState } from '../../../subjects/tikv/state.js';
 import { TIKV_TYPE } from '../../../subjects/tikv/type.js';
 import {
   buildKilledStatus,
@@ -20,8 +20,8 @@ import {
   withStore,
 } from './states.js';
 
-const withScheduling = (changes: Partial<Vitals['scheduling']>): TikvState =>
-  healthy({ scheduling: { ...healthy().vitals.scheduling, ...changes } });
+const withScheduling = (changes: Partial<ClusterHealth['scheduling']>): TikvState =>
+  healthy({ scheduling: { ...healthy().health.scheduling, ...changes } });
 
 const pd = (method: 'POST' | 'DELETE', path: string, body?: string) => ({
   kind: 'http',
@@ -254,7 +254,7 @@ describe('remove-scheduler', () => {
     expect(may('balance-leader-scheduler')).toBe('no');
     expect(may('evict-leader-scheduler-4')).toBe('no');
     expect(may('grant-leader-scheduler-3')).toBe('no');
-    expect(may('evict-leader-scheduler-3', withScheduling({ ...held.vitals.scheduling, held: NO_RESPONSE }))).toBe(
+    expect(may('evict-leader-scheduler-3', withScheduling({ ...held.health.scheduling, held: NO_RESPONSE }))).toBe(
       'unknown',
     );
     expect(may('evict-leader-scheduler-3', pdUnreadable())).toBe('unknown');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { summarizeTikvState } from '../../../subjects/tikv/state/summary.js';
-import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
+import type { ClusterHealth, ScoreRise, TikvState } from '../../../subjects/tikv/state.js';
 import {
   buildProcessStatus,
   fact,
@@ -103,10 +103,10 @@ describe('a store', () => {
     const expectedText =
       'store-serves tikv-2: tikv-2 accepts no connections from clients or other stores (connection refused)';
     expect(listFailures(shut)).toEqual([expectedText]);
-    const { trends, scheduling } = shut.vitals;
+    const { trends, scheduling } = shut.health;
     const held = { ...scheduling, held: fact({ 'evict-leader-scheduler': ['3'] }) };
-    const inHand = { ...shut.vitals, trends: { ...trends, heldSince: { '3': secondsAgo(9) } }, scheduling: held };
-    expect(listFailures({ ...shut, vitals: inHand })).toEqual([]);
+    const inHand = { ...shut.health, trends: { ...trends, heldSince: { '3': secondsAgo(9) } }, scheduling: held };
+    expect(listFailures({ ...shut, health: inHand })).toEqual([]);
   });
 
   it('is not evaluated until a new PD leader has led for the disconnect timeout', () => {
@@ -172,7 +172,7 @@ describe('PD', () => {
     const leaderless = (seconds: number) =>
       healthy({
         leadership: NO_RESPONSE,
-        trends: { ...healthy().vitals.trends, leaderlessSince: secondsAgo(seconds) },
+        trends: { ...healthy().health.trends, leaderlessSince: secondsAgo(seconds) },
       });
     expect(check(leaderless(5), 'pd-quorum')).toMatchObject({ known: false, broken: [] });
     expect(listFailures(leaderless(7))).toHaveLength(1);
@@ -183,11 +183,11 @@ describe('PD', () => {
 
   describe('without a leader', () => {
     const leaderless = (seconds: number, dead: string[]) => {
-      const { vitals, ...rest } = pdUnreadable();
-      const trends = { ...vitals.trends, leaderlessSince: secondsAgo(seconds) };
+      const { health, ...rest } = pdUnreadable();
+      const trends = { ...health.trends, leaderlessSince: secondsAgo(seconds) };
       return dead.reduce((state, name) => withPd(state, name, { reach: REFUSED, quorum: NO_RESPONSE }), {
         ...rest,
-        vitals: { ...vitals, trends },
+        health: { ...health, trends },
       });
     };
     const noQuorum = expect.stringMatching(/^pd-quorum pd: PD has no quorum/);
@@ -230,7 +230,7 @@ describe('PD', () => {
 });
 
 describe('region health checks', () => {
-  const regions = healthy().vitals.regions;
+  const regions = healthy().health.regions;
 
   it('report violations without a target', () => {
     expect(listFailures(healthy({ regions: { ...regions, pendingPeer: fact(7), downPeer: fact(1) } }))).toEqual([
@@ -308,8 +308,8 @@ describe('service health checks', () => {
 });
 
 describe('trend signals', () => {
-  const watching = (changes: Partial<Vitals['trends']>) =>
-    healthy({ trends: { ...healthy().vitals.trends, ...changes } });
+  const watching = (changes: Partial<ClusterHealth['trends']>) =>
+    healthy({ trends: { ...healthy().health.trends, ...changes } });
   const buildScoreRise = (changes: Partial<ScoreRise>): ScoreRise => ({
     kind: 'network',
     reporter: 'tikv-0',
@@ -424,7 +424,7 @@ describe('trend signals', () => {
   });
 
   it('leave the scheduler configuration check unknown when one reading is missing and the rest are default', () => {
-    const scheduling = { ...healthy().vitals.scheduling, paused: NO_RESPONSE };
+    const scheduling = { ...healthy().health.scheduling, paused: NO_RESPONSE };
     expect(listUnknownChecks(healthy({ scheduling }))).toEqual(['orders-as-shipped']);
   });
 
@@ -472,7 +472,7 @@ describe('leaders', () => {
     expect(spread(others)).toEqual([]);
     const state = led(18, 2, 2, 2);
     const newLeadership = leadership({ seenBy: 'change', seenSince: secondsAgo(5) });
-    expect(listUnknownChecks({ ...state, vitals: { ...state.vitals, leadership: newLeadership } })).toContain(
+    expect(listUnknownChecks({ ...state, health: { ...state.health, leadership: newLeadership } })).toContain(
       'leaders-spread',
     );
   });
@@ -480,7 +480,7 @@ describe('leaders', () => {
 
 describe('regions without a leader', () => {
   it('are not trusted when reported by a PD leader that has just started or whose start time is not yet known', () => {
-    const counts = { ...healthy().vitals.regions, withLeader: fact(20) };
+    const counts = { ...healthy().health.regions, withLeader: fact(20) };
     const state = healthy({ regions: counts });
     expect(listFailures(state)).toEqual(['regions-have-leader -: 4 regions have no leader']);
     const restartedPdState = withPd(state, 'pd-1', { startedAt: fact(secondsAgo(8)) });
@@ -496,7 +496,7 @@ describe('regions without a leader', () => {
 
 describe('free disk space', () => {
   const checkDisk = (available: string, lowSpaceRatio?: number) => {
-    const state = healthy({ scheduling: { ...healthy().vitals.scheduling, limits: limits({ lowSpaceRatio }) } });
+    const state = healthy({ scheduling: { ...healthy().health.scheduling, limits: limits({ lowSpaceRatio }) } });
     const pd = pdStore('3', { available, capacity: '100GiB' });
     return check(withStore(state, 'tikv-2', { pd }), 'store-has-space').broken.map(({ severity }) => severity);
   };
@@ -516,7 +516,7 @@ describe('free disk space', () => {
 
 describe('pending peers on stores that are not lost', () => {
   const checkPending = (count: number, seconds: number) => {
-    const { regions, trends } = healthy().vitals;
+    const { regions, trends } = healthy().health;
     const state = healthy({
       regions: { ...regions, total: fact(60_000), pendingPeer: fact(count), pendingOn: undefined },
       trends: { ...trends, pendingSince: secondsAgo(seconds) },

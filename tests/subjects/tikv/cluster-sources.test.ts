@@ -60,7 +60,7 @@ describe('the sources that describe the whole cluster', () => {
   });
 
   it('name a host that runs several stores', () => {
-    const { stores, scheduling } = healthy().vitals;
+    const { stores, scheduling } = healthy().health;
     const addresses = ['a:20160', 'a:20161', 'b:20160', '[::1]:20160'];
     const state = healthy({
       stores: stores.map((one, index) => ({ ...one, pd: pdStore(String(index), { address: addresses[index] }) })),

@@ -35,9 +35,9 @@ const twoPdsDead = () =>
     (state, name) => withPd(state, name, { reach: REFUSED, witness: buildKilledStatus() }),
     pdUnreadable(),
   );
-const withScheduling = (scheduling: Partial<TikvState['vitals']['scheduling']>) => {
+const withScheduling = (scheduling: Partial<TikvState['health']['scheduling']>) => {
   const state = healthy();
-  return healthy({ scheduling: { ...state.vitals.scheduling, ...scheduling } });
+  return healthy({ scheduling: { ...state.health.scheduling, ...scheduling } });
 };
 const BALANCE_SCHEDULERS = ['balance-leader-scheduler', 'balance-region-scheduler'];
 

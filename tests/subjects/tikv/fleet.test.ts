@@ -2,11 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import type { Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Facts } from '../../../src/subject/candidate.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { getProcessCommands } from '../../../subjects/tikv/processes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { AT, buildProcessStatus, healthy, withStore } from './states.js';
 
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
@@ -14,22 +15,18 @@ const noHostAccess = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of pr
 
 /** Builds a healthy cluster state as seen without host access. */
 function buildStateWithoutHosts(): TikvState {
-  const { vitals, ...rest } = healthy();
+  const { health, ...rest } = healthy();
   return {
     ...rest,
     units: [],
-    vitals: {
-      ...vitals,
+    health: {
+      ...health,
       probe: gap(`${NOT_AVAILABLE}Medic does not write test keys to prod`, { at: AT, source: 'probe' }),
-      pd: vitals.pd.map((member) => ({ ...member, witness: noHostAccess })),
-      stores: vitals.stores.map((store) => ({ ...store, witness: noHostAccess })),
+      pd: health.pd.map((member) => ({ ...member, witness: noHostAccess })),
+      stores: health.stores.map((store) => ({ ...store, witness: noHostAccess })),
     },
   };
 }
-
-const STORE_DOWN_VIOLATIONS = [
-  { invariant: 'store-up', target: 'tikv-2', severity: 'high', message: 'x', fingerprint: 'f', since: AT },
-] as const;
 
 describe('a cluster without host access', () => {
   it('is healthy when PD and the ports are, and its summary lists what cannot be checked', () => {
@@ -60,20 +57,20 @@ describe('a cluster without host access', () => {
       body: '',
     });
     const facts = { state, stateId: 'e1', getResponse } as unknown as Facts<TikvState>;
-    const rule = PROD.rules.find((one) => one.matches(STORE_DOWN_VIOLATIONS) !== null)!;
-    const refuted = rule.candidates('tikv-2', state).filter(({ assess }) => assess(facts).status === 'refuted');
+    const refuted = listHypotheses(PROD, 'store-trouble', 'tikv-2', state).filter(
+      ({ assess }) => assess(facts).status === 'refuted',
+    );
     expect(refuted.map(({ cause }) => cause.class)).toEqual(
       expect.arrayContaining(['process-dead', 'stopped-by-request', 'process-frozen']),
     );
   });
 
   it('has advice for every cause', () => {
-    expect(PROD.causes.filter(({ advice }) => !advice)).toEqual([]);
+    expect(PROD.modes.filter(({ advice }) => !advice)).toEqual([]);
   });
 
   it('keeps host queries in its hypotheses, without using a lab tool for them', () => {
-    const rule = PROD.rules.find((one) => one.matches(STORE_DOWN_VIOLATIONS) !== null)!;
-    const candidates = rule.candidates('tikv-2', buildStateWithoutHosts());
+    const candidates = listHypotheses(PROD, 'store-trouble', 'tikv-2', buildStateWithoutHosts());
     const shell = candidates.flatMap(({ queries }) => queries).filter(({ kind }) => kind === 'shell');
     expect(shell).toContainEqual({ kind: 'shell', host: 'hosts', command: 'inspect tikv-2' });
     expect(shell.every((call) => call.kind === 'shell' && call.host === 'hosts')).toBe(true);
@@ -128,7 +125,6 @@ describe('a cluster without host access', () => {
 describe('a cluster with host access', () => {
   const UNIT: Service = { node: 'tikv-2', host: 'kv-3', name: 'tikv-20160', sudo: false };
   const KEPT = createFleetTikv({ name: 'prod', hosts: ['kv-3'], units: () => [UNIT] });
-  const rule = KEPT.rules.find((one) => one.matches(STORE_DOWN_VIOLATIONS) !== null)!;
   const state = (): TikvState => ({ ...buildStateWithoutHosts(), units: [UNIT] });
   const { status: inspect, log } = getProcessCommands(state(), 'tikv-2');
 
@@ -147,13 +143,14 @@ describe('a cluster with host access', () => {
               : null,
     }) as unknown as Facts<TikvState>;
   const assess = (name: string, shown: string, logged = '') =>
-    rule
-      .candidates('tikv-2', state())
+    listHypotheses(KEPT, 'store-trouble', 'tikv-2', state())
       .find(({ cause }) => cause.class === name)!
       .assess(buildFacts(shown, logged));
 
   it('uses the queries of its own service manager', () => {
-    const candidateQueries = rule.candidates('tikv-2', state()).flatMap((candidate) => candidate.queries);
+    const candidateQueries = listHypotheses(KEPT, 'store-trouble', 'tikv-2', state()).flatMap(
+      (candidate) => candidate.queries,
+    );
     expect(candidateQueries).toContainEqual(inspect);
     expect(candidateQueries).toContainEqual(log);
     expect(KEPT.promptContext).toContain('runs as a systemd unit');
@@ -236,7 +233,7 @@ const buildSystemctlOutput = (changes: Readonly<Record<string, string>>): string
     .join('');
 
 it('reports a filling disk even when the machine is too busy', () => {
-  const { pd } = healthy().vitals.stores[0]!;
+  const { pd } = healthy().health.stores[0]!;
   const full = withStore(healthy(), 'tikv-0', {
     pd: { ...pd, value: { ...pd.value, capacity: '100GiB', available: '4GiB' } },
   });

@@ -145,7 +145,7 @@ describe('the observer of a live lab', () => {
     expect(monitor.names()).toEqual(expect.arrayContaining(['store-reachable tikv-2', 'store-up tikv-2']));
     expect(new Set(monitor.everTargeted())).toEqual(new Set(['tikv-2']));
 
-    const isGone = TIKV.causes.find((cause) => cause.class === 'process-dead')!.isGone;
+    const isGone = TIKV.modes.find((cause) => cause.id === 'process-dead')!.isGone;
     expect(isGone(await observer.observe('vitals'), 'tikv-2').verdict).toBe('no');
     await withHome((home) => startByUnit(test.lab.topology(), { home, node: 'tikv-2' }));
     const gone = await until(

@@ -3,7 +3,7 @@ import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { resolveAlertTarget } from '../../../subjects/tikv/checks/alerts.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
-import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/state.js';
+import type { ClusterHealth, PdStore, TikvState } from '../../../subjects/tikv/state.js';
 import { fact, healthy, leadership, pdStore, REFUSED, RESPONDING, secondsAgo, withStore } from './states.js';
 
 /** Lists every violation that would open a ticket, as `invariant target: message`. */
@@ -12,9 +12,11 @@ const listTicketViolations = (state: TikvState): string[] =>
     .filter(({ use }) => use === 'files')
     .flatMap(({ name, check }) => check(state).broken.map(({ target, message }) => `${name} ${target}: ${message}`));
 
-const withVitals = (vitals: Partial<Vitals>): TikvState => healthy(vitals);
-const withScheduling = (scheduling: Partial<Vitals['scheduling']>, rest: Partial<Vitals> = {}): TikvState =>
-  withVitals({ scheduling: { ...healthy().vitals.scheduling, ...scheduling }, ...rest });
+const withHealth = (health: Partial<ClusterHealth>): TikvState => healthy(health);
+const withScheduling = (
+  scheduling: Partial<ClusterHealth['scheduling']>,
+  rest: Partial<ClusterHealth> = {},
+): TikvState => withHealth({ scheduling: { ...healthy().health.scheduling, ...scheduling }, ...rest });
 
 const UNAVAILABLE_READING = {
   known: false,
@@ -26,7 +28,7 @@ const UNAVAILABLE_READING = {
 const withoutHostAccess = (state: TikvState): TikvState => ({
   ...state,
   units: [],
-  vitals: { ...state.vitals, stores: state.vitals.stores.map((store) => ({ ...store, witness: UNAVAILABLE_READING })) },
+  health: { ...state.health, stores: state.health.stores.map((store) => ({ ...store, witness: UNAVAILABLE_READING })) },
 });
 
 const DEAD = { state: 'Disconnected', lastHeartbeat: secondsAgo(30) } as const;
@@ -34,7 +36,7 @@ const withPd = (state: TikvState, index: number, changes: Partial<PdStore>, reac
   withStore(state, `tikv-${index}`, { pd: pdStore(String(index + 1), changes), reach });
 
 describe('a store that holds nearly all leaders', () => {
-  const alone = (scheduling: Partial<Vitals['scheduling']> = {}, labels = {}) =>
+  const alone = (scheduling: Partial<ClusterHealth['scheduling']> = {}, labels = {}) =>
     [0, 1, 2, 3].reduce(
       (state, index) =>
         withPd(
@@ -45,7 +47,7 @@ describe('a store that holds nearly all leaders', () => {
       withScheduling(scheduling),
     );
   const rules = (voters: number, leadersOn: readonly (readonly object[])[] = [[]]) => ({
-    copies: fact({ fewestVoters: voters, mostVoters: voters, leadersOn }) as Vitals['scheduling']['copies'],
+    copies: fact({ fewestVoters: voters, mostVoters: voters, leadersOn }) as ClusterHealth['scheduling']['copies'],
   });
 
   it('is a violation unless regions have a single replica or no other store may hold leaders', () => {
@@ -68,7 +70,7 @@ describe('a leader eviction', () => {
       { schedulers: fact(['evict-leader-scheduler']), held: fact({ 'evict-leader-scheduler': ids }) },
       {
         trends: {
-          ...healthy().vitals.trends,
+          ...healthy().health.trends,
           heldSince: Object.fromEntries(ids.map((id) => [id, secondsAgo(seconds)])),
         },
       },
@@ -137,8 +139,8 @@ describe('a permanently lost store', () => {
 
   it('is the target of the down peer violation, so that no separate ticket opens', () => {
     const dead = withPd(healthy(), 3, { state: 'Offline', lastHeartbeat: secondsAgo(DAY), regions: 37 });
-    const regions = { ...dead.vitals.regions, downPeer: fact(37), downOn: fact({ 4: 37 }) };
-    const lines = listTicketViolations({ ...dead, vitals: { ...dead.vitals, regions } }).map(
+    const regions = { ...dead.health.regions, downPeer: fact(37), downOn: fact({ 4: 37 }) };
+    const lines = listTicketViolations({ ...dead, health: { ...dead.health, regions } }).map(
       (line) => line.split(':')[0],
     );
     expect(lines).toEqual(['store-up tikv-3', 'regions-no-down-peer tikv-3']);
@@ -215,24 +217,24 @@ describe('a TiFlash', () => {
 describe('an unreadable PD', () => {
   it('is reported even if none of its members was ever directly reachable', () => {
     const proxyFailure = { ...UNAVAILABLE_READING, reason: 'proxy: no answer' };
-    const state = withVitals({
-      pd: healthy().vitals.pd.map((member) => ({ ...member, reach: UNAVAILABLE_READING, quorum: UNAVAILABLE_READING })),
+    const state = withHealth({
+      pd: healthy().health.pd.map((member) => ({ ...member, reach: UNAVAILABLE_READING, quorum: UNAVAILABLE_READING })),
       leadership: proxyFailure,
     });
     expect(listTicketViolations(state)).toEqual([
       'pd-quorum pd: Medic cannot read from PD, so the state of this cluster is unknown (proxy: no answer)',
     ]);
-    expect(listTicketViolations({ ...state, vitals: { ...state.vitals, leadership: leadership() } })).toEqual([]);
+    expect(listTicketViolations({ ...state, health: { ...state.health, leadership: leadership() } })).toEqual([]);
   });
 
   it('has a member reported when PD itself marks that member unhealthy', () => {
-    const [first, ...others] = healthy().vitals.pd;
+    const [first, ...others] = healthy().health.pd;
     const unhealthyMember = {
       ...first!,
       reach: UNAVAILABLE_READING,
       quorum: fact({ healthy: false, reason: 'unhealthy according to PD' }),
     };
-    expect(listTicketViolations(withVitals({ pd: [unhealthyMember, ...others] }))).toEqual([
+    expect(listTicketViolations(withHealth({ pd: [unhealthyMember, ...others] }))).toEqual([
       'pd-members pd-0: pd-0 is unhealthy according to PD',
     ]);
   });

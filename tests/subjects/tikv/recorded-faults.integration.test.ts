@@ -198,7 +198,7 @@ describe('a new PD leader', () => {
     (scenario) => {
       const { moments } = readRecording(scenario);
       const states = moments.flatMap(({ clusterState }) =>
-        clusterState.vitals.stores.flatMap(({ pd }) => (pd.known && pd.value ? [pd.value.state] : [])),
+        clusterState.health.stores.flatMap(({ pd }) => (pd.known && pd.value ? [pd.value.state] : [])),
       );
       expect(states).toContain('Disconnected');
       const targets = listOpenedTickets(moments).flatMap(({ violations }) => violations.map(({ target }) => target));

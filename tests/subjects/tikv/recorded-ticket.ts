@@ -211,7 +211,7 @@ export function listViolations(state: TikvState, by: OpenedTicket['by'] = 'files
 }
 
 /** Checks whether the recording has no PD response for this path. */
-function isUnrecorded(path: string, { vitals: { scheduling } }: TikvState): boolean {
+function isUnrecorded(path: string, { health: { scheduling } }: TikvState): boolean {
   if (path.startsWith('/pd/api/v1/config')) return !scheduling.limits.known;
   if (path.includes('status=paused')) return !scheduling.paused.known;
   return path === '/pd/api/v1/schedulers' && !scheduling.schedulers.known;
@@ -229,7 +229,7 @@ export function simulateReply(call: Call, state: TikvState): Reply {
   if (call.kind === 'shell') return simulateHostReply(call.command, state);
   if (call.api === 'tikv-status') return simulatePortReply(call.node ?? '', state);
   if (isUnrecorded(call.path, state)) return { exit: 404, body: 'not recorded' };
-  const isRead = state.vitals.leadership.known;
+  const isRead = state.health.leadership.known;
   return isRead ? { exit: 200, body: '{}' } : { exit: null, body: '', failure: 'connection refused' };
 }
 
@@ -243,8 +243,8 @@ function simulateHostReply(command: string, state: TikvState): Reply {
     : { exit: 1, body: '' };
 }
 
-const listNodeStatuses = ({ vitals }: TikvState) =>
-  [...vitals.pd, ...vitals.stores].flatMap(({ name, witness }) => (witness.known ? [{ name, ...witness.value }] : []));
+const listNodeStatuses = ({ health }: TikvState) =>
+  [...health.pd, ...health.stores].flatMap(({ name, witness }) => (witness.known ? [{ name, ...witness.value }] : []));
 
 function simulatePortReply(node: string, state: TikvState): Reply {
   const reach = findStore(state, node)?.reach;

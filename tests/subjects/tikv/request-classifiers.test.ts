@@ -5,6 +5,7 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { CommandClass } from '../../../src/policy/classifier.js';
 import { HTTP_CLASSIFIERS } from '../../../subjects/tikv/http-classifiers.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { healthy } from './states.js';
 
 /** Splits a command line at spaces, without parsing quotes, and passes it to TiKV's command classifiers. */
@@ -202,10 +203,7 @@ describe('the queries of the rules', () => {
   it('are all classified as read-only', () => {
     const targets = { 'store-trouble': ['tikv-2'], 'pd-trouble': ['pd', 'pd-1'], 'symptoms-only': ['cluster'] };
     const calls = Object.entries(targets).flatMap(([name, list]) =>
-      list.flatMap((target) => {
-        const rule = TIKV.rules.find((one) => one.name === name);
-        return (rule?.candidates(target, healthy()) ?? []).flatMap(({ queries }) => queries);
-      }),
+      list.flatMap((target) => listHypotheses(TIKV, name, target, healthy()).flatMap(({ queries }) => queries)),
     );
     expect(calls.length).toBeGreaterThan(10);
     for (const call of calls)

@@ -1,12 +1,13 @@
 import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import type { Assessment, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, Facts } from '../../../src/subject/candidate.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
-import { RULES } from '../../../subjects/tikv/rules.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { AT, buildKilledStatus, buildProcessStatus } from './states.js';
 
 /** A response to a query. */
@@ -58,11 +59,11 @@ export function assessCandidates(
   state: TikvState,
   replies: readonly Reply[],
   [ruleName, target]: readonly [string, string] = ['store-trouble', 'tikv-2'],
-  rules = RULES,
+  service = TIKV,
 ) {
-  const rule = rules.find(({ name }) => name === ruleName)!;
-  const entries = rule
-    .candidates(target, state)
-    .map(({ cause, assess }): [string, Assessment] => [formatCause(cause), assess(buildFacts(state, replies))]);
+  const entries = listHypotheses(service, ruleName, target, state).map(({ cause, assess }): [string, Assessment] => [
+    formatCause(cause),
+    assess(buildFacts(state, replies)),
+  ]);
   return Object.fromEntries(entries);
 }

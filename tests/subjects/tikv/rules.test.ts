@@ -261,8 +261,8 @@ describe('a running store', () => {
     };
     const unresponsiveFor = (seconds: number): TikvState => {
       const state = healthy();
-      const trends = { ...state.vitals.trends, deafSince: { 'tikv-2': secondsAgo(seconds) } };
-      return { ...state, vitals: { ...state.vitals, trends } };
+      const trends = { ...state.health.trends, deafSince: { 'tikv-2': secondsAgo(seconds) } };
+      return { ...state, health: { ...state.health, trends } };
     };
     const frozen = [hostReply({ state: 'paused' }), silent];
     expect(assessCandidates(unresponsiveFor(8), frozen)['process-frozen/tikv-2']).toMatchObject({
@@ -379,7 +379,7 @@ it.each([
   const scoreRise = { kind: 'network', about: 'tikv-2', from: 1, to: 99, since: secondsAgo(3), fellAt: null };
   const scoreRises = fact(['tikv-0', 'tikv-1'].map((reporter) => ({ ...scoreRise, reporter })));
   const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
-  const state = healthy({ clients, trends: { ...healthy().vitals.trends, rises: scoreRises } });
+  const state = healthy({ clients, trends: { ...healthy().health.trends, rises: scoreRises } });
   const found = assessCandidates(withStore(state, 'tikv-2', { pd: pdStore('3', { leaders: 0 }) }), [
     hostReply(),
     PORT_OK_REPLY,

@@ -11,7 +11,7 @@ import { UPSTREAM_CAUSES } from '../../../subjects/tikv/causes.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildPdMembersQuery, buildStoresQuery } from '../../../subjects/tikv/services.js';
-import type { TikvState, Vitals } from '../../../subjects/tikv/state.js';
+import type { ClusterHealth, TikvState } from '../../../subjects/tikv/state.js';
 import { buildTikvPolicyInput } from './policy-input.js';
 import { assessCandidates, type Reply } from './rule-hypotheses.js';
 import {
@@ -26,9 +26,9 @@ import {
   withStore,
 } from './states.js';
 
-const withScheduling = (changes: Partial<Vitals['scheduling']>, state = healthy()): TikvState => ({
+const withScheduling = (changes: Partial<ClusterHealth['scheduling']>, state = healthy()): TikvState => ({
   ...state,
-  vitals: { ...state.vitals, scheduling: { ...state.vitals.scheduling, ...changes } },
+  health: { ...state.health, scheduling: { ...state.health.scheduling, ...changes } },
 });
 
 /** The rule and target for a ticket about the scheduler configuration. */

@@ -139,7 +139,7 @@ export async function simulateTicket(faultScenario: FaultScenario, origin: strin
         ...listMissingJustification(step.proposal, {
           board: currentHypotheses,
           evidence,
-          causes: TIKV.causes.map((one) => one.class),
+          causes: TIKV.modes.map((one) => one.id),
         }),
         ...(isCapacity
           ? listUnrefutedUpstream({ upstream: TIKV.upstream ?? [], cause: cured, board: currentHypotheses, evidence })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
-import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
+import type { ClusterHealth, ScoreRise, TikvState } from '../../../subjects/tikv/state.js';
 import { assessCandidates, hostReply, PORT_OK_REPLY, type Reply } from './rule-hypotheses.js';
 import { fact, healthy, limits, NO_RESPONSE, pdStore, secondsAgo, withStore } from './states.js';
 
@@ -16,8 +16,8 @@ const buildScoreRise = (reporter: string, about: string, changes: Partial<ScoreR
   ...changes,
 });
 
-const withTrends = (changes: Partial<Vitals['trends']>) =>
-  healthy({ trends: { ...healthy().vitals.trends, ...changes } });
+const withTrends = (changes: Partial<ClusterHealth['trends']>) =>
+  healthy({ trends: { ...healthy().health.trends, ...changes } });
 const withScoreRises = (...scoreRises: ScoreRise[]) => withTrends({ rises: fact(scoreRises) });
 
 const timedOutReply: Reply = {
@@ -68,7 +68,7 @@ describe('rising network scores', () => {
   });
 
   it('do not indicate a slow link when the store has lost its leaders', () => {
-    const { trends } = withScoreRises(buildScoreRise('tikv-0', 'tikv-2'), buildScoreRise('tikv-1', 'tikv-2')).vitals;
+    const { trends } = withScoreRises(buildScoreRise('tikv-0', 'tikv-2'), buildScoreRise('tikv-1', 'tikv-2')).health;
     const state = withStore(healthy({ trends: { ...trends, mostLeaders: fact({ 'tikv-2': 9 }) } }), 'tikv-2', {
       pd: pdStore('3', { leaders: 0 }),
     });
@@ -161,8 +161,8 @@ describe('a store that is being removed', () => {
 });
 
 describe('scheduler configuration causes', () => {
-  const withScheduling = (scheduling: Partial<Vitals['scheduling']>) =>
-    healthy({ scheduling: { ...healthy().vitals.scheduling, ...scheduling } });
+  const withScheduling = (scheduling: Partial<ClusterHealth['scheduling']>) =>
+    healthy({ scheduling: { ...healthy().health.scheduling, ...scheduling } });
   const orders = (state: TikvState) => assessCandidates(state, [], ['moved-leaders', 'cluster']);
 
   it.each([
@@ -188,7 +188,7 @@ describe('scheduler configuration causes', () => {
     const moved = withStore(
       {
         ...silent,
-        vitals: { ...silent.vitals, trends: { ...silent.vitals.trends, mostLeaders: fact({ 'tikv-1': 9 }) } },
+        health: { ...silent.health, trends: { ...silent.health.trends, mostLeaders: fact({ 'tikv-1': 9 }) } },
       },
       'tikv-1',
       { pd: pdStore('2', { leaders: 0 }) },

@@ -3,13 +3,13 @@ import { type Gap, gap, known } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 import type {
   ClientPort,
+  ClusterHealth,
   PdMember,
   PdStore,
   Reachability,
   ScheduleLimits,
   Store,
   TikvState,
-  Vitals,
 } from '../../../subjects/tikv/state.js';
 
 /** Timestamp of all cluster states in this file. */
@@ -85,7 +85,7 @@ export function pd(name: string, changes: Partial<PdMember> = {}): PdMember {
   };
 }
 
-export function leadership(changes: Partial<Extract<Vitals['leadership'], { known: true }>['value']> = {}) {
+export function leadership(changes: Partial<Extract<ClusterHealth['leadership'], { known: true }>['value']> = {}) {
   return fact({
     leader: 'pd-1',
     etcdLeader: 'pd-1',
@@ -115,11 +115,11 @@ export const limits = (changes: Partial<ScheduleLimits> = {}) =>
   });
 
 /** Builds a healthy cluster state with three PD members, four stores and the placement of three regions. */
-export function healthy(changes: Partial<Vitals> = {}): TikvState {
+export function healthy(changes: Partial<ClusterHealth> = {}): TikvState {
   return {
     at: AT,
     profile: 'fast',
-    vitals: {
+    health: {
       pd: [pd('pd-0'), pd('pd-1'), pd('pd-2')],
       leadership: leadership(),
       stores: [0, 1, 2, 3].map((index) => ({
@@ -169,14 +169,14 @@ export function region(id: string, voters: readonly string[], pending: readonly 
 
 /** Returns a copy of the cluster state with changes to one store. */
 export function withStore(state: TikvState, name: string, changes: Partial<Store>): TikvState {
-  const stores = state.vitals.stores.map((store) => (store.name === name ? { ...store, ...changes } : store));
-  return { ...state, vitals: { ...state.vitals, stores } };
+  const stores = state.health.stores.map((store) => (store.name === name ? { ...store, ...changes } : store));
+  return { ...state, health: { ...state.health, stores } };
 }
 
 /** Returns a copy of the cluster state with changes to one PD member. */
 export function withPd(state: TikvState, name: string, changes: Partial<PdMember>): TikvState {
-  const members = state.vitals.pd.map((member) => (member.name === name ? { ...member, ...changes } : member));
-  return { ...state, vitals: { ...state.vitals, pd: members } };
+  const members = state.health.pd.map((member) => (member.name === name ? { ...member, ...changes } : member));
+  return { ...state, health: { ...state.health, pd: members } };
 }
 
 /** Builds the cluster state just after tikv-2 received SIGKILL, before PD has noticed. */
@@ -187,11 +187,11 @@ export const justKilled = (state = healthy()): TikvState =>
 export const pdUnreadable = (state = healthy()): TikvState => ({
   ...state,
   placement: NO_RESPONSE,
-  vitals: {
-    ...state.vitals,
-    pd: state.vitals.pd.map((member) => ({ ...member, quorum: fact({ healthy: false, reason: 'RAFT NO LEADER' }) })),
+  health: {
+    ...state.health,
+    pd: state.health.pd.map((member) => ({ ...member, quorum: fact({ healthy: false, reason: 'RAFT NO LEADER' }) })),
     leadership: NO_RESPONSE,
-    stores: state.vitals.stores.map((store) => ({ ...store, pd: NO_RESPONSE })),
+    stores: state.health.stores.map((store) => ({ ...store, pd: NO_RESPONSE })),
     regions: {
       total: NO_RESPONSE,
       withLeader: NO_RESPONSE,

@@ -8,7 +8,7 @@ import { healthy, pdStore, REFUSED, secondsAgo, withStore } from './states.js';
 const SOURCES = getStoreSources(undefined);
 const OLD = { startedAt: secondsAgo(3_600) };
 const settled = (): TikvState =>
-  healthy().vitals.stores.reduce(
+  healthy().health.stores.reduce(
     (state, { name }, index) => withStore(state, name, { pd: pdStore(`${index + 1}`, OLD) }),
     healthy(),
   );

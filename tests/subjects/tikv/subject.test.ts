@@ -178,8 +178,8 @@ describe('the summary', () => {
     const killed = withStore(justKilled(), 'tikv-2', {
       pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(11), leaders: 0, pendingPeers: 6 }),
     });
-    const regions = { ...killed.vitals.regions, pendingPeer: fact(6) };
-    expect(TIKV.summary({ ...killed, vitals: { ...killed.vitals, regions } })).toEqual([
+    const regions = { ...killed.health.regions, pendingPeer: fact(6) };
+    expect(TIKV.summary({ ...killed, health: { ...killed.health, regions } })).toEqual([
       '3 of 4 stores Up, PD ok, 6 regions have a pending peer',
       'tikv-2: PD reports Disconnected, heartbeat 11 s ago, 0 leaders, 6 pending peers; status port: connection refused; host: exited with code 137, no stop was requested',
       'PD: leader pd-1; pd-0 in quorum, pd-1 in quorum, pd-2 in quorum',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { ClientPort, ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
+import type { ClientPort, ClusterHealth, ScoreRise, TikvState } from '../../../subjects/tikv/state.js';
 import {
   AT,
   buildProcessStatus,
@@ -30,15 +30,15 @@ const buildScoreRise = (changes: Partial<ScoreRise>): ScoreRise => ({
   ...changes,
 });
 
-const withVitals = (changes: Partial<Vitals>) => healthy(changes);
+const withHealth = (changes: Partial<ClusterHealth>) => healthy(changes);
 const withScoreRises = (...scoreRises: ScoreRise[]) =>
-  withVitals({ trends: { ...healthy().vitals.trends, rises: fact(scoreRises) } });
-const stateWithoutTrends = withVitals({ trends: { ...healthy().vitals.trends, rises: NO_RESPONSE } });
+  withHealth({ trends: { ...healthy().health.trends, rises: fact(scoreRises) } });
+const stateWithoutTrends = withHealth({ trends: { ...healthy().health.trends, rises: NO_RESPONSE } });
 const withClientPort = (port: ClientPort) => withStore(healthy(), 'tikv-2', { clientPort: fact(port) });
-const withScheduling = (changes: Partial<Vitals['scheduling']>) =>
-  withVitals({ scheduling: { ...healthy().vitals.scheduling, ...changes } });
+const withScheduling = (changes: Partial<ClusterHealth['scheduling']>) =>
+  withHealth({ scheduling: { ...healthy().health.scheduling, ...changes } });
 const withProbeByStore = (byStore: Record<string, number>) =>
-  withVitals({ probe: fact({ regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms: 9, byStore }) });
+  withHealth({ probe: fact({ regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms: 9, byStore }) });
 
 const STORE_CAUSES = [
   'peer-link-loss',

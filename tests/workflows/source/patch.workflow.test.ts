@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { SOURCE_HOST } from '../../../src/policy/readers/git.js';
 import { buildPrompt } from '../../../src/reasoner/claude/prompt.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
-import type { Subject } from '../../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../../src/subject/definition.js';
 import { MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
 import { AGENT, createTestReasoner } from '../../src/reasoner/claude/fixtures.js';
 import {
@@ -72,9 +72,9 @@ function script(request: ReceivedModelRequest): ScriptedResponse {
   );
 }
 
-function claude({ causes, actions, promptContext }: Subject<unknown>): Reasoner {
+function claude({ modes, actions, promptContext }: ServiceDefinition<unknown>): Reasoner {
   const catalogue = {
-    causes: causes.map(({ class: name, title }) => ({ class: name, title })),
+    causes: modes.map(({ id, title }) => ({ class: id, title })),
     actions: actions.map(({ name, cures }) => ({ name, cures, capacity: false })),
     upstream: [],
     hosts: ['app-1', SOURCE_HOST],

@@ -14,19 +14,21 @@ import { createFileStore } from '../../../src/evidence/file-store.js';
 import { openFolder } from '../../../src/evidence/folder.js';
 import { createHttpJournal } from '../../../src/host/http-journal.js';
 import { createLocalHost } from '../../../src/host/local.js';
-import { type PreparedPlaybook, withPlaybooks } from '../../../src/playbooks/actions.js';
+import { contributePlaybooks, type PreparedPlaybook } from '../../../src/playbooks/actions.js';
 import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
 import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
 import { openSource } from '../../../src/source/open.js';
-import type { Subject } from '../../../src/subject/protocol.js';
+import type { ServiceDefinition } from '../../../src/subject/definition.js';
+import { extendService } from '../../../src/subject/definition.js';
 import type { SourceSettings } from '../../../src/subject/settings.js';
 import type { OpenSubject, SubjectStateStore } from '../../../src/subject/type.js';
 import type { PlaybookActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
 import { createTestRepository, type Repository } from '../../src/source/repository.js';
+import { definePlugin } from '../../support/diagnosis.js';
 import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
 import { until } from '../../support/until.js';
 import { type AllActivities, createActivityCalls, createMockActivities, ticketInput } from '../ticket-double.js';
@@ -42,7 +44,7 @@ interface ServiceState {
   readonly admitted: number;
 }
 
-const LIMITER: Subject<ServiceState> = {
+const LIMITER = definePlugin<ServiceState>({
   name: 'limiter',
   checks: [
     {
@@ -69,7 +71,7 @@ const LIMITER: Subject<ServiceState> = {
   identity: () => [],
   summary: ({ admitted }) => [`${admitted} of 10 calls were admitted`],
   promptContext: 'A limiter.',
-};
+});
 
 /** A one-line rate limiter that runs the code of the most recently deployed revision. */
 export interface SmallService {
@@ -89,7 +91,7 @@ export interface ServiceOptions {
   /** Additional files changed in the bad revision. */
   readonly also?: Readonly<Record<string, string>>;
   readonly source?: Partial<SourceSettings>;
-  readonly reasoner?: (subject: Subject<unknown>) => Reasoner;
+  readonly reasoner?: (subject: ServiceDefinition<unknown>) => Reasoner;
   readonly playbooks?: readonly PreparedPlaybook[];
   readonly preApproved?: PolicyFile['preApproved'];
 }
@@ -115,7 +117,7 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
 
   const host = createLocalHost({ name: 'app-1', path: `${repository.beside}:${process.env.PATH}` });
   const open: OpenSubject = {
-    subject: LIMITER as Subject<unknown>,
+    subject: LIMITER as ServiceDefinition<unknown>,
     observer: {
       observe: async (): Promise<ServiceState> => ({
         at: new Date().toISOString(),
@@ -149,7 +151,7 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
   deploy(bad);
 
   const input = ticketInput();
-  const subject = withPlaybooks(found.subject, options.playbooks ?? []);
+  const subject = extendService(found.subject, contributePlaybooks(options.playbooks ?? [], found.subject));
   const subjectContext: SubjectContext = {
     ...found,
     subject,
@@ -181,14 +183,14 @@ const hasVerifiedDeploy = (state: unknown): boolean =>
 
 const createNoopStateStore = (): SubjectStateStore => ({ read: async () => null, write: async () => {} });
 
-function buildTicketInput(input: TicketInput, { causes }: Subject<unknown>): TicketInput {
+function buildTicketInput(input: TicketInput, { modes }: ServiceDefinition<unknown>): TicketInput {
   const [, number] = input.filing.id.split('/');
   const broken = { invariant: 'limit-kept', target: null, severity: 'high', message: '4 of 10 calls' } as const;
   const violation = { ...broken, fingerprint: 'limiter:limit-kept:-', since: new Date().toISOString() };
   return {
     ...input,
     filing: { ...input.filing, id: `limiter/${number}` as never, subject: 'limiter', violations: [violation] },
-    admission: { ...input.admission, causes: causes.map((cause) => cause.class) },
+    admission: { ...input.admission, causes: modes.map(({ id }) => id) },
   };
 }
 

@@ -1,7 +1,7 @@
 import type { FactKind } from '../../../domain/drift/comparison.js';
 import { quote } from '../../../host/quote.js';
 import { parseAddress } from '../../../subject/address.js';
-import type { NodeDescription } from '../../../subject/capabilities/node-descriptions.js';
+import type { NodeDescription } from '../../../subject/members.js';
 import { HOST_FILES } from '../snapshot.js';
 import { bash } from './bash.js';
 import { CONTAINER_FUNCTIONS } from './container.js';

@@ -1,4 +1,4 @@
-import type { RepairPlan } from '../../../../src/subject/diagnosis-rule.js';
+import type { RepairPlan } from '../../../../src/subject/candidate.js';
 import { buildClientTarget } from '../../actions/disconnect-client.js';
 import { buildRedisCall } from '../../commands.js';
 import { hasDominantClient, hasLargeClientBuffers, MIN_CLIENT_SHARE } from '../../state/client-memory.js';
@@ -22,11 +22,11 @@ export const clientBuffers: FailureMode = {
 
 function findProblem(server: Server, info: ServerInfo): readonly Problem[] {
   const { memory, details, clients } = info;
-  const { name, largestClients, lately } = server;
+  const { name, largestClients, recent } = server;
   const clientBytes = details?.clientBytes ?? 0;
   const listed = largestClients?.known ? largestClients.value : [];
   const culprits = listed.filter(({ totalBytes }) => totalBytes >= MIN_CLIENT_SHARE * clientBytes);
-  const isHarmful = (lately?.evictedKeys ?? 0) + (lately?.refused.OOM ?? 0) > 0;
+  const isHarmful = (recent?.evictedKeys ?? 0) + (recent?.refused.OOM ?? 0) > 0;
   // Thousands of ordinary connections can also use a lot of memory. If no single client stands out, report a problem
   // only once keys are evicted or writes fail.
   const hasUnnamedCulprit = largestClients?.known === false && hasDominantClient(info);

@@ -1,7 +1,7 @@
 import type { HttpCall } from '../../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../../src/domain/ids.js';
 import type { Severity } from '../../../../src/domain/monitor/violation.js';
-import type { CandidateCause, RepairPlan } from '../../../../src/subject/diagnosis-rule.js';
+import type { CandidateCause, RepairPlan } from '../../../../src/subject/candidate.js';
 import type { HealthCheck } from '../../../../src/subject/health-check.js';
 import { open, refuted, supported } from '../../../shared/verdicts/assessment.js';
 import { broken, checkEach, type Finding, PASSED, unknownWithout } from '../../../shared/verdicts/check.js';

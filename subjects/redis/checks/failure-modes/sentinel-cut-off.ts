@@ -54,7 +54,7 @@ function buildProblem(state: RedisState, server: Target, views: readonly Sentine
   const [view] = views;
   if (!view) return [];
   const isPrimary = view.primary === server;
-  const rejected = findServer(state, server)?.lately?.authFailures ?? 0;
+  const rejected = findServer(state, server)?.recent?.authFailures ?? 0;
   const consequence = isPrimary ? `the primary ${server} down` : `the replica ${server} down and would not promote it`;
   return [
     {

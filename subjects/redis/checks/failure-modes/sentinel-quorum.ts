@@ -1,5 +1,5 @@
 import type { Target } from '../../../../src/domain/ids.js';
-import type { RepairPlan } from '../../../../src/subject/diagnosis-rule.js';
+import type { RepairPlan } from '../../../../src/subject/candidate.js';
 import { checkResetIsSafe, listLeftoverSentinels } from '../../actions/reset-sentinel.js';
 import { buildRedisCall } from '../../commands.js';
 import { findNode, isUnresponsive, listWithoutHostAccess } from '../../state/lookup.js';

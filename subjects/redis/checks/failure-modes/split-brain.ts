@@ -28,7 +28,7 @@ function describePrimary(state: RedisState, name: Target): string {
   const info = server && getLastInfo(server);
   if (!server?.info.known || !info) return `${name} (not responding)`;
   if (info.role === 'replica') return `${name} (a replica)`;
-  return `${name} (${formatCountWithNoun(info.keys, 'key')}${server.lately?.writes ? ', taking writes' : ''})`;
+  return `${name} (${formatCountWithNoun(info.keys, 'key')}${server.recent?.writes ? ', taking writes' : ''})`;
 }
 
 const findDisagreeingSentinels = (state: RedisState): readonly Problem[] =>
@@ -61,7 +61,7 @@ const findRivalPrimaries = (state: RedisState): readonly Problem[] =>
   listReplicaSets(state).flatMap((set): Problem[] => {
     const isMonitored = listSentinelViews(state, set).length > 0;
     const rivals = listPrimaries(state, set).filter(
-      ({ lately, clusterView }) => !clusterView && (isMonitored || (lately?.writes ?? 0) > 0),
+      ({ recent, clusterView }) => !clusterView && (isMonitored || (recent?.writes ?? 0) > 0),
     );
     const [first, second] = rivals;
     if (!first || !second) return [];

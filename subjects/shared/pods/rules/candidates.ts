@@ -1,6 +1,6 @@
 import type { Target } from '../../../../src/domain/ids.js';
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
-import type { Assessment, CandidateCause } from '../../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../../src/subject/candidate.js';
 import { tooEarly, undecided } from '../../verdicts/assessment.js';
 import type { PodCause } from '../causes.js';
 import { describePod, findPod, isProblem } from '../lookup.js';

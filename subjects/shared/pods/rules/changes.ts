@@ -1,5 +1,5 @@
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
-import type { Assessment } from '../../../../src/subject/diagnosis-rule.js';
+import type { Assessment } from '../../../../src/subject/candidate.js';
 import { open, refuted, supported } from '../../verdicts/assessment.js';
 import { describePod, formatWorkload } from '../lookup.js';
 import { isRolloutStuck, listChangedConfigMaps } from '../repair/plan.js';

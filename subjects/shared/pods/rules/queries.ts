@@ -1,7 +1,7 @@
 import type { HttpCall } from '../../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../../src/domain/ids.js';
 import { parseJsonOrUndefined } from '../../../../src/domain/text/json.js';
-import type { Facts } from '../../../../src/subject/diagnosis-rule.js';
+import type { Facts } from '../../../../src/subject/candidate.js';
 import { KUBERNETES } from '../../../../src/tools/kubernetes.js';
 import { splitNonEmptyLines } from '../../processes/manager.js';
 import { describePod, isProblem } from '../lookup.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../../src/domain/ids.js';
-import type { RepairPlan } from '../../../../src/subject/diagnosis-rule.js';
+import type { RepairPlan } from '../../../../src/subject/candidate.js';
 import { describeDefinition, listRepairWarnings } from '../repair/actions.js';
 import type { Repair } from '../repair/requests.js';
 import type { Workload } from '../state.js';

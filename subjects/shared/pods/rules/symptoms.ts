@@ -1,6 +1,6 @@
 import { msBetween } from '../../../../src/domain/ids.js';
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
-import type { Assessment } from '../../../../src/subject/diagnosis-rule.js';
+import type { Assessment } from '../../../../src/subject/candidate.js';
 import { findErrorLine, findLastLine } from '../../processes/log-errors.js';
 import { open, refuted, supported, tooEarly } from '../../verdicts/assessment.js';
 import { describePod } from '../lookup.js';

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { buildDiffCall, type Comparison } from '../../../../src/domain/drift/comparison.js';
 import type { EvidenceId } from '../../../../src/domain/ids.js';
 import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
+import { definePlugin } from '../../../support/diagnosis.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
 import { added, CONFIG, comparisonWith, edited, fatal } from '../../drift/comparisons.js';
 import {
@@ -15,13 +16,15 @@ import {
 } from './lamps.js';
 
 describe('a process that exits without a message', () => {
-  const engine = createRulesReasoner<Lamps>({
-    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
-    checks: [],
-    rulesVersion: 'lamps-1',
-    tools: ['diff'],
-    nodes: () => [{ name: 'lamp-1' }],
-  });
+  const engine = createRulesReasoner(
+    definePlugin<Lamps>({
+      rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+      checks: [],
+      rulesVersion: 'lamps-1',
+      tools: ['diff'],
+      nodes: () => [{ name: 'lamp-1' }],
+    }),
+  );
 
   /**
    * Returns the step that the rule engine chooses after running the `diff` tool `count` times on the test node lamp-1.
@@ -70,13 +73,15 @@ describe('a process that exits without a message', () => {
 describe("a running node whose traffic is blocked by another node's host", () => {
   // `blocked` is diagnosed with high confidence, but has no repair. It is the result of a change on lamp-2's host.
   const blocked = buildCandidate('blocked', { ...supported, confidence: 0.97 });
-  const engine = createRulesReasoner<Lamps>({
-    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [{ ...blocked, queries: [] }] }],
-    checks: [],
-    rulesVersion: 'lamps-1',
-    tools: ['diff'],
-    nodes: () => [{ name: 'lamp-2' }, { name: 'lamp-1' }],
-  });
+  const engine = createRulesReasoner(
+    definePlugin<Lamps>({
+      rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [{ ...blocked, queries: [] }] }],
+      checks: [],
+      rulesVersion: 'lamps-1',
+      tools: ['diff'],
+      nodes: () => [{ name: 'lamp-2' }, { name: 'lamp-1' }],
+    }),
+  );
 
   /** Returns the next step and the likeliest cause, given the changes that the `diff` tool found on each node. */
   async function decide(compared: Record<string, unknown[]>) {
@@ -115,14 +120,16 @@ it.each([
   ['failing', ['action']],
   ['running', ['change', 'change']],
 ])('reverts a change to a %s process with the steps %j, since only typed steps restart it', async (process, kinds) => {
-  const engine = createRulesReasoner<Lamps>({
-    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
-    checks: [],
-    rulesVersion: 'lamps-1',
-    tools: ['diff'],
-    nodes: () => [{ name: 'lamp-1' }],
-    actions: [{ name: 'revert', findEquivalentTarget: () => 'lamp-1', precondition: () => ({ verdict: 'yes' }) }],
-  });
+  const engine = createRulesReasoner(
+    definePlugin<Lamps>({
+      rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+      checks: [],
+      rulesVersion: 'lamps-1',
+      tools: ['diff'],
+      nodes: () => [{ name: 'lamp-1' }],
+      actions: [{ name: 'revert', findEquivalentTarget: () => 'lamp-1', precondition: () => ({ verdict: 'yes' }) }],
+    }),
+  );
   const comparison = comparisonWith({
     node: 'lamp-1',
     process,
@@ -140,13 +147,15 @@ it.each([
   ['another kind of change is reverted', added('route', 'prohibit 10.0.1.5'), 'propose'],
 ])('when a cause remains after its repair, %s', async (_, difference, kind) => {
   const filter = buildCandidate('filter', supported, { queries: [], repair: REPAIR_PLAN, reverts: ['iptables'] });
-  const engine = createRulesReasoner<Lamps>({
-    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [filter] }],
-    checks: [],
-    rulesVersion: 'lamps-1',
-    tools: ['diff'],
-    nodes: () => [{ name: 'lamp-1' }],
-  });
+  const engine = createRulesReasoner(
+    definePlugin<Lamps>({
+      rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [filter] }],
+      checks: [],
+      rulesVersion: 'lamps-1',
+      tools: ['diff'],
+      nodes: () => [{ name: 'lamp-1' }],
+    }),
+  );
   const comparison = comparisonWith({ node: 'lamp-1', process: 'running', differences: [difference] });
   const input = buildInput({
     evidence: [buildQueryEvidence(2, buildDiffCall('lamp-1'), { exit: 200 })],
@@ -160,13 +169,15 @@ it.each([
 });
 
 describe('an escalation without a cause', () => {
-  const engine = createRulesReasoner<Lamps>({
-    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
-    checks: [],
-    rulesVersion: 'lamps-1',
-    tools: ['diff'],
-    nodes: () => [{ name: 'lamp-1' }],
-  });
+  const engine = createRulesReasoner(
+    definePlugin<Lamps>({
+      rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+      checks: [],
+      rulesVersion: 'lamps-1',
+      tools: ['diff'],
+      nodes: () => [{ name: 'lamp-1' }],
+    }),
+  );
 
   async function explain(rest: Partial<Comparison>, exit: number | null = 200) {
     const comparison = { ...comparisonWith({ node: 'lamp-1' }), differences: [], ...rest };

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { describeCall } from '../../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { listExpectedCauseQueries, selectHypothesesToQuery } from '../../../../src/reasoner/rules/expected.js';
-import type { Assessment, CandidateCause } from '../../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../../src/subject/candidate.js';
 import { TIKV } from '../../../../subjects/tikv/lab.js';
 import { healthy, justKilled } from '../../../subjects/tikv/states.js';
 
@@ -48,9 +48,9 @@ describe('the first queries when earlier incidents suggest a cause', () => {
 /** Returns a cluster state in which the balance-leader scheduler is paused. */
 function buildPausedState() {
   const state = healthy();
-  const { scheduling } = state.vitals;
+  const { scheduling } = state.health;
   const one = { known: true, value: ['balance-leader-scheduler'], observedAt: state.at, source: 'pd' } as never;
-  return { ...state, vitals: { ...state.vitals, scheduling: { ...scheduling, paused: one } } };
+  return { ...state, health: { ...state.health, scheduling: { ...scheduling, paused: one } } };
 }
 
 describe('the expected cause', () => {

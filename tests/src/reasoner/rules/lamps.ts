@@ -4,8 +4,10 @@ import type { ReasonerInput } from '../../../../src/domain/diagnosis/reasoner-in
 import { MedicError } from '../../../../src/domain/errors.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../../src/domain/ids.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
-import { createRulesReasoner, type RuleSet } from '../../../../src/reasoner/rules.js';
-import type { Assessment, CandidateCause, DiagnosisRule } from '../../../../src/subject/diagnosis-rule.js';
+import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
+import type { Assessment, CandidateCause } from '../../../../src/subject/candidate.js';
+import type { DiagnosisRule } from '../../../../src/subject/released.js';
+import { definePlugin } from '../../../support/diagnosis.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
 
 /** State of a toy service with two lamps, used to show that the rules engine does not depend on TiKV. */
@@ -63,7 +65,7 @@ export function createEngine(...candidates: readonly CandidateCause<Lamps>[]) {
     matches: (violations) => violations[0]?.target ?? null,
     candidates: () => candidates,
   };
-  const ruleSet: RuleSet<Lamps> = {
+  const service = definePlugin<Lamps>({
     rules: [rule],
     checks: [
       {
@@ -74,8 +76,8 @@ export function createEngine(...candidates: readonly CandidateCause<Lamps>[]) {
       },
     ],
     rulesVersion: 'lamps-1',
-  };
-  return createRulesReasoner(ruleSet);
+  });
+  return createRulesReasoner(service);
 }
 
 export const buildQueryEvidence = (index: number, call: Call, changes: Partial<Evidence> = {}): Evidence => ({

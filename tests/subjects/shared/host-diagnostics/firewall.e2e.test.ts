@@ -34,8 +34,8 @@ describeNamespaces('real firewalls and shapers', () => {
     for (const name of network.names)
       hosts[name].value.roundTrips = { medianMs: name === 'kv-1' ? roundTripMs : 0.1, resending: 0, worst: [] };
     const base = healthy();
-    const stores = network.names.map((name) => ({ ...base.vitals.stores[0], name }));
-    const clusterState = { ...base, vitals: { ...base.vitals, stores }, units, hosts };
+    const stores = network.names.map((name) => ({ ...base.health.stores[0], name }));
+    const clusterState = { ...base, health: { ...base.health, stores }, units, hosts };
     const rival = { cause: { class: 'cpu-starved', target: 'kv-1' }, assess: () => ({ status: 'supported' }) };
     const facts = {
       state: clusterState,

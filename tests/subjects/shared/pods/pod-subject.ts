@@ -3,7 +3,7 @@ import { type Call, type HttpCall, serializeCall } from '../../../../src/domain/
 import { evidenceId, instant } from '../../../../src/domain/ids.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { evaluateStepPolicy } from '../../../../src/policy/evaluate.js';
-import { findMatchingRule } from '../../../../src/reasoner/rules/matching.js';
+import { listCandidates } from '../../../../src/subject/diagnosis.js';
 import type { OpenDeps, OpenSubject } from '../../../../src/subject/type.js';
 import { openService } from '../../../../subjects/service/open.js';
 import { openInPods } from '../../../../subjects/shared/pods/open.js';
@@ -54,8 +54,7 @@ export const listViolations = ({ subject }: OpenSubject, state: unknown): readon
 export async function diagnose(open: OpenSubject, cluster: MockCluster) {
   const state = await open.observer.observe('placement');
   const violations = listViolations(open, state);
-  const match = findMatchingRule(open.subject.rules, violations);
-  const candidates = match?.rule.candidates(match.target, state, violations) ?? [];
+  const candidates = listCandidates({ service: open.subject, state, violations });
   const bodies = new Map<string, string>();
   for (const call of candidates.flatMap(({ queries }) => queries))
     if (call.kind === 'http')

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { listChangedFacts } from '../../../../src/domain/approval/proposal.js';
 import type { Call, HttpCall } from '../../../../src/domain/diagnosis/query.js';
+import { attachTools } from '../../../../src/tools/contribution.js';
 import { createKubernetes } from '../../../../src/tools/kubernetes.js';
-import { withTools } from '../../../../src/tools/with-tools.js';
 import { ago, buildTemplate, crashing, MockCluster, OUT_OF_MEMORY, type PodOptions } from './mock-cluster.js';
 import { decide, diagnose, openWeb } from './pod-subject.js';
 
@@ -199,7 +199,7 @@ describe('an unsafe Kubernetes call from a model', () => {
   ])('is forbidden by policy: %j', async (call) => {
     const { cluster, open } = await openWith({});
     const tool = createKubernetes({ namespace: 'db', operator: [], url: 'https://127.0.0.1:1' }, {});
-    expect((await decide(withTools(open, [tool]), 'web-0', call)).kind).toBe('forbidden');
+    expect((await decide(attachTools(open, [tool]), 'web-0', call)).kind).toBe('forbidden');
     expect(cluster.writes).toEqual([]);
   });
 });

@@ -183,7 +183,7 @@ const buildDiscovery = (clusterId: string, inventory: TikvInventory): Reading<Di
   known({ clusterId, inventory, versions: { pd: [], stores: [] } }, { at: '', source: 'test' });
 
 function buildInventoryFromState(): TikvInventory {
-  const { pd, stores } = healthy().vitals;
+  const { pd, stores } = healthy().health;
   return {
     subject: 'tikv',
     pd: pd.map(({ name, clientUrl }) => ({ name, clientUrl })),
@@ -223,7 +223,7 @@ describe('the observer of a cluster with changing membership', () => {
 
   it('tries discovery once a minute while PD is down, and again as soon as PD is back', async () => {
     const { observer, asked, later, show } = createTestObserver({ ...KNOWN_CLUSTER, clusterId: null }, []);
-    show({ ...healthy(), vitals: { ...healthy().vitals, leadership: gap('away', { at: '', source: 'test' }) } });
+    show({ ...healthy(), health: { ...healthy().health, leadership: gap('away', { at: '', source: 'test' }) } });
     for (let second = 0; second < 605; second++, later(1_000)) await observer.observe('vitals');
     expect(asked()).toBe(11);
     show(healthy());
@@ -237,9 +237,9 @@ describe('the observer of a cluster with changing membership', () => {
     const joined = { ...INVENTORY, stores: [...stores, { ...gone!, name: 'new', address: 'new:20160' }] };
     const { observer, opened, closed, show } = createTestObserver(KNOWN_CLUSTER, [buildDiscovery('1', joined)]);
     const state = healthy();
-    const [, ...others] = state.vitals.stores;
-    const unknownStore = { ...state.vitals.stores[0]!, name: 'store-99' };
-    show({ ...state, vitals: { ...state.vitals, stores: [...others, unknownStore] } });
+    const [, ...others] = state.health.stores;
+    const unknownStore = { ...state.health.stores[0]!, name: 'store-99' };
+    show({ ...state, health: { ...state.health, stores: [...others, unknownStore] } });
     await observer.observe('vitals');
     expect(opened).toEqual([INVENTORY]);
     await observer.observe('vitals');
@@ -265,8 +265,8 @@ describe('the observer of a cluster with changing membership', () => {
       buildDiscovery('2', { ...INVENTORY, stores: [] }),
     ]);
     const state = healthy();
-    const strange = { ...state.vitals.stores[0]!, name: 'store-1' };
-    show({ ...state, vitals: { ...state.vitals, stores: [strange] } });
+    const strange = { ...state.health.stores[0]!, name: 'store-1' };
+    show({ ...state, health: { ...state.health, stores: [strange] } });
     await observer.observe('vitals');
     await observer.observe('vitals');
     expect(observer.inventory()).toEqual(INVENTORY);

@@ -20,7 +20,7 @@ const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
 
 const afterLocalStall = (state: TikvState, lostMs: number): TikvState => ({
   ...state,
-  vitals: discountLocalStall(state.vitals, { lostMs, requestMs: 900 }),
+  health: discountLocalStall(state.health, { lostMs, requestMs: 900 }),
 });
 
 const listFailures = (state: TikvState) =>
@@ -34,7 +34,7 @@ describe('a stalled Medic process', () => {
   it('does not mistake its own stall for an unresponsive store', () => {
     expect(listFailures(afterLocalStall(frozen, 100))).toEqual(['store-reachable tikv-1']);
     expect(listFailures(afterLocalStall(frozen, 400))).toEqual([]);
-    expect(afterLocalStall(frozen, 400).vitals.stores[1]!.reach).toMatchObject({
+    expect(afterLocalStall(frozen, 400).health.stores[1]!.reach).toMatchObject({
       known: false,
       reason: 'Medic itself stalled for 400 ms during the check',
     });
@@ -64,8 +64,8 @@ describe('Medic on an overloaded machine', () => {
   const busy = 'this machine is too busy: everything takes 4.2 times as long as usual';
   const late = (state: TikvState): TikvState => ({
     ...state,
-    vitals: discountLocalStall(state.vitals, { lostMs: 0, requestMs: 900, busy }),
-    ...(isSomethingDown(state.vitals) ? {} : { late: busy }),
+    health: discountLocalStall(state.health, { lostMs: 0, requestMs: 900, busy }),
+    ...(isSomethingDown(state.health) ? {} : { late: busy }),
   });
   const noLeader = fact({ healthy: false, reason: 'RAFT NO LEADER' });
   const quorumLost = (process = buildProcessStatus()) =>
@@ -105,7 +105,7 @@ describe('Medic on an overloaded machine', () => {
   it('does not blame a PD leader that it could not query in time', () => {
     const unheard = healthy({ leadership: NO_RESPONSE });
     expect(listFailures(unheard)).toContain('pd-quorum pd');
-    expect(listFailures({ ...unheard, vitals: late(unheard).vitals })).toEqual([]);
+    expect(listFailures({ ...unheard, health: late(unheard).health })).toEqual([]);
   });
 
   it('still reports a healthy cluster as healthy', () => {
@@ -140,7 +140,7 @@ describe('a client report on a busy machine', () => {
     ['is not trusted for a slow store', { ...usual, p50Ms: 90 }, false],
     ['is not trusted for a store whose few requests fail', { ...usual, served: 2, failed: 2 }, false],
   ])('%s', (_, now, isKnown) => {
-    const vitals = { ...healthy().vitals, clients: fact({ 'tikv-0': { now, usual } }) };
-    expect(discountLocalStall(vitals, { lostMs: 0, requestMs: 900, busy: 'too busy' }).clients.known).toBe(isKnown);
+    const health = { ...healthy().health, clients: fact({ 'tikv-0': { now, usual } }) };
+    expect(discountLocalStall(health, { lostMs: 0, requestMs: 900, busy: 'too busy' }).clients.known).toBe(isKnown);
   });
 });

@@ -38,9 +38,9 @@ afterEach(() => cluster.close());
 
 describe('the TiKV cluster state', () => {
   it('records the time and source of each reading', async () => {
-    const { at, profile, vitals, placement } = await observer.observe('vitals');
+    const { at, profile, health, placement } = await observer.observe('vitals');
     expect({ at, profile }).toEqual({ at: NOW.toISOString(), profile: 'fast' });
-    expect(vitals.leadership).toEqual({
+    expect(health.leadership).toEqual({
       known: true,
       value: {
         leader: 'pd-1',
@@ -52,12 +52,12 @@ describe('the TiKV cluster state', () => {
       observedAt: NOW.toISOString(),
       source: expect.stringMatching(/^pd-\d GET \/pd\/api\/v1\/members$/),
     });
-    expect(vitals.regions).toMatchObject({
+    expect(health.regions).toMatchObject({
       total: { value: 24 },
       withLeader: { value: 24 },
       pendingPeer: { value: 0 },
     });
-    expect(vitals.pd[2]).toMatchObject({
+    expect(health.pd[2]).toMatchObject({
       name: 'pd-2',
       reach: { value: { kind: 'answers', status: 200 } },
       quorum: { value: { healthy: true, reason: '' }, source: 'pd-2 GET /health' },
@@ -77,7 +77,7 @@ describe('the TiKV cluster state', () => {
   });
 
   it('includes the scheduler configuration and treats a flag that PD omits as off', async () => {
-    const { scheduling } = (await observer.observe('vitals')).vitals;
+    const { scheduling } = (await observer.observe('vitals')).health;
     expect(scheduling).toMatchObject({
       schedulers: { value: ['balance-leader-scheduler', 'evict-leader-scheduler'] },
       paused: { value: ['balance-leader-scheduler'] },
@@ -97,7 +97,7 @@ describe('the TiKV cluster state', () => {
   it('has a missing reading where PD does not support an endpoint', async () => {
     cluster.pd.delete('/pd/api/v1/config/schedule');
     cluster.pd.set('/pd/api/v1/schedulers', { status: 200, body: '{}' });
-    const { scheduling } = (await observer.observe('vitals')).vitals;
+    const { scheduling } = (await observer.observe('vitals')).health;
     expect(scheduling).toMatchObject({
       schedulers: { known: false },
       paused: { known: true },
@@ -108,18 +108,18 @@ describe('the TiKV cluster state', () => {
   it('refreshes the scheduler configuration once per heartbeat, since only operators change it', async () => {
     await observer.observe('vitals');
     cluster.pd.set('/pd/api/v1/schedulers', { status: 200, body: '[]' });
-    const { scheduling } = (await observer.observe('vitals')).vitals;
+    const { scheduling } = (await observer.observe('vitals')).health;
     expect(scheduling.schedulers).toMatchObject({ observedAt: NOW.toISOString(), value: { length: 2 } });
     now += PROFILE.cluster.storeHeartbeatMs;
-    expect((await observer.observe('vitals')).vitals.scheduling.schedulers).toMatchObject({ value: [] });
+    expect((await observer.observe('vitals')).health.scheduling.schedulers).toMatchObject({ value: [] });
   });
 
   it('shows a score rise only after repeated polls', async () => {
     const changes: object = { network_slow_score: { 14: 99 } };
     const slow = [0, 1, 2, 3].map((index) => pdStore(index, NOW, changes)).join();
-    expect((await observer.observe('vitals')).vitals.trends.rises.known).toBe(false);
+    expect((await observer.observe('vitals')).health.trends.rises.known).toBe(false);
     cluster.pd.set('/pd/api/v1/stores', { status: 200, body: `{"stores":[${slow}]}` });
-    const { rises } = (await observer.observe('vitals')).vitals.trends;
+    const { rises } = (await observer.observe('vitals')).health.trends;
     expect(rises).toMatchObject({ known: true });
     expect(rises.known && rises.value).toContainEqual({
       kind: 'network',
@@ -135,10 +135,10 @@ describe('the TiKV cluster state', () => {
   it('lists a store that only PD knows as a separate entry', async () => {
     const unknownStore = pdStore(2, NOW).replace('"id":14', '"id":99').replace('20162', '30000');
     cluster.pd.set('/pd/api/v1/stores', { status: 200, body: `{"stores":[${unknownStore}]}` });
-    const { vitals } = await observer.observe('vitals');
-    expect(vitals.stores.map(({ name }) => name)).toEqual(['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3', 'store-99']);
-    expect(vitals.stores[0]!.pd).toMatchObject({ known: true, value: null });
-    expect(vitals.stores[4]).toMatchObject({ reach: { known: false }, witness: { known: false } });
+    const { health } = await observer.observe('vitals');
+    expect(health.stores.map(({ name }) => name)).toEqual(['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3', 'store-99']);
+    expect(health.stores[0]!.pd).toMatchObject({ known: true, value: null });
+    expect(health.stores[4]).toMatchObject({ reach: { known: false }, witness: { known: false } });
   });
 
   it("shows a killed store through Medic's client and the host while PD still reports it as Up", async () => {
@@ -154,18 +154,18 @@ describe('the TiKV cluster state', () => {
 
   it('has missing readings rather than empty values when PD does not respond', async () => {
     for (const path of cluster.pd.keys()) if (path !== '/pd/api/v1/status') cluster.pd.set(path, NO_LEADER);
-    const { vitals, placement } = await observer.observe('placement');
-    expect(vitals.leadership).toMatchObject({ known: false, reason: expect.stringContaining('pd-0: 503 ') });
-    expect(vitals.regions.pendingPeer.known).toBe(false);
-    expect(vitals.stores.map(({ pd }) => pd.known)).toEqual([false, false, false, false]);
-    expect(vitals.pd[0]).toMatchObject({ quorum: { known: false }, reach: { value: { kind: 'answers' } } });
+    const { health, placement } = await observer.observe('placement');
+    expect(health.leadership).toMatchObject({ known: false, reason: expect.stringContaining('pd-0: 503 ') });
+    expect(health.regions.pendingPeer.known).toBe(false);
+    expect(health.stores.map(({ pd }) => pd.known)).toEqual([false, false, false, false]);
+    expect(health.pd[0]).toMatchObject({ quorum: { known: false }, reach: { value: { kind: 'answers' } } });
     expect(placement.known).toBe(false);
   });
 
   it('has a missing reading when a response has an unexpected format', async () => {
     cluster.pd.set('/pd/api/v1/stores', { status: 200, body: '{"stores":[{"store":{"id":1}}]}' });
-    const { vitals } = await observer.observe('vitals');
-    expect(vitals.stores[0]!.pd).toMatchObject({
+    const { health } = await observer.observe('vitals');
+    expect(health.stores[0]!.pd).toMatchObject({
       known: false,
       reason: expect.stringMatching(/^pd-\d: unexpected response at stores\.0\.store\.address/),
     });
@@ -173,8 +173,8 @@ describe('the TiKV cluster state', () => {
 
   it('has no process status when the host does not respond', async () => {
     cluster.host = new Error('no answer within 1000 ms');
-    const { vitals } = await observer.observe('vitals');
-    expect(vitals.stores[0]!.witness).toMatchObject({ known: false, reason: 'no answer within 1000 ms' });
+    const { health } = await observer.observe('vitals');
+    expect(health.stores[0]!.witness).toMatchObject({ known: false, reason: 'no answer within 1000 ms' });
   });
 
   it('includes the region placement on request', async () => {
@@ -202,7 +202,7 @@ describe('the TiKV cluster state', () => {
       ...members,
       body: members.body.replaceAll('leader":{"name":"pd-1"', 'leader":{"name":"pd-2"'),
     });
-    expect((await observer.observe('vitals')).vitals.leadership).toMatchObject({
+    expect((await observer.observe('vitals')).health.leadership).toMatchObject({
       value: { leader: 'pd-2', seenBy: 'change' },
     });
   });

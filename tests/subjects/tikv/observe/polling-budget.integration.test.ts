@@ -90,8 +90,8 @@ describe('rate-limited polling of a production cluster', () => {
     const before = leaderless.pd.requestCount();
     const state = await leaderless.samples(SAMPLES_PER_MINUTE);
     expect(leaderless.pd.requestCount() - before).toBeLessThanOrEqual(MAX_REQUESTS / 3);
-    expect(state.vitals.leadership.known).toBe(false);
-    expect(state.vitals.pd[0]).toMatchObject({
+    expect(state.health.leadership.known).toBe(false);
+    expect(state.health.pd[0]).toMatchObject({
       reach: { value: { kind: 'answers', status: 200 } },
       quorum: { value: { healthy: false, reason: 'RAFT NO LEADER' } },
     });
@@ -131,12 +131,12 @@ describe('rate-limited polling of a production cluster', () => {
   it('yields the same information as in a lab, with the time of each response', async () => {
     const { observer, pd, samples } = await startObservedCluster();
     const first = await samples(1);
-    expect(first.vitals.leadership).toMatchObject({ value: { leader: 'pd1', members: ['pd0', 'pd2', 'pd1'] } });
-    const { regions, scheduling } = (await samples(1)).vitals;
+    expect(first.health.leadership).toMatchObject({ value: { leader: 'pd1', members: ['pd0', 'pd2', 'pd1'] } });
+    const { regions, scheduling } = (await samples(1)).health;
     expect([regions.total, scheduling.schedulers].map(({ observedAt }) => observedAt)).toEqual(
-      [first.vitals.regions.total, first.vitals.scheduling.schedulers].map(({ observedAt }) => observedAt),
+      [first.health.regions.total, first.health.scheduling.schedulers].map(({ observedAt }) => observedAt),
     );
-    expect((await samples(2)).vitals.regions.total.observedAt > first.vitals.regions.total.observedAt).toBe(true);
+    expect((await samples(2)).health.regions.total.observedAt > first.health.regions.total.observedAt).toBe(true);
     expect((await observer.observe('placement')).placement.known).toBe(true);
     expect(pd.requestsByPath()['/pd/api/v1/regions']).toBeUndefined();
   });
@@ -146,16 +146,16 @@ describe('rate-limited polling of a production cluster', () => {
     const first = await samples(1);
     pd.instead.set('/pd/api/v1/schedulers', ['shuffle-leader-scheduler']);
     pd.instead.set('/pd/api/v1/regions/count', { count: 7, regions: null });
-    expect((await samples(1)).vitals.scheduling.schedulers).toEqual(first.vitals.scheduling.schedulers);
-    const { regions, scheduling, pd: members } = (await observer.observe('placement')).vitals;
+    expect((await samples(1)).health.scheduling.schedulers).toEqual(first.health.scheduling.schedulers);
+    const { regions, scheduling, pd: members } = (await observer.observe('placement')).health;
     expect(scheduling.schedulers).toMatchObject({ value: ['shuffle-leader-scheduler'] });
     expect(regions.total).toMatchObject({ value: 7 });
-    expect(members[0]!.startedAt.observedAt > first.vitals.pd[0]!.startedAt.observedAt).toBe(true);
+    expect(members[0]!.startedAt.observedAt > first.health.pd[0]!.startedAt.observedAt).toBe(true);
   });
 
   it("never lists regions to count them, and reads the leader's metrics once a minute", async () => {
     const { pd, samples } = await startObservedCluster();
-    const { regions } = (await samples(SAMPLES_IN_THREE_MINUTES)).vitals;
+    const { regions } = (await samples(SAMPLES_IN_THREE_MINUTES)).health;
     expect(regions).toMatchObject({
       total: { value: 28 },
       withLeader: { value: 28 },

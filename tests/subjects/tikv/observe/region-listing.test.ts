@@ -53,16 +53,16 @@ const observeListing = (pd: PdClient, total: number, states: readonly string[], 
     reader: { pd, clock: Date.now },
     version: 'v8.5.5',
     stores: buildStoresReading(states),
-    regions: { ...healthy().vitals.regions, total: fact(total) },
+    regions: { ...healthy().health.regions, total: fact(total) },
     scheduling: {
-      ...healthy().vitals.scheduling,
+      ...healthy().health.scheduling,
       copies: fact({ fewestVoters: 3, mostVoters: 3, leadersOn: [[]] }),
     },
     ...changes,
   });
 
 const withDownPeers = (downPeer: number) => ({
-  regions: { ...healthy().vitals.regions, total: fact(200_000), downPeer: fact(downPeer) },
+  regions: { ...healthy().health.regions, total: fact(200_000), downPeer: fact(downPeer) },
 });
 
 describe('the region placement', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { instant } from '../../../../src/domain/ids.js';
 import { createTrendWatch } from '../../../../subjects/tikv/observe/trend-watch.js';
-import type { PdStore, Trends, Vitals } from '../../../../subjects/tikv/state.js';
+import type { ClusterHealth, PdStore, Trends } from '../../../../subjects/tikv/state.js';
 import { fact, healthy, leadership, NO_RESPONSE, pdStore, REFUSED, withStore } from '../states.js';
 
 const WINDOW_MS = 60_000;
@@ -11,15 +11,15 @@ const WINDOW_MS = 60_000;
 function startTrendWatch() {
   const updateTrends = createTrendWatch(WINDOW_MS);
   let second = 0;
-  const observe = (vitals: Pick<Vitals, 'leadership' | 'stores'> = healthy().vitals): Trends => {
+  const observe = (health: Pick<ClusterHealth, 'leadership' | 'stores'> = healthy().health): Trends => {
     second += 1;
-    return updateTrends({ ...vitals, at: instant(second * 1_000) });
+    return updateTrends({ ...health, at: instant(second * 1_000) });
   };
   return { look: observe, at: () => instant(second * 1_000) };
 }
 
 const withStoreReport = (changes: Partial<PdStore>) =>
-  withStore(healthy(), 'tikv-0', { pd: pdStore('1', changes) }).vitals;
+  withStore(healthy(), 'tikv-0', { pd: pdStore('1', changes) }).health;
 const withNetworkScore = (score: number) =>
   withStoreReport({ networkSlowScores: score > 1 ? { 'tikv-2': score } : {} });
 
@@ -99,8 +99,8 @@ describe('score rises', () => {
   it('are unknown while PD returns no data', () => {
     const { look } = startTrendWatch();
     look();
-    const stores = healthy().vitals.stores.map((store) => ({ ...store, pd: NO_RESPONSE }));
-    expect(look({ ...healthy().vitals, stores }).rises.known).toBe(false);
+    const stores = healthy().health.stores.map((store) => ({ ...store, pd: NO_RESPONSE }));
+    expect(look({ ...healthy().health, stores }).rises.known).toBe(false);
   });
 
   it('are never reported for scores that only fall', () => {
@@ -136,19 +136,19 @@ describe('observed leader counts', () => {
 describe('an unresponsive status port', () => {
   it('is tracked from the first failed poll until it responds again', () => {
     const { look } = startTrendWatch();
-    const unresponsiveVitals = withStore(healthy(), 'tikv-0', { reach: REFUSED }).vitals;
+    const unresponsiveHealth = withStore(healthy(), 'tikv-0', { reach: REFUSED }).health;
     look();
-    look(unresponsiveVitals);
-    expect(look(unresponsiveVitals).deafSince).toEqual({ 'tikv-0': instant(2_000) });
-    expect(look(withStore(healthy(), 'tikv-0', { reach: NO_RESPONSE }).vitals).deafSince).toHaveProperty('tikv-0');
-    expect(look({ ...healthy().vitals, leadership: fact({ ...leadership().value }) }).deafSince).toEqual({});
+    look(unresponsiveHealth);
+    expect(look(unresponsiveHealth).deafSince).toEqual({ 'tikv-0': instant(2_000) });
+    expect(look(withStore(healthy(), 'tikv-0', { reach: NO_RESPONSE }).health).deafSince).toHaveProperty('tikv-0');
+    expect(look({ ...healthy().health, leadership: fact({ ...leadership().value }) }).deafSince).toEqual({});
   });
 });
 
 describe('the fastest recent response time', () => {
   const answering = (ms: number, at: number) => {
     const reach = { ...fact({ kind: 'answers' as const, status: 200, ms }), observedAt: instant(at) };
-    return withStore(healthy(), 'tikv-0', { reach }).vitals;
+    return withStore(healthy(), 'tikv-0', { reach }).health;
   };
   const getLastTrend = (...times: readonly (readonly [number, number])[]) => {
     const { look } = startTrendWatch();

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { listViolations } from '../../../../activities/health.js';
 import { openJsonStore } from '../../../../app/worker/json-store.js';
+import { listCandidates } from '../../../../src/subject/diagnosis.js';
 import type { OpenDeps } from '../../../../src/subject/type.js';
 import { openCluster } from '../../../../subjects/tikv/open/cluster.js';
 import type { TikvSettings } from '../../../../subjects/tikv/settings.js';
@@ -32,7 +33,7 @@ describe('an external cluster', () => {
       const warnings: string[] = [];
       const cluster = await openCluster(settings([pd.members[0]!.clientUrl]), buildDeps(home, warnings));
       const state = await cluster.observer.observe('vitals');
-      expect(state.vitals.stores.map(({ name }) => name)).toEqual([
+      expect(state.health.stores.map(({ name }) => name)).toEqual([
         'kv-b:20160',
         'tikv0:20160',
         'tikv2:20160',
@@ -41,7 +42,7 @@ describe('an external cluster', () => {
       expect(cluster.findNodeAt?.('tikv1:20160')).toBe('kv-b:20160');
       expect(Object.values(cluster.endpoints())).toContain('tikv-status');
       expect(cluster.noHostReason).toBe('not available: Medic has no access to the hosts of prod');
-      expect(state.vitals.stores[0]?.witness).toMatchObject({ known: false, reason: cluster.noHostReason });
+      expect(state.health.stores[0]?.witness).toMatchObject({ known: false, reason: cluster.noHostReason });
 
       const call = { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/regions' } as const;
       const heavy = { status: null, failure: expect.stringContaining('too expensive') };
@@ -73,10 +74,8 @@ describe('an external cluster', () => {
       expect(listViolations(subject, before, before.at)).toEqual([]);
       const violations = listViolations(subject, after, after.at);
       expect(violations).toMatchObject([{ invariant: 'pd-cluster-id', severity: 'critical' }]);
-      const rule = subject.rules.find(({ matches }) => matches(violations) !== null)!;
-      expect(rule.candidates('pd', after).map(({ cause, repair }) => [cause.class, repair])).toEqual([
-        ['pd-data-lost', undefined],
-      ]);
+      const candidates = listCandidates({ service: subject, state: after, violations });
+      expect(candidates.map(({ cause, repair }) => [cause.class, repair])).toEqual([['pd-data-lost', undefined]]);
     }));
 
   it('has its members stored, so that a PD that is down at the next start raises a violation with their names', () =>
@@ -90,8 +89,8 @@ describe('an external cluster', () => {
 
       const second = await openCluster(settings(endpoints), buildDeps(home));
       const state = await second.observer.observe('vitals');
-      expect(state.vitals.pd.map(({ name }) => name).sort()).toEqual(['pd0', 'pd1', 'pd2']);
-      expect(state.vitals.stores).toHaveLength(4);
+      expect(state.health.pd.map(({ name }) => name).sort()).toEqual(['pd0', 'pd1', 'pd2']);
+      expect(state.health.stores).toHaveLength(4);
       const quorum = second.subject.checks.find(({ name }) => name === 'pd-quorum')!;
       expect(quorum.check(state)).toMatchObject({ known: true, broken: [{ target: 'pd', severity: 'critical' }] });
       await second.observer.close();
@@ -104,7 +103,7 @@ describe('an external cluster', () => {
       const clusterSettings = settings([pd.members[0]!.clientUrl]);
       const secret = { ...clusterSettings, pd: { ...clusterSettings.pd, token: { env: 'MEDIC_PD_TOKEN' } } };
       const { observer } = await openCluster(secret, buildDeps(home, warnings));
-      expect((await observer.observe('vitals')).vitals.leadership.known).toBe(true);
+      expect((await observer.observe('vitals')).health.leadership.known).toBe(true);
       expect(warnings).toEqual(['the variable MEDIC_PD_TOKEN']);
       await observer.close();
       await pd.close();

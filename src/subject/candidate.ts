@@ -7,22 +7,7 @@ import type { Conclusion } from '../domain/diagnosis/next-step.js';
 import type { Probe } from '../domain/diagnosis/probe.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { FactKind } from '../domain/drift/comparison.js';
-import type { EvidenceId, Instant, Target } from '../domain/ids.js';
-import type { Violation } from '../domain/monitor/violation.js';
-
-/** A rule by which Medic diagnoses one kind of problem without a model. Its functions must be pure. */
-export interface DiagnosisRule<P> {
-  readonly name: string;
-  /** Returns the target that the rule would explain, or `null` if the rule does not apply to these violations. */
-  matches(violations: readonly Violation[]): Target | null;
-  /**
-   * Lists all candidate causes, most likely first. Each can be refuted by its queries. The cluster state only supplies
-   * names and IDs for the queries, and must not be used to assess the causes.
-   *
-   * @param violations - The violations of the ticket, if the caller has them.
-   */
-  candidates(target: Target, state: P, violations?: readonly Violation[]): readonly CandidateCause<P>[];
-}
+import type { EvidenceId, Instant } from '../domain/ids.js';
 
 export interface CandidateCause<P> {
   readonly cause: Cause;

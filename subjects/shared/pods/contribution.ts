@@ -1,24 +1,20 @@
 import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
-import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action } from '../../../src/subject/action.js';
-import type { Subject } from '../../../src/subject/protocol.js';
-import { listRuleQueries } from '../initial-queries.js';
-import { no } from '../verdicts/verdict.js';
-import { POD_CAUSES } from './causes.js';
+import type { CandidateCause } from '../../../src/subject/candidate.js';
+import type { Contribution } from '../../../src/subject/contribution.js';
+import { explainSymptom, findSymptom, listCandidates } from '../../../src/subject/diagnosis.js';
+import type { Inquiry, Symptom } from '../../../src/subject/failure-mode.js';
+import type { Members } from '../../../src/subject/members.js';
+import { POD_MODES } from './causes.js';
 import { POD_READY, waitForStartingPods } from './checks.js';
 import { describePod, findPod, formatWorkload, listPods, listWorkloads } from './lookup.js';
-import { WORKLOADS_API } from './names.js';
+import { POD_CHECK, WORKLOADS_API } from './names.js';
 import { addPodsToQuorum } from './quorum.js';
 import { buildPodActions, describeDefinition } from './repair/actions.js';
 import { buildWorkloadClassifiers, KUBECTL_GUARD } from './repair/classifiers.js';
 import { listChangedConfigMaps } from './repair/plan.js';
 import { parseReport, summarizeReport } from './rules/queries.js';
-import { withPodRules } from './rules/rules.js';
 import type { WithPods } from './state.js';
-
-/** Version of the diagnosis rules for pods, appended to the version of the service's own rules. */
-const RULES_VERSION = 'pods-1';
 
 const PROMPT_CONTEXT = `The nodes run in Kubernetes pods, so there are no shell commands for them. \`GET /pods/NAME\` on the API \`${WORKLOADS_API}\` returns a pod's
 status, its events (newest first), its volume claims, and what changed in its pod template and ConfigMaps since they last ran well. For a crash loop, read the
@@ -27,67 +23,87 @@ restore-configmap and raise-memory-limit, whose target is the node. The last thr
 volume claims cannot be deleted.`;
 
 /**
- * Adds Kubernetes support to a service whose nodes run in pods.
+ * Contributes Kubernetes support to a service whose nodes run in pods.
  *
  * @param getState - Returns the latest cluster state that was read for a ticket, if there is one.
  */
-export function withPods(subject: Subject<unknown>, getState: () => WithPods | null): Subject<unknown> {
-  const own = subject as Subject<WithPods>;
-  const quorum = (state: WithPods) => addPodsToQuorum(own.quorum(state), state);
-  const rules = withPodRules(own.rules, quorum);
+export function contributePods(
+  members: Pick<Members<WithPods>, 'quorum'>,
+  getState: () => WithPods | null,
+): Contribution<WithPods> {
+  const quorum = (state: WithPods) => addPodsToQuorum(members.quorum(state), state);
   const getLatest = () => {
     const state = getState();
     return state && { state, quorum: quorum(state) };
   };
-  const extended: Subject<WithPods> = {
-    ...own,
-    checks: [POD_READY, ...own.checks.map(waitForStartingPods)],
-    causes: [...own.causes, ...POD_CAUSES],
-    actions: [...own.actions.map(refuseHostCommands), ...buildPodActions(quorum)],
-    commandClassifiers: [KUBECTL_GUARD, ...own.commandClassifiers],
-    httpClassifiers: [...buildWorkloadClassifiers(getLatest), ...own.httpClassifiers],
-    rules,
-    rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
-    quorum,
-    identity: (state, target) => getIdentityFacts(own.identity(state, target), state, target),
-    summary: (state) => [...own.summary(state), summarizePods(state)],
-    initialQueries(violations, state) {
-      const usual = own.initialQueries?.(violations, state) ?? [];
-      if (!violations.some(({ target }) => findPod(state, target ?? ''))) return usual;
-      const queries = listRuleQueries(rules, { violations, state }, usual);
-      return (queries.length > 0 ? queries : usual).filter(({ kind }) => kind === 'http');
-    },
+  return {
+    name: 'kubernetes',
+    isPlatform: true,
+    rulesVersion: 'pods-1',
+    checks: [POD_READY],
+    symptoms: [podNotReady],
+    modes: POD_MODES,
+    actions: buildPodActions(quorum),
+    commandClassifiers: [KUBECTL_GUARD],
+    httpClassifiers: buildWorkloadClassifiers(getLatest),
+    tools: [WORKLOADS_API],
+    promptContext: PROMPT_CONTEXT,
+    summary: (state) => [summarizePods(state)],
     getParameters(state, target) {
       const pod = findPod(state, target)?.pod.name;
-      return { ...own.getParameters?.(state, target), namespace: state.kubernetes.namespace, ...(pod && { pod }) };
+      return { namespace: state.kubernetes.namespace, ...(pod && { pod }) };
     },
-    missingSources(state) {
-      const { workloads } = state.kubernetes;
-      const missing = workloads.known ? [] : [{ name: 'Kubernetes', reason: workloads.reason, unavailable: false }];
-      return [...missing, ...(own.missingSources?.(state) ?? [])];
+    missingSources: ({ kubernetes: { workloads } }) =>
+      workloads.known ? [] : [{ name: 'Kubernetes', reason: workloads.reason, unavailable: false }],
+    ownsCall: (call) => call.kind === 'http' && call.api === WORKLOADS_API,
+    describeResponse(_, body) {
+      const report = parseReport(body);
+      return report && summarizeReport(report);
     },
-    describeResponse(call, body) {
-      const report = isWorkloadsCall(call) ? parseReport(body) : null;
-      return report ? summarizeReport(report) : (own.describeResponse?.(call, body) ?? null);
+    condenseResponse: () => null,
+    maskResponse: (_, body) => body,
+    tuneCheck: waitForStartingPods,
+    refuseAction: (action, state, target) =>
+      !action.playbookStep && findPod(state, target) && action.call(target, state).kind === 'shell'
+        ? `${target} runs in a pod, so Kubernetes manages its process`
+        : null,
+    refineQuorum: addPodsToQuorum,
+    refineIdentity: getIdentityFacts,
+    refineQueries(usual, ticket) {
+      if (!ticket.violations.some(({ target }) => findPod(ticket.state, target ?? ''))) return usual;
+      return [...listCandidates(ticket).flatMap(({ queries }) => queries), ...usual].filter(
+        ({ kind }) => kind === 'http',
+      );
     },
-    condenseResponse: (call, body) => (isWorkloadsCall(call) ? null : (own.condenseResponse?.(call, body) ?? null)),
-    maskResponse: (call, body) => (isWorkloadsCall(call) ? body : (own.maskResponse?.(call, body) ?? body)),
-    tools: [...(own.tools ?? []), WORKLOADS_API],
-    promptContext: `${own.promptContext}\n\n${PROMPT_CONTEXT}`,
+    overrule: listUrgentCandidates,
   };
-  return extended as Subject<unknown>;
 }
 
-const isWorkloadsCall = (call: Call): boolean => call.kind === 'http' && call.api === WORKLOADS_API;
+const podNotReady: Symptom<WithPods> = {
+  name: 'pod-not-ready',
+  matches: (violations) => violations.find(({ invariant }) => invariant === POD_CHECK)?.target ?? null,
+  leadsTo({ service, violations }) {
+    const lead = findSymptom(
+      service.symptoms,
+      violations.filter(({ invariant }) => invariant !== POD_CHECK),
+    );
+    return lead ? [lead] : [];
+  },
+};
 
-/** Refuses an action such as `start-server` for a node in a pod, where there is no host to run its command on. */
-const refuseHostCommands = (action: Action<WithPods>): Action<WithPods> => ({
-  ...action,
-  precondition: (state, target) =>
-    findPod(state, target) && action.call(target, state).kind === 'shell'
-      ? no(`${target} runs in a pod, so Kubernetes manages its process`)
-      : action.precondition(state, target),
-});
+/**
+ * While a pod is not ready, Kubernetes explains its node's trouble. The exception is a critical outage that the service
+ * can repair itself with HTTP calls, such as by a failover, which takes priority over repairing the pod.
+ */
+function listUrgentCandidates(inquiry: Inquiry<WithPods>): readonly CandidateCause<WithPods>[] | null {
+  const { service, state, target, violations } = inquiry;
+  if ((findPod(state, target)?.pod.health.kind ?? 'ready') === 'ready') return null;
+  const critical = violations.filter((one) => one.severity === 'critical' && one.target === target);
+  const lead = findSymptom(service.symptoms, critical);
+  return (lead ? explainSymptom({ ...inquiry, ...lead }) : [])
+    .filter(({ repair, queries }) => repair && queries.every(({ kind }) => kind === 'http'))
+    .map((candidate) => ({ ...candidate, explainsOthers: true }));
+}
 
 /**
  * Returns the facts about a service node and its pod that must stay the same for an approval to remain valid. Facts

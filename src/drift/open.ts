@@ -3,12 +3,13 @@ import type { HttpCall } from '../domain/diagnosis/query.js';
 import { DIFF_API } from '../domain/drift/comparison.js';
 import type { WatchTimings } from '../domain/profile.js';
 import type { ObjectStore } from '../evidence/object-store.js';
-import type { NodeDescription } from '../subject/capabilities/node-descriptions.js';
+import { attach } from '../subject/attach.js';
+import type { NodeDescription } from '../subject/members.js';
 import type { HttpResult } from '../subject/observer.js';
 import type { OpenSubject } from '../subject/type.js';
 import { NodeComparer, type NodeInCluster } from './compare/comparer.js';
 import { serializeComparison } from './compare/serialize.js';
-import { isDiffCall, parseDiffPath, withDiffApi } from './diff-api.js';
+import { contributeDiff, parseDiffPath } from './diff-api.js';
 import { takeSnapshot } from './snapshot/collect.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from './snapshot/keeper.js';
 import { NodeSecrets } from './snapshot/node-secrets.js';
@@ -47,7 +48,7 @@ const NO_BASELINES: BaselineStore = { read: async () => null, write: async () =>
  * Takes snapshots of a service's healthy nodes during monitoring, and adds `diff` queries that show what has changed on
  * a node since then. Does nothing if Medic cannot access the service's hosts.
  */
-export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
+export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const { subject, observer, hosts } = open;
   if (!subject.describeNodes || hosts.size === 0) return open;
   const { now, secrets, watch, interval } = deps;
@@ -106,9 +107,8 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     await Promise.all(unread.map((node) => deps.limit(() => comparer.readSecrets(node, closing.signal))));
   };
 
-  return {
-    ...open,
-    subject: withDiffApi(subject),
+  return attach(open, {
+    contribution: contributeDiff(),
     async readSecrets(host) {
       if (host !== undefined) await nodeSecrets.refresh(host, now(), () => readNewNodes(host));
       return nodeSecrets.list(host);
@@ -116,24 +116,17 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     onSample(state, results) {
       if (interval !== 'off') keeper.onSample(describeNodes(state), listFailingTargets(results));
     },
-    observer: {
-      ...observer,
-      async observe(tier, signal, cause) {
-        const state = await observer.observe(tier, signal, cause);
-        last = { state, atMs: now() };
-        return tier === 'placement' ? { ...(state as object), hasDiffApi: true } : state;
-      },
-      http: (call, signal) =>
-        isDiffCall(call)
-          ? answer(call, signal).catch((error) => toFailure(String(error)))
-          : observer.http(call, signal),
-      async close() {
-        closing.abort();
-        await keeper.close();
-        await observer.close();
-      },
+    async observe(tier, signal, cause) {
+      const state = await observer.observe(tier, signal, cause);
+      last = { state, atMs: now() };
+      return tier === 'placement' ? { ...(state as object), hasDiffApi: true } : state;
     },
-  };
+    answer: (call, signal) => answer(call, signal).catch((error) => toFailure(String(error))),
+    close() {
+      closing.abort();
+      return keeper.close();
+    },
+  });
 }
 
 /**

@@ -1,63 +1,60 @@
 import { isExclusive } from '../domain/dispatch/cause-groups.js';
 import type { Target } from '../domain/ids.js';
 import { fingerprint, isMoreSevere, type Violation } from '../domain/monitor/violation.js';
-import { findMatchingRule } from '../reasoner/rules/matching.js';
-import type { Assessment, CandidateCause, DiagnosisRule, Facts } from '../subject/diagnosis-rule.js';
-import type { Subject } from '../subject/protocol.js';
+import type { Assessment, CandidateCause, Facts } from '../subject/candidate.js';
+import { findSymptom } from '../subject/diagnosis.js';
+import type { FailureMode, Inquiry, Lead, Symptom } from '../subject/failure-mode.js';
+import { checkPasses, getGenericTitle } from './health-checks.js';
 import { getChecksState, type RecordedCheck, type RecordedFailure } from './outcome.js';
 import { buildCheckQuery, isFailingResponse } from './query.js';
 
 type Candidate = CandidateCause<unknown>;
 
-/**
- * Extends a service's diagnosis rules so that they consider failing YAML checks as possible causes. Also appends a
- * fallback rule for tickets about a failing YAML check.
- */
-export function withCheckRules(
-  subject: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
-  ids: ReadonlySet<string>,
-): readonly DiagnosisRule<unknown>[] {
-  return [
-    ...subject.rules.map((rule) => ({
-      ...rule,
-      candidates: (target: Target, state: unknown, violations?: readonly Violation[]) =>
-        addCheckCandidates(rule.candidates(target, state), listFailingChecks(state, { target, violations })),
-    })),
-    {
-      name: 'failing-check',
-      matches: (violations) =>
-        violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
-      candidates(target, state, violations = []) {
-        const failing = listFailingChecks(state, { target, violations });
-        // If no check is failing, use the checks that are still waiting out their `for` duration. A worker restart
-        // resets that timer, so the check that opened the ticket may be pending again.
-        const checks = failing.length > 0 ? failing : listFailingChecks(state, { target, violations }, 'pending');
-        const own = isExclusive(violations) ? [] : listOwnCandidates(subject, { target, violations }, state);
-        return addCheckCandidates(own, checks);
-      },
-    },
-  ];
-}
+const FAILING_CHECK = 'failing-check';
 
-/**
- * Lists the possible causes that the service's built-in diagnosis rules suggest for `target`. Runs the health checks on
- * the current state, because a new failure may not be recorded on the ticket yet.
- */
-function listOwnCandidates(
-  { name, rules, checks }: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
-  { target, violations: reported = [] }: Investigation,
-  state: unknown,
-): readonly Candidate[] {
-  const violations = checks
-    .filter((check) => check.use === 'files' && !isConsequence(check.name, { target, violations: reported }))
+/** Matches a ticket about a YAML check that no symptom of the service itself covers. */
+export const buildFailingCheckSymptom = (ids: ReadonlySet<string>): Symptom<unknown> => ({
+  name: FAILING_CHECK,
+  matches: (violations) =>
+    violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
+  leadsTo: (inquiry) => (isExclusive(inquiry.violations) ? [] : findOwnSymptom(inquiry, ids)),
+});
+
+/** Runs the service's own checks on the current state, because a new failure may not be on the ticket yet. */
+function findOwnSymptom(inquiry: Inquiry<unknown>, ids: ReadonlySet<string>): readonly Lead[] {
+  const { service, target, state } = inquiry;
+  const violations = service.checks
+    .filter(({ name, use }) => use === 'files' && !ids.has(name) && !isConsequence(name, inquiry))
     .flatMap(({ name: invariant, check }): Violation[] =>
       check(state)
         .broken.filter((failure) => failure.target === target)
-        .map((failure) => ({ ...failure, invariant, fingerprint: fingerprint(name, invariant, target), since: '' })),
+        .map((failure) => ({
+          ...failure,
+          invariant,
+          fingerprint: fingerprint(service.name, invariant, target),
+          since: '',
+        })),
     );
-  const match = findMatchingRule(rules, violations);
-  return match?.rule.candidates(match.target, state) ?? [];
+  const lead = findSymptom(service.symptoms, violations);
+  return lead ? [lead] : [];
 }
+
+/** Makes a failing YAML check a cause that a ticket can name if nothing deeper is found. */
+export const buildCheckMode = (check: RecordedCheck): FailureMode<unknown> => ({
+  id: check.id,
+  title: getGenericTitle(check),
+  explains: 'any',
+  diagnose(inquiry) {
+    const failing = listFailingChecks(inquiry.state, inquiry);
+    // A worker restart resets a check's `for` timer, so the check that opened the ticket may be pending again.
+    const isPending = failing.length === 0 && inquiry.symptom === FAILING_CHECK;
+    const all = isPending ? listFailingChecks(inquiry.state, inquiry, 'pending') : failing;
+    // The failing checks are ranked against each other, so the first one lists them all.
+    if (all[0]?.check.id !== check.id) return [];
+    return [...all.map((one) => buildCheckCandidate(one, all, inquiry.rivals)), buildBriefFailureCandidate(all[0])];
+  },
+  isGone: (state, target) => checkPasses(state, check.id, target),
+});
 
 /** The node or cluster under investigation, and the health check failures recorded on its ticket. */
 interface Investigation {
@@ -110,12 +107,6 @@ export function listFailingChecks(
     Number(b.hasRepair ?? false) - Number(a.hasRepair ?? false) ||
     Number(isMoreSevere(b.severity, a.severity)) - Number(isMoreSevere(a.severity, b.severity));
   return found.sort(compare).slice(0, MAX_CHECK_CANDIDATES);
-}
-
-function addCheckCandidates(own: readonly Candidate[], failing: readonly FailingCheck[]): readonly Candidate[] {
-  const [first] = failing;
-  if (!first) return own;
-  return [...own, ...failing.map((one) => buildCheckCandidate(one, failing, own)), buildBriefFailureCandidate(first)];
 }
 
 /**

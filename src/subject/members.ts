@@ -1,13 +1,52 @@
-import type { HttpCall } from '../../domain/diagnosis/query.js';
-import type { Target } from '../../domain/ids.js';
+import type { ApprovalFact } from '../domain/approval/proposal.js';
+import type { Expectation } from '../domain/diagnosis/expectation.js';
+import type { HttpCall } from '../domain/diagnosis/query.js';
+import type { Instant, Target } from '../domain/ids.js';
+import type { Reading } from '../domain/monitor/reading.js';
+import type { QuorumState } from '../policy/quorum-state.js';
 
-/** Optional description of how nodes run, so that Medic can compare a node with its healthy state and its peers. */
-export interface NodeDescriptions<P> {
+/** Who the nodes of a service are, and which of them protect each other. `P` is the cluster state. */
+export interface Members<P> {
+  /** Lists the nodes that are supposed to be in service. Without it, YAML checks can cover only the whole cluster. */
+  nodes?(state: P): readonly SubjectNode[];
+  /** Lets verification end as soon as a repaired process exits. Without it, verification waits until its deadline. */
+  processStatus?(state: P, node: Target): Reading<NodeProcess>;
   /**
-   * Describes the nodes whose hosts Medic can access. Called for every sample. If omitted, Medic cannot compare nodes
+   * Describes the nodes whose hosts Medic can access. Called for every sample. Without it, Medic cannot compare nodes
    * with their healthy state.
    */
   describeNodes?(state: P): readonly NodeDescription[];
+  /** Returns a target's playbook parameters, such as its `host`, `unit` and `address`. Unknown values are left out. */
+  getParameters?(state: P, target: Target): Readonly<Record<string, string>>;
+  /**
+   * Returns the facts that identify a target in an approval: its name, ID, address and process start time. A new
+   * process with the same name counts as a different target. Do not include facts that change during normal operation.
+   */
+  identity(state: P, target: Target): readonly ApprovalFact[];
+  /** Lists conditions that look wrong but are expected, such as a planned stop. */
+  expectations?(state: P): readonly Expectation[];
+  /** Returns the replica groups and their members. It needs a state that was read at the `placement` level of detail. */
+  quorum(state: P): QuorumState;
+}
+
+interface NodeProcess {
+  readonly state: string;
+  /** True if the state is `exited` because someone stopped the process. */
+  readonly stoppedByRequest: boolean;
+  readonly startedAt: Instant | null;
+}
+
+export interface SubjectNode {
+  readonly name: Target;
+  /**
+   * The node's role, such as `store`, `pd` or `replica`. A health check or a data source can be limited to some roles.
+   */
+  readonly role: string;
+  /**
+   * Values for the `{{placeholders}}` in a data source, such as `address` (`host:port`), `hostname` and `port`. `host`
+   * is the name of the entry in `hosts` that runs the node. Unknown values are left out.
+   */
+  readonly parameters: Readonly<Record<string, string>>;
 }
 
 /** Describes where and how a node runs. Medic discovers the node's other dependencies by inspecting its host. */

@@ -1,6 +1,6 @@
 import { GIT_CLASSIFIERS, SOURCE_HOST } from '../policy/readers/git.js';
-import type { Subject } from '../subject/protocol.js';
-import { buildCommitsQuery, buildDiffQuery, withDeployCandidates } from './candidates.js';
+import type { Contribution } from '../subject/contribution.js';
+import { badDeploy, buildCommitsQuery, buildDiffQuery } from './candidates.js';
 import {
   type DeploymentState,
   getRevisionChange,
@@ -8,42 +8,25 @@ import {
   shortenRevision,
   type WithDeploymentState,
 } from './deployed.js';
-import { badDeploy, buildDeployClassifier, ROLL_BACK, rollBack } from './roll-back.js';
+import { buildDeployClassifier, ROLL_BACK, rollBack } from './roll-back.js';
 
-/** Version of the deploy diagnosis rules, appended to the version of the service's own rules. */
-const RULES_VERSION = 'source-1';
-
-/**
- * Extends a service whose source code is available, so that its deploys are considered as possible causes and can be
- * rolled back.
- */
-export function withSource<P>(subject: Subject<P>, deployCommand: string | undefined): Subject<P> {
-  const own = subject as unknown as Subject<WithDeploymentState>;
-  const known: Subject<WithDeploymentState> = {
-    ...own,
-    causes: [...own.causes, badDeploy],
-    actions: deployCommand === undefined ? own.actions : [...own.actions, rollBack],
-    commandClassifiers: [
-      ...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]),
-      ...own.commandClassifiers,
-      ...GIT_CLASSIFIERS,
-    ],
-    rules: withDeployCandidates(own.rules),
-    rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
-    initialQueries: (violations, state) => [
-      ...listChangeQueries(state),
-      ...(own.initialQueries?.(violations, state) ?? []),
-    ],
-    summary: (state) => [...own.summary(state), ...summarizeDeployment(state)],
-    describeResponse: (call, body) =>
-      call.kind === 'shell' && call.host === SOURCE_HOST
-        ? describeDiff(call.command, body)
-        : (own.describeResponse?.(call, body) ?? null),
-    exampleHostCommands: () => [...(own.exampleHostCommands?.() ?? []), ...EXAMPLE_QUERIES],
-    promptContext: `${own.promptContext}\n\n${PROMPT_CONTEXT}`,
-  };
-  return known as unknown as Subject<P>;
-}
+/** Contributes a service's source code, so that its deploys are considered as causes and can be rolled back. */
+export const contributeSource = (deployCommand: string | undefined): Contribution<WithDeploymentState> => ({
+  name: 'source',
+  rulesVersion: 'source-1',
+  symptoms: [{ name: 'since-a-deploy', matches: (violations) => (violations.length > 0 ? 'cluster' : null) }],
+  modes: [{ ...badDeploy, actions: deployCommand === undefined ? [] : [rollBack] }],
+  commandClassifiers: [
+    ...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]),
+    ...GIT_CLASSIFIERS,
+  ],
+  leadingQueries: ({ state }) => listChangeQueries(state),
+  summary: summarizeDeployment,
+  ownsCall: (call) => call.kind === 'shell' && call.host === SOURCE_HOST,
+  describeResponse: (call, body) => (call.kind === 'shell' ? describeDiff(call.command, body) : null),
+  exampleHostCommands: () => EXAMPLE_QUERIES,
+  promptContext: PROMPT_CONTEXT,
+});
 
 const EXAMPLE_QUERIES = [
   'log --oneline -20 REV -- PATH',

@@ -1,0 +1,85 @@
+import type { Call } from '../domain/diagnosis/query.js';
+import type { Contribution, TicketFacts } from '../subject/contribution.js';
+import type { HealthCheck } from '../subject/health-check.js';
+import type { Members } from '../subject/members.js';
+import { buildHealthCheck, listCheckGaps } from './health-checks.js';
+import { buildCheckMode, buildFailingCheckSymptom, listFailingChecks } from './modes.js';
+import { type ChecksState, getChecksState } from './outcome.js';
+import { buildCheckQuery, CHECK_CLASSIFIERS, CHECKS_API, isCheckQuery } from './query.js';
+import { tuneCheck } from './tuning.js';
+
+const RULES_VERSION = 'checks-3';
+
+const PROMPT_CONTEXT = `Some checks are defined in YAML. If you find no deeper cause, you may use a failing check's ID as the cause class. That cause counts as
+repaired once the check passes. \`GET /ID\` on the API \`${CHECKS_API}\` evaluates a check again and returns its condition and its advice. Set the
+query's \`node\` field to choose the node.`;
+
+/**
+ * Contributes YAML checks and the overrides of built-in checks. It depends only on the cluster state, so it also works
+ * on a recorded state, without the check files.
+ */
+export function contributeChecks(
+  { results, tuned = [] }: Pick<ChecksState, 'results' | 'tuned'>,
+  members: Pick<Members<unknown>, 'expectations'>,
+): Contribution<unknown> {
+  const overrides: Contribution<unknown> = {
+    name: 'checks',
+    tuneCheck: (check) => tuneCheck(check, tuned),
+    missingSources: listCheckGaps,
+  };
+  if (results.length === 0) return overrides;
+  return {
+    ...overrides,
+    rulesVersion: RULES_VERSION,
+    checks: results.map((result) => ignoreStoppedNodes(buildHealthCheck(result), members)),
+    symptoms: [buildFailingCheckSymptom(new Set(results.map(({ id }) => id)))],
+    modes: results.map(buildCheckMode),
+    httpClassifiers: CHECK_CLASSIFIERS,
+    tools: [CHECKS_API],
+    initialQueries: listCheckQueries,
+    summary: (state) => [summarizeChecks(state)],
+    ownsCall: isCheckQuery,
+    describeResponse: (_, body) => body.split('\n', 1)[0] ?? null,
+    condenseResponse: () => null,
+    maskResponse: (_, body) => body,
+    promptContext: PROMPT_CONTEXT,
+  };
+}
+
+/** A built-in check already reports nodes that were stopped on purpose, and other checks must not page anyone for them. */
+const ignoreStoppedNodes = (
+  healthCheck: HealthCheck<unknown>,
+  members: Pick<Members<unknown>, 'expectations'>,
+): HealthCheck<unknown> => ({
+  ...healthCheck,
+  check(state) {
+    const result = healthCheck.check(state);
+    if (result.broken.length === 0) return result;
+    const stopped = (members.expectations?.(state) ?? []).filter(({ kind }) => kind === 'planned-stop');
+    return { ...result, broken: result.broken.filter(({ target }) => !stopped.some((one) => one.target === target)) };
+  },
+});
+
+const listCheckQueries = ({ violations, state }: TicketFacts<unknown>): readonly Call[] =>
+  [...new Set(violations.flatMap(({ target }) => target ?? []))].flatMap((target) =>
+    listFailingChecks(state, { target, violations }).map(({ check }) => buildCheckQuery(check.id, target)),
+  );
+
+const MAX_NAMED_CHECKS = 3;
+
+/** Returns a line such as `YAML checks: 4 passing, 1 failing (no-leader)`. */
+function summarizeChecks(state: unknown): string {
+  const all = getChecksState(state)?.results ?? [];
+  const results = all.filter(({ uncovered }) => uncovered === undefined || uncovered.targets !== undefined);
+  const verdicts = ['failing', 'pending', 'preexisting', 'unknown'] as const;
+  const parts = ['passing', ...verdicts].flatMap((verdict) => {
+    const ids = results
+      .filter((check) => (verdicts.find((one) => check[one]) ?? 'passing') === verdict)
+      .map(({ id }) => id);
+    const names = `${ids.slice(0, MAX_NAMED_CHECKS).join(', ')}${ids.length > MAX_NAMED_CHECKS ? ', …' : ''}`;
+    const label = verdict === 'preexisting' ? 'with a latent risk present since monitoring began' : verdict;
+    return ids.length === 0 ? [] : [`${ids.length} ${label}${verdict === 'passing' ? '' : ` (${names})`}`];
+  });
+  if (results.length < all.length) parts.push(`${all.length - results.length} without data`);
+  return `YAML checks: ${parts.join(', ')}`;
+}

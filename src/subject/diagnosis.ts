@@ -1,0 +1,93 @@
+import { formatCause } from '../domain/diagnosis/cause.js';
+import type { Call } from '../domain/diagnosis/query.js';
+import { listRootViolations } from '../domain/monitor/consequences.js';
+import type { Violation } from '../domain/monitor/violation.js';
+import type { CandidateCause } from './candidate.js';
+import type { TicketFacts } from './contribution.js';
+import type { FailureMode, Inquiry, Lead, Symptom } from './failure-mode.js';
+
+/**
+ * Returns the first symptom that matches the violations. Violations that are side effects of others are considered only
+ * if no symptom matches without them.
+ */
+export function findSymptom<P>(symptoms: readonly Symptom<P>[], violations: readonly Violation[]): Lead | null {
+  for (const considered of [listRootViolations(violations), violations])
+    for (const symptom of symptoms) {
+      const target = symptom.matches(considered);
+      if (target !== null) return { symptom: symptom.name, target };
+    }
+  return null;
+}
+
+/**
+ * Sets a failing check's priority to the index of the first symptom that matches it. Medic compares priorities to
+ * decide whether a later failure is a new fault or a side effect of the one that it is already handling.
+ */
+export function withPriority<P>(symptoms: readonly Symptom<P>[], violation: Violation): Violation {
+  const priority = symptoms.findIndex((symptom) => symptom.matches([violation]) !== null);
+  return priority < 0 ? violation : { ...violation, priority };
+}
+
+/** Lists a ticket's hypotheses: those of the modes that explain its symptom, then those that can explain anything. */
+export function listCandidates<P>(ticket: TicketFacts<P>): readonly CandidateCause<P>[] {
+  const { symptoms, contributions, modes } = ticket.service;
+  const lead = findSymptom(symptoms, ticket.violations);
+  if (!lead) return [];
+  const inquiry = { ...ticket, ...lead, rivals: [] };
+  const overruled = contributions.map((one) => one.overrule?.(inquiry)).find((candidates) => candidates);
+  const general = modes.filter(({ explains }) => explains === 'any');
+  return addModes(general, { ...inquiry, rivals: overruled ?? explainSymptom(inquiry) });
+}
+
+/** Lists the queries that tell apart the hypotheses for a ticket's symptom, as a service's `initialQueries`. */
+export function listSymptomQueries<P>(ticket: TicketFacts<P>): readonly Call[] {
+  const lead = findSymptom(ticket.service.symptoms, ticket.violations);
+  // Fallback evidence would crowd out the service's own, because only the first few queries run.
+  const service = { ...ticket.service, contributions: [] };
+  return lead ? explainSymptom({ ...ticket, ...lead, service, rivals: [] }).flatMap(({ queries }) => queries) : [];
+}
+
+/** Returns the inquiry's rivals, followed by the hypotheses for its symptom. */
+export function explainSymptom<P>(inquiry: Inquiry<P>): readonly CandidateCause<P>[] {
+  const { service, symptom: name } = inquiry;
+  const symptom = service.symptoms.find((one) => one.name === name);
+  const led = (symptom?.leadsTo?.(inquiry) ?? []).reduce(
+    (rivals, lead) => explainSymptom({ ...inquiry, ...lead, rivals }),
+    inquiry.rivals,
+  );
+  const modes = service.modes.filter(
+    ({ check, explains }) => check?.name === name || (explains !== 'any' && explains?.includes(name)),
+  );
+  const explained = { ...inquiry, rivals: addModes(modes, { ...inquiry, rivals: led }) };
+  return addCandidates(symptom?.alternatives?.(explained) ?? [], explained);
+}
+
+const addModes = <P>(modes: readonly FailureMode<P>[], inquiry: Inquiry<P>): readonly CandidateCause<P>[] =>
+  modes.reduce((rivals, mode) => {
+    const cause = { class: mode.id, target: inquiry.target };
+    const found = [mode.diagnose?.({ ...inquiry, rivals }) ?? []].flat().map((one) => ({ cause, ...one }));
+    return addCandidates(found, { ...inquiry, rivals });
+  }, inquiry.rivals);
+
+/** Appends the hypotheses that are not listed yet, each with its mode's advice and any fallback evidence. */
+function addCandidates<P>(found: readonly CandidateCause<P>[], inquiry: Inquiry<P>): readonly CandidateCause<P>[] {
+  const { rivals, service } = inquiry;
+  const listed = new Set(rivals.map(({ cause }) => formatCause(cause)));
+  const added = found
+    .filter(({ cause }) => !listed.has(formatCause(cause)))
+    .map((one) => ({ advice: service.modes.find(({ id }) => id === one.cause.class)?.advice, ...one }));
+  return [...rivals, ...added.map((one) => addFallbacks(one, inquiry))];
+}
+
+function addFallbacks<P>(candidate: CandidateCause<P>, ticket: TicketFacts<P>): CandidateCause<P> {
+  const fallbacks = ticket.service.contributions.flatMap((one) => one.findFallback?.(candidate, ticket) ?? []);
+  return {
+    ...candidate,
+    queries: [...candidate.queries, ...fallbacks.flatMap(({ queries }) => queries)],
+    assess: (facts) =>
+      fallbacks.reduce(
+        (assessment, fallback) => (assessment.status === 'open' ? fallback.assess(assessment, facts) : assessment),
+        candidate.assess(facts),
+      ),
+  };
+}

@@ -1,0 +1,87 @@
+import type { Cause } from '../domain/diagnosis/cause.js';
+import type { Target } from '../domain/ids.js';
+import type { Violation } from '../domain/monitor/violation.js';
+import type { Action } from './action.js';
+import type { CandidateCause } from './candidate.js';
+import type { ServiceDefinition } from './definition.js';
+import type { CheckVerdict, HealthCheck } from './health-check.js';
+
+/** One way in which a service fails: its symptom, evidence, cause, repair and proof. All its functions are pure. */
+export interface FailureMode<P> {
+  /** The name of the cause, such as `process-dead`. Tickets, playbooks and policies refer to it. */
+  readonly id: string;
+  readonly title: string;
+  /** What a person can do about this cause if Medic does not repair it. */
+  readonly advice?: string;
+  /** A health check that this mode brings with it. Its failure is a symptom with the same name as the check. */
+  readonly check?: HealthCheck<P>;
+  /** The other symptoms that this mode can be behind. With `any`, it is considered last on every ticket. */
+  readonly explains?: readonly string[] | 'any';
+  /**
+   * Returns the hypotheses to test, with their queries and repair, or none if the mode cannot apply. Without it, only
+   * a model can name this cause.
+   */
+  diagnose?(inquiry: Inquiry<P>): ModeCandidate<P> | readonly ModeCandidate<P>[];
+  /** The actions that the repair uses. Declaring an action is what offers it to the model. */
+  readonly actions?: readonly Action<P>[];
+  /** Checks whether the cause is gone after a repair, using every source that Medic has access to. */
+  isGone(state: P, target: Target): CheckVerdict;
+  /**
+   * Set if this cause can make another, healthy component look overloaded. A query must rule it out before a healthy
+   * component is restarted, moved or scaled up.
+   */
+  readonly isUpstream?: true;
+  /** Metrics and alerts that are evidence of this cause. They are used if such a monitoring system is connected. */
+  readonly signals?: readonly MetricSignal[];
+}
+
+/** A hypothesis whose cause defaults to the failure mode on the inquiry's target. */
+export type ModeCandidate<P> = Omit<CandidateCause<P>, 'cause'> & { readonly cause?: Cause };
+
+/** A pattern of failing checks that starts a diagnosis. A ticket follows the first symptom that matches. */
+export interface Symptom<P> {
+  readonly name: string;
+  /** Returns the node or component to investigate, or `null` if the violations do not show this symptom. */
+  matches(violations: readonly Violation[]): Target | null;
+  /**
+   * Lists other symptoms, or other targets, whose failure modes are considered before this symptom's own. A name that
+   * no `Symptom` has is allowed: it simply selects the modes that explain it.
+   */
+  leadsTo?(inquiry: Inquiry<P>): readonly Lead[];
+  /** Lists hypotheses that belong to no failure mode, such as that the problem was only brief. */
+  alternatives?(inquiry: Inquiry<P>): readonly CandidateCause<P>[];
+}
+
+export interface Lead {
+  readonly symptom: string;
+  readonly target: Target;
+}
+
+export interface Inquiry<P> extends Lead {
+  readonly service: ServiceDefinition<P>;
+  /** It selects hypotheses and fills in their queries. A hypothesis is assessed on the `Facts` that it is given later. */
+  readonly state: P;
+  readonly violations: readonly Violation[];
+  /** The hypotheses that were listed before this mode was asked. */
+  readonly rivals: readonly CandidateCause<P>[];
+}
+
+/**
+ * A PromQL query and a list of alerts that are evidence of a cause. The signal is present if the query exceeds its
+ * threshold or one of the alerts fires.
+ */
+export interface MetricSignal {
+  /**
+   * A PromQL expression. `{{host}}` is replaced with the address of the target's host, escaped for a regular
+   * expression.
+   */
+  readonly query?: string;
+  /** The signal is present if any value exceeds this threshold. */
+  readonly above?: number;
+  /** Label printed before the value, such as `ms that a write takes:`. */
+  readonly label: string;
+  /** Set if a value at or below the threshold refutes the cause. */
+  readonly refutes?: true;
+  /** Names of alerts that indicate the cause when their `instance` label is on the target's host. */
+  readonly alerts?: readonly string[];
+}

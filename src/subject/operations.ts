@@ -1,0 +1,50 @@
+import type { HttpCall } from '../domain/diagnosis/query.js';
+import type { Target } from '../domain/ids.js';
+import type { Action } from './action.js';
+import type { RepairPlan } from './candidate.js';
+
+/** How a service is changed. `P` is the cluster state. See docs/changes.md and docs/playbooks.md. */
+export interface Operations<P> {
+  readonly actions: readonly Action<P>[];
+  /** Each step of a playbook is also one of the actions, named `PLAYBOOK/1`, `PLAYBOOK/2` and so on. */
+  readonly playbooks?: readonly Playbook[];
+  /** Returns the calls that read and write one runtime setting of a node, or the reason why Medic may not change it. */
+  getSettingAccess?(state: P, target: Target, name: string): SettingAccess | { readonly refusal: string };
+  /** The routine administrative calls that a plan may make. */
+  readonly adminCalls?: readonly AdminCall[];
+}
+
+export interface SettingAccess {
+  readonly read: HttpCall;
+  /** Extracts the value from the response to `read`. Returns `null` if the service has no such setting. */
+  parse(body: string): string | null;
+  /**
+   * Builds the call that sets a value. `prior` is the previous value, from which the setting's data type is inferred.
+   */
+  write(value: string, prior: string): HttpCall;
+}
+
+export interface AdminCall {
+  readonly name: string;
+  /** What the call does, in one line for the model and the approver. */
+  readonly description: string;
+  /** The roles of the nodes that accept the call. */
+  readonly roles: readonly string[];
+  call(node: Target): HttpCall;
+  /** The call that reverses this administrative call. Omitted if there is nothing to roll back. */
+  readonly inverse?: { readonly description: string; call(node: Target): HttpCall };
+}
+
+/** A reusable repair plan, loaded from a YAML file. */
+export interface Playbook extends Omit<RepairPlan, 'steps'> {
+  readonly name: string;
+  /** The cause classes that the playbook repairs. */
+  readonly cures: readonly string[];
+  readonly steps: number;
+  readonly sha256: string;
+  /**
+   * True for a playbook that comes with Medic. To repair a cause, Medic prefers a user's own playbook, then the repair
+   * that its diagnosis rules define in code, and only then a built-in playbook.
+   */
+  readonly isShipped: boolean;
+}

@@ -1,0 +1,8 @@
+import { renameKey } from '../../../src/subject/definition.js';
+import type { TikvState } from '../state.js';
+
+/** Stored states keep `health` under the key `vitals`. */
+export const STORAGE = {
+  write: (state: TikvState): unknown => renameKey(state, 'health', 'vitals'),
+  read: (stored: unknown): TikvState => renameKey(stored, 'vitals', 'health'),
+};
