@@ -1,13 +1,40 @@
+import type { Patch } from '../src/domain/approval/patch.js';
 import {
   getStrictestDecision,
   type PolicyDecision,
   type Step,
   type StepPolicyDecision,
 } from '../src/domain/approval/proposal.js';
-import { sanitizeForDisplay } from '../src/domain/text/clean.js';
+import { maskSecrets, sanitizeForDisplay } from '../src/domain/text/clean.js';
 import { explainMissingExitCode, runAndCollect } from '../src/host/collect.js';
-import { type DryRunDeps, withPatchDryRun } from './patch-dry-run.js';
 import type { SubjectContext } from './subject-context.js';
+
+/** Dependencies shared by all dry runs of a step. */
+interface DryRunDeps {
+  /** Values to redact wherever they appear. */
+  readonly secrets: readonly string[];
+  readonly signal: AbortSignal | undefined;
+}
+
+/**
+ * Tests a patch and attaches the full diff and the test result. A patch that does not apply or fails its test is
+ * forbidden, so it never reaches an approver.
+ */
+async function withPatchDryRun(
+  { patches }: Pick<SubjectContext, 'patches'>,
+  { patch, ruled }: { readonly patch: Patch; readonly ruled: StepPolicyDecision },
+  { secrets, signal }: DryRunDeps,
+): Promise<StepPolicyDecision> {
+  if (!patches || ruled.ruling.kind === 'forbidden') return ruled;
+  const known = { known: secrets };
+  if (maskSecrets(patch.diff, known) !== patch.diff)
+    return { ...ruled, ruling: forbidPatch('the patch contains a secret') };
+  const trial = await patches.testPatch(patch, signal);
+  if (!trial.isGood) return { ...ruled, ruling: forbidPatch(sanitizeForDisplay(trial.fault, known)) };
+  return { ...ruled, trial: sanitizeForDisplay([trial.says, ...patch.diff.trimEnd().split('\n')], known) };
+}
+
+const forbidPatch = (reason: string): PolicyDecision => ({ kind: 'forbidden', code: 'MEDIC_POLICY_PATCH', reason });
 
 /** Dry-run timeout. Must be shorter than the timeout of the policy activity. */
 const DRY_RUN_TIMEOUT_MS = 40_000;

@@ -11,6 +11,8 @@ import {
   workflowInfo,
 } from '@temporalio/workflow';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
+import { type AccountView, buildBudgetView } from '../src/domain/budget/budget-view.js';
+import type { BudgetState } from '../src/domain/budget/ceilings.js';
 import { validateCeilings } from '../src/domain/budget/ceilings.js';
 import {
   expireReservations,
@@ -19,12 +21,47 @@ import {
   settleReservation as settleIn,
 } from '../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger, type LedgerUpdate } from '../src/domain/budget/ledger-state.js';
+import { formatUsd, formatUsdAmount } from '../src/domain/budget/money.js';
 import type { ReserveResult, Settlement } from '../src/domain/budget/reservation.js';
 import { isRecord, validateReservation, validateSettlement } from '../src/domain/budget/reservation.js';
 import { type Instant, instant } from '../src/domain/ids.js';
 import { budgetActivities } from './activity-options.js';
-import { describeBudget } from './budget-details.js';
 import { type BudgetInput, MESSAGES, QUERIES, type ReserveRequest } from './contract.js';
+
+const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
+  open: 'within budget',
+  warned: 'within budget, but near the limit',
+  reached: '**limit reached: paid calls are refused**',
+};
+
+/** Maximum number of tickets and of in-flight calls to show. */
+const MAX_ITEMS_SHOWN = 5;
+
+/** Renders the budget as Markdown for the Temporal UI. */
+function describeBudget(ledger: Ledger, now: Instant): string {
+  if (!ledger.ceilings) return 'No paid calls have been requested yet.';
+  const { month, total, agents, tickets } = buildBudgetView(ledger, ledger.ceilings, now);
+  return [
+    `**${month}** (UTC): ${STATE_LABELS[total.state]}`,
+    `${total.calls} calls, ${total.refused} refused, ${total.unknown} with unknown cost (counted at their maximum cost)`,
+    [
+      '| USD | spent | reserved | limit | |',
+      '|---|---|---|---|---|',
+      formatAccountRow('all', total),
+      ...agents.map((agent) => formatAccountRow(agent.agent, agent)),
+      ...tickets.slice(0, MAX_ITEMS_SHOWN).map((ticket) => formatAccountRow(ticket.ticket, ticket)),
+    ].join('\n'),
+    ...(ledger.open.length > 0
+      ? [`Calls in flight: ${ledger.open.slice(-MAX_ITEMS_SHOWN).map(formatInFlightCall).join(', ')}`]
+      : []),
+  ].join('\n\n');
+}
+
+const formatAccountRow = (name: string, { spentMicros, reservedMicros, ceilingMicros, state }: AccountView): string =>
+  `| ${name} | ${formatUsdAmount(spentMicros)} | ${formatUsdAmount(reservedMicros)} | ${ceilingMicros === null ? '-' : formatUsdAmount(ceilingMicros)} | ${STATE_LABELS[state]} |`;
+
+const formatInFlightCall = ({ ticket, micros }: Ledger['open'][number]): string =>
+  `${ticket} (at most ${formatUsd(micros)})`;
 
 const reserveUpdate = defineUpdate<ReserveResult, [ReserveRequest]>(MESSAGES.reserve);
 const settleUpdate = defineUpdate<void, [Settlement]>(MESSAGES.settle);

@@ -1,3 +1,7 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
 import { formatPlanForEditing, type PlanInput, parsePlan } from '../../src/config/plan.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { type Amendment, type AmendmentResult, validateAmendment } from '../../src/domain/approval/amendment.js';
@@ -5,11 +9,11 @@ import type { PolicyDecision } from '../../src/domain/approval/proposal.js';
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatPolicyDecision } from '../../src/domain/render/proposal-lines.js';
+import type { Env } from '../../src/util/env.js';
 import { MESSAGES, type TicketStatus } from '../../workflows/contract.js';
 import { throwRefusal } from '../client/refusal.js';
 import { getPendingProposal, getShortExpiry, type ReviewedProposal } from '../client/ticket-messages.js';
 import { type SpeakerOptions, signUserMessage } from './answer.js';
-import { editText } from './editor.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import { decide } from './messages.js';
@@ -149,3 +153,40 @@ const sendAmendment = ({ client }: LiveSession, id: TicketId, amendment: Amendme
 /** Creates an error with the policy decision's code, so that the command exits with "denied by policy". */
 const policyRefusalError = ({ code }: PolicyDecision, message: string): MedicError =>
   new MedicError(code !== undefined && code in ERRORS ? (code as ErrorCode) : 'MEDIC_POLICY_FORBIDDEN', message);
+
+interface EditOptions {
+  /** File name. Its extension tells the editor the file type. */
+  readonly name: string;
+  readonly text: string;
+  readonly env: Env;
+}
+
+/**
+ * Opens the text in VISUAL, EDITOR or `vi`, which takes over the terminal until it exits.
+ *
+ * @throws MedicError `MEDIC_EDITOR_FAILED` if the editor does not exit with 0.
+ */
+export async function editText({ name, text, env }: EditOptions): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'medic-'));
+  try {
+    const file = join(folder, name);
+    await writeFile(file, text, { mode: 0o600 });
+    await runEditor(env.VISUAL || env.EDITOR || 'vi', file);
+    return await readFile(file, 'utf8');
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Runs the editor through the shell, as Git does, because VISUAL or EDITOR may include options. */
+async function runEditor(editor: string, file: string): Promise<void> {
+  const result = await execa('sh', ['-c', `${editor} "$@"`, 'sh', file], {
+    stdio: 'inherit',
+    reject: false,
+    cleanup: false,
+  });
+  if (!result.failed) return;
+  const { signal, exitCode, originalMessage } = result;
+  const reason = signal ? `killed by ${signal}` : exitCode === undefined ? originalMessage : `exit ${exitCode}`;
+  throw new MedicError('MEDIC_EDITOR_FAILED', `${editor}: ${reason}`);
+}

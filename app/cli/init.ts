@@ -1,10 +1,12 @@
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join, relative, resolve } from 'node:path';
 import { NAME } from '../../src/config/name.js';
 import { type DraftedSubject, renderMedicConfig, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { SubjectDraft } from '../../src/subject/onboarding.js';
+import { packageRoot } from '../../src/util/package-root.js';
 import { getDefaultConfigFile, parseMedicConfig } from '../config/medic.js';
 import {
   buildSubjectFromFlags,
@@ -19,8 +21,54 @@ import {
 } from './discovery-options.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
-import { renderTemplate, type TemplateOptions } from './init-template.js';
 import type { Screen } from './screen.js';
+
+interface TemplateFile {
+  readonly path: string;
+  readonly text: string;
+}
+
+interface TemplateOptions {
+  readonly template: string;
+  /** The name of the new service. Defaults to the template's name. */
+  readonly subject?: string;
+  /** The path of the medic.yaml to write. The template's other files go beside it. */
+  readonly out: string;
+}
+
+const CONFIG_FILE = 'medic.yaml';
+
+/**
+ * Returns the files that a template consists of, with its medic.yaml first.
+ *
+ * @throws MedicError `MEDIC_USAGE` for an unknown template, or `MEDIC_INIT_EXISTS` if any of the files exists.
+ */
+async function renderTemplate({ template, subject, out }: TemplateOptions): Promise<readonly TemplateFile[]> {
+  const folder = await findTemplate(template);
+  const config = await readFile(join(folder, CONFIG_FILE), 'utf8');
+  const others = (await readdir(folder, { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile() && entry.name !== CONFIG_FILE)
+    .map((entry) => join(entry.parentPath, entry.name));
+  const files = [
+    { path: out, text: subject === undefined ? config : config.replace(/^( {2}- name: ).*$/m, `$1${subject}`) },
+    ...(await Promise.all(
+      others.map(async (file) => ({
+        path: join(dirname(out), relative(folder, file)),
+        text: await readFile(file, 'utf8'),
+      })),
+    )),
+  ];
+  const existing = files.find(({ path }) => existsSync(path));
+  if (existing) throw new MedicError('MEDIC_INIT_EXISTS', `${existing.path} already exists`);
+  return files;
+}
+
+async function findTemplate(name: string): Promise<string> {
+  const root = join(packageRoot(), 'templates');
+  const names = (await readdir(root)).sort();
+  if (names.includes(name.toLowerCase())) return join(root, name.toLowerCase());
+  throw new MedicError('MEDIC_USAGE', `there is no template named \`${name}\``, `Use one of ${names.join(', ')}.`);
+}
 
 export interface InitOptions {
   /** The name of the new service. Defaults to the name of the deployment, or else to the service type. */

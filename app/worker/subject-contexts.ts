@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import pLimit from 'p-limit';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
+import { formatMistake } from '../../src/checks/definition.js';
+import { type ChecksDeps, openChecks } from '../../src/checks/open.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
 import type { WatchTimings } from '../../src/domain/profile.js';
 import { openDrift } from '../../src/drift/open.js';
@@ -17,12 +19,13 @@ import { getSubjectTools, openTools } from '../../src/tools/open.js';
 import type { Env } from '../../src/util/env.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import type { TicketTimes } from '../../workflows/contract.js';
+import { type CheckOwner, loadSubjectChecks } from '../config/checks.js';
 import { openHosts } from '../config/hosts.js';
-import { attachPlaybooks } from '../config/playbooks.js';
+import { attachPlaybooks, installedPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
-import { attachChecks } from './attach-checks.js';
 import { openJsonStore } from './json-store.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
+import { buildSelfScope } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
 
 /** The context of each service that a worker manages, keyed by service name. */
@@ -151,3 +154,30 @@ export const getTimings = (watch: WatchTimings, waits: WorkerSettings['waits']):
   stabilityMs: watch.stabilityMs,
   ...waits,
 });
+
+interface AttachChecksDeps extends Pick<ChecksDeps, 'watch' | 'env' | 'now' | 'warn' | 'isOnDemand' | 'pacer'> {
+  readonly settings: WorkerSettings;
+}
+
+/**
+ * Loads a service's YAML health checks and adds them to its built-in checks. Invalid entries are skipped with a
+ * warning.
+ */
+async function attachChecks(
+  open: OpenSubject,
+  owner: CheckOwner,
+  { settings, ...deps }: AttachChecksDeps,
+): Promise<OpenSubject> {
+  const set = await loadSubjectChecks(owner, settings.configFile);
+  for (const mistake of set.mistakes) deps.warn(`skipped because of a configuration error: ${formatMistake(mistake)}`);
+  const folder = owner.subject?.playbooks;
+  const playbooks = set.checks.length === 0 ? [] : await installedPlaybooks({ type: owner.type.name, folder });
+  return openChecks(open, set, {
+    ...deps,
+    memory: openJsonStore(settings.stateDir, `subjects/${open.subject.name}.checks.json`),
+    repairable: new Set(playbooks.flatMap(({ cures, probe }) => (probe ? [] : cures))),
+    watched: settings.subjects.length,
+    prometheus: owner.subject?.tools?.prometheus,
+    self: buildSelfScope(settings),
+  });
+}

@@ -1,18 +1,107 @@
-import { basename } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, join } from 'node:path';
+import { z } from 'zod';
 import { readTls, type TlsSources } from '../../src/config/tls-files.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { mapReading, type Reading } from '../../src/domain/monitor/reading.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
-import type { DiscoveryDeps, DiscoveryFlags, Onboarding } from '../../src/subject/onboarding.js';
+import type { ClusterSpec, DiscoveryDeps, DiscoveryFlags, Onboarding } from '../../src/subject/onboarding.js';
+import { findClosestMatch } from '../../src/util/closest.js';
+import type { Env } from '../../src/util/env.js';
 import { type DiscoveredCluster, discover } from './observe/discover.js';
-import { fetchClusterSpec } from './onboarding/cluster-spec.js';
+import type { HttpAccess } from './observe/http.js';
+import { createPdClient } from './observe/pd-client.js';
+import { listPdEndpoints } from './observe/pd-endpoints.js';
+import { readPd } from './observe/pd-readings.js';
 import { draftFromPd, draftFromTiup, type PemFiles } from './onboarding/draft.js';
 import { examineCluster } from './onboarding/examine.js';
 import { loadTiup } from './onboarding/tiup.js';
-import { findTiupMetaFile } from './onboarding/tiup-home.js';
 import { readAccess } from './open/access.js';
 import { PROFILES } from './profiles.js';
 import { TIKV_SETTINGS, type TikvSettings } from './settings.js';
+
+const { requestMs } = PROFILES.real.watch;
+
+/** Maximum lab size, since a lab runs on one machine. */
+const MAX_LAB_SIZE = { pds: 5, stores: 8 };
+
+const ScalarSchema = z.union([z.string(), z.number()]);
+const configSchema = z.object({
+  schedule: z.record(z.string(), z.unknown()),
+  replication: z.object({ 'max-replicas': z.number() }),
+});
+
+/**
+ * Builds the spec for a test cluster that resembles this one in its member and store counts, versions and PD settings.
+ * Omits PD settings that are durations (a test cluster has its own timers), stop scheduling or depend on store labels.
+ *
+ * @throws MedicError `MEDIC_PD_UNREADABLE`.
+ */
+async function fetchClusterSpec(
+  { pd: { endpoints } }: TikvSettings,
+  { access, now: clock }: { readonly access: HttpAccess; readonly now: () => number },
+): Promise<ClusterSpec> {
+  const present = () => access;
+  const { inventory, versions } = requireKnown<DiscoveredCluster>(
+    await discover({ endpoints, access: present, requestMs, clock, hostNames: new Map() }),
+  );
+  const pd = createPdClient({ endpoints: listPdEndpoints(inventory.pd, endpoints), requestMs, access: present });
+  const { schedule, replication } = requireKnown(
+    await readPd({ pd, clock }, { path: '/pd/api/v1/config', schema: configSchema }),
+  );
+  const stores = inventory.stores.filter(({ engine }) => engine === undefined);
+  return {
+    shape: {
+      pds: Math.min(MAX_LAB_SIZE.pds, inventory.pd.length),
+      stores: Math.min(MAX_LAB_SIZE.stores, stores.length),
+    },
+    versions: { pd: versions.pd, tikv: versions.stores },
+    settings: { ...replication, ...pickLabSettings(schedule) },
+  };
+}
+
+const DURATION = /^(\d+(\.\d+)?(h|m|s|ms|µs))+$/;
+
+function pickLabSettings(schedule: Readonly<Record<string, unknown>>): ClusterSpec['settings'] {
+  const isWanted = ([name, value]: readonly [string, unknown]) =>
+    name !== 'halt-scheduling' && !(name.endsWith('-limit') && value === 0) && !DURATION.test(String(value));
+  const plain = Object.entries(schedule).flatMap(([name, value]) => {
+    const { data } = ScalarSchema.safeParse(value);
+    return data === undefined ? [] : [[name, data] as const];
+  });
+  return Object.fromEntries(plain.filter(isWanted));
+}
+
+function requireKnown<T>(reading: Reading<T>): T {
+  if (reading.known) return reading.value;
+  throw new MedicError('MEDIC_PD_UNREADABLE', reading.reason);
+}
+
+/**
+ * Returns the path of `meta.yaml` for a cluster that `tiup cluster` deployed from this machine.
+ *
+ * @throws MedicError `MEDIC_TIUP_UNKNOWN`, naming the clusters that exist.
+ */
+function findTiupMetaFile(name: string, env: Env): string {
+  const clusters = getClustersFolder(env);
+  const known = existsSync(clusters) ? readdirSync(clusters).filter((one) => hasMeta(clusters, one)) : [];
+  if (known.includes(name)) return join(clusters, name, META_FILE);
+  const near = findClosestMatch(name, known);
+  const others = near
+    ? `did you mean ${near}?`
+    : `available clusters: ${known.length === 0 ? 'none' : `${known.join(', ')}`}`;
+  throw new MedicError('MEDIC_TIUP_UNKNOWN', `cluster ${name} not found in ${clusters}; ${others}`);
+}
+
+const META_FILE = 'meta.yaml';
+const hasMeta = (clusters: string, name: string): boolean => existsSync(join(clusters, name, META_FILE));
+
+/** Returns TiUP's clusters directory, honouring TiUP's environment variables. */
+function getClustersFolder({ TIUP_COMPONENT_DATA_DIR, TIUP_HOME }: Env): string {
+  const data = TIUP_COMPONENT_DATA_DIR || join(TIUP_HOME || join(homedir(), '.tiup'), 'storage', 'cluster');
+  return join(data, 'clusters');
+}
 
 /** Onboards a cluster by querying its PD or by reading TiUP's metadata. */
 export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {

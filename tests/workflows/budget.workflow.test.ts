@@ -2,7 +2,7 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { type BudgetClientOptions, createBudgetClient, readLedger } from '../../app/budget/budget-client.js';
-import { createJournaledBudget, restoreBudgetFromJournal } from '../../app/budget/journaled-budget.js';
+import { createJournaledBudget, restoreBudgetFromJournal } from '../../app/budget/instance-budget.js';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { replay } from '../../app/replay/replay.js';
 import type { BudgetNotice } from '../../src/domain/budget/budget-notice.js';

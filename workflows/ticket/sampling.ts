@@ -1,4 +1,5 @@
 import { condition, patched } from '@temporalio/workflow';
+import { msBetween } from '../../src/domain/ids.js';
 import { isRetryDue } from '../../src/domain/ticket/retry.js';
 import {
   evaluateVerification,
@@ -8,7 +9,42 @@ import {
 } from '../../src/domain/ticket/verification.js';
 import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
-import { createVerificationClock } from './verification-clock.js';
+
+/** Measures the time that counts towards the verification deadline. */
+interface VerificationClock {
+  elapsedMs(): number;
+  /**
+   * Runs `work` and adds its duration to the elapsed time, capped at `mostMs`. The work takes longer than `mostMs` only
+   * during an outage of Medic itself, and that time must not count.
+   */
+  measure<T>(mostMs: number, work: () => Promise<T>): Promise<T>;
+}
+
+/**
+ * Creates a clock that counts only the time during which samples could be taken. Otherwise a worker or server outage,
+ * or a sleeping machine, could use up the verification deadline and leave a repair unverified.
+ */
+const createVerificationClock = (run: TicketRun): VerificationClock =>
+  patched('proof-waits-out-an-outage') ? createSamplingClock(run) : createWallClock(run);
+
+function createSamplingClock(run: TicketRun): VerificationClock {
+  let countedMs = 0;
+  return {
+    elapsedMs: () => countedMs,
+    async measure(maxMs, work) {
+      const began = run.now();
+      const result = await work();
+      countedMs += Math.min(maxMs, msBetween(began, run.now()));
+      return result;
+    },
+  };
+}
+
+/** Wall clock for tickets whose verification was started by an older version. */
+function createWallClock(run: TicketRun): VerificationClock {
+  const started = run.ticket.lastActAt ?? run.now();
+  return { elapsedMs: () => msBetween(started, run.now()), measure: (_maxMs, work) => work() };
+}
 
 interface SamplingOptions extends Pick<VerificationRule, 'isCauseOptional'> {
   /** Checks whether the samples so far show a failure that waiting for the deadline would not change. */

@@ -10,17 +10,20 @@ import {
 import { describeRecurrence } from '../../src/domain/diagnosis/memory.js';
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
+import { describeManualFix } from '../../src/domain/ticket/manual-fix.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
 import { isRetryDue } from '../../src/domain/ticket/retry.js';
-import { openTicket, resumeTicket } from '../../src/domain/ticket/ticket.js';
+import { getTicketTarget, listAllViolations, openTicket, resumeTicket } from '../../src/domain/ticket/ticket.js';
+import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketInput, TicketResult } from '../contract.js';
+import { getDispatcherId, MESSAGES, type TicketClosed } from '../contract.js';
+import { signalWorkflow } from '../signal-workflow.js';
 import { AGENT_RUN_STAGES } from './agent-run.js';
 import { awaitApproval } from './approve.js';
-import { archiveWhileWaiting } from './archive.js';
+import { archiveTicket, archiveWhileWaiting } from './archive.js';
 import { escalate } from './escalate.js';
 import { evaluateProposal } from './evaluate-policy.js';
-import { finish } from './finish.js';
 import { tryAutoClose, waitWhileEscalated } from './idle.js';
 import type { Inbox } from './inbox.js';
 import { merge } from './merge.js';
@@ -28,7 +31,7 @@ import { registerHandlers } from './messages.js';
 import { mustReopen, reopen } from './new-symptoms.js';
 import { archiveBeforeNextRun, canContinueAsNew } from './next-run.js';
 import { proposeOwnPlan } from './own-plan.js';
-import { recallPastIncidents } from './recall.js';
+import { draftTicketPostMortem, recallPastIncidents } from './recall.js';
 import { getRecoveryCheckOrigin, looksFixedByHand, startRecoveryCheck, verifyRecovery } from './recovery.js';
 import { remediate } from './remediate.js';
 import { applyRetry } from './retry.js';
@@ -196,4 +199,49 @@ async function continueInNewRun(run: TicketRun, inbox: Inbox, input: TicketInput
   if (!(await archiveBeforeNextRun(run, inbox))) return;
   await condition(allHandlersFinished);
   await continueAsNew<typeof ticket>({ ...input, carried: { v: 1, ticket: run.ticket } });
+}
+
+/**
+ * Closes the ticket by notifying the dispatcher (the workflow that opens tickets), archiving the report and sending the
+ * closing notification.
+ */
+async function finish(run: TicketRun): Promise<TicketResult> {
+  const { ticket } = run;
+  const stopRequest = run.stopRequest;
+  run.recordEvent({
+    type: 'closed',
+    phase: ticket.phase,
+    by: stopRequest?.by ?? ticket.fixedBy?.by ?? 'medic',
+    note: buildClosingNote(run),
+  });
+  run.publishStatus(`closed: ${ticket.phase}`);
+  const closed: TicketClosed = {
+    ticket: ticket.id,
+    phase: ticket.phase,
+    at: run.now(),
+    fingerprints: listAllViolations(ticket).map((v) => v.fingerprint),
+    target: getTicketTarget(ticket),
+    ...(ticket.duplicateOf && { duplicateOf: ticket.duplicateOf }),
+  };
+  // Only incidents need these steps. Skip them if the ticket tracks an agent's task, such as verifying a deploy.
+  if (!ticket.errand) {
+    await signalWorkflow(getDispatcherId(ticket.subject), MESSAGES.closed, closed);
+    await draftTicketPostMortem(run);
+  }
+  const report = await archiveTicket(run);
+  run.recordEvent({ type: 'archived', report });
+  const outcome = ticket.fixedBy ? `${ticket.phase}, ${describeManualFix(ticket.fixedBy)}` : ticket.phase;
+  if (!ticket.errand?.askedBy)
+    await bookkeepingActivities.notify.executeWithOptions({ summary: `closed: ${ticket.phase}` }, [
+      { ticket: ticket.id, kind: 'closed', text: outcome, severity: ticket.severity },
+    ]);
+  return { ticket: ticket.id, phase: ticket.phase, proof: run.ticket.proof, report };
+}
+
+/** Builds the closing note. After an abort, it lists the steps that are still in effect. */
+function buildClosingNote({ stopRequest, ticket }: TicketRun): string {
+  const rest = ticket.phase === 'aborted' ? formatManualRollback(ticket.applied) : '';
+  return [stopRequest?.reason ?? '', rest && `some steps are still in effect; to roll back: ${rest}`]
+    .filter((part) => part !== '')
+    .join('; ');
 }

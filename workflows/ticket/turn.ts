@@ -1,8 +1,9 @@
 import { patched } from '@temporalio/workflow';
+import { validateConclusion } from '../../src/domain/diagnosis/conclusion.js';
 import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
 import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { filterActiveObjections } from '../../src/domain/diagnosis/objection.js';
-import { getStuckReason, trackClusterState } from '../../src/domain/diagnosis/progress.js';
+import { getStuckReason, trackClusterState, trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js';
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../src/domain/ids.js';
@@ -13,7 +14,7 @@ import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticke
 import { mayBeFixedByHand } from '../../src/domain/ticket/manual-fix.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { listCurrentEvidence, listCurrentProposals } from '../../src/domain/ticket/retry.js';
-import { getExpectedCause } from '../../src/domain/ticket/ticket.js';
+import { getExpectedCause, getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import type { StateObservation } from '../activity-contract.js';
 import {
@@ -22,7 +23,7 @@ import {
   queryActivities,
   reasonerActivities,
 } from '../activity-options.js';
-import { conclude, type TurnObservation } from './conclude.js';
+import { listBlockingAlerts } from './await-alerts.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './inbox.js';
 import { canVerifyAgain, verifyAgain } from './late-recovery.js';
@@ -246,4 +247,44 @@ async function runNextStep(
     case 'escalate':
       return escalate(run, step.why);
   }
+}
+
+/** The cluster state and the service's other open tickets, collected before each call to the model or the rules. */
+interface TurnObservation {
+  readonly observation: StateObservation;
+  readonly others: readonly OtherTicket[];
+}
+
+/**
+ * Ends a ticket without a repair if Medic's own checks confirm the conclusion that the model or the rules reached.
+ * Otherwise rejects the conclusion and records why for the next investigation round.
+ */
+function conclude(
+  run: TicketRun,
+  step: Extract<NextStep, { kind: 'conclude' }>,
+  { observation, others }: TurnObservation,
+): void {
+  const { ticket } = run;
+  const { broken, unknown, expected } = observation;
+  const isMerge = step.conclusion === 'duplicate' && patched('duplicates-are-merged');
+  const supported = isMerge ? ticket.board.filter(({ status }) => status === 'supported') : [];
+  const validation = validateConclusion(step, {
+    ticket: ticket.id,
+    target: getTicketTarget(ticket),
+    evidence: listCurrentEvidence(ticket),
+    firstActAt: ticket.firstActAt,
+    broken: step.conclusion === 'duplicate' ? broken : [...broken, ...listBlockingAlerts(run)],
+    unknown,
+    expected,
+    others,
+    causeTargets: supported.map(({ cause }) => cause.target),
+  });
+  if (!validation.accepted) {
+    run.rejectStep('conclusion', validation.reason);
+    return run.recordProgress(trackRejectedConclusion(run.ticket.progress, step));
+  }
+  const why = `${step.why} (checked: ${validation.because})`;
+  run.recordEvent({ type: 'concluded', conclusion: step.conclusion, why, evidence: [...new Set(step.evidence)] });
+  if (isMerge) run.updateState({ duplicateOf: step.of });
+  run.transition(step.conclusion === 'duplicate' ? 'duplicated' : 'noFault', `${step.conclusion}: ${why}`);
 }

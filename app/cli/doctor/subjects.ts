@@ -1,13 +1,70 @@
+import { openChecks } from '../../../src/checks/open.js';
 import type { Finding } from '../../../src/domain/finding.js';
+import { fix, ok, unreachable } from '../../../src/domain/finding.js';
+import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
+import { isReadEnforced } from '../../../src/host/read.js';
+import { listMissingSources } from '../../../src/subject/coverage.js';
+import type { HostSettings, SubjectSettings } from '../../../src/subject/settings.js';
+import type { OpenSubject } from '../../../src/subject/type.js';
+import { openTools } from '../../../src/tools/open.js';
+import type { Tool } from '../../../src/tools/tool.js';
 import { getSubjectType } from '../../../subjects/registry.js';
-import { openHosts } from '../../config/hosts.js';
+import { buildAccessCommand, parseAccess } from '../../../subjects/shared/processes/access.js';
+import { loadSubjectChecks, NO_STATE, OFFLINE_SELF } from '../../config/checks.js';
+import { createHostTransport, openHosts, type TransportDeps } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 import { getConnectionDeps } from '../discovery-options.js';
-import { coverageFinding } from './coverage.js';
-import { hostFindings } from './hosts.js';
 import { type CheckScope, checkSecret } from './secrets.js';
 import { sourceFindings } from './source.js';
-import { toolFindings } from './tools.js';
+
+/**
+ * Checks that the external tools configured for a service, such as Prometheus, respond correctly. None of them is
+ * required for monitoring.
+ */
+export const toolFindings = ({ name, tools = {} }: FleetSubject): Promise<readonly Finding[]> =>
+  Promise.all(openTools(tools, process.env).map((tool) => toolFinding(`${name} ${tool.name}`, tool)));
+
+async function toolFinding(name: string, tool: Tool): Promise<Finding> {
+  try {
+    return ok(name, await tool.checkStatus());
+  } catch (error) {
+    return fix(name, (error as Error).message);
+  } finally {
+    await tool.close();
+  }
+}
+
+const TIMEOUT_MS = 15_000;
+const MAX_BYTES = 64 * 1024;
+
+const NOT_ENFORCED =
+  'reads NOT enforced (the host must allow `unshare` and `setpriv`; until then, privileged queries are limited to a fixed list)';
+const CANNOT_QUERY =
+  'a test query failed; check that /dev/shm or /tmp is writable and allows programs, and that root can switch to another user';
+
+/**
+ * Reports what Medic can read on each of a service's hosts, one finding per host. Hosts with `transport: none` are not
+ * contacted.
+ */
+export const hostFindings = (
+  subject: Pick<SubjectSettings, 'name' | 'hosts'>,
+  deps: TransportDeps,
+): Promise<Finding[]> =>
+  Promise.all(subject.hosts.map((host) => hostFinding(`${subject.name} host ${host.name}`, host, deps)));
+
+async function hostFinding(check: string, host: HostSettings, deps: TransportDeps): Promise<Finding> {
+  const transport = createHostTransport(host, deps);
+  if (transport === null) return ok(check, 'not checked: the host has `transport: none`');
+  const request = { command: buildAccessCommand(host), timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
+  const { outcome, output } = await runAndCollect(transport, request);
+  const failure = explainMissingExitCode(outcome);
+  if (failure !== null) return unreachable(check, failure);
+  const { seen, advice } = parseAccess(host, output);
+  const isEnforced = await isReadEnforced(transport, TIMEOUT_MS);
+  if (isEnforced === null) return fix(check, `${seen.join(', ')}: ${CANNOT_QUERY}`);
+  const summary = [...seen, isEnforced ? 'reads enforced' : NOT_ENFORCED].join(', ');
+  return advice === null ? ok(check, summary) : fix(check, `${summary}: ${advice}`);
+}
 
 /** Checks each service and its hosts. Offline mode checks only the credentials. */
 export async function subjectFindings(
@@ -68,4 +125,41 @@ async function checkSubject(subject: FleetSubject, configFile: string | null): P
     ...ofHosts,
     ...ofNodes,
   ];
+}
+
+/** Takes one sample as the worker would, and reports the health checks and data sources that gave no result. */
+async function coverageFinding(subject: FleetSubject, configFile: string | null): Promise<Finding> {
+  const { env } = process;
+  const type = getSubjectType(subject.type);
+  const deps = { env, memory: NO_STATE, warn: () => {}, now: Date.now, isOnDemand: true } as const;
+  // Drop errors in the check definitions, which `medic doctor` reports separately.
+  const checks = { ...(await loadSubjectChecks({ type, subject }, configFile)), mistakes: [] };
+  const found = await type.open(subject, { ...deps, profile: 'real', hosts: openHosts(subject.hosts, env) });
+  const open = await openChecks(found, checks, {
+    ...deps,
+    watch: type.watch.real,
+    repairable: new Set(),
+    prometheus: subject.tools?.prometheus,
+    self: OFFLINE_SELF,
+  });
+  try {
+    return describeCoverage(open, await open.observer.observe('vitals'));
+  } finally {
+    await open.observer.close();
+  }
+}
+
+function describeCoverage(open: OpenSubject, state: unknown): Finding {
+  const check = `${open.subject.name} coverage`;
+  const sources = listMissingSources(open, state);
+  if (sources.length === 0) return ok(check, 'all data sources are readable');
+  const seen = `no data from ${sources.map(({ name, reason }) => `${name} (${reason})`).join('; ')}`;
+  const unknownCore = open.subject.checks.filter((healthCheck) => {
+    if (healthCheck.use !== 'files' || healthCheck.optional) return false;
+    const { known, unavailable } = healthCheck.check(state);
+    return !known && !unavailable;
+  });
+  if (unknownCore.length === 0 || sources.every(({ unavailable }) => unavailable))
+    return { check, state: 'absent', seen };
+  return fix(check, `cannot check ${unknownCore.map(({ name }) => name).join(', ')}: ${seen}`);
 }

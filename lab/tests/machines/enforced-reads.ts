@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createQueryActivities } from '../../../activities/query.js';
 import type { SubjectContext } from '../../../activities/subject-context.js';
-import { hostFindings } from '../../../app/cli/doctor/hosts.js';
+import { hostFindings } from '../../../app/cli/doctor/subjects.js';
 import { createHostTransport } from '../../../app/config/hosts.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { hostFindings } from '../../../app/cli/doctor/hosts.js';
+import { hostFindings } from '../../../app/cli/doctor/subjects.js';
 import { createHostTransport } from '../../../app/config/hosts.js';
 import { runFilteredRead } from '../../../src/host/filtered-read.js';
 import type { CommandOutcome, Host } from '../../../src/host/host.js';

@@ -1,13 +1,54 @@
 import { posix } from 'node:path';
 import { type Difference, EXISTENCE_KINDS, REPLACED_DATA, type SpaceUser } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
+import { isWithin } from '../../policy/classifiers/paths.js';
 import { parseAddress } from '../../subject/address.js';
 import { withoutDigest } from '../snapshot/secrets.js';
-import { type FactId, getFact, type Inode, isBelow, PATH_KINDS, parseFactKey } from '../snapshot/snapshot.js';
-import { checkAccessLoss } from './access.js';
+import {
+  type FactId,
+  getFact,
+  type Inode,
+  isBelow,
+  PATH_KINDS,
+  parseFactKey,
+  type Snapshot,
+} from '../snapshot/snapshot.js';
 import { compareText, findIncludedFiles, getContentFact, listReplacedLines } from './contents.js';
-import { isLossReported, listLostDataFiles } from './data-files.js';
 import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
+
+/** Matches files that a healthy service may delete or leave empty: logs, locks, temporary files and transfers. */
+const DISPOSABLE =
+  /\.(log|info|pid|old)\b|(^|[^a-z])(te?mp|lock|placeholder)([^a-z]|$)|\/LOG$|\/(import\/|snap\/.*\*)/i;
+
+/**
+ * Lists the groups of data files that are now missing or empty, although every healthy snapshot has content in them.
+ * Files whose names differ only in their numbers form one group, because a database replaces such files as it runs.
+ */
+function listLostDataFiles({ current, baseline, peers }: CompareInput): readonly Difference[] {
+  if (!baseline) return [];
+  const healthy = [baseline.atStart, baseline.latest, ...peers.map(({ latest }) => latest)];
+  const isUsual = (directory: string, group: string) =>
+    healthy.every(({ dataFiles }: Snapshot) => !dataFiles?.[directory] || dataFiles[directory][group] === 'present');
+  return Object.entries(current.dataFiles ?? {}).flatMap(([directory, groups]) =>
+    Object.keys(baseline.latest.dataFiles?.[directory] ?? {})
+      .filter((group) => groups[group] !== 'present' && !DISPOSABLE.test(group) && isUsual(directory, group))
+      .map(
+        (group): Difference => ({
+          kind: 'data',
+          name: directory + group,
+          healthy: 'present',
+          current: groups[group] ?? null,
+          basis: 'snapshot',
+        }),
+      ),
+  );
+}
+
+/**
+ * Checks whether `differences` already reports the missing data files in `lost`, or one of their parent directories.
+ */
+const isLossReported = (lost: Difference, differences: readonly Difference[]): boolean =>
+  differences.some(({ kind, name }) => (kind === 'entry' || kind === 'file') && isWithin(lost.name, name));
 
 /** The snapshots to compare, plus observations from the host that snapshots do not store. */
 export interface CompareContext extends CompareInput {
@@ -212,4 +253,30 @@ function foldConsequences(differences: readonly Difference[]): readonly Differen
       const descendants = difference.kind === 'owner' ? owners.filter((lower) => covers(difference, lower)).length : 0;
       return descendants > 0 ? { ...difference, descendants } : difference;
     });
+}
+
+/**
+ * Checks whether a change to a file's owner or mode takes access away from the user that runs the node. A new mode is
+ * evaluated as if the file still had its healthy owner, so that a harmless mode is not blamed for the effect of a new
+ * owner.
+ *
+ * @returns `undefined` if the user's access cannot be determined. This includes a node that runs as root, because its
+ *   worker processes may run as another user.
+ */
+function checkAccessLoss({ kind, name }: FactId, healthy: Snapshot, current: Snapshot): boolean | undefined {
+  const [user, group] = healthy.dependencies.user?.split(':') ?? [];
+  if ((kind !== 'owner' && kind !== 'mode') || user === undefined || user === 'root') return undefined;
+  const groups = [group, ...(getFact(current, { kind: 'account', name: user })?.split(' ')[1]?.split(',') ?? [])];
+  const getAccess = (withOwner: Snapshot, withMode: Snapshot) => {
+    const [owner, ownerGroup] = getFact(withOwner, { kind: 'owner', name })?.split(':') ?? [];
+    const mode = getFact(withMode, { kind: 'mode', name });
+    const shift = owner === user ? 6 : groups.includes(ownerGroup) ? 3 : 0;
+    return owner && mode ? (Number.parseInt(mode, 8) >> shift) & 0o7 : null;
+  };
+  const before = getAccess(healthy, healthy);
+  const after = kind === 'mode' ? getAccess(healthy, current) : getAccess(current, healthy);
+  const withBoth = getAccess(current, current);
+  const withMode = getAccess(healthy, current);
+  if (before === null || after === null || withBoth === null || withMode === null) return undefined;
+  return (before & ~after) !== 0 || (kind === 'owner' && (withMode & ~withBoth) !== 0);
 }

@@ -1,9 +1,8 @@
 import { posix, relative, sep } from 'node:path';
-import { LineCounter, parseDocument } from 'yaml';
+import { isMap, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import { type ErrorCode, MedicError } from '../../domain/errors.js';
 import { classify } from '../../policy/classify.js';
 import { findForbiddenLookup, getShortName, isAllowedLookup, leavesFolder } from './lookups.js';
-import { type Positions, recordPositions } from './positions.js';
 import type { Project } from './project.js';
 
 /** An Ansible task that a play may run, directly or through a role or included file. */
@@ -254,3 +253,18 @@ const asArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? 
 
 const asRecord = (value: unknown): Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : {};
+
+/** The line and column, such as `5:3`, at which each mapping of a parsed YAML file starts. */
+type Positions = WeakMap<object, string>;
+
+/** Records the positions of the mappings in `value`, which is the JavaScript form of the YAML `node`. */
+function recordPositions(node: unknown, value: unknown, into: { positions: Positions; lines: LineCounter }): void {
+  if (typeof value !== 'object' || value === null) return;
+  const members = value as Readonly<Record<string, unknown>>;
+  if (isSeq(node)) for (const [at, item] of node.items.entries()) recordPositions(item, members[at], into);
+  if (!isMap(node)) return;
+  const { line, col } = into.lines.linePos(node.range?.[0] ?? 0);
+  into.positions.set(value, `${line}:${col}`);
+  for (const pair of node.items)
+    if (isScalar(pair.key)) recordPositions(pair.value, members[String(pair.key.value)], into);
+}

@@ -1,6 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { MessageParam } from '@anthropic-ai/sdk/resources/messages';
+import * as z from 'zod';
+import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { ReasonerResult } from '../../domain/diagnosis/next-step.js';
 import type { PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { MedicError } from '../../domain/errors.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
@@ -9,7 +13,8 @@ import { type ExchangeResult, runExchange } from './exchange.js';
 import { getEvidenceNumber } from './input-text.js';
 import { callModel, type ModelCallDeps } from './model-call.js';
 import type { Prompt } from './prompt.js';
-import { resolveConversationPrompt } from './stored-prompt.js';
+import { toSystemBlocks } from './prompt.js';
+import type { PromptId } from './transcript.js';
 import {
   EMPTY_TRANSCRIPT,
   loadTranscript,
@@ -19,7 +24,52 @@ import {
   withoutThinking,
 } from './transcript.js';
 import { sumModelUsage } from './usage.js';
-import { widenExcerpts } from './widen-excerpts.js';
+
+/**
+ * Command output up to this size is shown to the model in full, because that costs less than an extra model call to
+ * read it.
+ */
+const MAX_WHOLE_BYTES = 4_096;
+
+/** Replaces excerpts with the full output, for each short command output that the model has not seen yet. */
+export async function widenExcerpts(
+  input: ReasonerInput,
+  { seenUpTo, body }: { readonly seenUpTo: number; readonly body: ReasonerTools['body'] },
+): Promise<ReasonerInput> {
+  const widen = async (one: Evidence): Promise<Evidence> => {
+    const isShort = one.call?.kind === 'shell' && one.tail !== '' && one.bytes <= MAX_WHOLE_BYTES;
+    if (!isShort || getEvidenceNumber(one) <= seenUpTo) return one;
+    const whole = await body(one.id).catch(() => null);
+    return whole === null ? one : { ...one, head: whole, tail: '' };
+  };
+  return { ...input, evidence: await Promise.all(input.evidence.map(widen)) };
+}
+
+const StoredPrompt = z.object({ tools: z.array(z.unknown()), system: z.array(z.string()) });
+
+/**
+ * Returns the prompt for a conversation's next investigation round. This is normally the prompt that the conversation
+ * started with, because the API may reject the model's earlier thinking blocks if the prompt changes. The current
+ * prompt (`present`) is used instead if the original is lost, or if the tools have changed, since the model's responses
+ * must match the current tool definitions.
+ */
+async function resolveConversationPrompt(
+  kept: PromptId | null,
+  { present, evidence }: { readonly present: Prompt; readonly evidence: EvidenceStore },
+): Promise<Prompt> {
+  if (kept === null || kept.sha256 === present.sha256) return present;
+  const text = await evidence.get(kept.sha256).catch(nullOnMedicError);
+  const stored = text === null ? null : StoredPrompt.parse(JSON.parse(text));
+  if (stored === null || text === null || !isDeepStrictEqual(stored.tools, toStoredForm(present.tools))) return present;
+  return { ...present, ...kept, text, system: toSystemBlocks(stored.system) };
+}
+
+function nullOnMedicError(error: unknown): null {
+  if (error instanceof MedicError) return null;
+  throw error;
+}
+
+const toStoredForm = (tools: Prompt['tools']): unknown => JSON.parse(JSON.stringify(tools));
 
 export interface ClaudeDeps extends ModelCallDeps {
   readonly contextTokens: number;

@@ -1,19 +1,53 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
+import type { HttpResult, ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
+import { parseCommandPath } from '../commands.js';
 import { PROFILES } from '../profiles.js';
 import { SYNC_WINDOW_SAMPLES } from '../state/replication.js';
 import type { RedisState } from '../state.js';
-import { createCommandClient } from './command-client.js';
 import { composeTopology, listReplicationMembers, mergeNodeObservations, type NodeIdentity } from './compose.js';
+import type { Connection } from './connection.js';
 import { createRedisConnection, type RedisAccess } from './connection.js';
 import { createHistoryRecorder } from './history.js';
 import { createNodePoller, type NodeObservation, type StoredNode } from './node.js';
 import { createReplicaSetGrouper } from './replica-sets.js';
 import { createRoster } from './roster.js';
+
+interface CommandClientOptions {
+  /** Returns the latest cluster state, or `null` if there is none yet. */
+  readonly getState: () => RedisState | null;
+  readonly getConnection: (address: string) => Connection | undefined;
+}
+
+/**
+ * Creates a client that runs query and repair commands on the named server, or on any responding server if none is
+ * named. The client never throws.
+ */
+function createCommandClient({ getState, getConnection }: CommandClientOptions) {
+  return async ({ api, node, path }: HttpCall, signal?: AbortSignal): Promise<HttpResult> => {
+    if (api !== 'redis') return buildFailureResult(`unknown API ${api}; the only API is redis`);
+    const seen = getState();
+    const all = seen ? [...seen.servers, ...seen.sentinels] : [];
+    const targetNode = all.find(({ name, reach }) =>
+      node ? name === node : reach.known && reach.value.kind === 'answers',
+    );
+    const connection = targetNode && getConnection(targetNode.address);
+    if (!connection)
+      return buildFailureResult(node ? `${node} is not a server in this Redis deployment` : 'no server is responding');
+    const reply = await connection.send(parseCommandPath(path), { signal });
+    if (reply.kind === 'value') return { status: 200, body: formatReply(reply.value), node: targetNode.name };
+    if (reply.kind === 'error') return { status: 400, body: reply.text, node: targetNode.name };
+    return { ...buildFailureResult(reply.why), node: targetNode.name, ...(reply.sent ? {} : { sent: false }) };
+  };
+}
+
+const formatReply = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+
+const buildFailureResult = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });
 
 export interface RedisObserverOptions {
   /** The `host:port` of some servers or Sentinels. The rest are discovered through them. */

@@ -1,17 +1,49 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { runAndCollect } from '../../../src/host/collect.js';
+import type { Host } from '../../../src/host/host.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
 import type { OpenDeps } from '../../../src/subject/type.js';
 import { hasDied } from '../../shared/processes/actions.js';
 import { observeProcesses } from '../../shared/processes/observe.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
+import { formatPath } from '../commands.js';
 import { createProcessManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import { describeOutage } from '../state/nodes.js';
 import type { Connection, NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
-import { inspectDataDirs } from './data-dirs.js';
 import { probePort } from './port.js';
-import { countRestarts, NO_RESTARTS, type RestartHistory } from './restarts.js';
+
+/** A node's automatic restarts, as counted between samples. */
+interface RestartHistory {
+  /** The node's start count, as last reported by the service manager, or `null` if it is unknown. */
+  readonly starts: number | null;
+  readonly recent: number;
+  /** Time at which the count of starts last rose, by Medic's clock. */
+  readonly lastRestartMs: number;
+}
+
+export const NO_RESTARTS: RestartHistory = { starts: null, recent: 0, lastRestartMs: 0 };
+
+/**
+ * Counts consecutive restarts that are at most `stableMs` apart. A manual start resets the service manager's start
+ * counter, and the count of consecutive restarts is reset with it.
+ */
+export function countRestarts(
+  history: RestartHistory,
+  process: Reading<ProcessStatus>,
+  { nowMs, stableMs }: { readonly nowMs: number; readonly stableMs: number },
+): RestartHistory {
+  // If the status is unknown, forget the start count. Otherwise the next reading would count every restart since the
+  // last known status as if it had just happened.
+  if (!process.known) return { ...history, starts: null };
+  const { starts, stoppedByRequest } = process.value;
+  const added = starts === null || history.starts === null ? 0 : starts - history.starts;
+  if (added < 0 || stoppedByRequest) return { ...NO_RESTARTS, starts };
+  const recent = nowMs - history.lastRestartMs > stableMs ? 0 : history.recent;
+  return { starts, recent: recent + added, lastRestartMs: added > 0 ? nowMs : history.lastRestartMs };
+}
 
 export type ServiceObserverDeps = Pick<OpenDeps, 'hosts' | 'profile' | 'now'>;
 
@@ -99,4 +131,27 @@ export async function probeNode(
   const origin = { at: instant(now()), source: 'TCP probe' };
   if (port === undefined) return gap(`${NOT_AVAILABLE}no \`port\` is set`, origin);
   return known(await probePort(hostname, port, PROFILES[profile].watch.requestMs), origin);
+}
+
+/** Finds a node's data directories that are certainly missing or empty, and those that Medic could not list. */
+async function inspectDataDirs(
+  { dataDirs, service }: NodeLayout,
+  host: Host,
+  { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal },
+): Promise<Pick<ServiceNode, 'emptyDataDirs' | 'unlistedDataDirs'>> {
+  const commands = dataDirs.map((directory, index) => {
+    const list = `ls -A ${formatPath(directory)}`;
+    const asRoot = service?.sudo
+      ? `; case $found in *'Permission denied') found=$(sudo -n ${list} 2>&1 | head -n 1);; esac`
+      : '';
+    return `found=$(${list} 2>&1 | head -n 1)${asRoot}; case $found in ''|*'No such file or directory') echo "empty ${index}";; 'ls: '*|'sudo: '*|'Sorry, '*) ;; *) echo "full ${index}";; esac`;
+  });
+  const command = `export LC_ALL=C; ${commands.join('; ')}`;
+  const { output } = await runAndCollect(host, { command, timeoutMs, maxBytes: 4_096 }, signal);
+  const lines = output.split('\n');
+  const is = (result: string, index: number) => lines.includes(`${result} ${index}`);
+  return {
+    emptyDataDirs: dataDirs.filter((_, index) => is('empty', index)),
+    unlistedDataDirs: dataDirs.filter((_, index) => !is('empty', index) && !is('full', index)),
+  };
 }

@@ -5,10 +5,21 @@ import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { type ChangedSetting, DAEMON_RELOAD_COMMAND } from '../../shared/host-diagnostics/setting.js';
 import { buildMoveCommand, getHoldingPath } from '../../shared/host-diagnostics/volume.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
-import { describeChangedSetting, listChangedSettings } from '../state/settings.js';
 import { getHostState } from '../state/volumes.js';
 import type { TikvState } from '../state.js';
 import { buildRootCall, getTargetItem, getTargetNode } from './on-host.js';
+
+/** Returns the recent changes to the settings of a node's systemd unit. */
+function listChangedSettings(state: TikvState, node: Target): readonly ChangedSetting[] {
+  const name = state.units?.find((unit) => unit.node === node)?.name;
+  return (getHostState(state, node)?.settings ?? []).filter(({ unit }) => unit === name);
+}
+
+/**
+ * Describes a changed setting, for example `/etc/systemd/system/tikv-20160.service.d/limits.conf sets LimitNOFILE=20`.
+ */
+const describeChangedSetting = ({ path, lines }: ChangedSetting): string =>
+  `${path} sets ${lines.join(', ') || 'nothing'}`;
 
 /**
  * Reverts a systemd override by moving its file aside, so that the unit's previous settings apply. The file is kept.

@@ -14,9 +14,8 @@ import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { TikvInventory } from '../inventory.js';
 import type { Profile } from '../profiles.js';
-import type { ClientStatsByStore, ClusterHealth, Placement, Probe, TikvState } from '../state.js';
+import type { ClientStatsByStore, ClusterHealth, PlacedRegion, Placement, Probe, TikvState } from '../state.js';
 import { createApiClient } from './api-client.js';
-import { readWithInspection } from './host-inspection.js';
 import type { HttpAccess } from './http.js';
 import { createLeaderWatch } from './leader-memory.js';
 import { discountLocalStall, isSomethingDown } from './local-stall.js';
@@ -27,14 +26,45 @@ import { createMemberQuery, fillMemberHealthFromPd, observePdMember, withProcess
 import { createPdQuery } from './pd-query.js';
 import type { PdReader } from './pd-readings.js';
 import type { PdMembers } from './pd-schemas.js';
-import { nameStores, type StoreNames } from './pd-stores.js';
-import { buildPlacement } from './placement.js';
+import { isLearner, type PdRegions } from './pd-schemas.js';
+import { getStoreName, nameStores, type StoreNames } from './pd-stores.js';
 import type { PollingBudget } from './polling-budget.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
 import type { RegionListing } from './region-listing.js';
 import { buildStores, observeStorePorts, recheckOverdueStores } from './store-queries.js';
 import { createTrendWatch } from './trend-watch.js';
 import { selectVerificationUnits } from './verification-units.js';
+
+interface InspectionOptions {
+  /** Reads the cluster state, without inspecting the hosts for faults. */
+  readonly readCluster: () => Promise<TikvState>;
+  readonly inspectHosts: () => Promise<TikvState['hosts']>;
+  /** How old the cluster state may be when the inspection ends. */
+  readonly maxAgeMs: number;
+  readonly clock: () => number;
+}
+
+/**
+ * The cluster state is read while the hosts are inspected. It is read again only if the inspection ends at least this
+ * fraction of `maxAgeMs` after the first read ended. Otherwise, a second read would not be much fresher.
+ */
+const MIN_WAITING_SHARE = 0.25;
+
+/**
+ * Reads the cluster while its hosts are inspected. An inspection can take several rounds of commands, especially during
+ * a network fault. Medic allows no repair on the basis of an old cluster state, so the cluster is read again after a
+ * slow inspection.
+ */
+export async function readWithInspection(options: InspectionOptions): Promise<TikvState> {
+  const { readCluster, inspectHosts, maxAgeMs, clock } = options;
+  const startedMs = clock();
+  const [first, hosts] = await Promise.all([
+    readCluster().then((state) => ({ state, endedMs: clock() })),
+    inspectHosts(),
+  ]);
+  const hasAged = clock() - startedMs > maxAgeMs && clock() - first.endedMs >= MIN_WAITING_SHARE * maxAgeMs;
+  return { ...(hasAged ? await readCluster() : first.state), ...(hosts && { hosts }) };
+}
 
 export interface TikvObserverOptions {
   readonly inventory: TikvInventory;
@@ -224,4 +254,37 @@ function buildPlacementReading({ held, stores, names, seen }: PlacementFacts): R
   if (held === null) return gap('region placement was not requested in this poll', seen);
   if (!stores.known) return stores;
   return mapReading(held, (regions) => buildPlacement(regions, names));
+}
+
+/**
+ * Builds the record of which stores hold each region's replicas, with stores identified by name. A replica that is
+ * joining or leaving during a Raft membership change (joint consensus) counts as a voter.
+ */
+function buildPlacement({ list, others }: RegionListing, names: StoreNames): Placement {
+  const regions = list.regions.map((region) => toPlacedRegion(region, names));
+  if (!others) return { regions };
+  return {
+    regions,
+    others: others.kind === 'elsewhere' ? { ...others, store: getStoreName(names, others.store) } : others,
+  };
+}
+
+function toPlacedRegion(region: PdRegions['regions'][number], names: StoreNames): PlacedRegion {
+  const getPeerStoreName = ({ store_id }: { store_id: string }) => getStoreName(names, store_id);
+  return {
+    id: region.id,
+    voters: region.peers.filter((peer) => !isLearner(peer)).map(getPeerStoreName),
+    learners: region.peers.filter(isLearner).map(getPeerStoreName),
+    leader: getLeaderName(region.leader?.store_id, names),
+    pending: (region.pending_peers ?? []).map(getPeerStoreName),
+    down: (region.down_peers ?? []).map(({ peer }) => getPeerStoreName(peer)),
+  };
+}
+
+/**
+ * Returns the name of the store that leads a region, or `null` if it is unknown. PD returns `{}` or store 0 for a
+ * leader that has not reported since PD loaded the region.
+ */
+function getLeaderName(id: string | undefined, names: StoreNames): string | null {
+  return id === undefined || id === '0' ? null : getStoreName(names, id);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { checkDisruption } from '../../../app/ask/disruption-check.js';
-import { classifyQuestion } from '../../../app/ask/question-intent.js';
+import { classifyQuestion } from '../../../app/ask/question.js';
 import type { ServiceDefinition } from '../../../src/subject/definition.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { editPlan } from '../../../app/cli/amend.js';
-import { editText } from '../../../app/cli/editor.js';
+import { editPlan, editText } from '../../../app/cli/amend.js';
 import { PROPOSAL } from '../../support/killed-store.js';
 
 /** A mock editor that applies the next change each time it is opened. */

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { captureOutput } from '../../../app/cli/mcp/capture-output.js';
+import { captureOutput } from '../../../app/cli/mcp/server.js';
 
 const LINES = 3_000;
 const captureLongOutput = (page?: number) =>

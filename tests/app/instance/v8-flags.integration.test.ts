@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
-import { getWorkerV8Flags } from '../../../app/instance/v8-flags.js';
+import { getWorkerV8Flags } from '../../../app/instance/start-worker.js';
 
 it('chooses flags that this version of Node accepts', () => {
   expect(spawnSync(process.execPath, [...getWorkerV8Flags(1), '-e', '0'])).toMatchObject({ status: 0 });

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { slackFindings } from '../../../app/cli/doctor/slack.js';
+import { slackFindings } from '../../../app/cli/doctor/installation.js';
 import { testNotify } from '../../../app/cli/notify.js';
 import { loadMedicConfig } from '../../../app/config/medic.js';
 import { protectSlackFiles } from '../../../app/worker/slack.js';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { createRefreshQueue } from '../../../app/slack/refresh-queue.js';
+import { createRefreshQueue } from '../../../app/slack/connector.js';
 import { deliverToChannel, refreshThreads, type ThreadDeps } from '../../../app/slack/threads.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import type { NotificationKind } from '../../../src/domain/ticket/notification.js';

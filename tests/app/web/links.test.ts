@@ -5,7 +5,7 @@ import type { NotifyTarget } from '../../../src/config/notify.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import { NOTIFICATION_KINDS, type Notification } from '../../../src/domain/ticket/notification.js';
 import { buildPagerDutyBody } from '../../../src/notify/pagerduty.js';
-import { buildWebhookBody } from '../../../src/notify/webhook.js';
+import { buildWebhookBody } from '../../../src/notify/request.js';
 import type { NoticeInput } from '../../../workflows/activity-contract.js';
 
 const ORIGIN = 'https://medic.example.com';

@@ -13,7 +13,7 @@ import type { Trigger } from '../../../src/domain/dispatch/event.js';
 import { instant, type TicketId } from '../../../src/domain/ids.js';
 import type { Notification } from '../../../src/domain/ticket/notification.js';
 import { buildPagerDutyBody } from '../../../src/notify/pagerduty.js';
-import { buildWebhookBody } from '../../../src/notify/webhook.js';
+import { buildWebhookBody } from '../../../src/notify/request.js';
 import type { SubjectStateStore } from '../../../src/subject/type.js';
 
 const webhook = (name: string) => readFileSync(`tests/fixtures/agents/webhooks/${name}.json`, 'utf8');

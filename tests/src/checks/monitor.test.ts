@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { contributeChecks } from '../../../src/checks/contribution.js';
+import { recordPasses } from '../../../src/checks/known-targets.js';
 import { openChecks } from '../../../src/checks/open.js';
 import { getCheckOutcomes, getChecksState } from '../../../src/checks/outcome.js';
-import { recordPasses } from '../../../src/checks/passed-targets.js';
 import { buildCheckQuery } from '../../../src/checks/query.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { evidenceId, instant } from '../../../src/domain/ids.js';

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parse, parseAllDocuments } from 'yaml';
-import { toolFindings } from '../../../app/cli/doctor/tools.js';
+import { toolFindings } from '../../../app/cli/doctor/subjects.js';
 import { parseMedicConfig } from '../../../app/config/medic.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';

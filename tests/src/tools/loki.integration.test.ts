@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { toolFindings } from '../../../app/cli/doctor/tools.js';
+import { toolFindings } from '../../../app/cli/doctor/subjects.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
 import { healthy } from '../../subjects/tikv/states.js';

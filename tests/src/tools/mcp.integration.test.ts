@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { StreamableHTTPServerTransport } from '@modelcontextprotocol/sdk/server/streamableHttp.js';
-import { toolFindings } from '../../../app/cli/doctor/tools.js';
+import { toolFindings } from '../../../app/cli/doctor/subjects.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
 import { packageRoot } from '../../../src/util/package-root.js';

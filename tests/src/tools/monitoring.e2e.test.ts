@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { toolFindings } from '../../../app/cli/doctor/tools.js';
+import { toolFindings } from '../../../app/cli/doctor/subjects.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { createAlertExpiry, listAlerts } from '../../../app/intake/alert-expiry.js';
 import { deliverAlerts } from '../../../app/intake/deliver-alerts.js';

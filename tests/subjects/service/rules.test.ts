@@ -7,7 +7,7 @@ import { evidenceId } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
 import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
 import { extendService } from '../../../src/subject/definition.js';
-import { countRestarts, NO_RESTARTS } from '../../../subjects/service/observe/restarts.js';
+import { countRestarts, NO_RESTARTS } from '../../../subjects/service/observe/observer.js';
 import type { ServiceNode, ServiceState } from '../../../subjects/service/state.js';
 import { createServiceSubject } from '../../../subjects/service/subject.js';
 import { RULES } from '../../src/policy/rules.js';

@@ -1,15 +1,67 @@
 import type { FactKind } from '../../../domain/drift/comparison.js';
+import { NOT_SHOWN_PATTERN, VIEW } from '../../../host/container/paths.js';
 import { quote } from '../../../host/quote.js';
 import { parseAddress } from '../../../subject/address.js';
 import type { NodeDescription } from '../../../subject/members.js';
 import { HOST_FILES } from '../snapshot.js';
 import { bash } from './bash.js';
-import { CONTAINER_FUNCTIONS } from './container.js';
 import { DISCOVERY_FUNCTIONS } from './discovery.js';
 import { FILE_FUNCTIONS } from './files.js';
 import { HOST_FUNCTIONS } from './host.js';
 import { PROCESS_FUNCTIONS } from './process.js';
 import { SURROUNDINGS_FUNCTIONS } from './surroundings.js';
+
+/** Prints the working directory, the volumes, and the command line. */
+const START_FORMAT =
+  '{{println "cwd" .Config.WorkingDir}}{{range .Mounts}}{{println .Type .Destination}}{{end}}{{println "word" .Path}}{{range .Args}}{{println "word" .}}{{end}}';
+
+/**
+ * Bash functions for taking a snapshot of a host that is a container. Medic reads the container's files through bind
+ * mounts, which hide the original mount options, so only the mount points are recorded accurately. File owners are
+ * reported as numeric IDs, because many images have no account names.
+ */
+const CONTAINER_FUNCTIONS = bash`
+is_shown() {
+  local directory
+  case $1 in ${NOT_SHOWN_PATTERN}) return 1 ;; esac
+  # The engine removes the container's own entry when it stops.
+  [ "$1" != /etc/hosts ] || [ -e ${VIEW.pidFile} ] || return
+  for directory in "\${shown[@]}"; do [[ $1/ == "\${directory%/}"/* ]] && return; done
+  return 1
+}
+
+read_container_host() {
+  mapfile -t shown < ${VIEW.shownFile}
+  emit out mount "$(printf 'container %s volume rw\n' / "\${shown[@]// /\\040}")"
+  stat_format=\${stat_format/'%U:%G'/%u:%g}
+  is_shown /etc || emit skip "the files in the container's image" 'the container engine does not expose them'
+  [ -e ${VIEW.pidFile} ] || { emit skip network 'the container is not running'; return; }
+  [ "$part" = node ] || { read_container_network; read_sysctls; }
+  [ "$part" = network ] || read_listeners
+}
+
+# The engine assigns the address, and may give it to another container after a restart. It must never be restored.
+read_container_network() {
+  capture route ip -o route show table all && emit out route "$(sed -E 's/ src [0-9a-f.:]+//' <<< "$text")"
+  read_traffic_rules
+}
+
+inspect_from_inside() {
+  local kind value previous=
+  while read -r kind value; do
+    case $kind in
+      cwd) cwd=$value ;;
+      volume) add_data_dir "$value" ;;
+      bind) if [ -f "$value" ]; then consider "$value"; else add_role named "$value"; fi ;;
+      word)
+        commands+=" $value"
+        [[ $value == -*=* ]] && previous=\${value%%=*} value=\${value#*=}
+        [[ $value == -* || $value == *' '* ]] || add_named "$previous " "$value" "\${cwd:-/}"
+        previous=$value ;;
+    esac
+  done < <(timeout 3 "\${engine[@]}" inspect --type container --format '${START_FORMAT}' "$name")
+}
+`;
 
 /**
  * The user, files and ports that a node used in an earlier snapshot. They are inspected again for a new snapshot, even

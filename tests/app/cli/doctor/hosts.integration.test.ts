@@ -1,7 +1,7 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { hostFindings } from '../../../../app/cli/doctor/hosts.js';
+import { hostFindings } from '../../../../app/cli/doctor/subjects.js';
 import type { HostSettings } from '../../../../src/subject/settings.js';
 import { withHome } from '../../../src/evidence/home.js';
 

@@ -3,10 +3,10 @@ import { describe, expect, it } from '@jest/globals';
 import type { PastProposal, ReasonerInput } from '../../../../src/domain/diagnosis/reasoner-input.js';
 import { buildFactCall } from '../../../../src/domain/drift/comparison.js';
 import { ticketId } from '../../../../src/domain/ids.js';
+import { widenExcerpts } from '../../../../src/reasoner/claude/claude.js';
 import { renderReasonerInput } from '../../../../src/reasoner/claude/input-text.js';
 import { parseModelResponse } from '../../../../src/reasoner/claude/response.js';
 import { createToolbox } from '../../../../src/reasoner/claude/tools.js';
-import { widenExcerpts } from '../../../../src/reasoner/claude/widen-excerpts.js';
 import { buildQueryEvidence, buildReasonerInput, CATALOGUE } from './fixtures.js';
 
 const toolbox = createToolbox({ ...CATALOGUE, apis: ['diff'] });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { readEvidence } from '../../../../src/reasoner/claude/read-evidence.js';
+import { readEvidence } from '../../../../src/reasoner/claude/exchange.js';
 
 describe('evidence that is one long line', () => {
   const read = (count: number, grep: string | null) =>

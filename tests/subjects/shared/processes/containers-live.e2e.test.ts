@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { hostFindings } from '../../../../app/cli/doctor/hosts.js';
+import { hostFindings } from '../../../../app/cli/doctor/subjects.js';
 import { createHostTransport } from '../../../../app/config/hosts.js';
 import { STATE_FOLDER } from '../../../../src/host/container/paths.js';
 import type { Host } from '../../../../src/host/host.js';

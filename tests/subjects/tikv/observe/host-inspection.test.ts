@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { readWithInspection } from '../../../../subjects/tikv/observe/host-inspection.js';
+import { readWithInspection } from '../../../../subjects/tikv/observe/observer.js';
 
 it.each([
   ['keeps the cluster state after a quick inspection', { readMs: 100, inspectionMs: 9_000 }, 0],
