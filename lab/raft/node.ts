@@ -33,7 +33,7 @@ import type { Membership, MembershipChange, NodeId, RaftRestored } from './types
  * method.
  */
 export class RaftNode implements RaftMember {
-  protected readonly core: Core;
+  private readonly core: Core;
 
   /** Throws `RangeError` for invalid options, and `Error` if the restored log ends before its commit index. */
   constructor(options: RaftOptions, restored: RaftRestored) {

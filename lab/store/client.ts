@@ -49,7 +49,7 @@ const MAX_RETRY_DELAY_MS = 320;
 /** Minimum interval between refreshes of the region cache from PD, regardless of how many requests fail. */
 const MIN_REFRESH_MS = 500;
 /** Maximum number of failures listed in a request's result. Later failures are only counted. */
-export const MAX_RECORDED_FAILURES = 64;
+const MAX_RECORDED_FAILURES = 64;
 
 /**
  * Creates a client that finds leaders through PD's HTTP API, caches them, follows NotLeader hints, and retries until

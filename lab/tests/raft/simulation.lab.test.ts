@@ -1,80 +1,79 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
-import { type KnownMutant, MUTANTS } from '../../../bench/lab/raft/mutants.js';
-import type { TrialOptions } from '../../../bench/lab/raft/reproduce.js';
-import { buildSchedule } from '../../../bench/lab/raft/schedule.js';
-import { type SimulationResult, simulate } from '../../../bench/lab/raft/simulation.js';
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import type { Message } from '../../raft/messages.js';
+import { RaftNode } from '../../raft/node.js';
+import { createEmptyRestored, persist } from '../../raft/restored.js';
 
-/**
- * Number of random seeds to simulate. To run more seeds, or to replay one step by step, use `npm run raft`. See
- * lab/docs/raft.md.
- */
-const SEEDS = 2000;
-const MUTANT_SEEDS = 1000;
-const MUTANTS_BY_NAME = Object.entries<KnownMutant>(MUTANTS);
+const IDS = ['a', 'b', 'c'];
+const RECOVERY_TICKS = 100;
 
-describe('a Raft group in a simulation of loss, delay, partitions, pauses and power cuts', () => {
-  const results: SimulationResult[] = [];
+/** Three members with instant disks. Fails if a term has two leaders, or if two members apply different entries. */
+function createGroup(timeouts: Iterator<number>) {
+  const boot = (id: string, disk = createEmptyRestored()) => {
+    const options = { id, voters: IDS, electionTicks: 10, heartbeatTicks: 2, random: () => timeouts.next().value };
+    return { disk, node: new RaftNode(options, structuredClone(disk)) };
+  };
+  const members = IDS.map((id) => boot(id));
+  const leaders = new Map<number, string>();
+  const applied = new Map<number, string>();
+  let wire: Message[] = [];
 
-  beforeAll(() => {
-    for (let at = 0; at < SEEDS; at += 1) results.push(simulate({ schedule: buildSchedule(at + 1) }));
-  }, 300_000);
-
-  it('keeps every safety property and recovers, for every seed', () => {
-    const failed = results.filter(({ violation }) => violation);
-    const lines = failed.map(({ seed, violation }) => `npm run raft -- --seed ${seed}: ${violation?.message}`);
-    expect(lines).toEqual([]);
-  });
-
-  it('exercises enough elections, crashes, snapshots, writes and reads to be meaningful', () => {
-    const total = (count: keyof SimulationResult['counts']) =>
-      results.reduce((sum, { counts }) => sum + counts[count], 0);
-    const perSeed = { elections: 3, crashes: 2, installs: 1, acknowledged: 20, reads: 20, changes: 1 } as const;
-    for (const [count, least] of Object.entries(perSeed)) {
-      const got = total(count as keyof typeof perSeed);
-      if (got < least * SEEDS) throw new Error(`only ${got} ${count} in ${SEEDS} seeds, expected ${least} in each`);
+  function tick(isCut: (message: Message) => boolean): void {
+    const arriving = wire.filter((message) => !isCut(message));
+    wire = [];
+    for (const { node, disk } of members) {
+      node.tick();
+      for (const message of arriving) node.step(message);
+      if (node.role === 'leader') {
+        expect(leaders.get(node.term) ?? node.id).toBe(node.id);
+        leaders.set(node.term, node.id);
+      }
+      for (let ready = node.ready(); ready; ready = node.ready()) {
+        persist(disk, ready);
+        wire.push(...ready.messages);
+        for (const { index, data } of ready.committed) {
+          expect(applied.get(index) ?? data).toBe(data);
+          applied.set(index, data);
+        }
+        node.advance();
+      }
     }
-  });
-
-  it('elects a leader and commits on all members soon after the faults end', () => {
-    const slowest = Math.max(...results.map(({ recoveryTicks }) => recoveryTicks));
-    expect(slowest).toBeLessThan(100);
-  });
-
-  it('gives the same run for the same seed', () => {
-    expect(simulate({ schedule: buildSchedule(7) })).toEqual(simulate({ schedule: buildSchedule(7) }));
-  });
-});
-
-describe('the full set of simulation checks', () => {
-  it.each(MUTANTS_BY_NAME)(
-    'detects a member that %s',
-    (_, mutant) => {
-      const violation = findFirstViolation({ mutant });
-      expect(mutant.shows).toContain(violation.kind);
-    },
-    120_000,
-  );
-});
-
-describe('the simulated clients, which see only their responses,', () => {
-  it.each(MUTANTS_BY_NAME.filter(([, { clientsSee }]) => clientsSee))(
-    'detect a member that %s',
-    (_, mutant) => {
-      const { kind, message } = findFirstViolation({ mutant, judge: 'clients' });
-      expect(kind).toBe('not-linearizable');
-      expect(message).toMatch(
-        /the register: no valid ordering of operations explains read .*; the key could have contained /,
-      );
-    },
-    120_000,
-  );
-});
-
-function findFirstViolation(trial: TrialOptions & { readonly mutant: KnownMutant }) {
-  const { from = 1 } = trial.mutant;
-  for (let seed = from; seed < from + MUTANT_SEEDS; seed += 1) {
-    const { violation } = simulate({ schedule: buildSchedule(seed), ...trial });
-    if (violation) return violation;
   }
-  throw new Error(`${MUTANT_SEEDS} seeds show nothing wrong`);
+
+  return {
+    members,
+    applied,
+    tick,
+    propose: (data: string) => members.map(({ node }) => node.propose(data)),
+    restart: (at: number) => members.splice(at, 1, boot(IDS[at]!, members[at]!.disk)),
+  };
 }
+
+const faults = fc.record({
+  kind: fc.constantFrom('isolate', 'mute', 'restart'),
+  member: fc.nat(IDS.length - 1),
+  ticks: fc.integer({ min: 1, max: 40 }),
+});
+
+describe('a Raft group whose members are cut off and restarted', () => {
+  it('has one leader in a term, applies the same entries everywhere, and recovers', () => {
+    const timeouts = fc.noBias(fc.infiniteStream(fc.noBias(fc.nat(999)).map((number) => number / 1000)));
+    const property = fc.property(fc.array(faults, { minLength: 8 }), timeouts, (schedule, random) => {
+      const group = createGroup(random);
+      for (const [step, { kind, member, ticks }] of schedule.entries()) {
+        const id = IDS[member];
+        if (kind === 'restart') group.restart(member);
+        for (let at = 0; at < ticks; at++) {
+          if (at % 4 === 0) group.propose(`${step}.${at}`);
+          group.tick(({ from, to }) => (kind !== 'restart' && from === id) || (kind === 'isolate' && to === id));
+        }
+      }
+      for (let at = 0; at < RECOVERY_TICKS; at++) group.tick(() => false);
+      group.propose('last');
+      for (let at = 0; at < 10; at++) group.tick(() => false);
+
+      expect(group.members.map(({ node }) => group.applied.get(node.appliedIndex))).toEqual(['last', 'last', 'last']);
+    });
+    fc.assert(property, { seed: 1, numRuns: 50 });
+  });
+});

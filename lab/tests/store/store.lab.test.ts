@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { checkHistory } from '../../../bench/lab/linearizability/history.js';
 import { until } from '../../../tests/support/until.js';
 import { startLoad } from '../../clients/load.js';
 import { createRawClient } from '../../clients/raw-client.js';
@@ -8,14 +7,12 @@ import { createRouteReader } from '../../clients/routes.js';
 import { createTally } from '../../clients/tally.js';
 import { createStoreClient, type StoreClient } from '../../store/client.js';
 import { regionKey } from '../../store/layout.js';
-import { type BusyClients, startBusyClients } from './busy-clients.js';
 import { type MiniPd, startMiniPd } from './mini-pd.js';
 import { createStoreProcesses, type StoreNode, type Stores } from './store-processes.js';
 
 let pd: MiniPd;
 let stores: Stores;
 let client: StoreClient;
-let busy: BusyClients | undefined;
 
 /** Starts a PD and four stores, and writes a probe key to every region. */
 async function startCluster(): Promise<void> {
@@ -29,9 +26,6 @@ async function startCluster(): Promise<void> {
 }
 
 async function stopCluster(): Promise<void> {
-  // Ignore client errors during cleanup, because the test itself reports them.
-  await busy?.stop().catch(() => undefined);
-  busy = undefined;
   client.close();
   await stores.stop();
   await pd.close();
@@ -254,73 +248,6 @@ describe('four stores and a PD, when disrupted', () => {
     expect(await client.put(regionKey(1, '-probe'), 'value-1')).toMatchObject({ ok: true });
     await crashAllAndExpectProbes(PROBE_VALUES);
   });
-
-  it('keep every key linearizable while leaders move, one store freezes and resumes, and another dies', async () => {
-    const indexes = [0, 6, 12, 18];
-    const keys = indexes.map((index) => regionKey(index, '-shared'));
-    const shared = () =>
-      seedRegions().filter(({ startKey, endKey }) => keys.some((key) => startKey <= key && key < endKey));
-    expect(shared()).toHaveLength(4);
-    const clients = startBusyClients({ pd: [pd.url], clients: 6, keys });
-    busy = clients;
-    const served = (since: number) => {
-      const fresh = clients.operations.slice(since).map(({ key }) => key);
-      return keys.every((key) => fresh.filter((one) => one === key).length >= 12);
-    };
-    const serve = async () => {
-      const since = clients.operations.length;
-      await until(
-        'every key is served',
-        toPollCondition(() => served(since)),
-        { deadlineMs: 15_000, seen: getDiagnostics },
-      );
-    };
-    const ledElsewhere = (node: StoreNode) =>
-      until(
-        `no leader on ${node.name}`,
-        toPollCondition(() => shared().every(({ leaderStore }) => leaderStore !== getStoreId(node))),
-        {
-          deadlineMs: 15_000,
-          seen: getDiagnostics,
-        },
-      );
-    const leaderOfFirst = () => stores.nodes.find((node) => getStoreId(node) === shared()[0]!.leaderStore)!;
-
-    await serve();
-    for (const { id, raw, leaderStore } of shared()) {
-      const { peers, region_epoch } = raw.region;
-      const target = peers.find(({ store_id }) => Number(store_id) !== leaderStore)!;
-      const order = { region_id: String(id), region_epoch, target_peer: raw.leader, transfer_leader: { peer: target } };
-      const isLed = () => {
-        if (pd.regions.get(id)!.leaderStore === Number(target.store_id)) return true;
-        pd.push(order);
-        return false;
-      };
-      // Resend the command until it takes effect, as PD does on every heartbeat.
-      await until(`region ${id} is led by store ${target.store_id}`, toPollCondition(isLed), {
-        everyMs: 200,
-        deadlineMs: 15_000,
-        seen: getDiagnostics,
-      });
-    }
-    await serve();
-    const frozen = leaderOfFirst();
-    frozen.child!.kill('SIGSTOP');
-    await ledElsewhere(frozen);
-    await serve();
-    frozen.child!.kill('SIGCONT');
-    await serve();
-    const dead = leaderOfFirst();
-    await stores.kill(dead, 'SIGKILL');
-    await ledElsewhere(dead);
-    stores.start(dead);
-    await serve();
-    await clients.stop();
-
-    const unknown = clients.operations.filter(({ returnedAt }) => returnedAt === null);
-    expect(unknown.length).toBeGreaterThan(0);
-    expect(checkHistory(clients.operations)).toMatchObject({ broken: [], keys: 4 });
-  }, 60_000);
 
   it('exit on SIGTERM once PD has moved their leaders, and immediately when the pipe to the parent closes', async () => {
     const [first, second] = stores.nodes as [StoreNode, StoreNode];

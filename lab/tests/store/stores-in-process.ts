@@ -25,7 +25,6 @@ export interface InProcessOptions {
   /** Number of regions. They are placed on the first three stores. */
   readonly regions: number;
   readonly tickMs: number;
-  readonly random?: () => number;
 }
 
 /**
@@ -48,13 +47,11 @@ export class StoresInProcess {
   readonly #disks = new Map<number, CachedDisk>();
   readonly #lastSteps = new Map<number, (leader: RegionPeer) => void>();
   readonly #times: ClusterTimes;
-  readonly #random: () => number;
   #lastId: number;
 
-  private constructor({ storeIds, regions, tickMs, random }: InProcessOptions) {
+  private constructor({ storeIds, regions, tickMs }: InProcessOptions) {
     this.layout = buildSeedLayout({ storeIds: storeIds.slice(0, 3), regions });
     this.#times = { ...PROFILES.fast.cluster, raftTickMs: tickMs };
-    this.#random = random ?? Math.random;
     this.#lastId = 1000;
     for (const storeId of storeIds) this.#disks.set(storeId, new CachedDisk());
   }
@@ -76,7 +73,7 @@ export class StoresInProcess {
   boot(storeId: number): void {
     const log: string[] = [];
     const { places, gone } = loadStoredPeers(this.#disks.get(storeId)!.read());
-    const options = { storeId, times: this.#times, random: this.#random, monotonicMs: () => performance.now() };
+    const options = { storeId, times: this.#times, random: Math.random, monotonicMs: () => performance.now() };
     const peerAt = (peer: StoredPeer) => new RegionPeer({ ...options, ...peer });
     const raft = createMultiRaft({
       ...options,
@@ -102,7 +99,7 @@ export class StoresInProcess {
   crash(storeId: number): void {
     this.#running.get(storeId)?.raft.stop();
     this.#running.delete(storeId);
-    this.#disks.get(storeId)!.crash(this.#random);
+    this.#disks.get(storeId)!.crash(Math.random);
   }
 
   stop(): void {
@@ -220,20 +217,6 @@ export class StoresInProcess {
       async () => {
         const { storeId } = await this.leader(regionId);
         return (await this.raft(storeId).write(regionId, { key, value })).ok || undefined;
-      },
-      { deadlineMs: 20_000, everyMs: 5, seen: () => this.describeRegion(regionId) },
-    );
-  }
-
-  /** Reads through the leader, retrying until the read succeeds. */
-  get(regionId: number, suffix: string): Promise<{ readonly value: string | null }> {
-    const key = this.key(regionId, suffix);
-    return until(
-      `the read of ${key}`,
-      async () => {
-        const { storeId } = await this.leader(regionId);
-        const read = await this.raft(storeId).read(regionId, key);
-        return read.ok ? read : undefined;
       },
       { deadlineMs: 20_000, everyMs: 5, seen: () => this.describeRegion(regionId) },
     );
