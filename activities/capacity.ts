@@ -1,8 +1,9 @@
 import type { Step } from '../src/domain/approval/proposal.js';
 import type { Target } from '../src/domain/ids.js';
 import { getEffectiveOperation } from '../src/policy/changes/disruption.js';
-import type { Capacity, CommandClass } from '../src/policy/classifier.js';
+import type { CommandClass } from '../src/policy/classifier.js';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
+import { findAction } from '../src/subject/plan.js';
 import { listViolations } from './health.js';
 import type { ObservedState } from './policy-decision.js';
 import type { SubjectContext } from './subject-context.js';
@@ -36,33 +37,19 @@ interface StepCapacityInput extends Pick<CapacityCheckInput, 'subjectContext' | 
 
 function isCapacityStep({ subjectContext, rules, step, sick }: StepCapacityInput): boolean {
   const isHealthy = (target: Target) => !sick.has(target);
+  const declared = findAction(subjectContext.subject, step.action)?.capacity;
+  if (declared === 'always') return true;
   if (step.change?.site) {
     const { change, site } = step.change;
     const stops = change.kind === 'control-unit' && ['stop', 'restart'].includes(getEffectiveOperation(change, site));
     return stops && site.unit?.status === 'running' && site.unit.member !== null && isHealthy(site.unit.member);
   }
   const kind = classify(step.call, rules).worst;
+  const classified = kind.kind === 'mutate' ? kind.capacity : undefined;
+  if (classified === 'always') return true;
   // A setting change counts as a capacity change only if the command classifier says that it moves data.
-  if (step.change) return kind.kind === 'mutate' && kind.capacity === 'always';
-  switch (classifyCapacity(subjectContext, step, kind)) {
-    case 'always':
-      return true;
-    case 'when-healthy':
-      return hasUnknownImpact(kind) || listAffectedTargets(step, kind).some(isHealthy);
-    case null:
-      return false;
-  }
-}
-
-/**
- * Says whether other causes must be ruled out before a step may run: always, only if the step's target is healthy, or
- * never (`null`). The command classifier and the action's definition can each set this requirement, and the stricter
- * one applies.
- */
-function classifyCapacity({ subject }: SubjectContext, step: Step, kind: CommandClass): Capacity | null {
-  const action = subject.actions.find(({ name }) => name === step.action)?.capacity;
-  const row = kind.kind === 'mutate' ? kind.capacity : undefined;
-  return [action, row].includes('always') ? 'always' : (action ?? row ?? null);
+  if (step.change || (declared ?? classified) === undefined) return false;
+  return hasUnknownImpact(kind) || listAffectedTargets(step, kind).some(isHealthy);
 }
 
 const hasUnknownImpact = (kind: CommandClass): boolean => kind.kind === 'mutate' && kind.influence.anything === true;

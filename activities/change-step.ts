@@ -15,7 +15,7 @@ async function checkServiceSetting(
   if (change?.change.kind !== 'set-service-setting') return null;
   const signal = getCancellationSignal();
   const state = await context.observer.observe('vitals', signal);
-  return checkSetting(change, moment, { ...context, state, target }, signal);
+  return checkSetting(change, moment, { ...context, state, target: change.node ?? target }, signal);
 }
 
 /**

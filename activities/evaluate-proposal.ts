@@ -3,19 +3,17 @@ import { onlyRestoresHealthyValues } from '../src/changes/healthy-state.js';
 import { prepareChanges } from '../src/changes/prepare.js';
 import {
   getStrictestDecision,
-  type Inverse,
   type PolicyDecisionKind,
-  type Proposal,
   type Step,
   type StepDraft,
 } from '../src/domain/approval/proposal.js';
-import type { Call } from '../src/domain/diagnosis/query.js';
 import { getActionSubject, type TicketId } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
 import { getApprovalRequirement } from '../src/policy/authority.js';
 import type { Refusal } from '../src/policy/changes/refusal.js';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { evaluatePlanPolicy } from '../src/policy/evaluate.js';
+import { buildActionStep, expandPlan, findAction, findDetachedStep } from '../src/subject/plan.js';
 import type { PolicyActivities, PolicyEvaluation, PolicyEvaluationInput } from '../workflows/activity-contract.js';
 import { hashApprovalFacts, withCardHash } from './approval-facts-hash.js';
 import { getCancellationSignal } from './cancellation.js';
@@ -64,14 +62,9 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
   return {
     async judge(evaluationInput): Promise<PolicyEvaluation> {
       const context = getSubjectContext(deps.subjectContexts, getActionSubject(evaluationInput));
-      const input = {
-        ...evaluationInput,
-        drafts: evaluationInput.drafts.flatMap((draft) => expandPlaybook(context, draft)),
-      };
-      const unknown = input.drafts.find((draft) => isUnknownAction(context, draft));
-      const judgement = unknown
-        ? refuseProposal(input, { code: 'MEDIC_POLICY_SCOPE', reason: `unknown action: ${getDraftName(unknown)}` })
-        : await prepareAndEvaluate(deps, context, input);
+      const input = { ...evaluationInput, drafts: expandPlan(context.subject, evaluationInput.drafts) };
+      const refusal = checkStepNames(context, input);
+      const judgement = refusal ? refuseProposal(input, refusal) : await prepareAndEvaluate(deps, context, input);
       deps.onPolicyDecision(judgement.ruling.kind);
       return input.drafts.length === evaluationInput.drafts.length ? judgement : { ...judgement, drafts: input.drafts };
     },
@@ -120,14 +113,17 @@ async function evaluateProposal(
   { facts, changes }: { readonly facts: ObservedState; readonly changes: ReadonlyMap<number, Step> },
 ): Promise<PolicyEvaluation> {
   const rules = getClassifierRules(subjectContext, deps.self);
-  const steps = drafts
-    .map((draft, index) => {
-      if (draft.kind === 'change') return changes.get(index) ?? null;
-      return draft.kind === 'patch' ? buildManualStep(ticket, draft) : toStep(subjectContext, facts, draft, rules);
-    })
-    .filter((step): step is Step => step !== null);
+  const steps = drafts.flatMap((draft, index) => {
+    if (draft.kind === 'patch') return buildManualStep(ticket, draft);
+    if (draft.kind === 'call') return buildCallStep(draft, rules);
+    const action = draft.kind === 'action' && findAction(subjectContext.subject, draft.action);
+    return action && 'call' in action
+      ? buildActionStep(action, draft.target, facts.clusterState)
+      : (changes.get(index) ?? []);
+  });
+  const request = { phase: phase as Phase, cause: proposal.cause, agent, facts, askFirst };
   const planEvaluation = evaluatePlanPolicy(
-    await buildPolicyInputs(deps, subjectContext, { steps, phase: phase as Phase, proposal, agent, facts, askFirst }),
+    await Promise.all(steps.map((step) => buildPolicyInput(deps, subjectContext, { ...request, step }))),
   );
   const trialDeps = { secrets: deps.secrets, signal: getCancellationSignal() };
   const stepDecisions = await Promise.all(
@@ -173,65 +169,38 @@ const refuseProposal = ({ proposal }: PolicyEvaluationInput, refusal: Refusal): 
   upstream: [],
 });
 
-/** Replaces a proposed step that names a playbook with the playbook's individual steps. */
-function expandPlaybook({ subject }: SubjectContext, draft: StepDraft): readonly StepDraft[] {
-  const playbook = draft.kind === 'action' && subject.playbooks?.find(({ name }) => name === draft.action);
-  if (!playbook) return [draft];
-  return Array.from({ length: playbook.steps }, (_, at) => ({ ...draft, action: `${playbook.name}/${at + 1}` }));
+function checkStepNames(
+  { subject, patches }: SubjectContext,
+  { drafts, applied = [] }: PolicyEvaluationInput,
+): Refusal | null {
+  const code = 'MEDIC_POLICY_SCOPE';
+  const unknown = drafts.find((draft) =>
+    draft.kind === 'action' ? !findAction(subject, draft.action) : draft.kind === 'patch' && !patches,
+  );
+  if (unknown) return { code, reason: `unknown action: ${getDraftName(unknown)}` };
+  const detached = findDetachedStep(subject, drafts, applied.length > 0);
+  return detached ? { code, reason: `${getDraftName(detached)} must follow the action's previous step` } : null;
 }
-
-const isUnknownAction = ({ subject, patches }: SubjectContext, draft: StepDraft): boolean =>
-  draft.kind === 'patch'
-    ? patches === undefined
-    : draft.kind === 'action' && !subject.actions.some((action) => action.name === draft.action);
 
 const getDraftName = (draft: StepDraft): string => (draft.kind === 'action' ? draft.action : draft.describe);
-
-function buildPolicyInputs(
-  deps: PolicyActivityDeps,
-  context: SubjectContext,
-  request: {
-    readonly steps: readonly Step[];
-    readonly phase: Phase;
-    readonly proposal: Omit<Proposal, 'steps'>;
-    readonly agent: string;
-    readonly facts: ObservedState;
-    readonly askFirst: string | undefined;
-  },
-) {
-  const { steps, proposal, ...rest } = request;
-  return Promise.all(steps.map((step) => buildPolicyInput(deps, context, { ...rest, step, cause: proposal.cause })));
-}
 
 /** Timeout for an ad hoc call. Predefined actions set their own. */
 const CALL_TIMEOUT_MS = 30_000;
 
-/** Converts a proposed step to a runnable one. Returns `null` if it names an unknown action. */
-function toStep(
-  { subject }: SubjectContext,
-  { clusterState }: ObservedState,
-  draft: Exclude<StepDraft, { kind: 'patch' | 'change' }>,
+/**
+ * Builds the step for an ad hoc call. If the user supplied a rollback, it is shown to approvers, but the step still needs
+ * two approvals because that rollback is untested.
+ */
+function buildCallStep(
+  { describe, call, target, undo }: Extract<StepDraft, { kind: 'call' }>,
   rules: ClassificationRules,
-): Step | null {
-  if (draft.kind === 'call') {
-    const { describe, call, target, undo } = draft;
-    const inverse = buildRollback(call, rules, undo);
-    const checkFlag = inverse.kind === 'none' ? { isCheck: true as const } : {};
-    return { describe, action: null, target, call, inverse, timeoutMs: CALL_TIMEOUT_MS, ...checkFlag };
-  }
-  const action = subject.actions.find((a) => a.name === draft.action);
-  return (
-    (action && {
-      describe: action.describe(draft.target),
-      action: action.name,
-      target: draft.target,
-      call: action.call(draft.target, clusterState),
-      inverse: action.inverse(clusterState, draft.target),
-      timeoutMs: action.timeoutMs,
-      ...(action.playbookStep?.isCheck ? { isCheck: true as const } : {}),
-    }) ??
-    null
-  );
+): Step {
+  const step = { describe, action: null, target, call, timeoutMs: CALL_TIMEOUT_MS };
+  const { worst } = classify(call, rules);
+  if (worst.kind === 'read' || (worst.kind === 'mutate' && worst.query !== undefined))
+    return { ...step, inverse: { kind: 'none', why: 'the step is a read-only query' }, isCheck: true };
+  const why = undo ? `manual rollback: ${undo}` : 'no rollback was provided for this call';
+  return { ...step, inverse: { kind: 'irreversible', why } };
 }
 
 /** Builds a step that gives the user a command for applying a code patch in their own repository. */
@@ -247,15 +216,3 @@ const buildManualStep = (
   call: { kind: 'shell', host: 'you', command: `medic patch ${ticket} x.patch && git apply --recount x.patch` },
   inverse: { kind: 'none', why: `Medic does not deploy patches; to roll back manually, redeploy ${patch.revision}` },
 });
-
-/**
- * Returns the rollback for an ad hoc call. If the user supplied the rollback, it is shown to approvers, but the step
- * still needs two approvals because that rollback is untested.
- */
-function buildRollback(call: Call, rules: ClassificationRules, undo?: string): Inverse {
-  const { worst } = classify(call, rules);
-  const isQuery = worst.kind === 'read' || (worst.kind === 'mutate' && worst.query !== undefined);
-  return isQuery
-    ? { kind: 'none', why: 'the step is a read-only query' }
-    : { kind: 'irreversible', why: undo ? `manual rollback: ${undo}` : 'no rollback was provided for this call' };
-}

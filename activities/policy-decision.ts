@@ -14,6 +14,7 @@ import { getEffectiveAutonomy, type PolicyFile } from '../src/policy/policy-file
 import type { QuorumState } from '../src/policy/quorum-state.js';
 import { listActionsInScope } from '../src/subject/agent-scope.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
+import { checkActionEffect, findAction } from '../src/subject/plan.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import { getClassifierRules, type SubjectContext } from './subject-context.js';
 
@@ -108,7 +109,7 @@ export async function buildPolicyInput(
     agent(request.agent),
     authority(),
   ]);
-  const action = context.subject.actions.find((a) => a.name === request.step.action);
+  const action = findAction(context.subject, request.step.action);
   const isUndo = request.phase === 'undoing';
   const { clusterState } = request.facts;
   const { target, change } = request.step;
@@ -130,32 +131,30 @@ export async function buildPolicyInput(
     policy: policyFile,
     rules: getClassifierRules(context, self),
     quorum: context.subject.quorum(clusterState),
-    // A rollback may run only while the original step is still in effect, so the rollback's precondition is `isDone`.
-    precondition:
-      checkPatchPrecondition(context, request) ??
-      action?.[isUndo ? 'isDone' : 'precondition'](clusterState, target) ??
-      null,
+    precondition: checkPrecondition(context, request),
     changeFacts: change && getChangeFacts(context, clusterState, request.step, change),
     recentActs: runs,
     askFirst: isUndo ? null : (action?.requiresApproval?.(clusterState, target, runs) ?? request.askFirst ?? null),
     now: instant(now()),
     maxStateAgeMs: MAX_STATE_AGE_SAMPLES * context.watch.sampleMs,
-    targetFacts: context.subject.identity(clusterState, target),
+    targetFacts: context.subject.identity(clusterState, change?.node ?? target),
   };
 }
 
-/**
- * Evaluates the precondition of a step that proposes a source code patch. The precondition always passes when the step
- * is proposed. When the step is due to run, it passes only if no node still runs the revision that the patch was
- * written for. Medic then assumes that the team has deployed the patch, and the step counts as done.
- */
-function checkPatchPrecondition(
-  { patches }: SubjectContext,
+function checkPrecondition(
+  { subject, patches }: SubjectContext,
   { step, phase, facts }: { readonly step: Step; readonly phase: Phase; readonly facts: ObservedState },
 ): CheckVerdict | null {
-  if (!step.patch || !patches) return null;
-  if (phase !== 'remediating') return { verdict: 'yes', reason: 'a patch can always be proposed' };
-  return patches.isDeployed(facts.clusterState, step.patch);
+  // A patch's step counts as done once no node runs the revision that the patch was written for.
+  if (step.patch && patches)
+    return phase === 'remediating'
+      ? patches.isDeployed(facts.clusterState, step.patch)
+      : { verdict: 'yes', reason: 'a patch can always be proposed' };
+  const action = findAction(subject, step.action);
+  if (!action) return null;
+  if (phase !== 'undoing') return action.precondition(facts.clusterState, step.target);
+  // A rollback may run only while the original step is in effect. A typed change checks that itself.
+  return step.change ? null : checkActionEffect(action, facts.clusterState, step.target);
 }
 
 /** Returns the approval request and the approver rules from the current configuration. */

@@ -4,6 +4,7 @@ import { negateVerdict } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
 import { createJournal, formatJournalKey, type JournalEntry, type JournalKey } from '../src/host/journal.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
+import { checkActionEffect, findAction } from '../src/subject/plan.js';
 import type { QueryActivities, StepReconciliation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { checkChangeEffect } from './change-step.js';
@@ -116,13 +117,17 @@ async function checkStepEffect(
       ? ACCEPTED
       : { verdict: 'unknown', reason: 'Medic cannot tell whether the call took effect' };
   }
-  const action = context.subject.actions.find((a) => a.name === plan.action);
+  const action = findAction(context.subject, plan.action);
   if (!action && found.isAccepted) return ACCEPTED;
   if (!action && found.exit === 0) return verdictFromExit(found);
   if (!action)
     return { verdict: 'unknown', reason: 'Medic cannot check the effect of a call that is not a predefined action' };
   if (action.playbookStep?.endTells) return verdictFromExit(found);
-  const effect = action.isDone(await context.observer.observe('placement', getCancellationSignal()), plan.target);
+  const effect = checkActionEffect(
+    action,
+    await context.observer.observe('placement', getCancellationSignal()),
+    plan.target,
+  );
   // A rollback is done when the effect of the original step is gone.
   return isUndo ? negateVerdict(effect) : effect;
 }

@@ -189,7 +189,9 @@ async function dryRunSteps(
 ) {
   const open = await openSubjectForDryRun(fleetSubject, home, screen);
   try {
-    const actions = open.subject.actions.filter((action) => action.name.startsWith(`${name}/`));
+    const actions = open.subject.actions.flatMap((action) =>
+      action.name.startsWith(`${name}/`) && 'call' in action ? action : [],
+    );
     if (actions.length === 0)
       throw new MedicError(
         'MEDIC_USAGE',

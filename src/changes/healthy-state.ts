@@ -122,9 +122,9 @@ export async function onlyRestoresHealthyValues(
   signal?: AbortSignal,
 ): Promise<boolean> {
   const byNode = new Map<Target, readonly Difference[]>();
-  for (const { change: prepared, target } of steps) {
-    if (!prepared) return false;
-    const { change, site } = prepared;
+  for (const step of steps) {
+    if (!step.change) return false;
+    const { change, site, node: target = step.target } = step.change;
     if (change.kind === 'control-unit') {
       const isRunningMember = site?.unit?.member && site.unit.status === 'running';
       if (isRunningMember && !site.activates) return false;

@@ -1,12 +1,16 @@
 import { createHash } from 'node:crypto';
 import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
+import type { Change } from '../domain/changes/change.js';
 import { describeChange } from '../domain/changes/describe.js';
 import { type ChangeSite, isPathChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
+import type { Target } from '../domain/ids.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
 import { type Refusal, reject } from '../policy/changes/refusal.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
+import { type ChangeAction, getTargetNode } from '../subject/action.js';
+import { findAction, isChangeDraft } from '../subject/plan.js';
 import type { OpenSubject } from '../subject/type.js';
 import { findDataDirs } from './data-dirs.js';
 import { readComparison } from './healthy-state.js';
@@ -37,44 +41,49 @@ export interface PrepareOptions {
   readonly signal?: AbortSignal;
 }
 
-type ChangeDraft = Extract<StepDraft, { kind: 'change' }>;
 type DataDirs = Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
 
 /**
- * Builds an executable step for each structured change in a plan, such as a file edit. The steps are keyed by their
- * index in the plan. If any change is refused, returns the first refusal instead.
+ * Builds an executable step for each typed change in an expanded plan, whether it is written out or belongs to a named
+ * action. The steps are keyed by their index in the plan. If any change is refused, returns the first refusal instead.
  */
 export async function prepareChanges(
   drafts: readonly StepDraft[],
   options: PrepareOptions,
 ): Promise<ReadonlyMap<number, Step> | Refusal> {
+  const { subject, observer } = options.open;
   const steps = new Map<number, Step>();
-  if (!drafts.some(({ kind }) => kind === 'change')) return steps;
-  const state = await options.open.observer.observe('vitals', options.signal);
-  const dataByHost = new Map<string, DataDirs>();
-  const comparisons = cacheResponses(options.open.observer);
+  if (!drafts.some((draft) => isChangeDraft(subject, draft))) return steps;
+  const state = await observer.observe('vitals', options.signal);
+  const plan = { state, dataByHost: new Map<string, DataDirs>(), comparisons: cacheResponses(observer) };
   for (const [index, draft] of drafts.entries()) {
-    if (draft.kind !== 'change') continue;
-    const parsed = ChangeSchema.safeParse(draft.change);
-    if (!parsed.success) {
-      const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
-      return reject(`step ${index + 1} is not a valid change: ${issues.join('; ')}`);
-    }
-    const built = await prepareChange(
-      draft,
-      { index, earlier: [...steps.values()], state, dataByHost, comparisons },
-      options,
+    const found = draft.kind === 'action' ? findAction(subject, draft.action) : undefined;
+    const action = found && 'changes' in found ? found : undefined;
+    const change = draft.kind === 'change' ? draft.change : action?.changes[0]?.(draft.target, state);
+    if (action && !change) return reject(`step ${index + 1}: ${action.precondition(state, draft.target).reason}`);
+    if (!change) continue;
+    const issues = ChangeSchema.safeParse(change).error?.issues.map(
+      ({ path, message }) => `${path.join('.')}: ${message}`,
     );
+    if (issues) return reject(`step ${index + 1} is not a valid change: ${issues.join('; ')}`);
+    const node = action ? getTargetNode(draft.target) : draft.target;
+    const built = await prepareChange(change, { ...plan, target: node, index, earlier: [...steps.values()] }, options);
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
     if ('code' in result)
-      return {
-        ...result,
-        reason: `step ${index + 1} (${describeChange(draft.change, draft.target)}): ${result.reason}`,
-      };
-    steps.set(index, result);
+      return { ...result, reason: `step ${index + 1} (${describeChange(change, node)}): ${result.reason}` };
+    steps.set(index, action ? nameStep(result, action, draft.target) : result);
   }
   return steps;
 }
+
+/** Gives a step its action's name and target, by which policy pre-approves it and limits its rate. */
+const nameStep = (step: Step, { name, timeoutMs = 0 }: ChangeAction<unknown>, target: Target): Step => ({
+  ...step,
+  action: name,
+  target,
+  timeoutMs: Math.max(timeoutMs, step.timeoutMs),
+  change: step.change && { ...step.change, node: step.target },
+});
 
 type Responder = Pick<OpenSubject['observer'], 'http'>;
 
@@ -92,6 +101,7 @@ function cacheResponses(observer: Responder): Responder {
 
 interface PlanProgress {
   readonly comparisons: Responder;
+  readonly target: Target;
   readonly index: number;
   readonly earlier: readonly Step[];
   readonly state: unknown;
@@ -100,8 +110,8 @@ interface PlanProgress {
 }
 
 async function prepareChange(
-  { change, target }: ChangeDraft,
-  { index, earlier, state, dataByHost, comparisons }: PlanProgress,
+  change: Change,
+  { target, index, earlier, state, dataByHost, comparisons }: PlanProgress,
   { open, planId, journalDir, applied = [], appliedBefore = [], self, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
   if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target }, signal);

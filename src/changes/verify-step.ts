@@ -60,14 +60,14 @@ export function getChangeFacts(open: Open, state: unknown, step: Step, prepared:
 }
 
 function isDerived(open: Open, state: unknown, step: Step, prepared: PreparedChange): boolean {
-  const { change, before, diff, isRollback } = prepared;
+  const { change, before, diff, isRollback, node = step.target } = prepared;
   const input = getHostInput(prepared);
   // The host may be undefined, because `medic whatif` reruns a recorded ticket without access to any host.
   const host = input && open.hosts.get(input.site.host);
   if (host && input.site.sudo !== (host.control?.sudo ?? false)) return false;
   const expected = isServiceChange(change)
-    ? buildServiceStep(change, before, { ...open, state, target: step.target })
-    : input && buildHostStep(input, step.target, diff);
+    ? buildServiceStep(change, before, { ...open, state, target: node })
+    : input && buildHostStep(input, node, diff);
   if (!expected || 'code' in expected) return false;
   const { inverse } = expected;
   const call = input && !isRollback && isReleasedCall(input, step.call) ? step.call : expected.call;

@@ -125,6 +125,6 @@ function toEditableStep({
   change,
   call: { kind: _, ...call },
 }: PlanStep): Record<string, unknown> {
-  if (change) return { change: change.change, target };
-  return action === null ? { describe, target, ...call } : { action, target };
+  if (action !== null) return { action, target };
+  return change ? { change: change.change, target } : { describe, target, ...call };
 }

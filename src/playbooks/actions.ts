@@ -3,7 +3,7 @@ import type { Inverse } from '../domain/approval/proposal.js';
 import type { Call, ShellCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import { OWN_HOST } from '../host/own-host.js';
-import type { Action } from '../subject/action.js';
+import type { Action, NamedAction } from '../subject/action.js';
 import type { Contribution } from '../subject/contribution.js';
 import type { ServiceDefinition } from '../subject/definition.js';
 import type { CheckVerdict } from '../subject/health-check.js';
@@ -54,9 +54,9 @@ const toCatalogueEntry = ({
   steps: steps.length,
 });
 
-function buildActions<P>(ready: PreparedPlaybook, subject: ServiceDefinition<P>): readonly Action<P>[] {
+function buildActions<P>(ready: PreparedPlaybook, subject: ServiceDefinition<P>): readonly NamedAction<P>[] {
   const { playbook } = ready;
-  return playbook.steps.map((step, at): Action<P> => {
+  return playbook.steps.map((step, at): NamedAction<P> => {
     const own = { name: `${playbook.name}/${at + 1}`, cures: playbook.cures };
     const playbookStep = {
       sha256: playbook.sha256,

@@ -127,8 +127,8 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
 }
 
 /**
- * Makes the policy decision for a structured change, such as a file edit, which always needs approval. The cluster
- * state matters only if the change takes a member out of service.
+ * Makes the policy decision for a typed change. Unless it belongs to a named action or a playbook, it always needs
+ * approval, and the cluster state matters only if it takes a member out of service.
  */
 function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): StepEvaluation {
   const { refusal, influence } = classifyChange(input.step, change, { ...input, facts: input.changeFacts });
@@ -136,6 +136,7 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
   const ruling: PolicyDecision = (refusal && createDecision('forbidden', refusal.code, refusal.reason)) ??
     checkPhase(input) ??
     checkIndirectStart(change, input.changeFacts?.neighbours ?? [], input.quorum) ??
+    (input.step.action === null ? null : decideNamedChange(change, influence, input)) ??
     (isDisruptive ? checkStepQuorum({ ...UNKNOWN_MUTATION, influence }, influence, input) : null) ??
     checkBlastRadius(influence, input) ?? {
       kind: 'needs-approval',
@@ -146,8 +147,22 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
     basis: buildChangeFacts({ ...input, influence }),
     commands: [],
     margin: isDisruptive ? describeQuorumMargin(input.quorum, influence.takesAway) : '',
-    rate: null,
+    rate: findPreApproval(input)?.max ?? null,
   };
+}
+
+/**
+ * Nobody may look at a named change before it runs, so it passes the checks of a command. A change to a host counts as
+ * affecting every member on that host, unless it acts on one member's unit.
+ */
+function decideNamedChange({ site }: PreparedChange, own: Influence, input: StepPolicyInput): PolicyDecision {
+  const neighbours = site?.unit?.member ? [] : (input.changeFacts?.neighbours ?? []);
+  const influence = { ...own, touches: [...new Set([...own.touches, ...neighbours])] };
+  const askFirst = site?.addsCode ? 'the step adds code that the host will run' : input.askFirst;
+  return decideMutation({ kind: 'mutate', influence, reversible: true, restorative: false }, influence, {
+    ...input,
+    askFirst,
+  });
 }
 
 /** Makes the policy decision for a plan, which is the strictest of the decisions for its steps. */
@@ -187,10 +202,16 @@ function runChecks(found: Classification, influence: Influence, input: StepPolic
     checkPhase(input) ??
     checkRestrictedQuery(found.worst) ??
     checkUnsafeStart(found, influence, input.quorum) ??
-    checkPrecondition(found.worst, input) ??
-    (isRestorative(found.worst) || affectsOnlyDownMembers(found.worst, input.quorum)
+    decideMutation(found.worst, influence, input)
+  );
+}
+
+function decideMutation(verdict: CommandClass, influence: Influence, input: StepPolicyInput): PolicyDecision {
+  return (
+    checkPrecondition(verdict, input) ??
+    (isRestorative(verdict) || affectsOnlyDownMembers(verdict, input.quorum)
       ? null
-      : checkStepQuorum(found.worst, influence, input)) ??
+      : checkStepQuorum(verdict, influence, input)) ??
     checkPossibleStart(influence, input.quorum) ??
     checkBlastRadius(influence, input) ??
     decideApproval({ ...input, preApproval: findPreApproval(input), unreadable: getStateProblem(input) })

@@ -2,9 +2,11 @@ import type { Inverse } from '../domain/approval/proposal.js';
 import type { Change } from '../domain/changes/change.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
+import { negateVerdict } from '../domain/monitor/reading.js';
 import type { Capacity } from '../policy/classifier.js';
 import type { CheckVerdict } from './health-check.js';
 
+/** A named repair that is one command or HTTP request. */
 export interface Action<P> {
   readonly name: string;
   /** Describes the action, for example `start the store tikv-2`. */
@@ -42,6 +44,41 @@ export interface Action<P> {
   /** Set if the action is a playbook step. */
   readonly playbookStep?: PlaybookStep<P>;
 }
+
+/**
+ * A named repair that is made of typed changes, each of which is one step with its own rollback. Its target is a node's
+ * name, which a space and an item such as a path may follow.
+ */
+export interface ChangeAction<P> extends Omit<Action<P>, 'describe' | 'call' | 'inverse' | 'isDone' | 'timeoutMs'> {
+  /** Each returns `null` if the state lacks a value that it needs. The precondition must then say which. */
+  readonly changes: readonly ChangeBuilder<P>['build'][];
+  /** Replaces the change's own timeout, if it is longer. */
+  readonly timeoutMs?: number;
+}
+
+// A method, so that an action on any state is also an action on `unknown`.
+interface ChangeBuilder<P> {
+  build(target: Target, state: P): Change | null;
+}
+
+export type NamedAction<P> = Action<P> | ChangeAction<P>;
+
+/** Returns `tikv-1` for the target `tikv-1 /data/core.1`. */
+export const getTargetNode = (target: Target): Target => target.split(' ', 1)[0] ?? '';
+/** Returns `/data/core.1` for the target `tikv-1 /data/core.1`. */
+export const getTargetItem = (target: Target): string => target.slice(getTargetNode(target).length + 1);
+
+type Declaration<P> = Omit<Action<P>, 'inverse' | 'isDone' | 'timeoutMs'> &
+  Partial<Pick<Action<P>, 'isDone' | 'timeoutMs'>> &
+  (Pick<Action<P>, 'inverse'> | { readonly needsNoRollback: string });
+
+/** Defines an action that by default has 15 seconds to run, and is done once its precondition no longer holds. */
+export const defineAction = <P>(declaration: Declaration<P>): Action<P> => ({
+  isDone: (state, target) => negateVerdict(declaration.precondition(state, target)),
+  timeoutMs: 15_000,
+  ...declaration,
+  inverse: 'inverse' in declaration ? declaration.inverse : () => ({ kind: 'none', why: declaration.needsNoRollback }),
+});
 
 /** The extra properties that a playbook step has compared with other actions. */
 export interface PlaybookStep<P> {

@@ -2,7 +2,7 @@ import type { ApprovalFact } from '../domain/approval/proposal.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { QuorumState } from '../policy/quorum-state.js';
-import type { Action } from './action.js';
+import type { NamedAction } from './action.js';
 import type { Assessment, CandidateCause, Facts } from './candidate.js';
 import type { FailureMode, Inquiry, Symptom } from './failure-mode.js';
 import type { HealthCheck } from './health-check.js';
@@ -43,7 +43,7 @@ interface Refinements<P> {
   /** Returns the check as it is to run, or `null` to switch it off. */
   tuneCheck?(check: HealthCheck<P>): HealthCheck<P> | null;
   /** Returns the reason why an action cannot run on a target, whatever its precondition says. */
-  refuseAction?(action: Action<P>, state: P, target: Target): string | null;
+  refuseAction?(action: NamedAction<P>, state: P, target: Target): string | null;
   refineQuorum?(quorum: QuorumState, state: P): QuorumState;
   refineIdentity?(facts: readonly ApprovalFact[], state: P, target: Target): readonly ApprovalFact[];
   /** Receives the initial queries of the earlier contributions. */

@@ -1,6 +1,6 @@
 import { type Call, serializeCall } from '../domain/diagnosis/query.js';
 import type { Violation } from '../domain/monitor/violation.js';
-import type { Action } from './action.js';
+import type { NamedAction } from './action.js';
 import type { Contribution } from './contribution.js';
 import type { FailureMode, Symptom } from './failure-mode.js';
 import type { HealthCheck } from './health-check.js';
@@ -116,7 +116,7 @@ const listChecks = <P>({ checks = [], modes = [] }: Contribution<P>): readonly H
   ...modes.flatMap(({ check }) => check ?? []),
 ];
 
-const listActions = <P>({ actions = [], modes = [] }: Contribution<P>): readonly Action<P>[] => [
+const listActions = <P>({ actions = [], modes = [] }: Contribution<P>): readonly NamedAction<P>[] => [
   ...actions,
   ...modes.flatMap((mode) => mode.actions ?? []),
 ];
@@ -141,7 +141,7 @@ const tuneCheck = <P>(original: HealthCheck<P>, contributions: readonly Contribu
     original,
   );
 
-function addRefusals<P>(action: Action<P>, contributions: readonly Contribution<P>[]): Action<P> {
+function addRefusals<P>(action: NamedAction<P>, contributions: readonly Contribution<P>[]): NamedAction<P> {
   if (!contributions.some((one) => one.refuseAction)) return action;
   return {
     ...action,

@@ -1,7 +1,7 @@
 import type { Cause } from '../domain/diagnosis/cause.js';
 import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
-import type { Action } from './action.js';
+import type { NamedAction } from './action.js';
 import type { CandidateCause } from './candidate.js';
 import type { ServiceDefinition } from './definition.js';
 import type { CheckVerdict, HealthCheck } from './health-check.js';
@@ -23,7 +23,7 @@ export interface FailureMode<P> {
    */
   diagnose?(inquiry: Inquiry<P>): ModeCandidate<P> | readonly ModeCandidate<P>[];
   /** The actions that the repair uses. Declaring an action is what offers it to the model. */
-  readonly actions?: readonly Action<P>[];
+  readonly actions?: readonly NamedAction<P>[];
   /** Checks whether the cause is gone after a repair, using every source that Medic has access to. */
   isGone(state: P, target: Target): CheckVerdict;
   /**

@@ -1,11 +1,11 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
-import type { Action } from './action.js';
+import type { NamedAction } from './action.js';
 import type { RepairPlan } from './candidate.js';
 
 /** How a service is changed. `P` is the cluster state. See docs/changes.md and docs/playbooks.md. */
 export interface Operations<P> {
-  readonly actions: readonly Action<P>[];
+  readonly actions: readonly NamedAction<P>[];
   /** Each step of a playbook is also one of the actions, named `PLAYBOOK/1`, `PLAYBOOK/2` and so on. */
   readonly playbooks?: readonly Playbook[];
   /** Returns the calls that read and write one runtime setting of a node, or the reason why Medic may not change it. */

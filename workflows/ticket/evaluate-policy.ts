@@ -2,7 +2,13 @@ import { patched, uuid4 } from '@temporalio/workflow';
 import { hasEnoughApprovers } from '../../src/domain/approval/approval.js';
 import { listPlanChanges } from '../../src/domain/approval/changes.js';
 import { listUnrefutedUpstream } from '../../src/domain/approval/justification.js';
-import { hasCardFact, listChangedFacts, type Proposal, type StepDraft } from '../../src/domain/approval/proposal.js';
+import {
+  getPolicyActionName,
+  hasCardFact,
+  listChangedFacts,
+  type Proposal,
+  type StepDraft,
+} from '../../src/domain/approval/proposal.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
 import { proposalId } from '../../src/domain/ids.js';
@@ -129,7 +135,7 @@ function requestPolicyEvaluation(
   const why = buildRationaleSections({ ...state, proposal });
   const approvalReason = explainRepeatedRepair(state.memory, {
     cause: proposal.cause,
-    actions: drafts.map((draft) => (draft.kind === 'action' ? draft.action : null)),
+    actions: drafts.map((draft) => (draft.kind === 'action' ? getPolicyActionName(draft.action) : null)),
   });
   const applied = listAppliedChanges(state, proposal.number);
   const appliedBefore = state.applied.flatMap(({ change }) => (change && !applied.includes(change) ? [change] : []));

@@ -8,6 +8,7 @@ import { countActionRuns } from '../../../src/domain/dispatch/lease.js';
 import { getTicketSubject, instant } from '../../../src/domain/ids.js';
 import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
+import { expandPlan, isChangeDraft } from '../../../src/subject/plan.js';
 import type { PolicyEvaluation, PolicyEvaluationInput } from '../../../workflows/activity-contract.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { runInActivityContext } from './activity-context.js';
@@ -55,16 +56,6 @@ export type ReevaluateResult =
 export async function reevaluateProposal(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
-  if (request.input.drafts.some(({ kind }) => kind === 'change') && !recorded?.proposal.steps.length)
-    // The proposal requests a change, such as a file edit, but the recording has no commands for it. If a policy
-    // decision was recorded, Medic had failed to build the commands. Any policy would refuse that proposal, so the
-    // recorded decision still applies.
-    return recorded
-      ? { kind: 'judged', judgement: recorded, caveat: null }
-      : {
-          kind: 'cannot-tell',
-          why: 'the archive does not record the prior state of what the plan would change, such as a file',
-        };
   try {
     return await evaluateOnRecordedState(request, deps);
   } catch (error) {
@@ -77,6 +68,15 @@ export async function reevaluateProposal(request: ReevaluateRequest, deps: Reeva
 async function evaluateOnRecordedState(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { input, recorded } = request;
   const context = await openRecordedContext(request);
+  const hasChanges = expandPlan(context.subject, input.drafts).some((draft) => isChangeDraft(context.subject, draft));
+  // A recorded decision without steps means that Medic failed to build the commands, which any policy would refuse.
+  if (hasChanges && !recorded?.proposal.steps.length)
+    return recorded
+      ? { kind: 'judged', judgement: recorded, caveat: null }
+      : {
+          kind: 'cannot-tell',
+          why: 'the archive does not record the prior state of what the plan would change, such as a file',
+        };
   const unknown = findUnknownAddress(input, context.endpoints());
   if (unknown)
     return { kind: 'cannot-tell', why: `the archive does not record which endpoint has the address ${unknown}` };

@@ -220,4 +220,4 @@ export const hasCardFact = (approvalFacts: ApprovalFacts): boolean =>
  * Returns the name by which the policy refers to an action. For a playbook step such as `name/2`, returns the
  * playbook's name.
  */
-export const getPolicyActionName = (action: string | null): string | null => action?.replace(/\/\d+$/, '') ?? null;
+export const getPolicyActionName = (action: string | null): string | null => action?.replace(/(\/\d+)+$/, '') ?? null;

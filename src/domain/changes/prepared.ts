@@ -16,6 +16,8 @@ export interface PreparedChange {
   readonly diff: readonly string[];
   /** Where and how the change is applied on a host. Omitted for a change made through the service's API. */
   readonly site?: ChangeSite;
+  /** The node that is changed, if the step's target is that of a named action, such as `tikv-1 /data/core.1`. */
+  readonly node?: Target;
   /** Set on the step that rolls the change back. */
   readonly isRollback?: true;
 }

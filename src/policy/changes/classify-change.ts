@@ -37,8 +37,7 @@ export function classifyChange(
   prepared: PreparedChange,
   { facts, rules, quorum, phase }: ChangeContext,
 ): ChangeClass {
-  const { change, site } = prepared;
-  const { target } = step;
+  const { change, site, node: target = step.target } = prepared;
   const harmless: Influence = { touches: [target], takesAway: [] };
   if (!facts?.isDerived) {
     const reason = 'the command does not match the one that Medic generates for this change';

@@ -13,7 +13,7 @@ import {
   listSuspects,
   type Suspect,
 } from '../../drift/rules/explain.js';
-import type { Action } from '../../subject/action.js';
+import type { NamedAction } from '../../subject/action.js';
 import type { CandidateCause, Facts } from '../../subject/candidate.js';
 import type { Playbook } from '../../subject/operations.js';
 import { type ComparedNodes, listComparisons } from './compared-nodes.js';
@@ -25,7 +25,7 @@ export interface DifferenceInput<P> extends ComparedNodes {
   readonly reasonerInput: ReasonerInput;
   readonly facts: Facts<P>;
   readonly playbooks: readonly Playbook[];
-  readonly actions: readonly Action<P>[];
+  readonly actions: readonly NamedAction<P>[];
 }
 
 /**
@@ -135,7 +135,7 @@ export function waitForNextExit<P>(
  */
 function preferAction<P>(
   candidate: CandidateCause<P>,
-  actions: readonly Action<P>[],
+  actions: readonly NamedAction<P>[],
   facts: Facts<P>,
 ): CandidateCause<P> {
   const { repair, cause } = candidate;

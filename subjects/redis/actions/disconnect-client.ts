@@ -1,6 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { negateVerdict } from '../../../src/domain/monitor/reading.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
@@ -14,16 +13,14 @@ export const buildClientTarget = ({ name }: Server, id: string): Target => `${na
 const getClientId = (target: Target): string => /^\S+ client (\d+)$/.exec(target)?.[1] ?? '';
 
 /** Closes the connection of a client whose buffers use up the server's memory. */
-export const disconnectClient: Action<RedisState> = {
+export const disconnectClient = defineAction<RedisState>({
   name: 'disconnect-client',
   describe: (target) => `disconnect client ${getClientId(target)} from ${getTargetServer(target)}`,
   cures: ['client-buffers'],
   precondition: hasLargeBuffer,
   call: (target) => buildRedisCall(getTargetServer(target), 'CLIENT', 'KILL', 'ID', getClientId(target)),
-  inverse: () => ({ kind: 'none', why: 'only the client can open its connection again' }),
-  isDone: (state, target) => negateVerdict(hasLargeBuffer(state, target)),
-  timeoutMs: 15_000,
-};
+  needsNoRollback: 'only the client can open its connection again',
+});
 
 function hasLargeBuffer(state: RedisState, target: Target): CheckVerdict {
   const { info, largestClients } = findServer(state, getTargetServer(target)) ?? {};

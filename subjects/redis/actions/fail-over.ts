@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { allOf, no, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
@@ -12,7 +12,7 @@ import type { RedisState } from '../state.js';
  * Forces a failover when the primary is down and the Sentinels have not failed over in time. The target is the lost
  * primary.
  */
-export const failOver: Action<RedisState> = {
+export const failOver = defineAction<RedisState>({
   name: 'fail-over',
   describe: (target) => `fail over from ${target} to a replica`,
   cures: ['primary-lost'],
@@ -20,14 +20,13 @@ export const failOver: Action<RedisState> = {
     allOf(isOverdue(state, target), hasReplica(state, target), hasSentinel(state, target)),
   call: (target, state) =>
     buildFailoverCall(state, target) ?? buildRedisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
-  inverse: () => ({ kind: 'none', why: 'there is no working primary to switch back to' }),
+  needsNoRollback: 'there is no working primary to switch back to',
   isDone: (state, target) =>
     listPrimaries(state, getReplicaSet(state, target)).length > 0
       ? yes('another server accepts writes')
       : no('no server accepts writes'),
-  timeoutMs: 15_000,
   capacity: 'always',
-};
+});
 
 const getReplicaSet = (state: RedisState, target: Target): Target => findServer(state, target)?.set ?? target;
 

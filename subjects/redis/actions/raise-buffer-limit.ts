@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
 import {
@@ -15,7 +15,7 @@ import { isInResyncLoop } from '../state/replication.js';
 import type { RedisState, Server } from '../state.js';
 
 /** Raises the output buffer limit for replicas. The target looks like `redis-1 client-output-buffer-limit`. */
-export const raiseBufferLimit: Action<RedisState> = {
+export const raiseBufferLimit = defineAction<RedisState>({
   name: 'raise-replica-buffer',
   describe: (target) => `raise the output buffer limit for replicas on ${getTargetServer(target)}`,
   cures: ['replica-buffer-limit'],
@@ -38,8 +38,7 @@ export const raiseBufferLimit: Action<RedisState> = {
     if (!server?.info.known) return unknown(`${getTargetServer(target)} is not responding`);
     return wasBufferLimitRaised(server) ? yes('the limit was raised') : no('the limit was not raised');
   },
-  timeoutMs: 15_000,
-};
+});
 
 function buildSetLimitCall(state: RedisState, target: Target, getLimit: (server: Server) => ReplicaBufferLimit | null) {
   const server = findServer(state, getTargetServer(target));

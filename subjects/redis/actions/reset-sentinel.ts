@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
@@ -12,18 +12,18 @@ import type { RedisState } from '../state.js';
  * Makes one Sentinel forget the dead Sentinels that it lists for a primary. The target consists of the Sentinel's name
  * and the name under which it monitors the primary, such as `sentinel-1 mymaster`.
  */
-export const resetSentinel: Action<RedisState> = {
+export const resetSentinel = defineAction<RedisState>({
   name: 'reset-sentinel',
   describe: (target) => `reset the lists that ${getTargetServer(target)} keeps for ${getTargetSetting(target)}`,
   cures: ['quorum-lost'],
   precondition: (state, target) => checkView(state, target, (view) => checkResetIsSafe(state, view)),
   call: (target) => buildRedisCall(getTargetServer(target), 'SENTINEL', 'RESET', getTargetSetting(target)),
-  inverse: () => ({ kind: 'none', why: 'if a dead Sentinel comes back, the others rediscover it automatically' }),
+  needsNoRollback: 'if a dead Sentinel comes back, the others rediscover it automatically',
   isDone: (state, target) => checkView(state, target, (view) => checkResetIsComplete(state, view)),
   // After a reset, a Sentinel rediscovers the replicas by asking the primary, which it does every 10 s. Allow time for
   // several attempts.
   timeoutMs: 40_000,
-};
+});
 
 /**
  * Checks that a Sentinel has rediscovered the live nodes after a reset. Until it has, it cannot perform a failover, so

@@ -1,6 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { negateVerdict } from '../../../src/domain/monitor/reading.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
@@ -9,7 +8,7 @@ import { findServer } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 
 /** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
-export const restoreSetting: Action<RedisState> = {
+export const restoreSetting = defineAction<RedisState>({
   name: 'restore-setting',
   describe: (target) => `restore the previous value of ${getTargetSetting(target)} on ${getTargetServer(target)}`,
   cures: ['setting-changed'],
@@ -23,9 +22,7 @@ export const restoreSetting: Action<RedisState> = {
       call: buildConfigSetCall(target, now),
     };
   },
-  isDone: (state, target) => negateVerdict(isChanged(state, target)),
-  timeoutMs: 15_000,
-};
+});
 
 const buildConfigSetCall = (target: Target, value: string) =>
   buildRedisCall(getTargetServer(target), 'CONFIG', 'SET', getTargetSetting(target), value);

@@ -65,6 +65,4 @@ export const parseStrayFiles = (output: string, { data }: Volume): readonly Stra
 /** Holding folder for files that are moved off a full volume. */
 export const HOLDING_DIR = '/var/tmp';
 
-/** Builds a move command that never overwrites a file. It must be run as root. */
-export const buildMoveCommand = (from: string, to: string): string => `mv -n ${from} ${to}`;
 export const getHoldingPath = (path: string): string => `${HOLDING_DIR}/${path.slice(path.lastIndexOf('/') + 1)}`;

@@ -64,7 +64,9 @@ export function contributePods(
     maskResponse: (_, body) => body,
     tuneCheck: waitForStartingPods,
     refuseAction: (action, state, target) =>
-      !action.playbookStep && findPod(state, target) && action.call(target, state).kind === 'shell'
+      !action.playbookStep &&
+      findPod(state, target) &&
+      ('changes' in action || action.call(target, state).kind === 'shell')
         ? `${target} runs in a pod, so Kubernetes manages its process`
         : null,
     refineQuorum: addPodsToQuorum,

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildPdMutation, getPdStoreId } from '../services.js';
@@ -14,7 +14,7 @@ import { checkProcessRunning } from './process-status.js';
  * Cancels the removal of a store. PD allows this until the last region has left and the store is a Tombstone. After
  * that PD responds with 410, and the store can only rejoin as a new store without its data.
  */
-export const cancelRemoval: Action<TikvState> = {
+export const cancelRemoval = defineAction<TikvState>({
   name: 'cancel-removal',
   describe: (target) => `cancel the removal of ${target}`,
   cures: ['store-offline'],
@@ -30,8 +30,7 @@ export const cancelRemoval: Action<TikvState> = {
     call: buildSetStateCall(state, target, 'Offline'),
   }),
   isDone: (state, target) => checkStoreState(state, target, 'Up'),
-  timeoutMs: 15_000,
-};
+});
 
 const buildSetStateCall = (clusterState: TikvState, target: Target, state: 'Up' | 'Offline'): HttpCall =>
   buildPdMutation('POST', `/store/${getPdStoreId(clusterState, target) ?? 'unknown'}/state?state=${state}`);

@@ -1,6 +1,6 @@
 import { getCheckOutcomes } from '../../../src/checks/outcome.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import type { TikvState } from '../state.js';
@@ -13,7 +13,7 @@ const CHECK = 'compaction-disabled';
 const SETTINGS = ['defaultcf', 'writecf', 'lockcf'].map((cf) => [`rocksdb.${cf}.disable-auto-compactions`, false]);
 
 /** Turns automatic compaction on again in a running store. TiKV also writes the change to its configuration file. */
-export const enableCompaction: Action<TikvState> = {
+export const enableCompaction = defineAction<TikvState>({
   name: 'enable-compaction',
   describe: (target) => `turn on automatic compaction on ${target}`,
   cures: [CHECK],
@@ -26,13 +26,10 @@ export const enableCompaction: Action<TikvState> = {
     path: '/config',
     body: JSON.stringify(Object.fromEntries(SETTINGS)),
   }),
-  inverse: () => ({
-    kind: 'none',
-    why: "automatic compaction is TiKV's default, and turning it off again would repair nothing",
-  }),
+  needsNoRollback: "automatic compaction is TiKV's default, and turning it off again would repair nothing",
   isDone: (state, target) => checkCompaction(state, target, 'on'),
   timeoutMs: 30_000,
-};
+});
 
 function checkCompaction(state: TikvState, target: Target, wanted: 'on' | 'off'): CheckVerdict {
   const { verdict = 'unknown' } = getCheckOutcomes(state, target).find(({ id }) => id === CHECK) ?? {};

@@ -1,11 +1,11 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
-import type { Action } from '../../../src/subject/action.js';
+import { type Action, getTargetItem, getTargetNode } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { checkHostFaults, type HostFault, type HostFaultKind } from '../state/host-faults.js';
 import type { TikvState } from '../state.js';
-import { buildRootCall, getTargetItem, getTargetNode } from './on-host.js';
+import { buildRootCall } from './on-host.js';
 
 /**
  * Builds the string that tells a repair which firewall rule or traffic shaper to delete, such as

@@ -1,12 +1,13 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action } from '../../../src/subject/action.js';
+import { type Action, defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
-import { buildPdMutation, getPdStoreId } from '../services.js';
+import { buildPdMutation, findPdStore, getPdStoreId } from '../services.js';
 import {
   DEFAULT_SCHEDULE_LIMITS,
   DEFAULT_STORE_LIMIT,
+  DEFAULT_WEIGHT,
   getScheduleLimit,
   getStoreLimit,
   isStoreLimitTooLow,
@@ -15,73 +16,96 @@ import {
 } from '../state/scheduler-config.js';
 import type { TikvState } from '../state.js';
 
-/** Restores a PD limit that is 0 to its default. The target is the setting name, such as `leader-schedule-limit`. */
-export const restoreLimit: Action<TikvState> = {
-  name: 'restore-limit',
-  describe: (target) => `reset ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'the PD default'}`,
-  cures: ['scheduling-stopped', 'foreign-scheduler'],
-  precondition: (state, target) => checkLimit(state, target, (value) => value === 0),
-  call: (target) => buildSetLimitCall(target, isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 0),
-  inverse: (state, target) => {
-    const old = (isLimit(target) && getScheduleLimit(state.health.scheduling, target)) || 0;
-    return { kind: 'restore', describe: `set ${target} to ${old}`, call: buildSetLimitCall(target, old) };
-  },
-  isDone: (state, target) => checkLimit(state, target, (value) => value > 0),
-  timeoutMs: 15_000,
-  capacity: 'always',
-};
+/** A number in PD's configuration that stops scheduling if it is too low. */
+interface SchedulingSetting extends Pick<Action<TikvState>, 'name' | 'describe'> {
+  label(target: Target): string;
+  readonly unit?: string;
+  /** Returns `null` if the value is not known, and `undefined` if the target has no such setting. */
+  read(state: TikvState, target: Target): number | null | undefined;
+  write(state: TikvState, target: Target, value: number): HttpCall;
+  isTooLow(value: number): boolean;
+  getDefault(target: Target): number;
+  /** The value that the rollback sets if the previous one is not known. */
+  readonly fallback: number;
+  describeRollback(old: number, target: Target): string;
+}
 
-/** Restores the default rate at which a store may add or remove peers. The target is the store. */
-export const restoreAddPeerLimit = restoreStoreLimit('add-peer');
-export const restoreRemovePeerLimit = restoreStoreLimit('remove-peer');
-
-function restoreStoreLimit(limit: StoreLimitName): Action<TikvState> {
-  const set = (state: TikvState, target: Target, rate: number): HttpCall =>
-    buildPdMutation(
-      'POST',
-      `/store/${getPdStoreId(state, target) ?? 'unknown'}/limit`,
-      JSON.stringify({ type: limit, rate }),
+function defineReset({ name, describe, ...setting }: SchedulingSetting): Action<TikvState> {
+  const check = (state: TikvState, target: Target, wantsTooLow: boolean): CheckVerdict => {
+    const value = setting.read(state, target);
+    if (value === undefined) return no(`${target} is not a limit that Medic can restore`);
+    if (value === null) return unknown(`${setting.label(target)} is not known`);
+    return (setting.isTooLow(value) === wantsTooLow ? yes : no)(
+      `${setting.label(target)} is ${value}${setting.unit ?? ''}`,
     );
-  return {
-    name: `restore-${limit}-limit`,
-    describe: (target) => `reset the ${limit} limit of ${target} to ${DEFAULT_STORE_LIMIT} per minute`,
-    cures: ['scheduling-stopped', 'foreign-scheduler'],
-    precondition: (state, target) => checkStoreLimit(state, { target, limit }, isStoreLimitTooLow),
-    call: (target, state) => set(state, target, DEFAULT_STORE_LIMIT),
-    inverse: (state, target) => {
-      const old = getStoreLimit(state, target, limit) ?? DEFAULT_STORE_LIMIT;
-      return { kind: 'restore', describe: `set the limit back to ${old} per minute`, call: set(state, target, old) };
-    },
-    isDone: (state, target) => checkStoreLimit(state, { target, limit }, (rate) => !isStoreLimitTooLow(rate)),
-    timeoutMs: 15_000,
-    capacity: 'always',
   };
+  return defineAction({
+    name,
+    describe,
+    cures: ['scheduling-stopped', 'foreign-scheduler'],
+    precondition: (state, target) => check(state, target, true),
+    call: (target, state) => setting.write(state, target, setting.getDefault(target)),
+    inverse(state, target) {
+      const old = setting.read(state, target) ?? setting.fallback;
+      return {
+        kind: 'restore',
+        describe: setting.describeRollback(old, target),
+        call: setting.write(state, target, old),
+      };
+    },
+    isDone: (state, target) => check(state, target, false),
+    capacity: 'always',
+  });
 }
 
 const isLimit = (name: string): name is LimitName => Object.hasOwn(DEFAULT_SCHEDULE_LIMITS, name);
 
-const buildSetLimitCall = (name: string, value: number): HttpCall =>
-  buildPdMutation('POST', '/config/schedule', JSON.stringify({ [name]: value }));
+const buildStoreCall = (state: TikvState, store: Target, path: string, body: object): HttpCall =>
+  buildPdMutation('POST', `/store/${getPdStoreId(state, store) ?? 'unknown'}/${path}`, JSON.stringify(body));
 
-function checkLimit(state: TikvState, target: Target, predicate: (value: number) => boolean): CheckVerdict {
-  if (!isLimit(target)) return no(`${target} is not a limit that Medic can restore`);
-  const value = getScheduleLimit(state.health.scheduling, target);
-  if (value === null) return unknown(`the current value of ${target} is not known`);
-  return predicate(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
-}
+/** The target is the setting's name, such as `leader-schedule-limit`. */
+export const restoreLimit = defineReset({
+  name: 'restore-limit',
+  describe: (target) => `reset ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'the PD default'}`,
+  label: (target) => target,
+  read: (state, target) => (isLimit(target) ? getScheduleLimit(state.health.scheduling, target) : undefined),
+  write: (_, target, value) => buildPdMutation('POST', '/config/schedule', JSON.stringify({ [target]: value })),
+  isTooLow: (value) => value === 0,
+  getDefault: (target) => (isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 0),
+  fallback: 0,
+  describeRollback: (old, target) => `set ${target} to ${old}`,
+});
 
-interface StoreLimitTarget {
-  readonly target: Target;
-  readonly limit: StoreLimitName;
-}
+const defineStoreLimitReset = (limit: StoreLimitName) =>
+  defineReset({
+    name: `restore-${limit}-limit`,
+    describe: (store) => `reset the ${limit} limit of ${store} to ${DEFAULT_STORE_LIMIT} per minute`,
+    label: (store) => `the ${limit} limit of ${store}`,
+    unit: ' per minute',
+    read: (state, store) => getStoreLimit(state, store, limit),
+    write: (state, store, rate) => buildStoreCall(state, store, 'limit', { type: limit, rate }),
+    isTooLow: isStoreLimitTooLow,
+    getDefault: () => DEFAULT_STORE_LIMIT,
+    fallback: DEFAULT_STORE_LIMIT,
+    describeRollback: (old) => `set the limit back to ${old} per minute`,
+  });
 
-function checkStoreLimit(
-  state: TikvState,
-  { target, limit }: StoreLimitTarget,
-  predicate: (rate: number) => boolean,
-): CheckVerdict {
-  const rate = getStoreLimit(state, target, limit);
-  if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
-  const message = `the ${limit} limit of ${target} is ${rate} per minute`;
-  return predicate(rate) ? yes(message) : no(message);
-}
+export const restoreAddPeerLimit = defineStoreLimitReset('add-peer');
+export const restoreRemovePeerLimit = defineStoreLimitReset('remove-peer');
+
+export const restoreLeaderWeight = defineReset({
+  name: 'restore-leader-weight',
+  describe: (store) => `reset the leader weight of ${store} to ${DEFAULT_WEIGHT}`,
+  label: (store) => `the leader weight of ${store}`,
+  read: (state, store) => findPdStore(state, store)?.weights?.leader ?? null,
+  // PD requires both weights in one request.
+  write: (state, store, leader) =>
+    buildStoreCall(state, store, 'weight', {
+      leader,
+      region: findPdStore(state, store)?.weights?.region ?? DEFAULT_WEIGHT,
+    }),
+  isTooLow: (weight) => weight === 0,
+  getDefault: () => DEFAULT_WEIGHT,
+  fallback: 0,
+  describeRollback: (old) => `set the leader weight back to ${old}`,
+});

@@ -1,27 +1,16 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { negateVerdict } from '../../../src/domain/monitor/reading.js';
-import type { Action } from '../../../src/subject/action.js';
+import { type ChangeAction, getTargetItem, getTargetNode } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
-import { buildMoveCommand, getHoldingPath } from '../../shared/host-diagnostics/volume.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { getHostState, listStrayFiles } from '../state/volumes.js';
 import type { TikvState } from '../state.js';
-import { buildRootCall, getTargetItem, getTargetNode } from './on-host.js';
 
 /** Moves away a non-data file that is filling a node's disk. The target is the node name followed by the path. */
-export const moveFileAside: Action<TikvState> = {
+export const moveFileAside: ChangeAction<TikvState> = {
   name: 'move-file-aside',
-  describe: (target) => `move ${getTargetItem(target)} off the disk of ${getTargetNode(target)}`,
   cures: ['disk-full'],
   precondition: checkStrayFilePresent,
-  call: (target, state) =>
-    buildRootCall(state, target, buildMoveCommand(getTargetItem(target), getHoldingPath(getTargetItem(target)))),
-  inverse: (state, target) => ({
-    kind: 'restore',
-    describe: 'move the file back',
-    call: buildRootCall(state, target, buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target))),
-  }),
-  isDone: (state, target) => negateVerdict(checkStrayFilePresent(state, target)),
+  changes: [(target) => ({ kind: 'move', path: getTargetItem(target) })],
   timeoutMs: 300_000,
 };
 

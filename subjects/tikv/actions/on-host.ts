@@ -1,11 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
+import { getTargetNode } from '../../../src/subject/action.js';
 import type { TikvState } from '../state.js';
-
-/** Returns the node name at the start of a repair target, such as `tikv-1` in `tikv-1 /data/core.1`. */
-export const getTargetNode = (target: Target): Target => target.split(' ', 1)[0] ?? '';
-/** Returns the part of a target that follows the node name, such as `/data/core.1` in `tikv-1 /data/core.1`. */
-export const getTargetItem = (target: Target): string => target.slice(getTargetNode(target).length + 1);
 
 /**
  * Builds a call that runs the commands in order, as root, on the target's host. Skips `undefined` commands, which

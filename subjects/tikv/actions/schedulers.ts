@@ -1,6 +1,5 @@
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
-import { negateVerdict } from '../../../src/domain/monitor/reading.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildPdMutation } from '../services.js';
@@ -12,33 +11,26 @@ import type { TikvState } from '../state.js';
  * `evict-leader-scheduler-4`, removes only that store from an evict-leader or grant-leader scheduler. Removing the last
  * store also removes the scheduler.
  */
-export const removeScheduler: Action<TikvState> = {
+export const removeScheduler = defineAction<TikvState>({
   name: 'remove-scheduler',
   describe: (target) => `remove ${target} from PD`,
   cures: ['foreign-scheduler'],
   precondition: checkSchedulerPresent,
   call: (target) => buildPdMutation('DELETE', `/schedulers/${target}`),
   inverse: (_, target) => buildSchedulerRollback(target),
-  isDone: (state, target) => negateVerdict(checkSchedulerPresent(state, target)),
-  timeoutMs: 15_000,
   capacity: 'always',
-};
+});
 
 /** Resumes a paused scheduler before the pause expires. The target is the scheduler name, or `all`. */
-export const resumeScheduler: Action<TikvState> = {
+export const resumeScheduler = defineAction<TikvState>({
   name: 'resume-scheduler',
   describe: (target) => (target === 'all' ? 'resume all PD schedulers' : `resume ${target}`),
   cures: ['scheduling-stopped', 'foreign-scheduler'],
   precondition: isPaused,
   call: (target) => buildPdMutation('POST', `/schedulers/${target}`, '{"delay":0}'),
-  inverse: () => ({
-    kind: 'none',
-    why: 'the pause would have expired anyway; if you still need the pause, pause the scheduler again',
-  }),
-  isDone: (state, target) => negateVerdict(isPaused(state, target)),
-  timeoutMs: 15_000,
+  needsNoRollback: 'the pause would have expired anyway; if you still need the pause, pause the scheduler again',
   capacity: 'always',
-};
+});
 
 /**
  * Splits an evict-leader or grant-leader target into the scheduler name and store ID. Returns `null` for any other

@@ -51,6 +51,8 @@ const withExtraHostOutput = (shownOnHost: string): TikvState =>
 const hostQuery = (node: string) => buildHostStateQuery({ host: `host-of-${node}`, sudo: true }, PROGRAMS);
 const getAction = (name: string) => ACTIONS.find((action) => action.name === name)!;
 
+const listChanges = (action: string, target: string) => getAction(action).changes.map((build) => build(target));
+
 describe('a firewall rule', () => {
   const assessNode = (clusterState: TikvState, node = 'tikv-2') =>
     assessCandidates(clusterState, [{ call: hostQuery(node), exit: 0 }]);
@@ -244,9 +246,7 @@ describe('a full disk', () => {
   it('is repaired by moving a non-data file aside, which can be rolled back', () => {
     const [action, target] = ['move-file-aside', 'tikv-2 /data/core.4711'];
     expect(getRepair(full('/data/core.4711'))).toEqual([{ kind: 'action', action, target }]);
-    expect(getAction(action).call(target, full('/data/core.4711'))).toMatchObject({
-      command: 'sudo -n mv -n /data/core.4711 /var/tmp/core.4711',
-    });
+    expect(listChanges(action, target)).toEqual([{ kind: 'move', path: '/data/core.4711' }]);
   });
 });
 
@@ -263,13 +263,7 @@ describe('a setting that crashes a store at every start', () => {
     ] as const;
     expect(action.findEquivalentTarget?.(revert, 'tikv-2')).toBe(target);
     expect(action.precondition(looping, target)).toEqual({ verdict: 'yes', reason: `${FILE} sets LimitNOFILE=20` });
-    expect(action.call(target, looping)).toMatchObject({
-      command: `sudo -n mv -n ${FILE} /var/tmp/limits.conf && sudo -n systemctl daemon-reload && sudo -n systemctl start tikv-20160`,
-    });
-    expect(action.inverse(looping, target)).toMatchObject({
-      call: { command: `sudo -n mv -n /var/tmp/limits.conf ${FILE} && sudo -n systemctl daemon-reload` },
-    });
-    expect(action.isDone(withExtraHostOutput(''), target).verdict).toBe('yes');
+    expect(listChanges('put-back-setting', target)).toEqual([revert[0], { kind: 'control-unit', operation: 'start' }]);
   });
 
   it('is reverted only if it changed recently', () => {
