@@ -22,14 +22,15 @@ const ONE_SERVICE = '^subjects/(?!shared/)[^/]+/|^chaos/[^/]+/|^lab/';
 
 /** The files of a subject that hold its knowledge: checks, causes, repairs and rules. */
 const PURE_SUBJECT = [
-  '^src/subject/(protocol|health-check|action|diagnosis-rule|observer|settings|address|lift)\\.ts$',
-  '^src/subject/capabilities/',
+  '^src/subject/(action|address|candidate|contribution|definition|diagnosis|failure-mode|health-check|lift)\\.ts$',
+  '^src/subject/(members|observer|operations|queries|released|settings|sources)\\.ts$',
   '^src/util/statistics\\.ts$',
   '^src/checks/(outcome|health-checks)\\.ts$',
   '^subjects/shared/(verdicts/|initial-queries|(processes|host-diagnostics)/(?!observe))',
   '^subjects/[^/]+/(state|checks|causes|changes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
   '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',
-  '^subjects/[^/]+/(state|checks|causes|actions|rules)/',
+  '^subjects/[^/]+/(state|checks|causes|actions|rules|modes|diagnosis)/',
+  '^subjects/[^/]+/(symptoms|describe-response|condense-response)\\.ts$',
 ];
 
 const LAB_CLIENTS = [

@@ -94,6 +94,8 @@ export interface Assessment {
    * supported, the escalation lists every such candidate with this text.
    */
   readonly decidedBy?: string;
+  /** Set if the hypothesis is open because Medic has no access to the node's host. */
+  readonly lacksHostAccess?: true;
 }
 
 /** The facts available for assessing a candidate cause. */

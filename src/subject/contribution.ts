@@ -50,6 +50,8 @@ interface Refinements<P> {
   refineQueries?(queries: readonly Call[], ticket: TicketFacts<P>): readonly Call[];
   /** Returns hypotheses to take the place of those for the matched symptom, or `null` to leave them. */
   overrule?(inquiry: Inquiry<P>): readonly CandidateCause<P>[] | null;
+  /** Returns a hypothesis with this contribution's evidence weighed in, which can overturn the hypothesis's own. */
+  refineCandidate?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): CandidateCause<P>;
   /** Offers weaker evidence for a hypothesis, which is used only if its own evidence leaves it open. */
   findFallback?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): Fallback<P> | null;
 }

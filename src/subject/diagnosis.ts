@@ -76,7 +76,9 @@ function addCandidates<P>(found: readonly CandidateCause<P>[], inquiry: Inquiry<
   const added = found
     .filter(({ cause }) => !listed.has(formatCause(cause)))
     .map((one) => ({ advice: service.modes.find(({ id }) => id === one.cause.class)?.advice, ...one }));
-  return [...rivals, ...added.map((one) => addFallbacks(one, inquiry))];
+  const refine = (own: CandidateCause<P>) =>
+    service.contributions.reduce((candidate, one) => one.refineCandidate?.(candidate, inquiry) ?? candidate, own);
+  return [...rivals, ...added.map((one) => addFallbacks(refine(one), inquiry))];
 }
 
 function addFallbacks<P>(candidate: CandidateCause<P>, ticket: TicketFacts<P>): CandidateCause<P> {

@@ -1,25 +1,40 @@
 import type { CommandClassifier } from '../../src/policy/classifier.js';
-import { extendService, type ServiceDefinition } from '../../src/subject/definition.js';
-import { adaptSubject } from '../../src/subject/released.js';
+import { defineService, type ServiceDefinition } from '../../src/subject/definition.js';
+import { listSymptomQueries } from '../../src/subject/diagnosis.js';
 import { buildHostFaultClassifiers } from '../shared/host-diagnostics/classifiers.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
-import { ACTIONS } from './actions.js';
-import { CAUSES, UPSTREAM_CAUSES } from './causes.js';
+import { enableCompaction } from './actions/enable-compaction.js';
 import { TIKV_CHANGES } from './changes.js';
 import { buildHealthChecks, type ClientData } from './checks.js';
 import { TOOL_CLASSIFIERS } from './command-classifiers.js';
+import { condenseResponse } from './condense-response.js';
+import { createResponseDescriber } from './describe-response.js';
+import { weighHostMeasurements } from './diagnosis/host-measurements.js';
+import { findStatusPortFallback } from './diagnosis/without-host.js';
 import { HTTP_CLASSIFIERS } from './http-classifiers.js';
+import { cpuStarved } from './modes/cpu-starved.js';
+import { diskFull } from './modes/disk-full.js';
+import { diskSlow } from './modes/disk-slow.js';
+import { foreignScheduler } from './modes/foreign-scheduler.js';
+import { grpcPaused } from './modes/grpc-paused.js';
+import { HOSTS } from './modes/hosts.js';
+import { linkLoss } from './modes/link-loss.js';
+import { linkSlow } from './modes/link-slow.js';
+import { pdDataLost } from './modes/pd-data-lost.js';
+import { pdQuorumLost } from './modes/pd-quorum-lost.js';
+import { pdStale } from './modes/pd-stale.js';
+import { peerLinkLoss } from './modes/peer-link-loss.js';
+import { PROCESSES } from './modes/processes.js';
+import { schedulingStopped } from './modes/scheduling-stopped.js';
+import { storeOffline } from './modes/store-offline.js';
 import { createServicesManager, getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
-import { condenseResponse } from './rules/condense-response.js';
-import { createResponseDescriber } from './rules/describe-response.js';
-import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
-import { METRIC_SIGNALS } from './signals.js';
+import { buildPdMembersQuery, buildSchedulersQuery } from './services.js';
 import { summarizeClients } from './state/clients.js';
 import { DEFAULT_SETTINGS_CHECK } from './state/default-settings.js';
 import { listExpectations } from './state/expectations.js';
 import { getIdentityFacts } from './state/identity.js';
-import { getProcessStatus } from './state/lookup.js';
+import { findPdMember, getProcessStatus } from './state/lookup.js';
 import { describeTikvNodes } from './state/node-descriptions.js';
 import { listTikvNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
@@ -27,6 +42,7 @@ import { listMissingTikvSources } from './state/sources.js';
 import { STORAGE } from './state/storage.js';
 import { summarizeTikvState } from './state/summary.js';
 import type { TikvState } from './state.js';
+import { SYMPTOMS } from './symptoms.js';
 
 export interface FleetOptions {
   readonly name: string;
@@ -69,45 +85,78 @@ export interface TikvDeployment {
   readonly hostPrompt?: string;
 }
 
-/** Assembles the health checks, diagnosis rules and repairs for a TiKV cluster, including PD. */
+/** Lists everything that Medic knows about a TiKV cluster, including PD. */
 export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition<TikvState> {
   const { name, manager, clientData, hostClassifiers = [], hostPrompt } = deployment;
-  const adapted = adaptSubject<TikvState>({
-    name,
-    checks: buildHealthChecks(clientData),
-    causes: CAUSES,
-    upstream: UPSTREAM_CAUSES,
-    actions: ACTIONS,
-    ...TIKV_CHANGES,
-    commandClassifiers: [...hostClassifiers, ...manager.rows, ...TOOL_CLASSIFIERS],
-    httpClassifiers: HTTP_CLASSIFIERS,
-    rules: RULES,
-    rulesVersion: RULES_VERSION,
-    quorum: buildQuorumState,
-    identity: getIdentityFacts,
-    nodes: listTikvNodes,
-    processStatus: getProcessStatus,
-    describeNodes: describeTikvNodes,
-    getParameters: getPlaybookParameters,
-    checkAliases: ({ health }, target) =>
-      health.pd.some((member) => member.name === target)
-        ? [{ check: 'pd-members' }]
-        : [{ check: 'store-reachable' }, { check: 'store-has-space', keywords: ['space', 'full'] }],
-    // The prefixes of the alert rules that TiUP installs.
-    alertNames: /^(?:(?:[Tt]i(?:KV|kv|DB|db|Flash)|PD)(?![a-z])|pd_|NODE_|BLACKBOX_)/,
-    signals: METRIC_SIGNALS,
-    initialQueries: getInitialQueries,
-    expectations: listExpectations,
-    clients: summarizeClients,
-    defaultSettings: DEFAULT_SETTINGS_CHECK,
-    missingSources: listMissingTikvSources,
-    summary: summarizeTikvState,
-    describeResponse: createResponseDescriber(manager),
-    condenseResponse: condenseResponse,
-    exampleHostCommands: manager.listExampleQueries,
-    promptContext: hostPrompt ? `${PROMPT_CONTEXT}\n${hostPrompt}` : PROMPT_CONTEXT,
-  });
-  return extendService(adapted, { name: 'storage', storage: STORAGE });
+  return defineService<TikvState>(name, [
+    {
+      name: 'members',
+      quorum: buildQuorumState,
+      identity: getIdentityFacts,
+      nodes: listTikvNodes,
+      processStatus: getProcessStatus,
+      describeNodes: describeTikvNodes,
+      getParameters: getPlaybookParameters,
+      expectations: listExpectations,
+    },
+    {
+      name: 'sources',
+      summary: summarizeTikvState,
+      clients: summarizeClients,
+      defaultSettings: DEFAULT_SETTINGS_CHECK,
+      missingSources: listMissingTikvSources,
+      // The prefixes of the alert rules that TiUP installs.
+      alertNames: /^(?:(?:[Tt]i(?:KV|kv|DB|db|Flash)|PD)(?![a-z])|pd_|NODE_|BLACKBOX_)/,
+      storage: STORAGE,
+    },
+    {
+      name: 'queries',
+      commandClassifiers: [...hostClassifiers, ...manager.rows, ...TOOL_CLASSIFIERS],
+      httpClassifiers: HTTP_CLASSIFIERS,
+      describeResponse: createResponseDescriber(manager),
+      condenseResponse,
+      exampleHostCommands: manager.listExampleQueries,
+      checkAliases: (state, target) =>
+        findPdMember(state, target)
+          ? [{ check: 'pd-members' }]
+          : [{ check: 'store-reachable' }, { check: 'store-has-space', keywords: ['space', 'full'] }],
+      promptContext: hostPrompt ? `${PROMPT_CONTEXT}\n${hostPrompt}` : PROMPT_CONTEXT,
+    },
+    { name: 'operations', ...TIKV_CHANGES, actions: [enableCompaction] },
+    {
+      name: 'symptoms',
+      rulesVersion: 'tikv-rules-27',
+      checks: buildHealthChecks(clientData),
+      symptoms: SYMPTOMS,
+      initialQueries(ticket) {
+        const queries = listSymptomQueries(ticket);
+        return queries.length > 0 ? [...queries, buildPdMembersQuery(), buildSchedulersQuery()] : [];
+      },
+      refineCandidate: weighHostMeasurements,
+      findFallback: findStatusPortFallback,
+    },
+    HOSTS,
+    PROCESSES,
+    {
+      name: 'modes',
+      // A symptom's hypotheses are listed in this order.
+      modes: [
+        linkLoss,
+        storeOffline,
+        grpcPaused,
+        cpuStarved,
+        diskSlow,
+        linkSlow,
+        peerLinkLoss,
+        diskFull,
+        foreignScheduler,
+        schedulingStopped,
+        pdQuorumLost,
+        pdDataLost,
+        pdStale,
+      ],
+    },
+  ]);
 }
 
 const NO_HOSTS_PROMPT = `- Medic cannot query any host of this cluster, and does not read or write its keys. Process state can only be inferred

@@ -3,7 +3,6 @@ import { listUpstreamCauses } from '../../activities/capacity.js';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
-import { UPSTREAM_CAUSES } from '../../subjects/tikv/causes.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
 import { AT, healthy, justKilled } from '../subjects/tikv/states.js';
@@ -45,7 +44,7 @@ describe('the requirement to rule out upstream causes before a change', () => {
     ['moving replicas with operators', step(pd('POST', '/operators'), 'cluster')],
     ['removing a store', step(pd('DELETE', '/store/3'), 'tikv-2')],
   ])('applies to %s', (_, one) => {
-    expect(getUpstreamCauses(justKilled(), one)).toEqual(UPSTREAM_CAUSES);
+    expect(getUpstreamCauses(justKilled(), one)).toEqual(TIKV.upstream);
   });
 
   it.each<[string, Step]>([
@@ -60,9 +59,9 @@ describe('the requirement to rule out upstream causes before a change', () => {
 
   it('applies to a whole plan if it applies to any step', () => {
     const start = step(shell('labctl start tikv-2'), 'tikv-2', 'start-store');
-    expect(getUpstreamCauses(justKilled(), start, step(pd('POST', '/schedulers')))).toEqual(UPSTREAM_CAUSES);
+    expect(getUpstreamCauses(justKilled(), start, step(pd('POST', '/schedulers')))).toEqual(TIKV.upstream);
     expect(getUpstreamCauses(healthy(), step(shell('labctl stop tikv-2 && labctl start tikv-2')))).toEqual(
-      UPSTREAM_CAUSES,
+      TIKV.upstream,
     );
   });
 

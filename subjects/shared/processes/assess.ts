@@ -6,7 +6,7 @@ import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
 import { getProcessCondition, isFailingToStart, type ProcessCondition } from './condition.js';
 import { type Clue, quoteExitReason } from './exit-reason.js';
 import type { ProcessCommands, ProcessManager } from './manager.js';
-import { getReportedLog, getReportedStatus, type ReportedFact } from './reported.js';
+import { getReportedLog, getReportedStatus, type ReportedFact, unanswered } from './reported.js';
 import type { ProcessStatus } from './status.js';
 
 /** What a ticket knows about a node that is not serving. */
@@ -66,7 +66,7 @@ const describe = (node: Target, { description }: ProcessCondition): string => `t
 
 /** Assesses the hypothesis that the process exited unexpectedly and that starting it may help. */
 export function assessDead({ node, host, condition, doesAnswer, answerId }: NodeFacts): Assessment {
-  if (!condition) return open(0.4, host.why);
+  if (!condition) return unanswered(0.4, host);
   const message = describe(node, condition);
   if (isFailingToStart(condition)) return refuted(`restarting will not help: ${message}`, { against: [host.id] });
   if (condition.kind === 'restarting') return tooEarly(0.6, message, { for: [host.id] });
@@ -78,7 +78,7 @@ export function assessDead({ node, host, condition, doesAnswer, answerId }: Node
 
 /** Assesses the hypothesis that the process fails to start, or crashes soon after every start. */
 export function assessCrashLoop({ node, host, condition, quoteExit }: NodeFacts): Assessment {
-  if (!condition || !host.value) return open(0.2, host.why);
+  if (!condition || !host.value) return unanswered(0.2, host);
   const message = describe(node, condition);
   const { state, starts, finishedAt, startsAgain } = host.value;
   if (isFailingToStart(condition)) {
@@ -98,7 +98,7 @@ export function assessCrashLoop({ node, host, condition, quoteExit }: NodeFacts)
 
 /** Assesses the hypothesis that the process exists but is frozen. */
 export function assessFrozen({ node, host, condition, doesAnswer, answerId }: NodeFacts): Assessment {
-  if (!condition) return open(0.3, host.why);
+  if (!condition) return unanswered(0.3, host);
   const message = describe(node, condition);
   if (condition.kind === 'frozen') return supported(0.95, message, { for: [host.id, answerId] });
   if (condition.kind === 'starting') return tooEarly(0.4, message, { for: [host.id] });
@@ -110,7 +110,7 @@ export function assessFrozen({ node, host, condition, doesAnswer, answerId }: No
 /** Assesses the hypothesis that the process is running but unreachable. */
 export function assessUnreachable({ node, host, condition, doesAnswer, answerId }: NodeFacts): Assessment {
   if (doesAnswer) return refuted(`${node} responds to Medic`, { against: [answerId] });
-  if (!condition) return open(0.3, host.why);
+  if (!condition) return unanswered(0.3, host);
   const message = describe(node, condition);
   if (condition.kind === 'starting') return tooEarly(0.4, message, { for: [host.id] });
   if (condition.kind !== 'running') return refuted(message, { against: [host.id] });
@@ -119,7 +119,7 @@ export function assessUnreachable({ node, host, condition, doesAnswer, answerId 
 
 /** Assesses the hypothesis that the process was stopped deliberately. */
 export function assessStopped({ node, host, condition }: NodeFacts): Assessment {
-  if (!condition) return open(0.2, host.why);
+  if (!condition) return unanswered(0.2, host);
   const message = describe(node, condition);
   return condition.kind === 'stopped'
     ? supported(0.97, message, { for: [host.id] })

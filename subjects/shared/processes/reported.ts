@@ -1,6 +1,8 @@
+import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
-import type { Facts } from '../../../src/subject/candidate.js';
+import type { Assessment, Facts } from '../../../src/subject/candidate.js';
+import { open } from '../verdicts/assessment.js';
 import type { LogTail, ProcessManager, ProcessQueryResult } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
@@ -13,7 +15,15 @@ export interface ReportedFact<T> {
   readonly id: EvidenceId | null;
   /** Human-readable reason for a missing value. */
   readonly why: string;
+  /** True if Medic has no access to the host. */
+  readonly isUnavailable?: boolean;
 }
+
+/** Leaves a cause open because the host has not reported a fact. */
+export const unanswered = (confidence: number, { why, isUnavailable }: ReportedFact<unknown>): Assessment => ({
+  ...open(confidence, why),
+  ...(isUnavailable && { lacksHostAccess: true }),
+});
 
 /** Returns one node's process status as reported by its host. */
 export function getReportedStatus<P>(
@@ -71,5 +81,5 @@ function parseHostResponse<P>(
   if (isUsable) return { value, id, why: '' };
   const why =
     exit === 0 ? "the host's response could not be parsed" : `the host query failed (${failure ?? `exit ${exit}`})`;
-  return { value: null, id, why };
+  return { value: null, id, why, isUnavailable: isNotAvailable(failure) };
 }

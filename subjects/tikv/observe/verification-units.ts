@@ -1,7 +1,6 @@
 import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Service } from '../../shared/processes/manager.js';
-import type { CauseName } from '../causes.js';
 import type { TikvInventory } from '../inventory.js';
 
 /** The systemd units whose hosts are queried while a repair is verified. */
@@ -27,10 +26,10 @@ const COMPARISON_HOSTS_BY_CAUSE: Readonly<Record<string, number>> = {
   'packet-filter': 3,
   'slow-queue': 3,
   'link-flapping': 0,
-} satisfies Partial<Record<CauseName, number>>;
+} satisfies Partial<Record<string, number>>;
 
 /** Causes that originate in PD, whichever store they affect. */
-const PD_CAUSES: readonly string[] = ['pd-stale', 'foreign-scheduler', 'scheduling-stopped'] satisfies CauseName[];
+const PD_CAUSES: readonly string[] = ['pd-stale', 'foreign-scheduler', 'scheduling-stopped'] satisfies string[];
 
 /**
  * Selects the systemd units to poll while verifying a repair, because a cluster may have too many hosts to poll them

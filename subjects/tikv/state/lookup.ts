@@ -1,6 +1,6 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { memoize } from '../../../src/domain/memoize.js';
-import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import { type Gap, gap, getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
 import type { PdMember, Reachability, Store, TikvState } from '../state.js';
@@ -44,3 +44,9 @@ export const getAgeMs = ({ at }: TikvState, then: Instant): number => parseInsta
 
 const buildUnknownNodeGap = ({ at }: TikvState, node: Target): Gap =>
   gap(`${node} is not among the nodes that Medic knows`, { at, source: 'picture' });
+
+export const getProcessState = (state: TikvState, node: Target): ProcessStatus['state'] | undefined =>
+  getValueOrNull(getProcessStatus(state, node))?.state;
+
+export const isExitedOrPaused = (state: TikvState, node: Target): boolean =>
+  (getProcessState(state, node) ?? 'running') !== 'running';

@@ -1,3 +1,5 @@
+import type { Target } from '../../../src/domain/ids.js';
+import { getProcessCondition } from '../../shared/processes/condition.js';
 import type { PdMember, TikvState } from '../state.js';
 import { describeReachability } from './format.js';
 
@@ -20,3 +22,9 @@ export function describePdMember({ name, reach, quorum }: PdMember): string {
 
 /** Returns true if Medic has no check result for a PD member. A refused connection or a timeout counts as a result. */
 export const isUnchecked = ({ reach, quorum }: PdMember): boolean => !reach.known && !quorum.known;
+
+/** Lists the PD members that a start or a resume may bring back. Members that were stopped on purpose are excluded. */
+export const listRecoverableMembers = ({ health }: TikvState): readonly Target[] =>
+  health.pd.flatMap(({ name, witness }) =>
+    witness.known && ['frozen', 'dead', 'restarting'].includes(getProcessCondition(witness.value).kind) ? name : [],
+  );

@@ -1,6 +1,7 @@
+import type { Target } from '../../../src/domain/ids.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { PdLeadership, PdStore, Store, TikvState } from '../state.js';
-import { getAgeMs, getTimings, isResponding } from './lookup.js';
+import { findStore, getAgeMs, getTimings, isResponding } from './lookup.js';
 
 /** A store's status according to PD. It is `unknown` if PD has not had time to receive the store's heartbeat. */
 export type PdStoreView =
@@ -88,3 +89,34 @@ function explainFirstHeartbeatWait(state: TikvState, { startedAt }: PdStore): st
   if (sinceStart > 2 * getTimings(state).storeHeartbeatMs) return null;
   return `the store started ${formatPreciseAge(sinceStart)} ago and its first heartbeat is not due yet`;
 }
+
+export function getPdViewByName(state: TikvState, name: Target): PdStoreView {
+  const store = findStore(state, name);
+  return store
+    ? getPdStoreView(state, store)
+    : { kind: 'unknown', why: `${name} is not among the nodes that Medic knows` };
+}
+
+/** Returns the age of the last heartbeat, or `null` if it is unknown or older than `withinMs`. */
+export function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinMs: number): number | null {
+  const pdView = getPdViewByName(state, store);
+  if (pdView.kind !== 'listed' || pdView.silentMs === null) return null;
+  return pdView.silentMs <= withinMs ? pdView.silentMs : null;
+}
+
+export function countDisconnectedStores(state: TikvState) {
+  const silent = state.health.stores.flatMap((store) => {
+    const pdView = getPdStoreView(state, store);
+    return pdView.kind === 'listed' && ['Disconnected', 'Down'].includes(pdView.store.state)
+      ? [{ store, leaders: pdView.store.leaders }]
+      : [];
+  });
+  return {
+    silent: silent.length,
+    answering: silent.filter(({ store: { reach } }) => reach.known && isResponding(reach.value)).length,
+    leaders: silent.reduce((sum, { leaders }) => sum + leaders, 0),
+  };
+}
+
+export const knowsAllStores = (state: TikvState): boolean =>
+  state.health.stores.every((store) => getPdStoreView(state, store).kind !== 'unknown');

@@ -2,8 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { loadSubjectChecks } from '../../../app/config/checks.js';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
-import { ACTIONS } from '../../../subjects/tikv/actions.js';
-import { CAUSES } from '../../../subjects/tikv/causes.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { ClusterHealth, PdStore, Store, TikvState } from '../../../subjects/tikv/state.js';
 import { TIKV_TYPE } from '../../../subjects/tikv/type.js';
 import {
@@ -31,7 +30,7 @@ const pd = (method: 'POST' | 'DELETE', path: string, body?: string) => ({
   ...(body === undefined ? {} : { body }),
 });
 
-const startStore = ACTIONS.find(({ name }) => name === 'start-store')!;
+const startStore = TIKV.actions.find(({ name }) => name === 'start-store')!;
 const checkStartPrecondition = (state: TikvState) => startStore.precondition(state, 'tikv-2');
 
 describe('start-store', () => {
@@ -122,7 +121,7 @@ describe('start-store', () => {
 });
 
 describe('resume-process', () => {
-  const action = ACTIONS.find(({ name }) => name === 'resume-process')!;
+  const action = TIKV.actions.find(({ name }) => name === 'resume-process')!;
   const frozen = { witness: buildProcessStatus({ state: 'paused' }) };
 
   it('is allowed for a store or PD member that the host reports as paused, whether or not PD is readable', () => {
@@ -151,7 +150,7 @@ describe('resume-process', () => {
 });
 
 describe('start-pd-member', () => {
-  const action = ACTIONS.find(({ name }) => name === 'start-pd-member')!;
+  const action = TIKV.actions.find(({ name }) => name === 'start-pd-member')!;
   const gone = (changes: Parameters<typeof buildKilledStatus>[0] = {}) =>
     pdUnreadable(withPd(healthy(), 'pd-1', { witness: buildKilledStatus(changes) }));
 
@@ -186,7 +185,7 @@ describe('start-pd-member', () => {
 });
 
 describe('cancel-removal', () => {
-  const action = ACTIONS.find(({ name }) => name === 'cancel-removal')!;
+  const action = TIKV.actions.find(({ name }) => name === 'cancel-removal')!;
   const inState = (state: PdStore['state'], changes: Partial<Store> = {}) =>
     withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state }), ...changes });
 
@@ -222,7 +221,7 @@ describe('cancel-removal', () => {
 });
 
 describe('remove-scheduler', () => {
-  const action = ACTIONS.find(({ name }) => name === 'remove-scheduler')!;
+  const action = TIKV.actions.find(({ name }) => name === 'remove-scheduler')!;
   const held = withScheduling({
     schedulers: fact(['balance-leader-scheduler', 'evict-leader-scheduler', 'shuffle-region-scheduler']),
     held: fact({ 'evict-leader-scheduler': ['3'] }),
@@ -268,7 +267,7 @@ describe('remove-scheduler', () => {
 });
 
 describe('resume-scheduler', () => {
-  const action = ACTIONS.find(({ name }) => name === 'resume-scheduler')!;
+  const action = TIKV.actions.find(({ name }) => name === 'resume-scheduler')!;
   const paused = withScheduling({ paused: fact(['balance-leader-scheduler']) });
 
   it('resumes one paused scheduler or all of them', () => {
@@ -285,8 +284,8 @@ describe('resume-scheduler', () => {
 });
 
 describe('the actions that restore limits', () => {
-  const limit = ACTIONS.find(({ name }) => name === 'restore-limit')!;
-  const add = ACTIONS.find(({ name }) => name === 'restore-add-peer-limit')!;
+  const limit = TIKV.actions.find(({ name }) => name === 'restore-limit')!;
+  const add = TIKV.actions.find(({ name }) => name === 'restore-add-peer-limit')!;
   const tight = withScheduling({
     limits: limits({ leaders: 0, stores: { '3': { 'add-peer': 0.1, 'remove-peer': 20 } } }),
   });
@@ -310,7 +309,7 @@ describe('the actions that restore limits', () => {
     expect(limit.precondition(tight, 'region-schedule-limit').verdict).toBe('no');
     expect(limit.precondition(tight, 'max-replicas').verdict).toBe('no');
     expect(
-      ACTIONS.find(({ name }) => name === 'restore-remove-peer-limit')!.precondition(tight, 'tikv-2').verdict,
+      TIKV.actions.find(({ name }) => name === 'restore-remove-peer-limit')!.precondition(tight, 'tikv-2').verdict,
     ).toBe('no');
     expect(add.precondition(tight, 'tikv-1').verdict).toBe('unknown');
     expect(limit.precondition(pdUnreadable(), 'leader-schedule-limit').verdict).toBe('unknown');
@@ -325,7 +324,7 @@ describe('the actions that restore limits', () => {
 });
 
 describe('restore-leader-weight', () => {
-  const action = ACTIONS.find(({ name }) => name === 'restore-leader-weight')!;
+  const action = TIKV.actions.find(({ name }) => name === 'restore-leader-weight')!;
   const weightedState = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 2 } }) });
   const unknownWeightsState = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: undefined }) });
 
@@ -346,7 +345,7 @@ describe('restore-leader-weight', () => {
 });
 
 describe('enable-compaction', () => {
-  const action = ACTIONS.find(({ name }) => name === 'enable-compaction')!;
+  const action = TIKV.actions.find(({ name }) => name === 'enable-compaction')!;
   const result = {
     id: 'compaction-disabled',
     severity: 'medium',
@@ -380,14 +379,14 @@ describe('every action', () => {
   it('is pre-approved in the lab and within the scope of the on-call agent', async () => {
     const { policy } = await loadPolicy('policies/lab.yaml');
     const agent = await loadAgent('agents/on-call-triage.md');
-    const names = ACTIONS.map(({ name }) => name).sort();
+    const names = TIKV.actions.map(({ name }) => name).sort();
     expect(policy.preApproved.map(({ action }) => action)).toEqual(expect.arrayContaining(names));
     expect(agent.actions).toEqual(expect.arrayContaining(names));
   });
 
   it('repairs only causes from the fixed list, or shipped checks', async () => {
     const { checks } = await loadSubjectChecks({ type: TIKV_TYPE }, null);
-    const classes = [...CAUSES.map((cause) => cause.class), ...checks.map(({ id }) => id)];
-    for (const action of ACTIONS) expect(classes).toEqual(expect.arrayContaining([...action.cures]));
+    const classes = [...TIKV.modes.map((cause) => cause.id), ...checks.map(({ id }) => id)];
+    for (const action of TIKV.actions) expect(classes).toEqual(expect.arrayContaining([...action.cures]));
   });
 });

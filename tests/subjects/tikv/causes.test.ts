@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { CAUSES } from '../../../subjects/tikv/causes.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
   buildKilledStatus,
@@ -19,7 +19,7 @@ import {
 } from './states.js';
 
 function isGone(name: string, state: TikvState, target: string) {
-  return CAUSES.find((cause) => cause.class === name)!.isGone(state, target);
+  return TIKV.modes.find((cause) => cause.id === name)!.isGone(state, target);
 }
 
 /** Matches the causes that concern PD or scheduling rather than a single store. */
@@ -71,7 +71,7 @@ describe('the process-dead cause', () => {
 describe('the other causes', () => {
   it('are resolved in a healthy cluster', () => {
     const targets: Record<string, string> = { 'pd-stale': 'pd', 'pd-quorum-lost': 'pd', 'pd-member-dead': 'pd-1' };
-    for (const { class: name } of CAUSES)
+    for (const { id: name } of TIKV.modes)
       expect({ name, ...isGone(name, healthy(), targets[name] ?? 'tikv-2') }).toMatchObject({ name, verdict: 'yes' });
   });
 
@@ -91,7 +91,7 @@ describe('the other causes', () => {
   });
 
   it('are never verified as resolved for a target that is not in the cluster state', () => {
-    for (const { class: name } of CAUSES.filter((cause) => !PD_CAUSES.test(cause.class)))
+    for (const { id: name } of TIKV.modes.filter((cause) => !PD_CAUSES.test(cause.id)))
       expect(isGone(name, healthy(), 'tikv-9').verdict).toBe('unknown');
   });
 });

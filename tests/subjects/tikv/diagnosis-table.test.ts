@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { readRecording, SCENARIOS } from '../../../bench/recordings/states.js';
-import { CAUSES } from '../../../subjects/tikv/causes.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { buildDiagnosisRows, type Diagnosis, diagnoseScenario } from './recorded-diagnoses.js';
 import { listEvidenceOnlyTickets, listOpenedTickets } from './recorded-ticket.js';
 
@@ -56,6 +56,6 @@ describe('the documentation', () => {
 
   it('explains each cause in the fixed list', () => {
     const page = readFileSync(CAUSES_PAGE, 'utf8');
-    expect(CAUSES.map((cause) => cause.class).filter((name) => !page.includes(`| \`${name}\` |`))).toEqual([]);
+    expect(TIKV.modes.map((cause) => cause.id).filter((name) => !page.includes(`| \`${name}\` |`))).toEqual([]);
   });
 });

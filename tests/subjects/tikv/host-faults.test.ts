@@ -5,14 +5,12 @@ import {
   buildLinkResetsQuery,
   parseHostState,
 } from '../../../subjects/shared/host-diagnostics/state.js';
-import { ACTIONS } from '../../../subjects/tikv/actions.js';
-import { checkNoHostFault } from '../../../subjects/tikv/causes/trend-signals.js';
-import { CAUSES } from '../../../subjects/tikv/causes.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
+import { checkNoHostFault } from '../../../subjects/tikv/modes/hosts.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
-import { listStoreCandidates } from '../../../subjects/tikv/rules/store-candidates.js';
-import { RULES } from '../../../subjects/tikv/rules.js';
 import { summarizeTikvState } from '../../../subjects/tikv/state/summary.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { assessCandidates } from './rule-hypotheses.js';
 import { fact, healthy, pdStore, secondsAgo, withStore } from './states.js';
 
@@ -49,7 +47,7 @@ function buildDisconnectedState(state = hostState()): TikvState {
 const withExtraHostOutput = (shownOnHost: string): TikvState =>
   buildDisconnectedState(hostState({}, `${HOST_OUTPUT}\n${shownOnHost}`));
 const hostQuery = (node: string) => buildHostStateQuery({ host: `host-of-${node}`, sudo: true }, PROGRAMS);
-const getAction = (name: string) => ACTIONS.find((action) => action.name === name)!;
+const getAction = (name: string) => TIKV.actions.find((action) => action.name === name)!;
 
 const listChanges = (action: string, target: string) => getAction(action).changes.map((build) => build(target));
 
@@ -221,10 +219,9 @@ describe('a flapping link', () => {
 
   it('is resolved once it has stayed up longer than the longest interval between drops', () => {
     const isGone = (steadyS: number) =>
-      CAUSES.find((cause) => cause.class === 'link-flapping')!.isGone(
-        { ...healthy(), units: UNITS, hosts: withLinks([{ ...flapping, steadyS }]).hosts! },
-        'tikv-2',
-      );
+      TIKV.modes
+        .find((cause) => cause.id === 'link-flapping')!
+        .isGone({ ...healthy(), units: UNITS, hosts: withLinks([{ ...flapping, steadyS }]).hosts! }, 'tikv-2');
     expect(isGone(6).verdict).toBe('no');
     expect(isGone(30).verdict).toBe('yes');
   });
@@ -239,9 +236,7 @@ describe('a full disk', () => {
     return withStore(state, 'tikv-2', { pd: pdStore('3', { available: '1GiB' }) });
   };
   const getRepair = (state: TikvState) =>
-    RULES.find(({ name }) => name === 'full-disk')
-      ?.candidates('tikv-2', state)
-      .find(({ cause }) => cause.class === 'disk-full')?.repair?.steps;
+    listHypotheses(TIKV, 'full-disk', 'tikv-2', state).find(({ cause }) => cause.class === 'disk-full')?.repair?.steps;
 
   it('is repaired by moving a non-data file aside, which can be rolled back', () => {
     const [action, target] = ['move-file-aside', 'tikv-2 /data/core.4711'];
@@ -272,7 +267,9 @@ describe('a setting that crashes a store at every start', () => {
   });
 
   it('is not blamed just because it is recent', () => {
-    const [candidate] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
+    const [candidate] = listHypotheses(TIKV, 'store-trouble', 'tikv-2', looping).filter(
+      ({ cause }) => cause.class === 'crash-loop',
+    );
     expect(candidate).not.toHaveProperty('repair');
   });
 });

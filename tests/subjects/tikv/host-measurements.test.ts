@@ -5,7 +5,7 @@ import {
   type HostState,
   parseHostState,
 } from '../../../subjects/shared/host-diagnostics/state.js';
-import { CAUSES } from '../../../subjects/tikv/causes.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { assessCandidates } from './rule-hypotheses.js';
@@ -105,10 +105,10 @@ describe('host kernel measurements', () => {
 
   it('verify a repair only once network latency is low again', () => {
     const isGone = (ms: number) =>
-      CAUSES.find((cause) => cause.class === 'slow-queue')?.isGone(
-        withHostStates({ 'tikv-2': { roundTrips: { medianMs: ms, resending: 0, worst: [] } } }),
-        'tikv-2',
-      ).verdict;
+      TIKV.modes
+        .find((cause) => cause.id === 'slow-queue')
+        ?.isGone(withHostStates({ 'tikv-2': { roundTrips: { medianMs: ms, resending: 0, worst: [] } } }), 'tikv-2')
+        .verdict;
     expect([isGone(102), isGone(0.2)]).toEqual(['no', 'yes']);
   });
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { resolveAlertTarget } from '../../../subjects/tikv/checks/alerts.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
-import { RULES } from '../../../subjects/tikv/rules.js';
 import type { ClusterHealth, PdStore, TikvState } from '../../../subjects/tikv/state.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { fact, healthy, leadership, pdStore, REFUSED, RESPONDING, secondsAgo, withStore } from './states.js';
 
 /** Lists every violation that would open a ticket, as `invariant target: message`. */
@@ -93,8 +93,9 @@ describe('paused balance schedulers', () => {
   const paused = ['balance-hot-region-scheduler', 'balance-leader-scheduler', 'balance-region-scheduler'];
   const candidate = (names: readonly string[]) => {
     const state = withoutHostAccess(withScheduling({ paused: fact(names) }));
-    const rule = RULES.find(({ name }) => name === 'moved-leaders');
-    const found = rule?.candidates('cluster', state).find(({ cause }) => cause.class === 'scheduling-stopped');
+    const found = listHypotheses(TIKV, 'moved-leaders', 'cluster', state).find(
+      ({ cause }) => cause.class === 'scheduling-stopped',
+    );
     return { found, says: found?.assess({ state, stateId: 'e1', getResponse: () => null }) };
   };
 
@@ -115,7 +116,7 @@ describe('paused balance schedulers', () => {
 describe('a permanently lost store', () => {
   const DAY = 86_400;
   const about = (state: TikvState) =>
-    (RULES[0]?.candidates('tikv-3', state) ?? []).map((candidate) => ({
+    (listHypotheses(TIKV, 'store-trouble', 'tikv-3', state) ?? []).map((candidate) => ({
       cause: candidate.cause.class,
       cure: candidate.repair?.title,
       because: candidate.assess({ state, stateId: 'e1', getResponse: () => null }).because,
@@ -164,7 +165,7 @@ describe('stores that lose their heartbeats together', () => {
     expect(listTicketViolations(silent)).toEqual([
       'store-up cluster: PD is missing heartbeats from 3 stores at once, but 3 of those stores respond to Medic: the problem is PD itself or connectivity to PD',
     ]);
-    const [first] = RULES.find(({ name }) => name === 'together')?.candidates('cluster', silent) ?? [];
+    const [first] = listHypotheses(TIKV, 'together', 'cluster', silent) ?? [];
     expect(first?.assess({ state: silent, stateId: 'e1', getResponse: () => null })).toMatchObject({
       status: 'supported',
     });

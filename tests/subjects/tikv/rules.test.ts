@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
-import { RULES } from '../../../subjects/tikv/rules.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { buildStatusPortQuery, buildStoreQuery } from '../../../subjects/tikv/services.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import {
   assessCandidates,
   deadHostReply,
@@ -39,7 +40,7 @@ const violation = (checkName: string, target: string | null): Violation => ({
 });
 
 function findMatchingRule(...violations: readonly Violation[]): string | null {
-  for (const rule of RULES) {
+  for (const rule of TIKV.symptoms) {
     const target = rule.matches(violations);
     if (target !== null) return `${rule.name} ${target}`;
   }
@@ -47,8 +48,7 @@ function findMatchingRule(...violations: readonly Violation[]): string | null {
 }
 
 function listCandidateCauses(state: TikvState): string[] {
-  const symptoms = RULES.find(({ name }) => name === 'symptoms-only')!;
-  return symptoms.candidates('cluster', state).map(({ cause }) => formatCause(cause));
+  return listHypotheses(TIKV, 'symptoms-only', 'cluster', state).map(({ cause }) => formatCause(cause));
 }
 
 describe('rule selection', () => {
@@ -120,9 +120,9 @@ describe('a dead store', () => {
     ]);
     expect(found['process-dead/tikv-2']).toMatchObject({ status: 'refuted', against: ['e2'] });
     expect(found['stopped-by-request/tikv-2']).toMatchObject({ status: 'supported', for: ['e2'] });
-    const stopped = RULES[0]!
-      .candidates('tikv-2', healthy())
-      .find(({ cause }) => cause.class === 'stopped-by-request')!;
+    const stopped = listHypotheses(TIKV, 'store-trouble', 'tikv-2', healthy()).find(
+      ({ cause }) => cause.class === 'stopped-by-request',
+    )!;
     expect(stopped).toMatchObject({ outcome: { conclusion: 'expected' } });
     expect(stopped.repair).toBeUndefined();
   });
@@ -205,7 +205,7 @@ describe('a crash loop', () => {
   it('of PD members leaves the lost quorum to an operator, quoting their last log lines', () => {
     const looping = { witness: buildKilledStatus(again) };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', looping), 'pd-2', looping);
-    const [lost, ...rivals] = RULES.find(({ name }) => name === 'pd-trouble')!.candidates('pd', state);
+    const [lost, ...rivals] = listHypotheses(TIKV, 'pd-trouble', 'pd', state);
     expect(lost!.repair).toBeUndefined();
     expect(rivals).toEqual([]);
     const replies = ['pd-0', 'pd-2'].flatMap((name) => [
@@ -321,7 +321,7 @@ describe('a PD failure', () => {
       witness: buildKilledStatus(changes),
     });
   const getRepair = (state: TikvState) => {
-    const [lost] = RULES.find(({ name }) => name === 'pd-trouble')!.candidates('pd', state);
+    const [lost] = listHypotheses(TIKV, 'pd-trouble', 'pd', state);
     return lost?.repair?.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : ''));
   };
 

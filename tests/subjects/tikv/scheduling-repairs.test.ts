@@ -6,12 +6,10 @@ import { buildRollbackStep } from '../../../src/domain/ticket/undo.js';
 import { evaluatePlanPolicy, evaluateStepPolicy, type StepPolicyInput } from '../../../src/policy/evaluate.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
-import { ACTIONS } from '../../../subjects/tikv/actions.js';
-import { UPSTREAM_CAUSES } from '../../../subjects/tikv/causes.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
-import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildPdMembersQuery, buildStoresQuery } from '../../../subjects/tikv/services.js';
 import type { ClusterHealth, TikvState } from '../../../subjects/tikv/state.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { buildTikvPolicyInput } from './policy-input.js';
 import { assessCandidates, type Reply } from './rule-hypotheses.js';
 import {
@@ -36,7 +34,7 @@ const SCHEDULER_RULE: readonly [string, string] = ['moved-leaders', 'cluster'];
 
 /** Returns the repair that a rule has for a cause in this cluster state. */
 function getRepair(state: TikvState, cause: string, [rule, target] = SCHEDULER_RULE) {
-  const candidates = RULES.find(({ name }) => name === rule)!.candidates(target, state);
+  const candidates = listHypotheses(TIKV, rule, target, state);
   const candidate = candidates.find((one) => one.cause.class === cause)!;
   const drafts = candidate.repair?.steps ?? [];
   return {
@@ -124,7 +122,7 @@ describe('the upstream causes checked before a scheduler configuration change', 
   ];
   const upstream = (clusterState: TikvState, replies: readonly Reply[]) => {
     const found = assessCandidates(clusterState, replies, SCHEDULER_RULE);
-    return UPSTREAM_CAUSES.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
+    return TIKV.upstream.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
   };
 
   it('are each refuted by a query result', () => {
@@ -173,7 +171,7 @@ describe('the policy for these repairs', () => {
     const decisions = (await buildPolicyInputs(state, policy, { cause, rule })).flatMap((input) => {
       const { step } = input;
       if (step.inverse.kind !== 'restore') return [];
-      const action = ACTIONS.find(({ name }) => name === step.action)!;
+      const action = TIKV.actions.find(({ name }) => name === step.action)!;
       const back = {
         step: buildRollbackStep(step, step.inverse),
         phase: 'undoing' as const,
@@ -208,7 +206,7 @@ async function buildPolicyInputs(
   expect(repairPlan.steps.length).toBeGreaterThan(0);
   return repairPlan.steps.map((text) => {
     const [name, target = ''] = text.split(' ');
-    const action = ACTIONS.find((one) => one.name === name)!;
+    const action = TIKV.actions.find((one) => one.name === name)!;
     const step: Step = {
       describe: action.describe(target),
       action: action.name,

@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { RULES } from '../../../subjects/tikv/rules.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
 import type { ClusterHealth, ScoreRise, TikvState } from '../../../subjects/tikv/state.js';
+import { listHypotheses } from '../../support/diagnosis.js';
 import { assessCandidates, hostReply, PORT_OK_REPLY, type Reply } from './rule-hypotheses.js';
 import { fact, healthy, limits, NO_RESPONSE, pdStore, secondsAgo, withStore } from './states.js';
 
@@ -155,7 +156,9 @@ describe('a store that is being removed', () => {
       const state = withStore(healthy(), 'tikv-2', { pd });
       expect(listSupportedCauses(state)).toEqual(['store-offline/tikv-2']);
     }
-    const candidate = RULES[0]!.candidates('tikv-2', healthy()).find(({ cause }) => cause.class === 'store-offline')!;
+    const candidate = listHypotheses(TIKV, 'store-trouble', 'tikv-2', healthy()).find(
+      ({ cause }) => cause.class === 'store-offline',
+    )!;
     expect(candidate.repair).toBeUndefined();
   });
 });

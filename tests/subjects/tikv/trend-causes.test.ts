@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { CAUSES } from '../../../subjects/tikv/causes.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { ClientPort, ClusterHealth, ScoreRise, TikvState } from '../../../subjects/tikv/state.js';
 import {
   AT,
@@ -17,7 +17,7 @@ import {
 } from './states.js';
 
 const isGone = (name: string, state: TikvState, target: string) =>
-  CAUSES.find((cause) => cause.class === name)!.isGone(state, target).verdict;
+  TIKV.modes.find((cause) => cause.id === name)!.isGone(state, target).verdict;
 
 const buildScoreRise = (changes: Partial<ScoreRise>): ScoreRise => ({
   kind: 'network',

@@ -4,9 +4,10 @@ import type { PastProposal, ReasonerInput } from '../../../../src/domain/diagnos
 import { renderReasonerInput } from '../../../../src/reasoner/claude/input-text.js';
 import { decideNextStep } from '../../../../src/reasoner/rules/decide.js';
 import { discountEarlierCrashes } from '../../../../src/reasoner/rules/retry.js';
-import { RULES } from '../../../../subjects/tikv/rules.js';
+import { TIKV } from '../../../../subjects/tikv/lab.js';
 import { assessCandidates, deadHostReply, PORT_REFUSED_REPLY } from '../../../subjects/tikv/rule-hypotheses.js';
 import { justKilled, secondsAgo } from '../../../subjects/tikv/states.js';
+import { listHypotheses } from '../../../support/diagnosis.js';
 import { buildQueryEvidence, buildReasonerInput } from '../claude/fixtures.js';
 
 const CRASH = { starts: 2, startedAt: secondsAgo(40), finishedAt: secondsAgo(39), exitCode: 1, signal: null };
@@ -23,7 +24,7 @@ const retriedAt = (at: string) => ({ by: 'ana', note: 'fixed the typo', at, turn
 function decide(part: Partial<ReasonerInput>) {
   const state = justKilled();
   const assessed = assessCandidates(state, [deadHostReply(CRASH), PORT_REFUSED_REPLY]);
-  const candidates = RULES.find(({ name }) => name === 'store-trouble')!.candidates('tikv-2', state);
+  const candidates = listHypotheses(TIKV, 'store-trouble', 'tikv-2', state);
   const reasonerInput = buildReasonerInput({ evidence: [buildQueryEvidence(2)], ...part });
   const board = discountEarlierCrashes(
     candidates.map((candidate) => ({ candidate, assessment: assessed[formatCause(candidate.cause)]! })),

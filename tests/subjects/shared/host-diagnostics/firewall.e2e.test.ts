@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { classify } from '../../../../src/policy/classify.js';
-import { ACTIONS } from '../../../../subjects/tikv/actions.js';
-import { withHostFaultCandidates } from '../../../../subjects/tikv/rules/host-fault-candidates.js';
+import { TIKV } from '../../../../subjects/tikv/lab.js';
+import { HOSTS } from '../../../../subjects/tikv/modes/hosts.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
+import { listHypotheses } from '../../../support/diagnosis.js';
 import { EMPTY_SELF_SCOPE } from '../../../support/empty-self-scope.js';
 import { buildCommonFirewalls, iptables, nftables } from '../../../support/firewalls.js';
 import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../support/namespaces.js';
@@ -42,7 +43,8 @@ describeNamespaces('real firewalls and shapers', () => {
       stateId: 'e1',
       getResponse: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }),
     };
-    const assessments = withHostFaultCandidates('kv-1', clusterState, [rival]).map((candidate) => [
+    const own = listHypotheses({ ...TIKV, modes: HOSTS.modes }, 'store-failing', 'kv-1', clusterState);
+    const assessments = [...own, HOSTS.refineCandidate(rival, { state: clusterState })].map((candidate) => [
       candidate.cause.class,
       { ...candidate.assess(facts), cure: candidate.repair },
     ]);
@@ -59,7 +61,7 @@ describeNamespaces('real firewalls and shapers', () => {
   /** Runs a repair's steps, asserting that each is classified as reversible. Returns a rollback function. */
   function repair({ clusterState }, { cure }) {
     const steps = cure.steps.map(({ action: name, target }) => {
-      const action = ACTIONS.find((one) => one.name === name);
+      const action = TIKV.actions.find((one) => one.name === name);
       expect(action.precondition(clusterState, target).verdict).toBe('yes');
       return { call: action.call(target, clusterState), undo: action.inverse(clusterState, target).call };
     });
@@ -178,7 +180,7 @@ describeNamespaces('real firewalls and shapers', () => {
         clusterState,
         'packet-filter': { cure },
       } = await diagnose();
-      const action = ACTIONS.find(({ name }) => name === 'delete-filter-rule');
+      const action = TIKV.actions.find(({ name }) => name === 'delete-filter-rule');
       expect(action.requiresApproval(clusterState, cure.steps[0].target, 0) !== null).toBe(needsApproval);
     },
   );

@@ -1,11 +1,11 @@
-import type { Call } from '../../../src/domain/diagnosis/query.js';
-import type { Target } from '../../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
-import { parseIptables } from '../../shared/host-diagnostics/firewall/iptables.js';
-import { LIST_NFT, parseNftables } from '../../shared/host-diagnostics/firewall/nftables.js';
-import { isDropRule, listRules, type Ruleset } from '../../shared/host-diagnostics/firewall/ruleset.js';
-import type { ProcessManager } from '../../shared/processes/manager.js';
-import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
+import type { Target } from '../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { parseIptables } from '../shared/host-diagnostics/firewall/iptables.js';
+import { LIST_NFT, parseNftables } from '../shared/host-diagnostics/firewall/nftables.js';
+import { isDropRule, listRules, type Ruleset } from '../shared/host-diagnostics/firewall/ruleset.js';
+import type { ProcessManager } from '../shared/processes/manager.js';
+import { describeProcessStatus, type ProcessStatus } from '../shared/processes/status.js';
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { NOT_AVAILABLE } from '../../../../src/domain/diagnosis/evidence.js';
 import { evidenceId } from '../../../../src/domain/ids.js';
-import { getStatusPortReport, type TikvFacts } from '../../../../subjects/tikv/rules/responses.js';
+import { getStatusPortReport, type TikvFacts } from '../../../../subjects/tikv/diagnosis/facts.js';
 import { evidence } from '../../../workflows/ticket-double.js';
 
 function report(failure: string) {

@@ -1,4 +1,4 @@
-import type { Call } from '../../../src/domain/diagnosis/query.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
 
 /**
  * Shortens the response to a query. Returns `null` if the response has no shorter form.

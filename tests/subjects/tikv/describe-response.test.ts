@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Call } from '../../../../src/domain/diagnosis/query.js';
-import { TIKV } from '../../../../subjects/tikv/lab.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 
 const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
 const pd = (path: string): Call => ({ kind: 'http', api: 'pd', method: 'GET', path });

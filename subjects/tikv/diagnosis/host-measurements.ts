@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
+import type { TicketFacts } from '../../../src/subject/contribution.js';
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
-import type { CauseName } from '../causes.js';
-import { getProcessStatus } from '../state/lookup.js';
+import { findStore, getProcessStatus } from '../state/lookup.js';
 import {
   type CpuPressure,
   describeCpuPressure,
@@ -12,31 +12,20 @@ import {
   listBrokenLinks,
 } from '../state/round-trips.js';
 import type { TikvState } from '../state.js';
-import type { TikvFacts } from './responses.js';
+import type { TikvFacts } from './facts.js';
+import { CAUSES_WHILE_LISTENING } from './without-host.js';
 
 type TikvCandidate = CandidateCause<TikvState>;
-
-/** Causes that all make a store slow or unresponsive while its process is running. */
-const LOOKALIKE_CAUSES: readonly CauseName[] = [
-  'process-frozen',
-  'link-loss',
-  'peer-link-loss',
-  'link-slow',
-  'cpu-starved',
-  'disk-slow',
-  'grpc-paused',
-];
 
 /**
  * Uses the hosts' kernel metrics to distinguish causes that look alike from outside the host. The metrics show CPU wait
  * and delayed, lost or blocked packets. If they are unavailable, each candidate keeps its original assessment.
  */
-export const withHostMeasurements = (store: Target, candidates: readonly TikvCandidate[]): readonly TikvCandidate[] =>
-  candidates.map((candidate) =>
-    LOOKALIKE_CAUSES.some((name) => name === candidate.cause.class)
-      ? { ...candidate, assess: (facts) => assessByHosts({ facts, store, candidate }) }
-      : candidate,
-  );
+export function weighHostMeasurements(candidate: TikvCandidate, { state }: TicketFacts<TikvState>): TikvCandidate {
+  const { class: id, target: store } = candidate.cause;
+  if (!CAUSES_WHILE_LISTENING.includes(id) || !findStore(state, store)) return candidate;
+  return { ...candidate, assess: (facts) => assessByHosts({ facts, store, candidate }) };
+}
 
 interface AssessmentInput {
   readonly facts: TikvFacts;
@@ -58,7 +47,7 @@ function assessByHosts({ facts, store, candidate }: AssessmentInput): Assessment
 }
 
 interface HostDiagnosis {
-  readonly cause: CauseName;
+  readonly cause: string;
   readonly because: string;
 }
 

@@ -1,14 +1,13 @@
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
-import type { ReportedFact } from '../../shared/processes/reported.js';
+import { getReportedStatuses, type ReportedFact, unanswered } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
-import type { CauseName } from '../causes.js';
 import { getProcessManager } from '../processes.js';
 import { buildStoresQuery } from '../services.js';
 import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
 import type { TikvState } from '../state.js';
-import type { TikvFacts } from './responses.js';
-import { getEvidenceId, getSingleHostReport } from './responses.js';
+import { getEvidenceId, type TikvFacts } from './facts.js';
 
 /**
  * Lists the store failures that could be behind uneven or missing leaders and replicas. They are checked before PD's
@@ -18,7 +17,7 @@ import { getEvidenceId, getSingleHostReport } from './responses.js';
 export function listUpstreamCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
   const host = buildSingleHostQuery(state);
   const queries = [...(host ? [host] : []), buildStoresQuery()];
-  const candidate = (name: CauseName, claim: string, assess: (facts: TikvFacts) => Assessment) => ({
+  const candidate = (name: string, claim: string, assess: (facts: TikvFacts) => Assessment) => ({
     cause: { class: name, target: 'cluster' },
     claim,
     queries,
@@ -38,8 +37,8 @@ function buildSingleHostQuery(state: TikvState) {
 
 function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Assessment {
   const host = buildSingleHostQuery(facts.state);
-  const hosts = host ? getSingleHostReport(facts, host) : getStatusesFromState(facts);
-  if (!hosts.value) return assessByHeartbeats(facts) ?? open(0.2, hosts.why);
+  const hosts = host ? getReportedStatuses(facts, getProcessManager(facts.state), host) : getStatusesFromState(facts);
+  if (!hosts.value) return assessByHeartbeats(facts) ?? unanswered(0.2, hosts);
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
   if (hit.length === 0)
     return refuted(`none of the ${hosts.value.size} nodes has the process status "${wrong}"`, {
@@ -54,7 +53,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
 function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<ReadonlyMap<string, ProcessStatus>> {
   const nodes = [...state.health.pd, ...state.health.stores];
   const hidden = nodes.map(({ witness }) => witness).find(({ known }) => !known);
-  if (hidden && !hidden.known) return { value: null, id, why: hidden.reason };
+  if (hidden && !hidden.known) return { value: null, id, why: hidden.reason, isUnavailable: isUnavailable(hidden) };
   const known = nodes.flatMap(({ name, witness }) => (witness.known ? [[name, witness.value] as const] : []));
   return { value: new Map(known), id, why: '' };
 }

@@ -1,21 +1,49 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
-import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
+import { allOf, ifAvailable, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { describeClusterIdChange } from '../state/cluster-id.js';
 import { describeReachability } from '../state/format.js';
-import {
-  findPdMember,
-  findStore,
-  getProcessStatus,
-  getReachability,
-  getTimings,
-  isResponding,
-} from '../state/lookup.js';
+import { findPdMember, findStore, getProcessStatus, getReachability, isResponding } from '../state/lookup.js';
 import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from '../state/pd-quorum.js';
-import { explainNewPdLeader, getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import { getNetworkProblems, getSlowScoreRise, getStoreLatency } from '../state/trends.js';
 import type { TikvState } from '../state.js';
+
+/* Building blocks for `isGone`. A cause is gone only when PD and every port and host that Medic can access agree. */
+
+export function checkStoreServing(state: TikvState, store: Target): CheckVerdict {
+  return allOf(...checkRunningAndResponding(state, store), checkPdReportsUp(state, store));
+}
+
+export function checkPdMemberServing(state: TikvState, member: Target): CheckVerdict {
+  return allOf(...checkRunningAndResponding(state, member), checkMemberInQuorum(state, member));
+}
+
+export function checkNodeServing(state: TikvState, node: Target): CheckVerdict {
+  return findPdMember(state, node) ? checkPdMemberServing(state, node) : checkStoreServing(state, node);
+}
+
+export function checkStoreNotSlow(state: TikvState, store: Target): CheckVerdict {
+  return allOf(
+    checkStoreServing(state, store),
+    checkSlowScoreNormal(state, store),
+    ...ifAvailable(state.health.probe, checkStoreLatency(state, store)),
+  );
+}
+
+const checkRunningAndResponding = (state: TikvState, node: Target): readonly CheckVerdict[] => [
+  ...ifAvailable(getProcessStatus(state, node), checkHostReportsRunning(state, node)),
+  ...ifAvailable(getReachability(state, node), checkPortResponds(state, node)),
+];
+
+/** Without access to every PD host, the quorum that PD itself reports is enough. */
+export const checkPdHealthy = (state: TikvState): CheckVerdict =>
+  state.health.pd.some(({ witness }) => isUnavailable(witness))
+    ? checkPdServing(state)
+    : allOf(checkPdServing(state), checkPdMajorityRunning(state));
 
 /** Checks that the host reports the process as running, not exited or frozen. */
 export function checkHostReportsRunning(state: TikvState, node: Target): CheckVerdict {
@@ -26,7 +54,7 @@ export function checkHostReportsRunning(state: TikvState, node: Target): CheckVe
 }
 
 /** Checks that the node's port responds to Medic's own client. */
-export function checkPortResponds(state: TikvState, node: Target): CheckVerdict {
+function checkPortResponds(state: TikvState, node: Target): CheckVerdict {
   const reach = getReachability(state, node);
   if (!reach.known) return unknown(`Medic did not check ${node}: ${reach.reason}`);
   return isResponding(reach.value)
@@ -47,17 +75,6 @@ export function checkPdReportsUp(state: TikvState, name: Target): CheckVerdict {
   return isUpWithFreshHeartbeat(state, pdView) ? yes(message) : no(message);
 }
 
-/** Checks that the store's last heartbeat in PD is newer than the start of its current process. */
-export function checkHeartbeatSinceStart(state: TikvState, name: Target): CheckVerdict {
-  const store = findStore(state, name);
-  if (!store?.pd.known || !store.witness.known)
-    return unknown(`the start time or last heartbeat of ${name} is not known`);
-  const heartbeat = store.pd.value?.lastHeartbeat ?? null;
-  const isNewer = heartbeat !== null && heartbeat > store.witness.value.startedAt;
-  const message = `heartbeat from the process that started at ${store.witness.value.startedAt}`;
-  return isNewer ? yes(`PD has received a ${message}`) : no(`PD has not yet received a ${message}`);
-}
-
 /** Checks that a majority of PD members report a quorum and that the PD leader can be read. */
 export function checkPdServing(state: TikvState): CheckVerdict {
   const changed = describeClusterIdChange(state);
@@ -74,7 +91,7 @@ export function checkPdServing(state: TikvState): CheckVerdict {
 }
 
 /** Checks that the hosts report enough running PD processes for a quorum. */
-export function checkPdMajorityRunning(state: TikvState): CheckVerdict {
+function checkPdMajorityRunning(state: TikvState): CheckVerdict {
   const { voters, need } = getPdMajority(state);
   const verdicts = voters.map((voter) => checkHostReportsRunning(state, voter).verdict);
   const count = verdicts.filter((verdict) => verdict === 'yes').length;
@@ -87,7 +104,7 @@ export function checkPdMajorityRunning(state: TikvState): CheckVerdict {
 }
 
 /** Checks that this PD member responds and that its etcd reports a quorum. */
-export function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdict {
+function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdict {
   const member = findPdMember(state, name);
   if (!member) return unknown(`${name} is not among the PD members that Medic observed`);
   const message = describePdMember(member);
@@ -95,10 +112,32 @@ export function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdic
   return member.quorum.known && member.quorum.value.healthy ? yes(message) : no(message);
 }
 
-/** Checks that the PD leader has led long enough to have received a heartbeat from every store. */
-export function checkLeaderKnowsStores(state: TikvState): CheckVerdict {
-  const newLeaderReason = explainNewPdLeader(state, getTimings(state).disconnectedMs);
-  return newLeaderReason === null
-    ? yes('the PD leader has been in place long enough to receive heartbeats from all stores')
-    : unknown(newLeaderReason);
+/** Checks that no network slow score between this store and another is elevated. */
+export function checkNetworkHealthy(state: TikvState, store: Target): CheckVerdict {
+  const networkProblems = getNetworkProblems(state, store);
+  if (!networkProblems.known)
+    return unknown(`the network slow scores of ${store} are unavailable: ${networkProblems.reason}`);
+  const others = [...networkProblems.value.with].join(', ');
+  return others === ''
+    ? yes(`no network slow score of ${store} is elevated`)
+    : no(`network slow scores between ${store} and ${others} are elevated`);
+}
+
+/** Checks that this store's `slow_score` in PD is not elevated. */
+function checkSlowScoreNormal(state: TikvState, store: Target): CheckVerdict {
+  const scoreRise = getSlowScoreRise(state, store);
+  if (!scoreRise.known) return unknown(`the slow_score of ${store} is unavailable: ${scoreRise.reason}`);
+  return scoreRise.value
+    ? no(`slow_score of ${store} is elevated at ${scoreRise.value.to}`)
+    : yes(`slow_score of ${store} has not risen`);
+}
+
+/** Checks that the store is not slower than the others. A store that serves no regions is not compared and passes. */
+export function checkStoreLatency(state: TikvState, store: Target): CheckVerdict {
+  if (!state.health.probe.known) return unknown(`the client probe has no result: ${state.health.probe.reason}`);
+  const service = getStoreLatency(state, store);
+  if (!service?.isSlow) return yes(`${store} is no slower than the other stores`);
+  return no(
+    `${store} serves requests in ${Math.round(service.p50Ms)} ms, the other stores in ${Math.round(service.othersMs)} ms`,
+  );
 }

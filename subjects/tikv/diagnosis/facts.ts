@@ -1,21 +1,16 @@
 import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
-import type { Call, ShellCall } from '../../../src/domain/diagnosis/query.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Facts } from '../../../src/subject/candidate.js';
 import { gatherNodeFacts, type NodeFacts } from '../../shared/processes/assess.js';
-import type { LogTail } from '../../shared/processes/manager.js';
-import {
-  getReportedLog,
-  getReportedStatus,
-  getReportedStatuses,
-  type ReportedFact,
-} from '../../shared/processes/reported.js';
-import type { ProcessStatus } from '../../shared/processes/status.js';
+import { getReportedStatus, type ReportedFact } from '../../shared/processes/reported.js';
+import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { getProcessCommands, getProcessManager } from '../processes.js';
-import { buildStatusPortQuery } from '../services.js';
+import { buildStatusPortQuery, buildStoreQuery, getPdStoreId } from '../services.js';
 import { parseReachability } from '../state/format.js';
-import { findPdMember, findStore, isResponding } from '../state/lookup.js';
+import { findPdMember, findStore, getAgeMs, getTimings, isResponding } from '../state/lookup.js';
 import type { Reachability, TikvState } from '../state.js';
 
 export type TikvFacts = Facts<TikvState>;
@@ -39,17 +34,6 @@ export function getNodeFacts(facts: TikvFacts, node: Target): NodeFacts {
   });
 }
 
-/** Returns the process statuses of all nodes, as reported by the single host that runs them. */
-export const getSingleHostReport = (
-  facts: TikvFacts,
-  question: ShellCall,
-): ReportedFact<ReadonlyMap<Target, ProcessStatus>> =>
-  getReportedStatuses(facts, getProcessManager(facts.state), question);
-
-/** Returns the tail of a node's log. */
-const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogTail> =>
-  getReportedLog(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).log);
-
 /** Returns the result of the query to a node's status port. */
 export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {
   const answer = facts.getResponse(buildStatusPortQuery(node));
@@ -62,23 +46,37 @@ export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFac
 }
 
 /**
- * Checks whether the log ends without a shutdown message. This is only supporting evidence, because a log shows only
- * what the process chose to write.
- */
-export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<'ends abruptly' | 'logs a shutdown'> {
-  const { value, id } = getNodeLog(facts, node);
-  if (!value || value.lines.length === 0) return { value: null, id: null, why: 'no log is available' };
-  const hasShutdownMessage = value.lines.some((line) =>
-    /\b(SIGTERM|SIGINT|shutting down|stopped gracefully|exiting)\b/i.test(line),
-  );
-  return { value: hasShutdownMessage ? 'logs a shutdown' : 'ends abruptly', id, why: '' };
-}
-
-/**
  * Returns the ID under which a query's response is stored, so that a diagnosis can cite it as evidence. Returns `null`
  * if the query did not succeed.
  */
 export function getEvidenceId(facts: TikvFacts, call: Call): EvidenceId | null {
   const answer = facts.getResponse(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
+}
+
+/** Returns the evidence IDs of the cluster state and of the responses to `calls`. */
+export const citeResponses = (facts: TikvFacts, ...calls: readonly Call[]) => [
+  facts.stateId,
+  ...calls.map((call) => getEvidenceId(facts, call)),
+];
+
+/** Asks a store's host, its status port and PD about it. */
+export const listStoreQueries = (state: TikvState, store: Target): readonly Call[] => [
+  getProcessCommands(state, store).status,
+  buildStatusPortQuery(store),
+  buildStoreQuery(getPdStoreId(state, store)),
+];
+
+export const describeHostStatus = (store: Target, processStatus: ProcessStatus): string =>
+  `the host shows ${store} ${describeProcessStatus(processStatus)}`;
+
+/**
+ * Checks whether the process is in its start-up grace period, or even started after the cluster state was collected.
+ */
+export function isInStartupGrace(state: TikvState, { startedAt }: ProcessStatus): boolean {
+  return getAgeMs(state, startedAt) <= 2 * getTimings(state).storeHeartbeatMs;
+}
+
+export function describeStartupGrace(state: TikvState, store: Target, { startedAt }: ProcessStatus): string {
+  return `${store} started ${formatPreciseAge(getAgeMs(state, startedAt))} ago and its first heartbeat is not due yet`;
 }

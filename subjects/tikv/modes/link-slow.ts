@@ -1,0 +1,84 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment } from '../../../src/subject/candidate.js';
+import type { FailureMode } from '../../../src/subject/failure-mode.js';
+import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
+import { allOf, ifAvailable } from '../../shared/verdicts/verdict.js';
+import { checkNetworkHealthy, checkStoreLatency, checkStoreServing } from '../diagnosis/recovery.js';
+import {
+  assessUnexplained,
+  describeNetworkScores,
+  describeSlowScoreRise,
+  diagnoseSlowness,
+  HOST_NETWORK_HINT,
+  isRiseRecent,
+  type SlownessFacts,
+} from '../diagnosis/slowness.js';
+import { findStore } from '../state/lookup.js';
+import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import { getLeaderLoss } from '../state/trends.js';
+import type { TikvState } from '../state.js';
+
+export const linkSlow: FailureMode<TikvState> = {
+  id: 'link-slow',
+  title: "all of a store's links are slow, lossy or short of bandwidth, but still up",
+  advice: "Measure latency and packet loss from the store's host, and check its interface for errors and saturation.",
+  explains: ['store-degraded'],
+  diagnose: (inquiry) =>
+    diagnoseSlowness(inquiry, `all links of ${inquiry.target} are slow, lossy or short of bandwidth`, assessLinks),
+  isGone: (state, store) =>
+    allOf(
+      checkStoreServing(state, store),
+      checkNetworkHealthy(state, store),
+      ...ifAvailable(state.health.probe, checkStoreLatency(state, store)),
+    ),
+};
+
+/**
+ * Assesses whether all of a store's links are slow but none is cut. Such a store keeps its leaders, because Raft
+ * heartbeats still get through.
+ */
+function assessLinks(slowness: SlownessFacts): Assessment {
+  const { facts, slow, network, store, all } = slowness;
+  if (slow)
+    return refuted(`${describeSlowScoreRise(slow)}, which a network problem would not explain`, { against: all });
+  if (!hasFreshHeartbeat(facts.state, store))
+    return refuted(`PD is not receiving heartbeats from ${store}`, { against: [facts.stateId] });
+  const loss = getLeaderLoss(facts.state, store);
+  const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.recent]);
+  if (reporters.size > 1 && network.about.length > 0) {
+    if (!hasHeartbeatSinceRise(slowness))
+      return tooEarly(0.4, `${store} has sent no heartbeat since other stores reported it as slow`);
+    if (loss?.known && loss.value.isLoss)
+      return refuted(`${store} lost its leaders, which a slow link would not explain`, { against: all });
+    if (network.isSlow)
+      return supported(
+        0.8,
+        `${describeNetworkScores(network)}, but the store's heartbeats still arrive and it keeps its leaders`,
+        {
+          for: all,
+        },
+      );
+  }
+  if (network.with.size > 0 && isRiseRecent(slowness))
+    return tooEarly(0.4, 'waiting to see whether other stores also report slow links');
+  if (network.with.size > 0)
+    return refuted(`only the link between ${[...network.with].join(', ')} and ${store} is slow`, { against: all });
+  const message = `no store reports ${store} as slow, and it is no slower than the others`;
+  return assessUnexplained(slowness, HOST_NETWORK_HINT) ?? refuted(message, { against: all });
+}
+
+/**
+ * Checks whether PD has received a heartbeat from the store since other stores began reporting it as slow. If so, the
+ * store is not cut off from the network.
+ */
+function hasHeartbeatSinceRise({ facts, store, network }: SlownessFacts): boolean {
+  const pd = findStore(facts.state, store)?.pd;
+  const heartbeat = pd?.known ? (pd.value?.lastHeartbeat ?? null) : null;
+  const first = network.about.map(({ since }) => since).sort()[0];
+  return heartbeat !== null && first !== undefined && heartbeat > first;
+}
+
+function hasFreshHeartbeat(state: TikvState, name: Target): boolean {
+  const store = findStore(state, name);
+  return store !== null && isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
+}

@@ -1,0 +1,81 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment, Facts, RepairPlan } from '../../../src/subject/candidate.js';
+import type { FailureMode } from '../../../src/subject/failure-mode.js';
+import { isFailingToStart } from '../../shared/processes/condition.js';
+import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
+import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
+import { getHostReport, getNodeFacts } from '../diagnosis/facts.js';
+import { checkPdHealthy } from '../diagnosis/recovery.js';
+import { getProcessCommands } from '../processes.js';
+import { buildEtcdHealthQuery } from '../services.js';
+import { getProcessState } from '../state/lookup.js';
+import { describePdMember, getPdMajority, listMembersInQuorum, listRecoverableMembers } from '../state/pd-quorum.js';
+import type { TikvState } from '../state.js';
+
+export const pdQuorumLost: FailureMode<TikvState> = {
+  id: 'pd-quorum-lost',
+  title: 'a majority of PD members are down',
+  advice:
+    'Start the PD members that are down, with their data. Use `pd-recover` only if the data of most members is gone for good.',
+  explains: ['pd-group-failing'],
+  diagnose({ state }) {
+    const members = state.health.pd.map(({ name }) => name);
+    return {
+      claim: 'a majority of PD members are down',
+      queries: [
+        ...members.map((name) => getProcessCommands(state, name).status),
+        ...members.map((name) =>
+          getProcessState(state, name) === 'exited' ? getProcessCommands(state, name).log : buildEtcdHealthQuery(name),
+        ),
+      ],
+      assess: (facts) => assessQuorum(facts, members),
+      repair: planRepair(state),
+    };
+  },
+  isGone: checkPdHealthy,
+};
+
+function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Assessment {
+  const { voters, need } = getPdMajority(facts.state);
+  const inQuorum = listMembersInQuorum(facts.state).length;
+  const seen = facts.state.health.pd.map(describePdMember).join(', ');
+  if (inQuorum >= need)
+    return refuted(`${inQuorum} of ${voters.length} PD members report a quorum`, { against: [facts.stateId] });
+  const hosts = members.map((member) => ({ member, host: getHostReport(facts, member) }));
+  const gone = hosts.filter(({ host }) => host.value && host.value.state !== 'running');
+  const citedEvidence = { for: [facts.stateId, ...gone.map(({ host }) => host.id)] };
+  const lostMembersText = gone.map(({ member, host }) => describeLostMember(facts, member, host.value)).join(', ');
+  if (voters.length - gone.length < need) return supported(0.95, `${lostMembersText}; ${seen}`, citedEvidence);
+  if (hosts.some(({ host }) => !host.value))
+    return open(0.5, `not all PD hosts have been queried; ${seen}`, citedEvidence);
+  return open(
+    0.5,
+    `${voters.length - gone.length} PD processes are running, but they have no quorum (${seen})`,
+    citedEvidence,
+  );
+}
+
+function describeLostMember(facts: Facts<TikvState>, member: Target, processStatus: ProcessStatus | null): string {
+  const { condition, quoteExit } = getNodeFacts(facts, member);
+  if (condition && isFailingToStart(condition)) return `${member} ${condition.description} (${quoteExit().text})`;
+  return `${member} ${processStatus ? describeProcessStatus(processStatus) : ''}`;
+}
+
+/** Restores every member that crashed or is frozen, one at a time, provided that this restores the quorum. */
+function planRepair(state: TikvState): RepairPlan | undefined {
+  const back = listRecoverableMembers(state);
+  const running = state.health.pd.filter(({ name }) => getProcessState(state, name) === 'running');
+  if (back.length === 0 || running.length + back.length < getPdMajority(state).need) return undefined;
+  const names = back.join(' and ');
+  return {
+    title: `restore ${names} to service`,
+    wouldHaveRefuted: `evidence that ${names} are still running or were stopped deliberately`,
+    effect: 'the members rejoin the PD group with their existing data, and PD regains its quorum',
+    risk: 'low: no other node is affected; if the process exits again, the cluster is no worse off',
+    steps: back.map((target) => ({
+      kind: 'action',
+      action: getProcessState(state, target) === 'paused' ? 'resume-process' : 'start-pd-member',
+      target,
+    })),
+  };
+}

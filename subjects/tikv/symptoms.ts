@@ -1,0 +1,178 @@
+import type { Target } from '../../src/domain/ids.js';
+import { getValueOrNull, isUnavailable } from '../../src/domain/monitor/reading.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import { defineSymptom } from '../../src/subject/definition.js';
+import type { Lead, Symptom } from '../../src/subject/failure-mode.js';
+import { listUpstreamCandidates } from './diagnosis/upstream.js';
+import { NEW_PD_LEADER } from './modes/pd-stale.js';
+import { checkHostFaults, HOST_FAULT_KINDS } from './state/host-faults.js';
+import { findStore, getTimings, isExitedOrPaused, isResponding } from './state/lookup.js';
+import { getPdMajority, listMembersInQuorum, listRecoverableMembers } from './state/pd-quorum.js';
+import { getPdStoreView } from './state/pd-store-view.js';
+import { hasRecentHeartbeat, isAbandonedStore } from './state/removal.js';
+import {
+  findMostBlamedStore,
+  getSlowScoreRise,
+  getStoreLatency,
+  getUnresponsiveMs,
+  isDrained,
+} from './state/trends.js';
+import type { Store, TikvState } from './state.js';
+
+/**
+ * What starts a diagnosis, in order of priority. Most symptoms lead to one of these narrower ones, which a failure mode
+ * can name in `explains`:
+ *
+ * - `store-failing`: one store is suspected, whatever the state of its process.
+ * - `store-degraded`: likewise, but the host does not report the process as exited or frozen.
+ * - `store-gone`: the store has left for good, and only PD can be asked about it.
+ * - `leaders-misplaced`: PD's scheduling settings are suspected.
+ * - `heartbeats-missing`: PD has lost touch with most stores.
+ * - `pd-group-failing`, `pd-cluster-id`: PD as a whole is unhealthy, or reports another cluster ID.
+ * - `pd-member-failing`, `pd-member-missing`: a member is down while PD has a quorum, or while it has none.
+ */
+export const SYMPTOMS: readonly Symptom<TikvState>[] = [
+  {
+    name: 'store-trouble',
+    matches(violations) {
+      if (areManyStoresDown(violations)) return null;
+      // A store problem that only PD reports is ignored while PD itself is unhealthy.
+      const fromPd = findTarget(violations, 'pd-quorum') === null ? ['store-up'] : [];
+      return findTarget(violations, 'store-reachable', 'store-serves', ...fromPd);
+    },
+    leadsTo: ({ state, target }) => suspectStore(state, target),
+  },
+  {
+    name: 'together',
+    matches: (violations) => (areManyStoresDown(violations) ? 'cluster' : null),
+    leadsTo: () => [{ symptom: 'heartbeats-missing', target: 'cluster' }],
+  },
+  {
+    ...defineSymptom('pd-trouble', ['pd-cluster-id', 'pd-quorum', 'pd-leader', 'pd-members']),
+    leadsTo: ({ state, target }) =>
+      target === 'pd' ? suspectPdGroup(state) : [{ symptom: 'pd-member-failing', target }],
+  },
+  {
+    name: 'slow-store',
+    matches: (violations) =>
+      findTarget(violations, 'store-not-slow', 'peers-fast', 'answers-quick', 'leaders-fast') ??
+      findFailingStoreWithSpace(violations),
+    // A faulty store also reports its healthy peers as slow, so the store that is reported most often comes first.
+    leadsTo: ({ state, target }) =>
+      suspectStore(
+        state,
+        findMostBlamedStore(state) ?? (target === 'cluster' ? findSlowestStore(state) : null) ?? target,
+      ),
+  },
+  {
+    ...defineSymptom('moved-leaders', ['leaders-spread', 'leaders-stay', 'orders-as-shipped']),
+    leadsTo: ({ state, target }) => [SCHEDULING, ...(findStore(state, target) ? suspectStore(state, target) : [])],
+    alternatives: ({ state, target }) => [
+      ...(findStore(state, target) ? [] : listUpstreamCandidates(state)),
+      NEW_PD_LEADER,
+    ],
+  },
+  defineSymptom('full-disk', ['store-has-space']),
+  {
+    ...defineSymptom('lost-peers', ['regions-no-down-peer', 'regions-no-pending-peer']),
+    leadsTo: ({ state, target }) => suspectStore(state, target),
+  },
+  {
+    name: 'symptoms-only',
+    matches: (violations) =>
+      violations.length > 0 && violations.every(({ target }) => target === null) ? 'cluster' : null,
+    leadsTo({ state }) {
+      const store = findOutlierStore(state);
+      if (store === null) return [SCHEDULING];
+      return [...suspectStore(state, store), ...(isExitedOrPaused(state, store) ? [] : [SCHEDULING])];
+    },
+    alternatives: ({ state }) => [...(findOutlierStore(state) ? [] : listUpstreamCandidates(state)), NEW_PD_LEADER],
+  },
+];
+
+const SCHEDULING: Lead = { symptom: 'leaders-misplaced', target: 'cluster' };
+
+const findTarget = (violations: readonly Violation[], ...checks: readonly string[]): Target | null =>
+  defineSymptom('', checks).matches(violations);
+
+const areManyStoresDown = (violations: readonly Violation[]): boolean =>
+  violations.some(
+    ({ invariant, target }) => target === 'cluster' && ['store-up', 'store-reachable'].includes(invariant),
+  );
+
+function suspectStore(state: TikvState, target: Target): readonly Lead[] {
+  const store = findStore(state, target);
+  if (store && isPermanentlyGone(state, store)) return [{ symptom: 'store-gone', target }];
+  const symptoms = isExitedOrPaused(state, target) ? ['store-failing'] : ['store-failing', 'store-degraded'];
+  return symptoms.map((symptom) => ({ symptom, target }));
+}
+
+/** If the quorum is lost, dead members are part of that cause rather than competing causes. */
+function suspectPdGroup(state: TikvState): readonly Lead[] {
+  if (state.health.clusterIdChange) return [{ symptom: 'pd-cluster-id', target: 'pd' }];
+  const unresponsive = state.health.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  const members =
+    listMembersInQuorum(state).length >= getPdMajority(state).need
+      ? unresponsive.map(({ name }) => ({ symptom: 'pd-member-failing', target: name }))
+      : listRecoverableMembers(state).map((target) => ({ symptom: 'pd-member-missing', target }));
+  return [{ symptom: 'pd-group-failing', target: 'pd' }, ...members];
+}
+
+/**
+ * Checks whether a store is gone for good: Medic has no access to its host, and the store has stopped sending
+ * heartbeats and is either being removed or holds no regions. The diagnosis then relies on PD alone.
+ */
+function isPermanentlyGone(state: TikvState, store: Store): boolean {
+  const pdView = getPdStoreView(state, store);
+  const isRemoved = pdView.kind === 'listed' && pdView.store.state === 'Offline' && !hasRecentHeartbeat(state, pdView);
+  return isUnavailable(store.witness) && (isRemoved || isAbandonedStore(state, store));
+}
+
+/**
+ * Returns the store on which client requests are failing, unless its disk is full. The `full-disk` symptom handles that
+ * case, in which requests fail while PD moves regions off the store.
+ */
+function findFailingStoreWithSpace(violations: readonly Violation[]): Target | null {
+  const failing = findTarget(violations, 'clients-served');
+  return failing === findTarget(violations, 'store-has-space') ? null : failing;
+}
+
+/**
+ * Returns the store with the highest `slow_score` when several are slow together. The others are assumed to be slow for
+ * the same reason.
+ */
+function findSlowestStore(state: TikvState): Target | null {
+  const scoreRises = state.health.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
+  return scoreRises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
+}
+
+/**
+ * Picks the most suspicious store. The strongest signals come first: a stopped process, an unresponsive port, a
+ * measured network fault, reports of slowness, then pending peers.
+ */
+function findOutlierStore(state: TikvState): Target | null {
+  const names = state.health.stores.map(({ name }) => name);
+  const first = (predicate: (name: Target) => boolean) => names.find(predicate) ?? null;
+  return (
+    first((name) => isExitedOrPaused(state, name)) ??
+    first((name) => getUnresponsiveMs(state, name) > getTimings(state).storeHeartbeatMs / 2) ??
+    first((name) => isClientPortRefusing(state, name)) ??
+    first((name) => HOST_FAULT_KINDS.some((kind) => checkHostFaults(state, name, kind).obstacles.length > 0)) ??
+    first((name) => getValueOrNull(getSlowScoreRise(state, name)) !== null) ??
+    findMostBlamedStore(state) ??
+    first((name) => getStoreLatency(state, name)?.isSlow ?? false) ??
+    findStoreWithMostPending(state) ??
+    first((name) => isDrained(state, name))
+  );
+}
+
+function isClientPortRefusing(state: TikvState, name: Target): boolean {
+  const endpoint = findStore(state, name)?.clientPort;
+  return endpoint?.known === true && endpoint.value.kind === 'refused';
+}
+
+function findStoreWithMostPending({ health }: TikvState): Target | null {
+  const missed = health.stores.map(({ name, pd }) => ({ name, peers: (pd.known && pd.value?.pendingPeers) || 0 }));
+  const worstStore = missed.reduce((a, b) => (b.peers > a.peers ? b : a), { name: '', peers: 0 });
+  return worstStore.peers > 0 ? worstStore.name : null;
+}
