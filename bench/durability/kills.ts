@@ -18,9 +18,8 @@ import type { AmendmentResult } from '../../src/domain/approval/amendment.js';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
-import { Random } from '../lab/raft/random.js';
 import { pollUntilFound } from './medic-harness.js';
-import { createPlanRun, listStepsInEffect, type PlanRun } from './plan-run.js';
+import { createDraw, createPlanRun, listStepsInEffect, type PlanRun } from './plan-run.js';
 
 /** What became of one plan. */
 export interface KillResult {
@@ -43,7 +42,8 @@ export interface KillBatch {
 }
 
 interface TrackedRun extends PlanRun {
-  isRunning: boolean;
+  /** A plan that was handed over stays mid-way on the host, but is no longer running. */
+  hasEnded: boolean;
   readonly kills: { plan: number; rollback: number };
 }
 
@@ -61,8 +61,8 @@ export async function runKillBatch({ seed, size, maxKills = BACK_OFF.restarts - 
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'medic-kills-')));
   const runs = Array.from({ length: size }, (_, index): TrackedRun => {
     const service = `service-${index + 1}`;
-    const plan = createPlanRun(service, join(folder, service), Random.forComponent(seed, service));
-    return { ...plan, isRunning: false, kills: { plan: 0, rollback: 0 } };
+    const plan = createPlanRun(service, join(folder, service), seed, index === 0);
+    return { ...plan, hasEnded: false, kills: { plan: 0, rollback: 0 } };
   });
   const medic = await startMedic(folder, runs);
   const stopKilling = killAtRandom(medic, runs, { seed, maxKills });
@@ -109,15 +109,18 @@ async function startMedic(folder: string, runs: readonly PlanRun[]): Promise<Run
   return bringUpFleet({ ...options, home: join(folder, 'home'), configFile, subjects, report: () => {} });
 }
 
-/** Watches the plans' files, and kills the worker shortly after every few changes. Returns a function that stops it. */
+/**
+ * Watches the plans' files. Kills the worker first while a step is held, so that at least one kill hits a running plan,
+ * and then shortly after every few changes. Returns a function that stops it.
+ */
 function killAtRandom(
   medic: RunningFleet,
   runs: readonly TrackedRun[],
   { seed, maxKills }: Required<Omit<KillBatch, 'size'>>,
 ): () => void {
-  const random = Random.forComponent(seed, 'kills');
+  const draw = createDraw(`${seed}/kills`);
   // A plan makes about five changes, so these gaps spread seven kills over the whole batch.
-  const drawGap = () => random.between(1, Math.ceil(runs.length * 1.5));
+  const drawGap = () => draw(1, Math.ceil(runs.length * 1.5));
   let [changesLeft, kills] = [drawGap(), 0];
   let due: NodeJS.Timeout | undefined;
   function kill(): void {
@@ -125,14 +128,19 @@ function killAtRandom(
     if (pid !== undefined) {
       process.kill(-pid, 'SIGKILL');
       kills += 1;
-      for (const run of runs.filter(({ isRunning }) => isRunning))
-        run.kills[run.effects.some((effect) => effect.startsWith('-')) ? 'rollback' : 'plan'] += 1;
+      for (const run of runs) {
+        run.observe();
+        if (run.isMidWay() && !run.hasEnded)
+          run.kills[run.effects.some((effect) => effect.startsWith('-')) ? 'rollback' : 'plan'] += 1;
+        run.release();
+      }
     }
     [changesLeft, due] = [drawGap(), undefined];
   }
   const watcher = setInterval(() => {
     for (const run of runs) changesLeft -= run.observe();
-    if (changesLeft <= 0 && kills < maxKills) due ??= setTimeout(kill, random.between(0, MAX_KILL_DELAY_MS));
+    if (runs.some((run) => run.isHeld())) kill();
+    else if (kills > 0 && kills < maxKills && changesLeft <= 0) due ??= setTimeout(kill, draw(0, MAX_KILL_DELAY_MS));
   }, OBSERVE_INTERVAL_MS);
   return () => {
     clearInterval(watcher);
@@ -167,8 +175,8 @@ async function approveAndWait(client: Client, run: TrackedRun): Promise<Ticket> 
     const ticket = await handle.query<Ticket>(QUERIES.ticket).catch(() => null);
     if (!ticket) return undefined;
     const { phase, pending } = ticket;
-    run.isRunning = phase === 'remediating' || phase === 'undoing';
-    if (phase !== 'awaiting-approval' || !pending) return run.isRunning || phase === 'proposing' ? undefined : ticket;
+    const isRunning = phase === 'remediating' || phase === 'undoing' || phase === 'proposing';
+    if (phase !== 'awaiting-approval' || !pending) return isRunning ? undefined : ticket;
     const { proposal, basisHash } = pending;
     const decision = { proposal: proposal.id, basisHash, answer: 'approve', by: 'bench', note: 'go' };
     const args: [object] = [{ ...decision, expiresAt: getShortExpiry(Date.now()) }];
@@ -181,6 +189,7 @@ async function approveAndWait(client: Client, run: TrackedRun): Promise<Ticket> 
   }
   const ticket = await pollUntilFound(`the plan of ${run.service} to end`, check, PLAN_TIMEOUT_MS);
   run.observe();
+  run.hasEnded = true;
   // A completed plan does not open the port, so it would be rolled back after verification.
   await handle.signal(MESSAGES.take, { by: 'bench', reason: 'the run is over' });
   return ticket;

@@ -1,7 +1,7 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StepDraft } from '../../src/domain/approval/proposal.js';
-import type { Random } from '../lab/raft/random.js';
 
 /** A seeded plan whose steps each write to a file of their own, so that the files show what ran. */
 export interface PlanRun {
@@ -13,6 +13,20 @@ export interface PlanRun {
   observe(): number;
   /** What has happened on the host so far, such as `+1 +2 -2 -1`. */
   readonly effects: readonly string[];
+  /** Whether the files show that the plan, or its rollback, has begun and has more to do. */
+  isMidWay(): boolean;
+  /** Whether a step is waiting for `release`. */
+  isHeld(): boolean;
+  release(): void;
+}
+
+/** Returns a function that draws integers from `low` to `high`, inclusive, in an order that depends only on `seed`. */
+export function createDraw(seed: string): (low: number, high: number) => number {
+  let count = 0;
+  return (low, high) => {
+    count += 1;
+    return low + (createHash('sha256').update(`${seed}/${count}`).digest().readUInt32BE() % (high - low + 1));
+  };
 }
 
 const UNCHANGED = 'original\n';
@@ -30,15 +44,18 @@ const PLAYBOOK = {
 /**
  * Builds a plan of three to five steps for the node `node`: typed edits, then a playbook's commands, and in half of the
  * plans a command that fails. Writes the files and the playbook to `folder`.
+ *
+ * @param holds - Makes the first command wait, after its write, until `release` is called.
  */
-export function createPlanRun(service: string, folder: string, random: Random): PlanRun {
+export function createPlanRun(service: string, folder: string, seed: number, holds: boolean): PlanRun {
+  const draw = createDraw(`${seed}/${service}`);
   mkdirSync(join(folder, 'playbooks'), { recursive: true });
-  const files = Array.from({ length: random.between(3, 4) }, (_, index) => ({
+  const files = Array.from({ length: draw(3, 4) }, (_, index) => ({
     path: join(folder, `step-${index + 1}.conf`),
     seen: UNCHANGED,
   }));
   for (const { path } of files) writeFileSync(path, UNCHANGED);
-  const editCount = random.between(0, files.length - 1);
+  const editCount = draw(0, files.length - 1);
   const edits = files.slice(0, editCount).map(
     ({ path }): StepDraft => ({
       kind: 'change',
@@ -47,11 +64,16 @@ export function createPlanRun(service: string, folder: string, random: Random): 
       change: { kind: 'edit-file', path, edits: [{ old: '', new: '+' }] },
     }),
   );
-  const commands = files
-    .slice(editCount)
-    .map(({ path }) => ({ run: `echo + >> ${path}`, describe: 'append', undo: { run: `echo - >> ${path}` } }));
+  const gate = join(folder, 'released');
+  const wait = `; until [ -e ${gate} ]; do sleep 0.1; done`;
+  const commands = files.slice(editCount).map(({ path }, index) => ({
+    run: `echo + >> ${path}${holds && index === 0 ? wait : ''}`,
+    describe: 'append',
+    undo: { run: `echo - >> ${path}` },
+  }));
+  const fails = draw(0, 1) === 1;
   const failing = { run: `touch ${folder}/missing/file`, describe: 'fail', undo: { needless: 'it always fails' } };
-  const playbook = { ...PLAYBOOK, steps: random.chance(0.5) ? [...commands, failing] : commands };
+  const playbook = { ...PLAYBOOK, steps: fails ? [...commands, failing] : commands };
   writeFileSync(join(folder, 'playbooks', `${PLAYBOOK.name}.yaml`), JSON.stringify(playbook));
   const steps: StepDraft[] = [...edits, { kind: 'action', action: PLAYBOOK.name, target: 'node' }];
 
@@ -68,7 +90,10 @@ export function createPlanRun(service: string, folder: string, random: Random): 
     }
     return effects.length - before;
   }
-  return { service, steps, stepCount: edits.length + playbook.steps.length, observe, effects };
+  const stepCount = edits.length + playbook.steps.length;
+  const isHeld = () => holds && effects.includes(`+${editCount + 1}`) && !existsSync(gate);
+  const isMidWay = () => isHeld() || ![0, stepCount].includes(listStepsInEffect(effects)?.length ?? 0);
+  return { service, steps, stepCount, observe, effects, isMidWay, isHeld, release: () => writeFileSync(gate, '') };
 }
 
 /** Returns the steps that are in effect, or `null` unless steps ran once each in order and were undone in reverse. */
