@@ -165,7 +165,7 @@ async function recheckPolicy(
   input: ActionInput,
 ): Promise<{ readonly basis: ApprovalFacts; readonly forbidden: string | null }> {
   try {
-    const { ruling, basis } = await reevaluateStep(deps, context, input);
+    const { ruling, approvalFacts: basis } = await reevaluateStep(deps, context, input);
     return { basis, forbidden: await getRefusalReason(deps, input, ruling) };
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;

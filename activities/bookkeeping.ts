@@ -1,5 +1,6 @@
 import type { WaitsConfig } from '../src/config/waits.js';
 import { getActionSubject, getTicketSubject, instant, ticketWorkflowId } from '../src/domain/ids.js';
+import { fromStoredTicket } from '../src/domain/stored-keys.js';
 import type { Ticket, TicketSettings } from '../src/domain/ticket/ticket.js';
 import type { Archive } from '../src/evidence/archive.js';
 import type { BookkeepingActivities, TicketNotice } from '../workflows/activity-contract.js';
@@ -71,7 +72,9 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
       });
     },
     async archive({ ticket, report }) {
-      return { path: await withStorageErrors(archive.save(await buildArchiveRecord(deps, ticket, report))) };
+      return {
+        path: await withStorageErrors(archive.save(await buildArchiveRecord(deps, fromStoredTicket(ticket), report))),
+      };
     },
     async notify(notice) {
       await deps.sendNotice({ ...notice, event: getCurrentEventId() });

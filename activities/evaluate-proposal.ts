@@ -143,7 +143,7 @@ async function evaluateProposal(
     steps: stepDecisions,
     margin: planEvaluation.steps.find((step) => step.margin)?.margin ?? '',
   };
-  const approvalFacts = withCardHash({ ...plan, basis: planEvaluation.basis }, why);
+  const approvalFacts = withCardHash({ ...plan, basis: planEvaluation.approvalFacts }, why);
   return {
     ...plan,
     ruling: policyDecision,

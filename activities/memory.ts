@@ -2,6 +2,7 @@ import { ApplicationFailure } from '@temporalio/activity';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { NonDefaultSetting } from '../src/domain/diagnosis/memory.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
+import { fromStoredTicket } from '../src/domain/stored-keys.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { findFatalError } from '../src/knowledge/fatal-error.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
@@ -43,7 +44,8 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
       });
       return { ...found, settings: await Promise.all(named) };
     },
-    async learn({ ticket }) {
+    async learn(input) {
+      const ticket = fromStoredTicket(input.ticket);
       if (ticket.phase === 'duplicate') return { file: null, note: '' };
       const readBody = ({ sha256 }: Evidence) => evidence.get(sha256);
       const { subject, learning } = getSubjectContext(subjectContexts, ticket.subject);

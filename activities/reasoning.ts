@@ -1,5 +1,6 @@
 import { ApplicationFailure, activityInfo, Context } from '@temporalio/activity';
 import { MedicError } from '../src/domain/errors.js';
+import { fromStoredInput } from '../src/domain/stored-keys.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { ModelFailure } from '../src/reasoner/model-failure.js';
 import type { Attempt, ModelFailureNote, ReasonerTools } from '../src/reasoner/reasoner.js';
@@ -26,7 +27,8 @@ const HEARTBEAT_INTERVAL_MS = 3_000;
  */
 export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
   return {
-    async think({ digest: reasonerInput }) {
+    async think({ digest }) {
+      const reasonerInput = fromStoredInput(digest);
       const subjectContext = subjectContexts.get(reasonerInput.subject);
       if (!subjectContext) throw new Error(`this worker has no service named ${reasonerInput.subject}`);
       const { reasoner } = subjectContext;

@@ -133,8 +133,8 @@ async function runOnce({ fault, profile }: RunOptions, known: string | null): Pr
     const all = JSON.parse(readFileSync(summary, 'utf8')) as DemoSummary;
     if (all.ticket === null) return 'no ticket was opened';
     const archived = await createArchive({ home }).load(all.ticket);
-    const { memory, board = [] } = archived?.ticket ?? {};
-    const believed = getLeadingHypothesis(board);
+    const { memory, hypotheses = [] } = archived?.ticket ?? {};
+    const believed = getLeadingHypothesis(hypotheses);
     const { end, right, looks, turns, acts, profile, repairMs } = all;
     const cited = memory?.hits.map(({ name }) => name) ?? [];
     const cause = believed && formatCause(believed.cause);

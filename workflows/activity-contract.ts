@@ -19,15 +19,16 @@ import type { ReasonerResult } from '../src/domain/diagnosis/next-step.js';
 import type { Probe } from '../src/domain/diagnosis/probe.js';
 import type { ProbeCheck } from '../src/domain/diagnosis/probe-check.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
-import type { OtherTicket, ReasonerInput } from '../src/domain/diagnosis/reasoner-input.js';
+import type { OtherTicket } from '../src/domain/diagnosis/reasoner-input.js';
 import type { Lease } from '../src/domain/dispatch/dispatcher.js';
 import type { LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.js';
 import type { EvidenceId, Instant, ProposalId, Target, TicketId } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Severity, Violation } from '../src/domain/monitor/violation.js';
 import type { Section } from '../src/domain/render/card.js';
+import type { StoredReasonerInput, StoredTicket } from '../src/domain/stored-keys.js';
 import type { NoticeKind, Notification } from '../src/domain/ticket/notification.js';
-import type { Ticket, TicketSettings } from '../src/domain/ticket/ticket.js';
+import type { TicketSettings } from '../src/domain/ticket/ticket.js';
 import type { SymptomKey, TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { VerificationRule, VerificationSample } from '../src/domain/ticket/verification.js';
 import type { CampaignTally, Decision, TicketTimes } from './contract.js';
@@ -65,7 +66,7 @@ export interface BookkeepingActivities {
    * pass it as `unused`, so that it does not count towards the rate limit.
    */
   release(input: ActionScope & { readonly unused?: StepRef }): Promise<void>;
-  archive(input: { readonly ticket: Ticket; readonly report: string }): Promise<{ readonly path: string }>;
+  archive(input: { readonly ticket: StoredTicket; readonly report: string }): Promise<{ readonly path: string }>;
   /** Queues a notification for every recipient. Delivery runs separately, and the ticket does not wait for it. */
   notify(input: TicketNotice): Promise<void>;
 }
@@ -81,7 +82,7 @@ export interface MemoryActivities {
    * draft are preserved.
    */
   learn(input: {
-    readonly ticket: Ticket;
+    readonly ticket: StoredTicket;
   }): Promise<PostMortemDraftResult & { readonly playbook?: PostMortemDraftResult }>;
 }
 
@@ -228,7 +229,7 @@ export interface ExaminationResult {
 }
 
 export interface ReasonerActivities {
-  think(input: { readonly digest: ReasonerInput; readonly pictureSha: string }): Promise<ReasonerResult>;
+  think(input: { readonly digest: StoredReasonerInput; readonly pictureSha: string }): Promise<ReasonerResult>;
 }
 
 export interface PolicyActivities {

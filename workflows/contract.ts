@@ -9,15 +9,9 @@ import type { DispatcherState, TicketClosure, TicketReopening } from '../src/dom
 import type { ActionRunFilter, LeaseRelease, LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.js';
 import type { Instant, ProposalId, TicketId } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
+import type { StoredTicket } from '../src/domain/stored-keys.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
-import type {
-  AgentRun,
-  CarriedTicket,
-  NewTicketInput,
-  Takeover,
-  Ticket,
-  TicketSettings,
-} from '../src/domain/ticket/ticket.js';
+import type { AgentRun, NewTicketInput, Takeover, Ticket, TicketSettings } from '../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../src/domain/ticket/timeline.js';
 import type { VerificationRule } from '../src/domain/ticket/verification.js';
 import type { EscalationLevel, ScheduledWaitEvent } from '../src/domain/ticket/waits.js';
@@ -111,7 +105,7 @@ export interface TicketInput {
   /** Set if the ticket tracks an agent's task, such as verifying a deploy. Omitted for a service incident. */
   readonly errand?: AgentRun;
   /** State passed on from the previous workflow run by Temporal's continue-as-new. */
-  readonly carried?: { readonly v: 1; readonly ticket: CarriedTicket };
+  readonly carried?: { readonly v: 1; readonly ticket: StoredTicket };
 }
 
 /**

@@ -13,6 +13,7 @@ import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
+import { toStoredInput } from '../../src/domain/stored-keys.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
@@ -150,7 +151,8 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
       }
       return seen;
     },
-    think: (reasonerInput) => runInActivityContext(run, () => think({ digest: reasonerInput, pictureSha: '' })),
+    think: (reasonerInput) =>
+      runInActivityContext(run, () => think({ digest: toStoredInput(reasonerInput), pictureSha: '' })),
   };
 }
 

@@ -88,7 +88,7 @@ export interface Answer {
    * nor the rules can influence this result.
    */
   readonly quorum: DisruptionCheck | null;
-  readonly board: readonly Hypothesis[];
+  readonly hypotheses: readonly Hypothesis[];
   /** The queries and their results, in order. */
   readonly queries: readonly Evidence[];
   /** The final step that the model or the rules chose. It is never executed. */
@@ -125,8 +125,8 @@ export async function answerQuestion(inquiry: Inquiry, question: Question): Prom
  * Checks whether there are no violations and every hypothesis is refuted. A ticket would keep monitoring at this point,
  * but the investigation of a question stops.
  */
-const isCleared = ({ broken, board }: Pick<Answer, 'broken' | 'board'>): boolean =>
-  broken.length === 0 && board.length > 0 && board.every(({ status }) => status === 'refuted');
+const isCleared = ({ broken, hypotheses }: Pick<Answer, 'broken' | 'hypotheses'>): boolean =>
+  broken.length === 0 && hypotheses.length > 0 && hypotheses.every(({ status }) => status === 'refuted');
 
 /** The state of a question under investigation. */
 interface QuestionState
@@ -140,7 +140,7 @@ interface QuestionState
   readonly stateEvidence: Evidence[];
   readonly queries: Evidence[];
   observation: StateObservation;
-  board: readonly Hypothesis[];
+  hypotheses: readonly Hypothesis[];
   transcript: string | null;
   usd: number;
 }
@@ -182,7 +182,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
     stateEvidence: [observation.evidence],
     queries: await runQueries(inquiry, name, subject.initialQueries(about, seen)),
-    board: [],
+    hypotheses: [],
     transcript: null,
     usd: 0,
   };
@@ -195,7 +195,10 @@ async function runReasonerTurn(questionState: QuestionState, turn: number): Prom
   const evidence = [...questionState.stateEvidence, ...questionState.queries];
   const reasonerResult = await questionState.inquiry.think(buildReasonerInput(questionState, { turn, evidence }));
   const known = new Set(evidence.map(({ id }) => id));
-  questionState.board = updateHypotheses(questionState.board, reasonerResult.hypotheses, { turn, known }).board;
+  questionState.hypotheses = updateHypotheses(questionState.hypotheses, reasonerResult.hypotheses, {
+    turn,
+    known,
+  }).hypotheses;
   questionState.transcript = reasonerResult.transcript ?? questionState.transcript;
   questionState.usd += reasonerResult.usage.usd;
   return reasonerResult;
@@ -214,7 +217,7 @@ async function applyNextStep(questionState: QuestionState, step: NextStep): Prom
 }
 
 function buildReasonerInput(
-  { ticket, question, about, observation, board, transcript, quorum }: QuestionState,
+  { ticket, question, about, observation, hypotheses, transcript, quorum }: QuestionState,
   { turn, evidence }: { readonly turn: number; readonly evidence: readonly Evidence[] },
 ): ReasonerInput {
   const at = instant(Date.now());
@@ -229,7 +232,7 @@ function buildReasonerInput(
     picture: { evidence: observation.evidence.id, lines: observation.lines },
     expected: observation.expected,
     others: [],
-    board,
+    hypotheses,
     evidence,
     proposals: [],
     refusals: [],

@@ -18,8 +18,8 @@ export interface AnswerContext {
 
 /** Formats an answer for display: the conclusion first, then the supporting evidence. */
 export function answerSections(answer: Answer, { tickets, home }: AnswerContext): readonly Section[] {
-  const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end } = answer;
-  const open = board.filter((one) => one.status === 'open');
+  const { target, state, broken, brokenElsewhere, notChecked, quorum, hypotheses, queries, end } = answer;
+  const open = hypotheses.filter((one) => one.status === 'open');
   const sections: readonly Section[] = [
     ...leadSections(answer),
     ['tickets', listTickets({ tickets, home })],
@@ -32,7 +32,7 @@ export function answerSections(answer: Answer, { tickets, home }: AnswerContext)
     ],
     ['elsewhere', brokenElsewhere.map(({ message }) => message)],
     ['unknown', notChecked.length > 0 ? [`not checked: ${notChecked.join(', ')}`] : []],
-    ['ruled out', formatCauseNames(board.filter((one) => one.status === 'refuted'))],
+    ['ruled out', formatCauseNames(hypotheses.filter((one) => one.status === 'refuted'))],
     ['possible', open.map((one) => `${formatCause(one.cause)}: ${one.because}`)],
     [
       'repair',
@@ -91,10 +91,10 @@ const dedupeQueries = (queries: readonly Evidence[]): readonly Evidence[] => [
 const formatCauseNames = (hypotheses: readonly Hypothesis[]): readonly string[] =>
   hypotheses.length > 0 ? [hypotheses.map(({ cause }) => formatCause(cause)).join(', ')] : [];
 
-function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
+function describeFinding({ target, broken, brokenElsewhere, hypotheses, end, reasoner }: Answer): readonly string[] {
   // A model answers a question by choosing `escalate` as its last step, with the answer in `why`.
   if (end.kind === 'escalate' && reasoner !== 'rules') return end.why.split('\n');
-  const first = getLeadingHypothesis(board);
+  const first = getLeadingHypothesis(hypotheses);
   const known = first && first.status !== 'open' ? first : null;
   const cause = known && `${formatCause(known.cause)} (${getConfidence(known).toFixed(2)}): ${known.because}`;
   if (end.kind === 'ask') return [end.question];
@@ -106,12 +106,13 @@ function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner
 
 /** Builds the JSON form of an answer, for scripts. */
 export function answerJson(answer: Answer, { tickets }: Pick<AnswerContext, 'tickets'>) {
-  const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end, reasoner, usd } = answer;
+  const { target, state, broken, brokenElsewhere, notChecked, quorum, hypotheses, queries, end, reasoner, usd } =
+    answer;
   return {
     target,
     state,
     broken,
-    board,
+    board: hypotheses,
     end,
     reasoner,
     usd,

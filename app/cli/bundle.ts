@@ -6,7 +6,8 @@ import { MedicError } from '../../src/domain/errors.js';
 import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { renderTicketReport } from '../../src/domain/render/report.js';
-import { resumeTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
+import { fromStoredTicket, resumeTicket, type StoredTicket } from '../../src/domain/stored-keys.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { type Archive, type ArchivedTicket, createArchive } from '../../src/evidence/archive.js';
 import { type Bundle, collectBundle, packBundle, unpackBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -143,11 +144,11 @@ async function snapshotOpenTicket(client: Client, id: TicketId, run: string): Pr
   const workflowId = ticketWorkflowId(id);
   const [ticket, history] = await allSettled([
     client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () =>
-      client.workflow.getHandle(workflowId, run).query<Ticket>(QUERIES.ticket),
+      client.workflow.getHandle(workflowId, run).query<StoredTicket>(QUERIES.ticket),
     ),
     fetchHistoryText(client, workflowId, run),
   ]);
-  return toArchivedTicket(ticket, { history, run, closedAt: instant(Date.now()) });
+  return toArchivedTicket(fromStoredTicket(ticket), { history, run, closedAt: instant(Date.now()) });
 }
 
 function throwUnknownTicket(id: TicketId): never {

@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { fromStoredTicket, type StoredTicket } from '../../src/domain/stored-keys.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { QUERIES } from '../../workflows/contract.js';
 import { amend } from './amend.js';
 import { type CardActions, promptForDecision } from './card-prompt.js';
@@ -63,8 +63,10 @@ async function readCard({ repository, client }: LiveSession, id: TicketId): Prom
   const { pending } = status;
   if (!pending?.expiresAt)
     throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} is not waiting for a decision (${status.phase})`);
-  const { board, evidence } = await client.workflow.getHandle(ticketWorkflowId(id)).query<Ticket>(QUERIES.ticket);
-  return { status: { ...status, pending }, board, evidence, now: Date.now() };
+  const { hypotheses, evidence } = fromStoredTicket(
+    await client.workflow.getHandle(ticketWorkflowId(id)).query<StoredTicket>(QUERIES.ticket),
+  );
+  return { status: { ...status, pending }, hypotheses, evidence, now: Date.now() };
 }
 
 const createCardActions = (

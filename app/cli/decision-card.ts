@@ -15,7 +15,7 @@ import type { Screen } from './screen.js';
 /** The data for the decision card, the screen that shows a proposed repair to an approver. */
 export interface CardView {
   readonly status: TicketStatus & { readonly pending: PendingView };
-  readonly board: readonly Hypothesis[];
+  readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   /** Current time, in epoch ms. */
   readonly now: number;
@@ -29,7 +29,7 @@ type PendingView = NonNullable<TicketStatus['pending']>;
  * pipe.
  */
 export function printCard(view: CardView, screen: Screen): void {
-  const { status, board, evidence, now } = view;
+  const { status, hypotheses, evidence, now } = view;
   const { ticket: id, severity, symptom, pending } = status;
   // The approver's decision refers to a hash of this card. The hash covers everything on the card except the parts that
   // depend on the current time.
@@ -38,7 +38,7 @@ export function printCard(view: CardView, screen: Screen): void {
     severity,
     symptom,
     proposal: pending.proposal,
-    board,
+    hypotheses,
     evidence,
   });
   printLine(screen, `${ticket} · ${formatCardTimes(view)}`, screen.paint.bold);

@@ -32,7 +32,7 @@ export const showTicket = (text: string, options: ShowOptions, screen: Screen): 
   withSession({ home: options.home, screen }, async ({ repository }) => {
     const id = await repository.resolve(text);
     const [status, ticket] = await allSettled([repository.status(id), repository.ticket(id)]);
-    if (options.json) printJson(screen, 'ticket', { ...status, board: ticket.board });
+    if (options.json) printJson(screen, 'ticket', { ...status, board: ticket.hypotheses });
     else printTicket({ status, ticket, home: options.home, now: Date.now() }, screen);
     return EXIT.ok;
   }).catch((error: unknown) => {

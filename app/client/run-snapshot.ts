@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { renderTicketReport } from '../../src/domain/render/report.js';
-import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { fromStoredTicket, type StoredTicket } from '../../src/domain/stored-keys.js';
 import type { ArchivedTicket } from '../../src/evidence/archive.js';
 import { QUERIES } from '../../workflows/contract.js';
 import { fetchHistoryText } from './history.js';
@@ -12,7 +12,7 @@ export async function snapshotOpenRun(client: Client, id: TicketId): Promise<Arc
   const run = await findOpenRunId(client, id);
   if (run === null) return null;
   const workflow = ticketWorkflowId(id);
-  const ticket = await client.workflow.getHandle(workflow, run).query<Ticket>(QUERIES.ticket);
+  const ticket = fromStoredTicket(await client.workflow.getHandle(workflow, run).query<StoredTicket>(QUERIES.ticket));
   return {
     ticket,
     closedAt: instant(Date.now()),

@@ -3,6 +3,7 @@ import pLimit from 'p-limit';
 import { MedicError } from '../../src/domain/errors.js';
 import { getTicketSubject, parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
+import { fromStoredTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { buildCommonStatus } from '../../src/domain/ticket/status.js';
 import { StuckTicketError } from '../../src/domain/ticket/stuck.js';
@@ -143,7 +144,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
         ...(client ? (await listWorkflows(client, RUNNING_TICKETS)).map(({ id }) => id) : []),
       ]).size,
     status: (id) => queryTicket(id, QUERIES.status, [], archivedStatus),
-    ticket: (id) => queryTicket(id, QUERIES.ticket, [], ({ ticket }) => ticket),
+    ticket: (id) => queryTicket(id, QUERIES.ticket, [], ({ ticket }) => toStoredTicket(ticket)).then(fromStoredTicket),
     timeline: (id, after = 0) =>
       queryTicket(id, QUERIES.trail, [after], (archived) => archived.trail.filter((e) => e.seq > after)),
     archived: (id) => archive.load(id),

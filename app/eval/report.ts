@@ -53,7 +53,7 @@ const toTicketNarrative = ({ ticket, trail }: ArchivedSummary): TicketNarrative 
     const { tag, lines, details } = renderTimelineEvent(event);
     return lines.length + details.length === 0 ? [] : [{ at: event.at, tag, lines: [...lines, ...details] }];
   }),
-  hypotheses: formatHypotheses(ticket.board),
+  hypotheses: formatHypotheses(ticket.hypotheses),
   commands: ticket.evidence.map((evidence) => ({
     line: formatEvidenceLine(evidence),
     output: [evidence.head, evidence.tail].filter((part) => part !== '').join('\n…\n'),

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { fromStoredInput } from '../../src/domain/stored-keys.js';
 import { getStepKey, isSameStep, type StepKey } from '../../src/domain/ticket/step-key.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
@@ -47,14 +48,14 @@ export async function rerunTurns(turns: readonly RecordedTurn[], deps: RerunTurn
 }
 
 async function rerunTurn(
-  { turn, digest: reasonerInput, thought }: RecordedTurn,
+  { turn, digest, thought }: RecordedTurn,
   run: string,
   deps: RerunTurnsDeps,
 ): Promise<TurnComparison> {
   const recorded = getStepKey(thought.nextStep);
   if (thought.promptSha === deps.promptSha)
     return { turn, recorded, now: recorded, differs: false, source: 'recorded', usd: 0, note: 'same prompt' };
-  const again = await rerunReasoner(reasonerInput, { ...deps, run });
+  const again = await rerunReasoner(fromStoredInput(digest), { ...deps, run });
   const { usd } = again;
   if (again.thought === null)
     return { turn, recorded, now: null, differs: true, source: 'asked', usd, note: again.why };

@@ -9,6 +9,7 @@ import {
 } from '../../src/domain/render/card.js';
 import { formatUtcTime } from '../../src/domain/render/format-time.js';
 import { buildOverview } from '../../src/domain/render/overview.js';
+import { toStoredPending } from '../../src/domain/stored-keys.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { getTextAfterTitle, type Notification } from '../../src/domain/ticket/notification.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
@@ -86,7 +87,7 @@ function buildCardSections(ticket: Ticket, open: OpenProposal): readonly Section
     ['plan', [formatCardTitle(proposal)]],
     ['changed', changes],
     ...rationale,
-    ...buildPlanSections(open),
+    ...buildPlanSections(toStoredPending(open)),
     ['approvers', need ? [`${describeRequiredApprovers(need)}${given}`] : []],
     ['expires', [`${formatUtcTime(expiresAt)}. Nothing runs unless the plan is approved.`]],
   ];

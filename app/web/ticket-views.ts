@@ -12,6 +12,7 @@ import { formatEvidenceLine, renderTimelineEvent } from '../../src/domain/render
 import { buildOverviewParts } from '../../src/domain/render/overview.js';
 import { describeCurrentSymptom } from '../../src/domain/render/symptom-lines.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
+import { toStoredPending } from '../../src/domain/stored-keys.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { escapeControls } from '../../src/domain/text/plain-text.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
@@ -44,7 +45,7 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
   const detail = {
     ...toTicketSummary({ ...ticket, ticket: id, current: describeCurrentSymptom(ticket) }),
     isClosed: isClosed(ticket.phase),
-    isAgentRun: ticket.errand !== undefined,
+    isAgentRun: ticket.agentRun !== undefined,
     waitsFor: describeWaitReason(ticket),
     sections: toSections(
       [...problem, ...diagnosis, ...response.filter((section) => !isRepeated(section))].map(withCommandNameInSection),
@@ -79,7 +80,7 @@ function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Ca
     basisHash,
     number: proposal.number,
     title: formatCardTitle(proposal).replace(/^PROPOSAL #\d+\s+/, ''),
-    plan: toSections([...buildPlanSections(pending), ...verification]),
+    plan: toSections([...buildPlanSections(toStoredPending(pending)), ...verification]),
     rationale: toSections(rationale),
     changes: changes.flatMap(markLineBreaks),
     isIrreversible: proposal.steps.some(({ inverse }) => inverse.kind === 'irreversible'),

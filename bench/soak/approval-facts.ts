@@ -65,7 +65,7 @@ export async function watchApprovalFacts(
   let first: ApprovalFacts | undefined;
   let rulings = 0;
   const rounds = startRounds(EVALUATION_INTERVAL_MS, async () => {
-    const { basis } = await rule();
+    const { approvalFacts: basis } = await rule();
     hashes.add(hashApprovalFacts(basis));
     first ??= basis;
     for (const change of listChangedFacts(first, basis)) changes.set(change, (changes.get(change) ?? 0) + 1);

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
+import { fromStoredTicket, type StoredTicket } from '../domain/stored-keys.js';
 import type { Phase } from '../domain/ticket/phases.js';
-import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
 
 /** The fields that every listing reads. A record without them would make the whole listing fail. */
@@ -16,7 +16,7 @@ const ListedTicket = z.object({
 /** The on-disk record format. Increment `v` when a reader of the old format would misread the new one. */
 const ArchiveRecord = z.object({
   v: z.literal(1),
-  ticket: z.custom<Ticket>((value) => ListedTicket.safeParse(value).success),
+  ticket: z.custom<StoredTicket>((value) => ListedTicket.safeParse(value).success).transform(fromStoredTicket),
   closedAt: z.string(),
   phase: z.custom<Phase>((value) => typeof value === 'string'),
   trail: z.custom<readonly TimelineEvent[]>(

@@ -4,6 +4,7 @@ import pLimit from 'p-limit';
 import { MedicError } from '../domain/errors.js';
 import type { Instant, TicketId } from '../domain/ids.js';
 import { parseTicketId, ticketId } from '../domain/ids.js';
+import { toStoredTicket } from '../domain/stored-keys.js';
 import { isClosed, type Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
@@ -249,7 +250,7 @@ const getEarlierRunName = ({ ticket, closedAt }: Pick<ArchiveRecord, 'ticket' | 
 
 async function toRecord({ history, ...rest }: ArchivedTicket): Promise<string> {
   const historyGz = history === null ? null : (await promisify(gzip)(history)).toString('base64');
-  return JSON.stringify({ v: 1, ...rest, historyGz } satisfies ArchiveRecord);
+  return JSON.stringify({ v: 1, ...rest, ticket: toStoredTicket(rest.ticket), historyGz });
 }
 
 async function decompressHistory(path: string, { historyGz }: ArchiveRecord): Promise<string | null> {

@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
+import { fromStoredTicket, type StoredTicket, toStoredTicket } from '../domain/stored-keys.js';
 import type { ArchivedTicket } from './archive.js';
 import type { EvidenceStore } from './store.js';
 
@@ -20,7 +21,9 @@ export interface Bundle {
 const BundleFile = z.object({
   apiVersion: z.literal('medic/v1'),
   kind: z.literal('bundle'),
-  archived: z.custom<ArchivedTicket>((value) => typeof (value as ArchivedTicket | null)?.ticket?.id === 'string'),
+  archived: z.custom<Omit<ArchivedTicket, 'ticket'> & { readonly ticket: StoredTicket }>(
+    (value) => typeof (value as ArchivedTicket | null)?.ticket?.id === 'string',
+  ),
   earlier: z.array(z.string()).optional(),
   bodies: z.record(z.string(), z.string()),
   content: z.record(z.string(), z.string()),
@@ -54,7 +57,7 @@ export async function packBundle({ archived, earlier = [], bodies, content }: Bu
   const written: z.infer<typeof BundleFile> = {
     apiVersion: 'medic/v1',
     kind: 'bundle',
-    archived,
+    archived: { ...archived, ticket: toStoredTicket(archived.ticket) },
     ...(earlier.length > 0 ? { earlier: [...earlier] } : {}),
     bodies: Object.fromEntries(bodies),
     content,
@@ -70,7 +73,12 @@ export async function unpackBundle(bytes: Uint8Array, source: string): Promise<B
     if (found !== sha256)
       throw createUnreadableError(source, `evidence ${sha256} does not match its hash (got ${found})`);
   }
-  return { archived, ...(earlier && { earlier }), bodies: new Map(Object.entries(bodies)), content };
+  return {
+    archived: { ...archived, ticket: fromStoredTicket(archived.ticket) },
+    ...(earlier && { earlier }),
+    bodies: new Map(Object.entries(bodies)),
+    content,
+  };
 }
 
 async function parseBundleFile(bytes: Uint8Array, source: string): Promise<z.infer<typeof BundleFile>> {

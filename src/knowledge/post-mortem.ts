@@ -31,7 +31,7 @@ export interface PostMortemDraft {
  * @param error - The fatal error in the ticket's evidence, if there is one.
  */
 export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft {
-  const belief = getLeadingHypothesis(ticket.board);
+  const belief = getLeadingHypothesis(ticket.hypotheses);
   const cause = belief && isBackedByEvidence(belief) ? belief : null;
   const body = [
     `# ${escapeMarkdown(ticket.symptom)}`,
@@ -40,7 +40,7 @@ export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft
     ...formatSection('Cause', cause ? [describeCause(cause)] : []),
     ...formatSection(
       'Ruled out',
-      ticket.board
+      ticket.hypotheses
         .filter(({ status }) => status === 'refuted')
         .filter(isBackedByEvidence)
         .map(describeCause),
@@ -166,8 +166,8 @@ function describeImpact(ticket: Ticket): string[] {
   ];
 }
 
-function listOpenQuestions({ board, evidence }: Ticket, cause: Hypothesis | null): string[] {
-  const open = board.filter((one) => one.status === 'open' || !isBackedByEvidence(one));
+function listOpenQuestions({ hypotheses, evidence }: Ticket, cause: Hypothesis | null): string[] {
+  const open = hypotheses.filter((one) => one.status === 'open' || !isBackedByEvidence(one));
   const silent = evidence.filter(({ failure }) => failure !== undefined);
   return [
     cause

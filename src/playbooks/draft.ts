@@ -61,7 +61,7 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
   const json = JSON.stringify([describeCall(probe.call), repair]);
   if (json.includes('{{')) return unsuitable('the repair contains `{{`, which a playbook would read as a placeholder');
   if (json.includes(MASK)) return unsuitable('the repair contains a redacted value');
-  const claim = ticket.board.find((one) => formatCause(one.cause) === formatCause(cause))?.claim ?? cause.class;
+  const claim = ticket.hypotheses.find((one) => formatCause(one.cause) === formatCause(cause))?.claim ?? cause.class;
   return formatDraft(repair, { ticket, node, type: deps.type, causeClass: cause.class, claim });
 }
 

@@ -138,9 +138,9 @@ function propose(candidate: FilledPlaybook, id: EvidenceId): Pick<ReasonerResult
  * was rejected before it became a proposal. A playbook whose proposals all expired may be tried again, up to
  * `MAX_PROPOSALS` times in total.
  */
-function wasTried(candidate: FilledPlaybook, { proposals, board }: ReasonerInput): boolean {
+function wasTried(candidate: FilledPlaybook, { proposals, hypotheses }: ReasonerInput): boolean {
   const past = proposals.filter(({ cause }) => formatCause(cause) === formatCause(getCause(candidate)));
-  if (past.length === 0) return board.some(({ because }) => because === describeMatch(candidate));
+  if (past.length === 0) return hypotheses.some(({ because }) => because === describeMatch(candidate));
   return past.length >= MAX_PROPOSALS || past.some(({ end }) => end !== 'expired');
 }
 
@@ -148,8 +148,8 @@ function wasTried(candidate: FilledPlaybook, { proposals, board }: ReasonerInput
  * Lowers the confidence in each cause whose playbook has already been tried, so that those causes do not outrank
  * another diagnosis.
  */
-const demote = (candidates: readonly FilledPlaybook[], { board }: ReasonerInput): readonly HypothesisUpdate[] =>
-  board
+const demote = (candidates: readonly FilledPlaybook[], { hypotheses }: ReasonerInput): readonly HypothesisUpdate[] =>
+  hypotheses
     .filter(({ because, confidence }) =>
       candidates.some((one) => because === describeMatch(one) && confidence.at(-1)?.value === CONFIDENCE),
     )

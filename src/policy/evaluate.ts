@@ -65,7 +65,7 @@ export interface StepPolicyInput {
 
 export interface StepEvaluation {
   readonly ruling: PolicyDecision;
-  readonly basis: ApprovalFacts;
+  readonly approvalFacts: ApprovalFacts;
   /** Every individual command that would run, including nested commands, for display to the approver. */
   readonly commands: readonly string[];
   /** Description of the replica group that is closest to losing its quorum. */
@@ -90,7 +90,7 @@ export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   const influence = getBlastRadius(found, target, input.quorum, call.kind === 'shell' ? call.host : undefined);
   return {
     ruling: applyObserveOnly(runChecks(found, influence, input), input),
-    basis: [
+    approvalFacts: [
       ...buildApprovalFacts({ ...input, influence }),
       ...listPossibleStarts(influence, input.quorum).map(toStayDownFact),
     ],
@@ -119,7 +119,7 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   };
   return {
     ruling: applyObserveOnly(checkPhase(input) ?? checkPrecondition(UNKNOWN_MUTATION, input) ?? needsApproval, input),
-    basis: buildApprovalFacts({ ...input, influence: nothing }),
+    approvalFacts: buildApprovalFacts({ ...input, influence: nothing }),
     commands: [],
     margin: '',
     rate: null,
@@ -144,7 +144,7 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
     };
   return {
     ruling: applyObserveOnly(ruling, input),
-    basis: buildChangeFacts({ ...input, influence }),
+    approvalFacts: buildChangeFacts({ ...input, influence }),
     commands: [],
     margin: isDisruptive ? describeQuorumMargin(input.quorum, influence.takesAway) : '',
     rate: findPreApproval(input)?.max ?? null,
@@ -169,13 +169,13 @@ function decideNamedChange({ site }: PreparedChange, own: Influence, input: Step
 export function evaluatePlanPolicy(inputs: readonly StepPolicyInput[]): {
   readonly ruling: PolicyDecision;
   /** The facts on which the decisions for all steps are based. The facts of step N are prefixed with `step N: `. */
-  readonly basis: ApprovalFacts;
+  readonly approvalFacts: ApprovalFacts;
   readonly steps: readonly StepEvaluation[];
 } {
   const steps = inputs.map(evaluateStepPolicy);
   return {
     ruling: getStrictestDecision(steps.map((step) => step.ruling)),
-    basis: steps.flatMap((step, index) => prefixStepFacts(index + 1, step.basis)),
+    approvalFacts: steps.flatMap((step, index) => prefixStepFacts(index + 1, step.approvalFacts)),
     steps,
   };
 }

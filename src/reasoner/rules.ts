@@ -77,7 +77,12 @@ async function runRules<P>({
     body: tools.body,
   });
   const known = discountEarlierCrashes(assessCandidates(candidates, facts), reasonerInput);
-  const healthyConclusion = concludeIfHealthy({ reasonerInput, checks: service.checks, clusterState, board: known });
+  const healthyConclusion = concludeIfHealthy({
+    reasonerInput,
+    checks: service.checks,
+    clusterState,
+    hypotheses: known,
+  });
   if (healthyConclusion) return { nextStep: healthyConclusion, hypotheses: [] };
 
   const compared = {
@@ -107,16 +112,19 @@ interface AssessedTurn<P> extends Omit<Turn<P>, 'tools'> {
 
 function chooseNextStep<P>(
   { service, reasonerInput, clusterState, target }: AssessedTurn<P>,
-  board: Hypotheses<P>,
+  hypotheses: Hypotheses<P>,
 ): NextStep {
-  const about = target ?? board[0]?.candidate.cause.target;
+  const about = target ?? hypotheses[0]?.candidate.cause.target;
   if (about === undefined) return { kind: 'escalate', why: describeNoMatchingRule(reasonerInput) };
   const step =
-    planNextQueries({ reasonerInput, board: selectHypothesesToQuery(board, reasonerInput.expects, service) }) ??
-    waitForClear({ reasonerInput, checks: service.checks, clusterState, board }) ??
-    decideNextStep({ reasonerInput, board, target: about, playbooks: service.playbooks ?? [] });
+    planNextQueries({
+      reasonerInput,
+      hypotheses: selectHypothesesToQuery(hypotheses, reasonerInput.expects, service),
+    }) ??
+    waitForClear({ reasonerInput, checks: service.checks, clusterState, hypotheses }) ??
+    decideNextStep({ reasonerInput, hypotheses, target: about, playbooks: service.playbooks ?? [] });
   // Do not escalate until every available query has been run.
-  return step.kind === 'escalate' ? (planNextQueries({ reasonerInput, board }) ?? step) : step;
+  return step.kind === 'escalate' ? (planNextQueries({ reasonerInput, hypotheses }) ?? step) : step;
 }
 
 /** Returns the check failures to investigate: the active ones or, if there are none, those that have cleared. */

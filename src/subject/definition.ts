@@ -107,10 +107,6 @@ export function parseState<P>({ contributions }: Pick<ServiceDefinition<P>, 'con
   return contributions.find((one) => one.storage)?.storage?.read(stored) ?? stored;
 }
 
-/** Renames a key in place, so that the order of the keys in stored JSON stays the same. */
-export const renameKey = <T>(object: unknown, from: string, to: string): T =>
-  Object.fromEntries(Object.entries(object ?? {}).map(([key, value]) => [key === from ? to : key, value])) as T;
-
 const listChecks = <P>({ checks = [], modes = [] }: Contribution<P>): readonly HealthCheck<P>[] => [
   ...checks,
   ...modes.flatMap(({ check }) => check ?? []),

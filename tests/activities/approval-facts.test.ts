@@ -68,7 +68,7 @@ async function getFactsForState(clusterState: TikvState, { at = AT, step = STOP 
     agent: AGENT.name,
     facts: { clusterState, at: instant(Date.parse(at)) },
   } as const;
-  return evaluatePlanPolicy([await buildPolicyInput(deps, SUBJECT_CONTEXT, evaluationInput)]).basis;
+  return evaluatePlanPolicy([await buildPolicyInput(deps, SUBJECT_CONTEXT, evaluationInput)]).approvalFacts;
 }
 
 const REGIONS = [

@@ -203,7 +203,7 @@ export function buildArchivedTicket({ history = null }: { history?: string | nul
     violations: [],
     cleared: [{ violation: VIOLATION, at: filedAt }],
     turn: 2,
-    board: HYPOTHESES.settled,
+    hypotheses: HYPOTHESES.settled,
     spent: { turns: 2, looks: 2, acts: 1, tokens: 0, usd: 0, wallMs: 28_000 },
     proof: { result: 'healthy', causeGone: true, at: filedAt },
     trail: { events: TIMELINE, nextSeq: TIMELINE.length + 1 },

@@ -1,6 +1,7 @@
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
+import { toStoredInput } from '../../src/domain/stored-keys.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import type { ExaminationResult } from '../activity-contract.js';
@@ -26,8 +27,8 @@ export const AGENT_RUN_STAGES = {
 };
 
 async function accept(run: TicketRun): Promise<void> {
-  const { id: ticket, severity, symptom: text, errand } = run.ticket;
-  if (!errand?.askedBy)
+  const { id: ticket, severity, symptom: text, agentRun } = run.ticket;
+  if (!agentRun?.askedBy)
     await bookkeepingActivities.notify.executeWithOptions({ summary: 'filed' }, [
       { ticket, kind: 'filed', text, severity },
     ]);
@@ -40,9 +41,9 @@ async function accept(run: TicketRun): Promise<void> {
  */
 async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.hinted = false;
-  const { unrouted } = run.ticket.errand ?? {};
+  const { unrouted } = run.ticket.agentRun ?? {};
   if (unrouted !== undefined) return escalate(run, unrouted);
-  if (run.ticket.errand?.actsOn) return handleFailedRemedy(run);
+  if (run.ticket.agentRun?.actsOn) return handleFailedRemedy(run);
   const measurement = await measure(run, getInputEvidence(run).sha256);
   if (run.stopRequest) return;
   const found = await runAgentTools(run, measurement);
@@ -93,7 +94,7 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
   run.recordEvent({ type: 'turn', turn, run: opened.run });
   const reasonerResult = await catchActivityFailure(
     reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: decide the next step` }, [
-      { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
+      { digest: toStoredInput(buildReasonerInput(run)), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );
   // A string means that the model or the rules failed. Stop trying, because the report is valid without an explanation.
@@ -128,7 +129,7 @@ function getStepText(step: NextStep): string | null {
  * affect whether a report needs attention.
  */
 async function handOver(run: TicketRun): Promise<void> {
-  const { report, errand: { askedBy } = { askedBy: null } } = run.ticket;
+  const { report, agentRun: { askedBy } = { askedBy: null } } = run.ticket;
   if (!report) throw new Error(`${run.ticket.id} has no report to hand off`);
   if (report.needs === 'nobody') return run.transition('noFault', report.summary);
   if (askedBy === null) return escalate(run, report.summary);
@@ -148,7 +149,7 @@ function getInputEvidence({ ticket }: TicketRun): Evidence {
 
 function buildReasonerInput(run: TicketRun): ReasonerInput {
   const { ticket } = run;
-  const { subject, environment, turn, board, evidence, hints, refusals, agent, transcript } = ticket;
+  const { subject, environment, turn, hypotheses, evidence, hints, refusals, agent, transcript } = ticket;
   return {
     ticket: ticket.id,
     subject,
@@ -165,7 +166,7 @@ function buildReasonerInput(run: TicketRun): ReasonerInput {
     others: [],
     proposals: [],
     picture: { evidence: getInputEvidence(run).id, lines: [] },
-    board,
+    hypotheses,
     evidence,
     hints,
     refusals,

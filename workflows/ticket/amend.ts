@@ -54,7 +54,7 @@ const clearApprovalRequest = (pending: PendingProposal): PendingProposal => ({
 export function resolveAmendment(
   run: TicketRun,
   inbox: Inbox,
-  { judged, missing }: { readonly judged: PolicyEvaluation; readonly missing: readonly string[] },
+  { judged, missing }: { readonly judged: Omit<PolicyEvaluation, 'basis'>; readonly missing: readonly string[] },
 ): boolean {
   const { pending } = run.ticket;
   if (!pending?.amends && !pending?.isNewOwnPlan) return false;

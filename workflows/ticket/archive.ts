@@ -1,5 +1,6 @@
 import { ActivityFailure, CancellationScope, patched } from '@temporalio/workflow';
 import { renderTicketReport } from '../../src/domain/render/report.js';
+import { toStoredTicket } from '../../src/domain/stored-keys.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
@@ -11,7 +12,7 @@ import type { TicketRun } from './run.js';
 export async function archiveTicket({ ticket }: TicketRun): Promise<string> {
   const { path } = await bookkeepingActivities.archive.executeWithOptions(
     { summary: 'archive history, timeline and report' },
-    [{ ticket, report: renderTicketReport(ticket) }],
+    [{ ticket: toStoredTicket(ticket), report: renderTicketReport(ticket) }],
   );
   return path;
 }

@@ -53,7 +53,7 @@ const requestAuthorisation = (run: TicketRun, pending: PendingProposal, decision
         proposal: pending.proposal,
         ruling: pending.ruling?.kind ?? 'needs-approval',
         basisHash: pending.basisHash,
-        basis: pending.basis,
+        basis: pending.approvalFacts,
         run: pending.run,
         decision,
         approvals: pending.approvals ?? [],

@@ -13,6 +13,7 @@ import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
 import { proposalId } from '../../src/domain/ids.js';
 import { buildRationaleSections } from '../../src/domain/render/card.js';
+import { fromStoredPlan, type Plan } from '../../src/domain/stored-keys.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { listAppliedChanges } from '../../src/domain/ticket/rest-of-plan.js';
 import { listCurrentProposals } from '../../src/domain/ticket/retry.js';
@@ -26,6 +27,8 @@ import type { Inbox } from './inbox.js';
 import { dropProposal, updateProposalRecord } from './pending.js';
 import type { TicketRun } from './run.js';
 import { waitWithinLimits } from './wait.js';
+
+type Evaluation = Plan<PolicyEvaluation>;
 
 /** Number of policy refusals in one ticket after which the ticket is escalated. */
 const MAX_REFUSALS = 3;
@@ -86,7 +89,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
 }
 
 /** Checks the action limit early, so that no operator is asked to approve a plan that the limit would stop. */
-function findOverLimit(run: TicketRun, { ruling, proposal }: PolicyEvaluation): readonly string[] {
+function findOverLimit(run: TicketRun, { ruling, proposal }: Evaluation): readonly string[] {
   const why = ruling.kind === 'forbidden' ? null : checkActionLimit(run, proposal.steps);
   return why !== null && patched('act-limit-before-approval') ? [why] : [];
 }
@@ -95,7 +98,7 @@ function findOverLimit(run: TicketRun, { ruling, proposal }: PolicyEvaluation): 
  * Gives the proposal a new ID after a Temporal workflow reset, so that earlier approvals no longer match. A reset is
  * detected by a change of workflow run ID.
  */
-const getProposalForRun = (pending: PendingProposal, { proposal, run }: PolicyEvaluation): Proposal =>
+const getProposalForRun = (pending: PendingProposal, { proposal, run }: Evaluation): Proposal =>
   pending.run === undefined || pending.run === run ? proposal : { ...proposal, id: proposalId(uuid4()) };
 
 /**
@@ -108,12 +111,8 @@ const MAX_RETRIES = 3;
  * Gets the policy decision. If the policy cannot yet prove that the plan is safe (`unproven`), this waits and retries
  * up to `MAX_RETRIES` times before an operator is involved. Returns `null` if a stop request arrives in the meantime.
  */
-async function evaluateWithRetries(
-  run: TicketRun,
-  inbox: Inbox,
-  pending: PendingProposal,
-): Promise<PolicyEvaluation | null> {
-  let evaluation = await requestPolicyEvaluation(run, pending);
+async function evaluateWithRetries(run: TicketRun, inbox: Inbox, pending: PendingProposal): Promise<Evaluation | null> {
+  let evaluation = fromStoredPlan(await requestPolicyEvaluation(run, pending));
   if (pending.ruling?.kind === 'unproven') return evaluation;
   const isNew = pending.ruling === null;
   for (let tries = 0; tries < MAX_RETRIES && evaluation.ruling.kind === 'unproven'; tries += 1) {
@@ -121,7 +120,7 @@ async function evaluateWithRetries(
     const forMs = run.times.proof.windowMs / MAX_RETRIES;
     await waitWithinLimits(run, inbox, { why: `policy cannot decide yet: ${evaluation.ruling.reason}`, forMs });
     if (run.stopRequest) return null;
-    evaluation = await requestPolicyEvaluation(run, pending);
+    evaluation = fromStoredPlan(await requestPolicyEvaluation(run, pending));
   }
   return evaluation;
 }
@@ -163,15 +162,15 @@ function requestPolicyEvaluation(
  * operator who is already reading that request can then still approve it.
  */
 function reuseApprovalRequest(
-  { proposal, ruling, steps, basis, basisHash, margin = '', run }: PendingProposal,
-  now: PolicyEvaluation,
-): PolicyEvaluation {
-  const isSame = hasCardFact(basis) && run === now.run && toCanonicalJson(steps) === toCanonicalJson(now.steps);
-  if (!isSame || !ruling || !steps || listChangedFacts(basis, now.basis).length > 0) return now;
-  return { ...now, proposal, ruling, steps, basis, basisHash, margin };
+  { proposal, ruling, steps, approvalFacts, basisHash, margin = '', run }: PendingProposal,
+  now: Evaluation,
+): Evaluation {
+  const isSame = hasCardFact(approvalFacts) && run === now.run && toCanonicalJson(steps) === toCanonicalJson(now.steps);
+  if (!isSame || !ruling || !steps || listChangedFacts(approvalFacts, now.approvalFacts).length > 0) return now;
+  return { ...now, proposal, ruling, steps, approvalFacts, basisHash, margin };
 }
 
-function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHash, margin }: PolicyEvaluation): void {
+function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHash, margin }: Evaluation): void {
   run.recordEvent({ type: 'ruled', proposal: proposal.number, ruling, steps, basisHash, margin });
 }
 
@@ -180,11 +179,11 @@ function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHa
  * Returns `undefined` for a new plan.
  */
 function listChanges(
-  { ruling, basis, changes: reportedChanges = [] }: PendingProposal,
-  evaluation: PolicyEvaluation,
+  { ruling, approvalFacts, changes: reportedChanges = [] }: PendingProposal,
+  evaluation: Evaluation,
 ): readonly string[] | undefined {
   if (!ruling) return undefined;
-  return listPlanChanges({ before: { ruling, basis }, now: evaluation, reportedChanges });
+  return listPlanChanges({ before: { ruling, approvalFacts }, now: evaluation, reportedChanges });
 }
 
 /**
@@ -194,14 +193,14 @@ function listChanges(
  */
 export function listUpstreamObjections(
   run: TicketRun,
-  { ruling, proposal, upstream = [] }: PolicyEvaluation,
+  { ruling, proposal, upstream = [] }: Pick<Evaluation, 'ruling' | 'proposal' | 'upstream'>,
   drafts: readonly StepDraft[],
 ): readonly string[] {
   if (ruling.kind === 'forbidden') return [];
   const isTyped = proposal.probe && drafts.every(({ kind }) => kind === 'change');
   if (isTyped && upstream.length > 0 && !patched('upstream-check-with-probe')) return [];
-  const { board, evidence, pending } = run.ticket;
-  const objections = listUnrefutedUpstream({ upstream, cause: proposal.cause, board, evidence });
+  const { hypotheses, evidence, pending } = run.ticket;
+  const objections = listUnrefutedUpstream({ upstream, cause: proposal.cause, hypotheses, evidence });
   // Ignore the objections if the plan is partly done and its next step needs approval, and let the approver decide. The
   // earlier steps may already have fixed the node, and dropping the plan would leave their changes unverified.
   const isUnderway = Boolean(pending?.ran) && pending?.proposal.id === proposal.id && ruling.kind === 'needs-approval';

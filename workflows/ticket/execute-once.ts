@@ -77,7 +77,7 @@ async function executeStep(
   { permit, ref, step, undoes }: StepContext,
   lease: Lease,
 ): Promise<ActionOutcome | null> {
-  const { proposal, basis, approvedBy, approvals } = permit;
+  const { proposal, approvalFacts, approvedBy, approvals } = permit;
   const command = describeStep(step);
   run.publishStatus(`${undoes ? 'rolling back' : 'running'}: ${command}`);
   try {
@@ -90,7 +90,7 @@ async function executeStep(
           cause: proposal.cause,
           plan: step,
           lease,
-          basis,
+          basis: approvalFacts,
           approvedBy,
           approvals,
           run: permit.run,

@@ -14,11 +14,11 @@ import { waitForPerson } from './wait-for-person.js';
  * and no intermittent cause is known.
  */
 export const canAutoClose = (run: TicketRun): boolean => {
-  const { violations, firstActAt, board } = run.ticket;
+  const { violations, firstActAt, hypotheses } = run.ticket;
   return (
     violations.length === 0 &&
     firstActAt === null &&
-    !hasIntermittentCause(board) &&
+    !hasIntermittentCause(hypotheses) &&
     !getManualWork(run.ticket, run.now())
   );
 };
@@ -68,7 +68,7 @@ export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: (
   const mayVerifyAgain = canVerifyAgain(run);
   const awaitsRecovery = () => mayVerifyAgain && isSoonAfterVerification(run);
   const hasRecovered = () => awaitsRecovery() && run.ticket.violations.length === 0;
-  const verifiesAnyRecovery = run.ticket.firstActAt !== null && !run.ticket.errand && patched('recovery-is-verified');
+  const verifiesAnyRecovery = run.ticket.firstActAt !== null && !run.ticket.agentRun && patched('recovery-is-verified');
   const hasRecoveredAlone = () => verifiesAnyRecovery && !awaitsRecovery() && hasRecoveredUnattended(run.ticket);
   await waitForPerson(run, {
     what: 'a person',

@@ -17,9 +17,9 @@ export function isSoonAfterVerification(run: TicketRun): boolean {
  */
 export function canVerifyAgain(run: TicketRun): boolean {
   if (getManualWork(run.ticket, run.now())) return false;
-  const { proof, proposals, errand, reverifiedProposal } = run.ticket;
+  const { proof, proposals, agentRun, reverifiedProposal } = run.ticket;
   const repair = proposals.findLast(({ end }) => end === 'ran' || end === 'undone');
-  if (errand || repair?.end !== 'ran' || repair.number === reverifiedProposal || !isSoonAfterVerification(run))
+  if (agentRun || repair?.end !== 'ran' || repair.number === reverifiedProposal || !isSoonAfterVerification(run))
     return false;
   if (proof?.blockedBy) return !listUnclearedAlerts(run.ticket).some(({ expired }) => expired);
   return proof?.result === 'unhealthy' && proof.causeGone === true && patched('late-recovery-is-verified');

@@ -3,8 +3,8 @@ import type { Amendment, AmendmentResult } from '../../src/domain/approval/amend
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
+import { type StoredTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { refreshSymptoms, triageSymptoms } from '../../src/domain/ticket/reopening.js';
-import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import {
   type Decision,
@@ -40,7 +40,7 @@ const retrySignal = defineSignal<[unknown]>(MESSAGES.retry);
 const violationUpdateSignal = defineSignal<[ViolationUpdate]>(MESSAGES.sighting);
 const statusQuery = defineQuery<TicketStatus>(QUERIES.status);
 const hypothesesQuery = defineQuery<readonly Hypothesis[]>(QUERIES.board);
-const ticketQuery = defineQuery<Ticket>(QUERIES.ticket);
+const ticketQuery = defineQuery<StoredTicket>(QUERIES.ticket);
 const timelineQuery = defineQuery<readonly TimelineEvent[], [number?]>(QUERIES.trail);
 
 /**
@@ -82,8 +82,8 @@ export function registerHandlers(run: TicketRun): Inbox {
   setHandler(statusQuery, () => buildTicketStatus(run), {
     description: 'Current phase, leading hypothesis, and what the ticket is waiting for.',
   });
-  setHandler(hypothesesQuery, () => run.ticket.board, { description: 'All hypotheses with their evidence.' });
-  setHandler(ticketQuery, () => run.ticket, { description: 'Full ticket state, for export.' });
+  setHandler(hypothesesQuery, () => run.ticket.hypotheses, { description: 'All hypotheses with their evidence.' });
+  setHandler(ticketQuery, () => toStoredTicket(run.ticket), { description: 'Full ticket state, for export.' });
   setHandler(timelineQuery, (after = 0) => run.ticket.trail.events.filter((event) => event.seq > after), {
     description: 'Timeline events. Pass a sequence number to get only later events.',
   });

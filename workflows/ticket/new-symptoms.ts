@@ -13,8 +13,8 @@ import type { TicketRun } from './run.js';
 /** Checks whether a ticket has new symptoms and is at a point where its diagnosis can be discarded. */
 export function mustReopen(ticket: Ticket): boolean {
   if (!hasNewSymptoms(ticket)) return false;
-  const { phase, board } = ticket;
-  return phase === 'escalated' || phase === 'awaiting-approval' || (phase === 'investigating' && board.length > 0);
+  const { phase, hypotheses } = ticket;
+  return phase === 'escalated' || phase === 'awaiting-approval' || (phase === 'investigating' && hypotheses.length > 0);
 }
 
 /**

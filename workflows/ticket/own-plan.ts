@@ -15,8 +15,8 @@ import type { TicketRun } from './run.js';
  * Returns the values that a person must include when submitting a plan that they wrote, or `undefined` if the ticket
  * does not accept such a plan. The values change with every proposal, so a signed plan can be submitted only once.
  */
-export const getOwnPlanSlot = ({ phase, errand, proposals }: Ticket): TicketStatus['ownPlan'] =>
-  phase === 'escalated' && !errand
+export const getOwnPlanSlot = ({ phase, agentRun, proposals }: Ticket): TicketStatus['ownPlan'] =>
+  phase === 'escalated' && !agentRun
     ? { proposal: proposalId('none'), basisHash: `proposal-${proposals.length + 1}`, run: workflowInfo().runId }
     : undefined;
 
@@ -46,8 +46,8 @@ export async function proposeOwnPlan(run: TicketRun, inbox: Inbox, amendment: Pe
   }
   const { asked, signed } = amendment;
   const { by, note, steps } = asked;
-  const { board, proposals, turn, progress, subject } = run.ticket;
-  const diagnosis = getSupportedHypothesis(board);
+  const { hypotheses, proposals, turn, progress, subject } = run.ticket;
+  const diagnosis = getSupportedHypothesis(hypotheses);
   const cause = diagnosis?.cause ?? {
     class: 'other',
     target: getTicketTarget(run.ticket) ?? steps[0]?.target ?? subject,

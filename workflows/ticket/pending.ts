@@ -10,7 +10,7 @@ export const createPendingProposal = (proposal: Proposal, drafts: readonly StepD
   proposal,
   drafts,
   ruling: null,
-  basis: [],
+  approvalFacts: [],
   basisHash: '',
   rate: null,
   expiresAt: null,

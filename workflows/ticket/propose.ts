@@ -53,7 +53,7 @@ function buildProposalRecord(number: number, { title, cause, probe, playbook, st
 function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
   const { ticket } = run;
   const { title, cause, evidence, test, alternative, probe, effect, risk } = draft;
-  const { id: hypothesis } = ticket.board.find((h) => formatCause(h.cause) === formatCause(cause)) ?? {
+  const { id: hypothesis } = ticket.hypotheses.find((h) => formatCause(h.cause) === formatCause(cause)) ?? {
     id: hypothesisId(0),
   };
   return {

@@ -1,5 +1,6 @@
 import { patched } from '@temporalio/workflow';
 import { EMPTY_KNOWLEDGE, isKnowledgeEmpty } from '../../src/domain/diagnosis/memory.js';
+import { toStoredTicket } from '../../src/domain/stored-keys.js';
 import { catchActivityFailure, memoryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
@@ -23,7 +24,9 @@ export async function recallPastIncidents(run: TicketRun): Promise<void> {
 export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
   if (!patched('learns')) return;
   const drafted = await catchActivityFailure(
-    memoryActivities.learn.executeWithOptions({ summary: 'draft the post-mortem' }, [{ ticket: run.ticket }]),
+    memoryActivities.learn.executeWithOptions({ summary: 'draft the post-mortem' }, [
+      { ticket: toStoredTicket(run.ticket) },
+    ]),
   );
   if (typeof drafted === 'string')
     return run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem was drafted: ${drafted}` });

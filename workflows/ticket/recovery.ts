@@ -45,9 +45,9 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
   const started = run.now();
   const work = getManualWork(run.ticket, started);
   const recoveredAt = getLastRecovery(run.ticket);
-  const board = getLastDiagnosis(run.ticket);
+  const hypotheses = getLastDiagnosis(run.ticket);
   const { id: ticket, subject } = run.ticket;
-  const cause = getSupportedHypothesis(board)?.cause ?? {
+  const cause = getSupportedHypothesis(hypotheses)?.cause ?? {
     class: 'other',
     target: getTicketTarget(run.ticket) ?? subject,
   };
@@ -73,7 +73,7 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
     run.updateState({ failedRecovery: recoveredAt });
     return handleRelapse(run, verification);
   }
-  run.updateState({ proof: { result, causeGone, at: run.now() }, board, brief: null, taken: undefined });
+  run.updateState({ proof: { result, causeGone, at: run.now() }, hypotheses, brief: null, taken: undefined });
   if (!work)
     return run.transition(
       'recoveryProven',

@@ -23,14 +23,14 @@ export async function proposeRemedy(
   subject: string | undefined,
 ): Promise<boolean> {
   const { remedy, summary } = found.report;
-  if (!remedy || subject === undefined || !run.ticket.errand) return false;
-  const { agent, errand } = run.ticket;
+  if (!remedy || subject === undefined || !run.ticket.agentRun) return false;
+  const { agent, agentRun } = run.ticket;
   const playbook = await playbookActivities.playbookFor.executeWithOptions(
     { summary: `find a playbook for ${remedy.cause.class}` },
     [{ subject, agent, cause: remedy.cause }],
   );
   if (!playbook) return false;
-  run.updateState({ errand: { ...errand, actsOn: { subject, proof: playbook.proof } } });
+  run.updateState({ agentRun: { ...agentRun, actsOn: { subject, proof: playbook.proof } } });
   const evidenceIds = [found.evidence.id, ...listMeasurementEvidence(run)];
   recordSupportedCause(run, { cause: remedy.cause, because: summary, grounds: evidenceIds });
   await draftProposal(run, buildPlaybookDraft(playbook, { cause: remedy.cause, grounds: evidenceIds }));
@@ -55,7 +55,7 @@ function recordSupportedCause(
   run: TicketRun,
   { cause, because, grounds }: CauseWithEvidence & { readonly because: string },
 ): void {
-  const { board, evidence, turn } = run.ticket;
+  const { hypotheses, evidence, turn } = run.ticket;
   const blamed = { cause, claim: because, status: 'supported', confidence: 0.9, for: grounds, against: [], because };
   const other = {
     ...blamed,
@@ -67,7 +67,8 @@ function recordSupportedCause(
   const updates = [blamed, { ...other, for: [], against: grounds }] as const;
   const known = new Set(evidence.map(({ id }) => id));
   run.updateState({
-    board: updateHypotheses(board, updates as Parameters<typeof updateHypotheses>[1], { turn, known }).board,
+    hypotheses: updateHypotheses(hypotheses, updates as Parameters<typeof updateHypotheses>[1], { turn, known })
+      .hypotheses,
   });
 }
 

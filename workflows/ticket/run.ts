@@ -76,7 +76,7 @@ export class TicketRun {
    * a bad deploy, the timings for verifying the repair come from that service.
    */
   get times(): TicketTimes {
-    const { actsOn } = this.state.errand ?? {};
+    const { actsOn } = this.state.agentRun ?? {};
     return actsOn ? { ...this.given, proof: actsOn.proof } : this.given;
   }
 
@@ -85,7 +85,7 @@ export class TicketRun {
    * a bad deploy. Otherwise `{}`, and activities use the ticket's own service.
    */
   get place(): Pick<StepRef, 'subject'> {
-    const { actsOn } = this.state.errand ?? {};
+    const { actsOn } = this.state.agentRun ?? {};
     return actsOn ? { subject: actsOn.subject } : {};
   }
 
@@ -123,7 +123,7 @@ export class TicketRun {
   /** Updates the Temporal UI with the current state. */
   publishStatus(awaiting: string): void {
     this.awaiting = awaiting;
-    const belief = getLeadingHypothesis(this.state.board);
+    const belief = getLeadingHypothesis(this.state.hypotheses);
     const target = getTicketTarget(this.state);
     const need = describeNeed(this.state);
     upsertSearchAttributes([

@@ -16,7 +16,7 @@ export function buildTicketStatus(run: TicketRun): TicketStatus {
     pending: ticket.pending && {
       proposal: ticket.pending.proposal,
       ruling: ticket.pending.ruling,
-      basis: ticket.pending.basis,
+      basis: ticket.pending.approvalFacts,
       basisHash: ticket.pending.basisHash,
       expiresAt: ticket.pending.expiresAt,
       // Older versions did not record which workflow run made the policy decision, so assume the current run.

@@ -26,7 +26,7 @@ export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest
   if (run.stopRequest?.kind === 'take') run.stopRequest = null;
   const takeOverText = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; steps run so far: ');
   run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, takeOverText) });
-  const isFaulty = run.ticket.violations.length > 0 && !run.ticket.errand;
+  const isFaulty = run.ticket.violations.length > 0 && !run.ticket.agentRun;
   if (isFaulty && patched('manual-fixes-are-verified'))
     run.updateState(recordManualWork(run.ticket, { by, note: reason, at: run.now() }));
   run.recordEvent({ type: 'taken', by, reason });

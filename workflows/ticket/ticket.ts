@@ -10,10 +10,11 @@ import {
 import { describeRecurrence } from '../../src/domain/diagnosis/memory.js';
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
+import { resumeTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { describeManualFix } from '../../src/domain/ticket/manual-fix.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
 import { isRetryDue } from '../../src/domain/ticket/retry.js';
-import { getTicketTarget, listAllViolations, openTicket, resumeTicket } from '../../src/domain/ticket/ticket.js';
+import { getTicketTarget, listAllViolations, openTicket } from '../../src/domain/ticket/ticket.js';
 import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketInput, TicketResult } from '../contract.js';
@@ -62,7 +63,7 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
 export async function ticket(input: TicketInput): Promise<TicketResult> {
   const state = input.carried ? resumeTicket(input.carried.ticket) : openTicket(input.filing, input.admission);
   const run = new TicketRun(
-    input.errand ? { ...state, errand: input.errand } : state,
+    input.errand ? { ...state, agentRun: input.errand } : state,
     input.times,
     input.admission.temporalUi,
   );
@@ -186,7 +187,7 @@ async function sendReminder(run: TicketRun): Promise<void> {
     {
       ticket: run.ticket.id,
       kind: 'reminder',
-      text: run.ticket.errand ? (run.ticket.brief ?? run.ticket.symptom) : refreshHandoffSummary(run.ticket),
+      text: run.ticket.agentRun ? (run.ticket.brief ?? run.ticket.symptom) : refreshHandoffSummary(run.ticket),
       severity: run.ticket.severity,
     },
   ]);
@@ -198,7 +199,7 @@ async function sendReminder(run: TicketRun): Promise<void> {
 async function continueInNewRun(run: TicketRun, inbox: Inbox, input: TicketInput): Promise<void> {
   if (!(await archiveBeforeNextRun(run, inbox))) return;
   await condition(allHandlersFinished);
-  await continueAsNew<typeof ticket>({ ...input, carried: { v: 1, ticket: run.ticket } });
+  await continueAsNew<typeof ticket>({ ...input, carried: { v: 1, ticket: toStoredTicket(run.ticket) } });
 }
 
 /**
@@ -224,14 +225,14 @@ async function finish(run: TicketRun): Promise<TicketResult> {
     ...(ticket.duplicateOf && { duplicateOf: ticket.duplicateOf }),
   };
   // Only incidents need these steps. Skip them if the ticket tracks an agent's task, such as verifying a deploy.
-  if (!ticket.errand) {
+  if (!ticket.agentRun) {
     await signalWorkflow(getDispatcherId(ticket.subject), MESSAGES.closed, closed);
     await draftTicketPostMortem(run);
   }
   const report = await archiveTicket(run);
   run.recordEvent({ type: 'archived', report });
   const outcome = ticket.fixedBy ? `${ticket.phase}, ${describeManualFix(ticket.fixedBy)}` : ticket.phase;
-  if (!ticket.errand?.askedBy)
+  if (!ticket.agentRun?.askedBy)
     await bookkeepingActivities.notify.executeWithOptions({ summary: `closed: ${ticket.phase}` }, [
       { ticket: ticket.id, kind: 'closed', text: outcome, severity: ticket.severity },
     ]);

@@ -9,6 +9,7 @@ import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reas
 import { msBetween } from '../../src/domain/ids.js';
 import { isAlert } from '../../src/domain/monitor/violation.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { toStoredInput } from '../../src/domain/stored-keys.js';
 import { isAwaitingAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { mayBeFixedByHand } from '../../src/domain/ticket/manual-fix.js';
@@ -58,7 +59,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   // Mark any advice sent with `medic hint` as handled, because the model or the rules are about to read it. A new hint
   // withdraws the pending proposal, so an unmarked hint would withdraw the very proposal that it led to.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
-  if (run.ticket.board.length === 0)
+  if (run.ticket.hypotheses.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
   const reasonerResult = await callReasoner(run, number, seen);
   if (typeof reasonerResult === 'string') return escalate(run, `the diagnosis failed: ${reasonerResult}`);
@@ -136,7 +137,7 @@ async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promis
 async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<ReasonerResult | string> {
   return catchActivityFailure(
     reasonerActivities.think.executeWithOptions({ summary: `turn ${number}: decide the next step` }, [
-      { digest: buildReasonerInput(run, seen), pictureSha: seen.observation.evidence.sha256 },
+      { digest: toStoredInput(buildReasonerInput(run, seen)), pictureSha: seen.observation.evidence.sha256 },
     ]),
   );
 }
@@ -169,7 +170,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
     others,
     ...(ticket.memory && { memory: ticket.memory }),
     ...(expects !== null && { expects }),
-    board: ticket.board,
+    hypotheses: ticket.hypotheses,
     evidence: listCurrentEvidence(ticket),
     proposals: listCurrentProposals(ticket),
     refusals: ticket.objections?.map(({ words }) => words) ?? ticket.refusals,
@@ -185,10 +186,13 @@ export function applyReasonerResult(run: TicketRun, reasonerResult: ReasonerResu
   const { ticket } = run;
   const known = new Set(listCurrentEvidence(ticket).map((e) => e.id));
   const { usage } = reasonerResult;
-  const { board, refused } = updateHypotheses(ticket.board, reasonerResult.hypotheses, { turn: ticket.turn, known });
+  const { hypotheses, refused } = updateHypotheses(ticket.hypotheses, reasonerResult.hypotheses, {
+    turn: ticket.turn,
+    known,
+  });
   run.updateState({
     transcript: reasonerResult.transcript ?? ticket.transcript,
-    board,
+    hypotheses,
     objections: filterActiveObjections(ticket.objections ?? [], reasonerResult.nextStep),
     spent: {
       ...ticket.spent,
@@ -200,7 +204,7 @@ export function applyReasonerResult(run: TicketRun, reasonerResult: ReasonerResu
     type: 'thought',
     reasoner: reasonerResult.reasoner,
     model: reasonerResult.model,
-    board: run.ticket.board,
+    board: run.ticket.hypotheses,
     next: describeNextStep(reasonerResult.nextStep),
     usd: usage.usd,
     ...(reasonerResult.notes && reasonerResult.notes.length > 0 ? { notes: reasonerResult.notes } : {}),
@@ -267,7 +271,7 @@ function conclude(
   const { ticket } = run;
   const { broken, unknown, expected } = observation;
   const isMerge = step.conclusion === 'duplicate' && patched('duplicates-are-merged');
-  const supported = isMerge ? ticket.board.filter(({ status }) => status === 'supported') : [];
+  const supported = isMerge ? ticket.hypotheses.filter(({ status }) => status === 'supported') : [];
   const validation = validateConclusion(step, {
     ticket: ticket.id,
     target: getTicketTarget(ticket),

@@ -134,8 +134,10 @@ function updateLastRepair(run: TicketRun, part: Partial<PastProposal>): void {
 function confirm(run: TicketRun, reason: string): void {
   const cause = getCauseBeingVerified(run);
   const evidence = run.ticket.evidence.slice(-1).map(({ id }) => id);
-  run.updateState({ board: confirmCause(run.ticket.board, cause, { evidence, because: `verification: ${reason}` }) });
-  const confirmed = run.ticket.board.find((h) => formatCause(h.cause) === formatCause(cause));
+  run.updateState({
+    hypotheses: confirmCause(run.ticket.hypotheses, cause, { evidence, because: `verification: ${reason}` }),
+  });
+  const confirmed = run.ticket.hypotheses.find((h) => formatCause(h.cause) === formatCause(cause));
   if (confirmed) run.recordEvent({ type: 'confirmed', hypothesis: confirmed.id, cause, evidence: confirmed.for });
 }
 
@@ -189,7 +191,7 @@ interface NewFailure {
  * another node is left to that node's own ticket.
  */
 function investigateNewFailure(run: TicketRun, { fresh, violations, reason }: NewFailure): void {
-  const { id, proof, brokenBefore, errand } = run.ticket;
+  const { id, proof, brokenBefore, agentRun } = run.ticket;
   const targets = [null, getCauseBeingVerified(run).target, ...listTicketTargets(run.ticket)];
   const own = violations.filter(({ fingerprint, target }) => fresh.includes(fingerprint) && targets.includes(target));
   updateLastRepair(run, {
@@ -197,7 +199,7 @@ function investigateNewFailure(run: TicketRun, { fresh, violations, reason }: Ne
     note: `removed its cause and stays in place; a different failure followed. If it is to blame: ./medic abort ${id} --undo --reason TEXT`,
   });
   run.updateState({
-    ...(!errand && queueSymptoms(run.ticket, own)),
+    ...(!agentRun && queueSymptoms(run.ticket, own)),
     brokenBefore: [...brokenBefore, ...fresh],
     proof: proof && { ...proof, blockedBy: 'new-failure' },
   });

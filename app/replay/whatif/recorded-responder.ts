@@ -5,6 +5,7 @@ import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js'
 import { type Call, describeCall, serializeCall } from '../../../src/domain/diagnosis/query.js';
 import type { LeaseRequest, LeaseResponse } from '../../../src/domain/dispatch/lease.js';
 import { type EvidenceId, instant } from '../../../src/domain/ids.js';
+import { fromStoredInput } from '../../../src/domain/stored-keys.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import { createDryRunHost } from '../../../src/host/dry-run.js';
 import type {
@@ -180,7 +181,7 @@ class RecordedResponder {
   }
 
   private async think({ input, turn }: ActivityRequest, recorded: ReasonerResult | undefined): Promise<LookupResult> {
-    const { digest: reasonerInput } = input as Parameters<ReasonerActivities['think']>[0];
+    const reasonerInput = fromStoredInput((input as Parameters<ReasonerActivities['think']>[0]).digest);
     const hasHint = reasonerInput.hints.some(({ by }) => by === WHAT_IF_AUTHOR);
     const isOther = hasHint || reasonerInput.evidence.some(({ id }) => this.deps.replaced.has(id));
     const turnResult = await this.deps.thinker.think(reasonerInput, isOther ? null : (recorded ?? null));

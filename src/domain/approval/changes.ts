@@ -5,8 +5,8 @@ import { type ApprovalFacts, listChangedFacts, type PolicyDecision } from './pro
  * saw, and the current version.
  */
 export interface PlanComparison {
-  readonly before: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
-  readonly now: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
+  readonly before: { readonly approvalFacts: ApprovalFacts; readonly ruling: PolicyDecision };
+  readonly now: { readonly approvalFacts: ApprovalFacts; readonly ruling: PolicyDecision };
   /**
    * Messages about what has happened to the plan since the earlier version, such as the reason why a step was not
    * allowed to start, or why an amendment was refused.
@@ -16,7 +16,7 @@ export interface PlanComparison {
 
 /** Lists the changes since a user last saw the plan, one per line: each changed fact, then the policy decision. */
 export function listPlanChanges({ before, now, reportedChanges }: PlanComparison): readonly string[] {
-  const facts = listChangedFacts(before.basis, now.basis);
+  const facts = listChangedFacts(before.approvalFacts, now.approvalFacts);
   const policyChanges =
     before.ruling.kind === now.ruling.kind
       ? []

@@ -7,7 +7,7 @@ import type { ProposalDraft } from './proposal.js';
 
 /** The facts that a proposal is checked against before policy evaluates it. */
 export interface ProposalEvidence {
-  readonly board: readonly Hypothesis[];
+  readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   /**
    * The kinds of cause, such as `process-dead`, for which Medic can verify a repair on this service. An empty list
@@ -21,15 +21,15 @@ export interface ProposalEvidence {
  * thing that is missing, or an empty list if the proposal is justified.
  */
 export function listMissingJustification(draft: ProposalDraft, proposalEvidence: ProposalEvidence): string[] {
-  const hypothesis = proposalEvidence.board.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;
+  const hypothesis = proposalEvidence.hypotheses.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;
   return [
     ...checkVerifiable(draft, proposalEvidence.causes),
     ...(hypothesis
-      ? [...checkLeading(hypothesis, proposalEvidence.board), ...checkSupported(hypothesis)]
+      ? [...checkLeading(hypothesis, proposalEvidence.hypotheses), ...checkSupported(hypothesis)]
       : [`no hypothesis names the cause ${formatCause(draft.cause)}`]),
     ...checkCitations(draft, proposalEvidence.evidence),
     ...(draft.probe ? [] : checkRefutationTest(draft, hypothesis, proposalEvidence.evidence)),
-    ...(draft.probe ? [] : checkAlternative(draft, proposalEvidence.board)),
+    ...(draft.probe ? [] : checkAlternative(draft, proposalEvidence.hypotheses)),
     ...(draft.steps.length === 0 ? ['the proposal has no steps'] : []),
     ...(draft.steps.length > 1 && draft.steps.some(({ kind }) => kind === 'patch')
       ? ['a patch must be the only step in its plan, because a person has to apply the patch']
@@ -136,12 +136,12 @@ export interface UpstreamCheckInput extends Omit<ProposalEvidence, 'causes'> {
  *
  * {@link listMissingJustification} checks the proposal's own cause.
  */
-export function listUnrefutedUpstream({ upstream, cause, board, evidence }: UpstreamCheckInput): string[] {
+export function listUnrefutedUpstream({ upstream, cause, hypotheses, evidence }: UpstreamCheckInput): string[] {
   const queryIds = new Set(evidence.filter(isCompletedQuery).map(({ id }) => id));
   return upstream
     .filter((name) => name !== cause.class)
     .flatMap((name) => {
-      const candidates = board.filter((h) => h.cause.class === name);
+      const candidates = hypotheses.filter((h) => h.cause.class === name);
       if (candidates.length === 0) return [`${UPSTREAM_MESSAGE} ${name}, which is not yet a hypothesis on this ticket`];
       return candidates
         .flatMap((h) => checkRefutedByQuery(h, queryIds))

@@ -17,7 +17,7 @@ export interface HypothesesContext {
 
 /** The result of updating a ticket's hypotheses (possible causes) after one investigation round. */
 export interface HypothesesChange {
-  readonly board: readonly Hypothesis[];
+  readonly hypotheses: readonly Hypothesis[];
   /**
    * Messages that say which hypothesis updates were rejected and why, with one message per distinct reason. The
    * affected hypotheses are unchanged.
@@ -38,13 +38,13 @@ export function updateHypotheses(
   context: HypothesesContext,
 ): HypothesesChange {
   const change = updates.reduce<UpdateAccumulator>((current, update) => applyUpdate(current, update, context), {
-    board: hypotheses,
+    hypotheses: hypotheses,
     refused: new Map(),
   });
   const refused = [...change.refused].map(([reason, names]) =>
     names.length === 1 ? `${names[0]} was not updated: ${reason}` : `${names.join(', ')} were not updated: ${reason}`,
   );
-  return { board: change.board, refused };
+  return { hypotheses: change.hypotheses, refused };
 }
 
 /**
@@ -52,22 +52,22 @@ export function updateHypotheses(
  * names of the rejected causes.
  */
 interface UpdateAccumulator {
-  readonly board: readonly Hypothesis[];
+  readonly hypotheses: readonly Hypothesis[];
   readonly refused: ReadonlyMap<string, readonly string[]>;
 }
 
 function applyUpdate(
-  { board, refused }: UpdateAccumulator,
+  { hypotheses, refused }: UpdateAccumulator,
   update: HypothesisUpdate,
   { turn, known }: HypothesesContext,
 ): UpdateAccumulator {
   const name = formatCause(update.cause);
-  const old = board.find((hypothesis) => formatCause(hypothesis.cause) === name);
+  const old = hypotheses.find((hypothesis) => formatCause(hypothesis.cause) === name);
   const reason =
-    getRejectionReason(update, known) ?? (old || board.length < MAX_HYPOTHESES ? null : LIMIT_REACHED_MESSAGE);
-  if (reason) return { board, refused: new Map([...refused, [reason, [...(refused.get(reason) ?? []), name]]]) };
+    getRejectionReason(update, known) ?? (old || hypotheses.length < MAX_HYPOTHESES ? null : LIMIT_REACHED_MESSAGE);
+  if (reason) return { hypotheses, refused: new Map([...refused, [reason, [...(refused.get(reason) ?? []), name]]]) };
   const next: Hypothesis = {
-    id: old?.id ?? hypothesisId(board.length + 1),
+    id: old?.id ?? hypothesisId(hypotheses.length + 1),
     claim: update.claim,
     cause: update.cause,
     status: toClaimableStatus(update.status),
@@ -78,7 +78,7 @@ function applyUpdate(
     ...(update.advice !== undefined && { advice: update.advice }),
     ...(update.returnsWithinMs !== undefined && { returnsWithinMs: update.returnsWithinMs }),
   };
-  return { board: old ? board.map((h) => (h.id === old.id ? next : h)) : [...board, next], refused };
+  return { hypotheses: old ? hypotheses.map((h) => (h.id === old.id ? next : h)) : [...hypotheses, next], refused };
 }
 
 const LIMIT_REACHED_MESSAGE = `the limit of ${MAX_HYPOTHESES} hypotheses has been reached`;

@@ -54,7 +54,7 @@ export interface ReasonerInput {
   readonly memory?: RecalledKnowledge;
   /** The cause class to investigate first, from `getExpectedCause`. If omitted, none has priority. */
   readonly expects?: string;
-  readonly board: readonly Hypothesis[];
+  readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
   /**

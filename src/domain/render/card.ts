@@ -41,7 +41,7 @@ export interface ProposalRationale {
   readonly severity: string;
   readonly symptom: string;
   readonly proposal: Omit<Proposal, 'steps'>;
-  readonly board: readonly Hypothesis[];
+  readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
 }
 
@@ -79,10 +79,10 @@ export const formatCardTitle = ({ number, title, by, signed }: Omit<Proposal, 's
 const ROLLBACK_SECTION: Section = ['if worse', ['completed steps are rolled back automatically, in reverse order']];
 
 /** Lists the cause, all evidence that supports it, and the causes that were ruled out. */
-function formatReasoning({ proposal, board, evidence }: ProposalRationale): string[] {
-  const leading = board.find(({ id }) => id === proposal.hypothesis);
+function formatReasoning({ proposal, hypotheses, evidence }: ProposalRationale): string[] {
+  const leading = hypotheses.find(({ id }) => id === proposal.hypothesis);
   const cited = new Set([...(leading?.for ?? []), ...proposal.evidence]);
-  const refuted = board.filter(({ status }) => status === 'refuted').map(formatRefutedHypothesis);
+  const refuted = hypotheses.filter(({ status }) => status === 'refuted').map(formatRefutedHypothesis);
   return [
     leading ? formatLeadingHypothesis(leading) : formatCause(proposal.cause),
     ...evidence.filter(({ id }) => cited.has(id)).map((each) => `  ${formatEvidenceLine(each)}`),

@@ -26,7 +26,7 @@ export function describeInterruptedPlan(ticket: Ticket): string | null {
   return `Step ${action.step} of plan #${plan.number} was interrupted, so Medic rolled back the earlier steps. To have Medic propose the repair again, run ./medic retry ${id}`;
 }
 
-interface TicketState extends Pick<Ticket, 'id' | 'phase' | 'taken' | 'errand'> {
+interface TicketState extends Pick<Ticket, 'id' | 'phase' | 'taken' | 'agentRun'> {
   readonly trail: Pick<Timeline, 'events'>;
 }
 
@@ -35,23 +35,23 @@ interface TicketState extends Pick<Ticket, 'id' | 'phase' | 'taken' | 'errand'> 
  * result is false if the built-in rules did all the diagnosis, unless they were a fallback for a model. It is always
  * true for an agent's task, such as CI analysis, which a hint can resume but `medic retry` cannot.
  */
-export function canHintHelp({ trail, errand }: TicketState): boolean {
+export function canHintHelp({ trail, agentRun }: TicketState): boolean {
   const diagnoses = trail.events.filter((event) => event.type === 'thought');
-  if (errand || diagnoses.length === 0) return true;
+  if (agentRun || diagnoses.length === 0) return true;
   return diagnoses.some(({ reasoner, isFallback }) => reasoner !== 'rules' || isFallback);
 }
 
 /** Returns the commands that currently apply to a ticket, most likely first. */
 export function listNextCommands(ticket: TicketState): readonly NextCommand[] {
-  const { id, phase, taken, errand } = ticket;
+  const { id, phase, taken, agentRun } = ticket;
   const timeline = { args: `timeline ${id}`, what: 'show the full history' };
   const hint = canHintHelp(ticket)
     ? [{ args: `hint ${id} TEXT`, what: 'add what you know, and let Medic continue' }]
     : [];
-  const retry = errand
+  const retry = agentRun
     ? []
     : [{ args: `retry ${id}`, what: 'say that you fixed or changed something; Medic investigates again' }];
-  const plan = errand ? [] : [{ args: `amend ${id} --file PLAN --reason TEXT`, what: 'submit your own plan' }];
+  const plan = agentRun ? [] : [{ args: `amend ${id} --file PLAN --reason TEXT`, what: 'submit your own plan' }];
   const close = { args: `close ${id} --reason TEXT`, what: 'close the ticket' };
   if (isClosed(phase)) return [timeline];
   if (taken) return [...retry, ...hint, close, timeline];

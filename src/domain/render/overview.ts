@@ -46,10 +46,10 @@ export const buildOverview = (ticket: Ticket, now?: Instant): readonly Section[]
  * out.
  */
 export function buildOverviewParts(ticket: Ticket, now?: Instant) {
-  const { errand, symptom, phase, spent } = ticket;
+  const { agentRun, symptom, phase, spent } = ticket;
   return {
-    problem: toShownSections([errand ? ['Input', [symptom]] : ['Symptom', listSymptoms(ticket, now)]]),
-    diagnosis: toShownSections(errand ? buildAgentFindings(ticket) : buildDiagnosis(ticket, now)),
+    problem: toShownSections([agentRun ? ['Input', [symptom]] : ['Symptom', listSymptoms(ticket, now)]]),
+    diagnosis: toShownSections(agentRun ? buildAgentFindings(ticket) : buildDiagnosis(ticket, now)),
     response: toShownSections([
       ['Merged', ticket.duplicateOf ? [`into ${ticket.duplicateOf}, which now tracks these symptoms`] : []],
       ['Tried', keepLastLines(formatPastProposals(ticket))],
@@ -103,10 +103,10 @@ function formatImpact({ trail, phase, symptomLog }: Ticket, now?: Instant): read
   return facts.length > 0 ? [withAge(facts.join('; '), last.at, now)] : [];
 }
 
-function formatCauseLines({ board, trail, phase }: Ticket, now?: Instant): readonly string[] {
-  const first = getLeadingHypothesis(board);
-  if (!first) return board.length > 0 ? ['no known cause matches'] : [];
-  const others = board.filter((h) => h !== first && h.status !== 'refuted' && !isUnchecked(h));
+function formatCauseLines({ hypotheses, trail, phase }: Ticket, now?: Instant): readonly string[] {
+  const first = getLeadingHypothesis(hypotheses);
+  if (!first) return hypotheses.length > 0 ? ['no known cause matches'] : [];
+  const others = hypotheses.filter((h) => h !== first && h.status !== 'refuted' && !isUnchecked(h));
   const line = `${first.status === 'open' ? 'possibly ' : ''}${formatCauseConfidence(first)}: ${first.because}`;
   const diagnosedAt = isClosed(phase) ? undefined : trail.events.findLast(({ type }) => type === 'thought')?.at;
   return [
@@ -119,10 +119,10 @@ function formatCauseLines({ board, trail, phase }: Ticket, now?: Instant): reado
  * Lists what a person can do about the worst symptoms and the most likely cause. The list is empty if the ticket is
  * closed. It is also empty if a plan is pending, because the plan is shown instead.
  */
-function listAdvice({ board, violations, phase, pending }: Ticket): readonly string[] {
+function listAdvice({ hypotheses, violations, phase, pending }: Ticket): readonly string[] {
   if (isClosed(phase) || pending) return [];
   const [worst, ...others] = sortBySeverity(violations).map(({ advice }) => advice);
-  const all = [worst, getLeadingHypothesis(board)?.advice, ...others].filter((advice) => advice !== undefined);
+  const all = [worst, getLeadingHypothesis(hypotheses)?.advice, ...others].filter((advice) => advice !== undefined);
   return [...new Set(all)].slice(0, MAX_SECTION_LINES);
 }
 
@@ -132,18 +132,18 @@ const formatCauseConfidence = (h: Hypothesis): string => `${formatCause(h.cause)
 
 /** Returns the evidence for the leading hypothesis, or else the latest queries. */
 function selectEvidence(ticket: Ticket): readonly Evidence[] {
-  const { board, symptomLog, phase } = ticket;
+  const { hypotheses, symptomLog, phase } = ticket;
   const all = isClosed(phase) ? ticket.evidence : listCurrentEvidence(ticket);
   const queries = all.filter(({ call, at }) => call !== null && at >= (symptomLog?.reopenedAt ?? ''));
-  const cited = queries.filter(({ id }) => getLeadingHypothesis(board)?.for.includes(id));
+  const cited = queries.filter(({ id }) => getLeadingHypothesis(hypotheses)?.for.includes(id));
   return cited.length > 0 ? cited : queries;
 }
 
 /** Lists the refuted causes in one line, each with the evidence against it. */
-function formatRefutedCauses({ board }: Ticket): readonly string[] {
-  const refuted = board.filter(({ status }) => status === 'refuted');
-  return listCauses(refuted, board, (h) =>
-    [h.against.join(' '), explainRefutedExit(h, board)].filter(Boolean).join('; '),
+function formatRefutedCauses({ hypotheses }: Ticket): readonly string[] {
+  const refuted = hypotheses.filter(({ status }) => status === 'refuted');
+  return listCauses(refuted, hypotheses, (h) =>
+    [h.against.join(' '), explainRefutedExit(h, hypotheses)].filter(Boolean).join('; '),
   );
 }
 
@@ -151,19 +151,19 @@ function formatRefutedCauses({ board }: Ticket): readonly string[] {
  * Returns a note to show when the cause `process-dead` was ruled out in favour of `crash-loop`. Without the note, a
  * reader would wrongly conclude that the process did not die.
  */
-function explainRefutedExit({ cause }: Hypothesis, board: readonly Hypothesis[]): string {
+function explainRefutedExit({ cause }: Hypothesis, hypotheses: readonly Hypothesis[]): string {
   const isCrashLoop = (h: Hypothesis) =>
     h.status === 'supported' && h.cause.class === 'crash-loop' && h.cause.target === cause.target;
-  return cause.class === 'process-dead' && board.some(isCrashLoop)
+  return cause.class === 'process-dead' && hypotheses.some(isCrashLoop)
     ? 'the process did die, but a restart alone will not help'
     : '';
 }
 
 /** Lists the possible causes that have no evidence for or against them, and why. Omits the most likely cause. */
-function formatUncheckedCauses({ board }: Ticket): readonly string[] {
-  const leading = getLeadingHypothesis(board);
-  const unchecked = board.filter((h) => h !== leading && isUnchecked(h));
-  return listCauses(unchecked, board, ({ because }) => because);
+function formatUncheckedCauses({ hypotheses }: Ticket): readonly string[] {
+  const leading = getLeadingHypothesis(hypotheses);
+  const unchecked = hypotheses.filter((h) => h !== leading && isUnchecked(h));
+  return listCauses(unchecked, hypotheses, ({ because }) => because);
 }
 
 /**
@@ -172,10 +172,10 @@ function formatUncheckedCauses({ board }: Ticket): readonly string[] {
  */
 function listCauses(
   listed: readonly Hypothesis[],
-  board: readonly Hypothesis[],
+  hypotheses: readonly Hypothesis[],
   getNote: (hypothesis: Hypothesis) => string,
 ): readonly string[] {
-  const target = getLeadingHypothesis(board)?.cause.target;
+  const target = getLeadingHypothesis(hypotheses)?.cause.target;
   const names = listed.map((h) => {
     const name = h.cause.target === target ? h.cause.class : formatCause(h.cause);
     return getNote(h) === '' ? name : `${name} (${getNote(h)})`;
@@ -233,11 +233,11 @@ function buildRequest(ticket: Ticket, now?: Instant): readonly Section[] {
 }
 
 function describeNextAction(ticket: Ticket): string {
-  const { id, taken, errand, violations } = ticket;
-  if (errand?.unrouted && !taken) return 'Handle this yourself, then close the ticket.';
-  if (errand && taken)
+  const { id, taken, agentRun, violations } = ticket;
+  if (agentRun?.unrouted && !taken) return 'Handle this yourself, then close the ticket.';
+  if (agentRun && taken)
     return `Medic keeps monitoring but takes no action until ${taken.by} gives it a hint or closes the ticket.`;
-  if (errand) return 'Fix the problem yourself, or give Medic a hint so that it tries again.';
+  if (agentRun) return 'Fix the problem yourself, or give Medic a hint so that it tries again.';
   const retry = formatRetryPrompt(id);
   if (taken)
     return `Medic keeps monitoring but takes no action until the service recovers or ${taken.by} hands the ticket back. ${retry}`;

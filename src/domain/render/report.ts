@@ -23,7 +23,7 @@ export function renderHandoffSummary(ticket: Ticket, reason: string): string {
     '',
     ...formatSectionsAsText([
       ...buildOverview(ticket).filter(([name]) => name !== 'Next'),
-      ['Next', ticket.errand ? [] : [describeInterruptedPlan(ticket) ?? formatRetryPrompt(ticket.id)]],
+      ['Next', ticket.agentRun ? [] : [describeInterruptedPlan(ticket) ?? formatRetryPrompt(ticket.id)]],
       ['Left', [formatRemainingLimits(ticket)]],
       ['Commands', nextCommands],
     ]),
@@ -64,7 +64,7 @@ export function renderTicketReport(ticket: Ticket): string {
       : []),
     '## Hypotheses',
     '',
-    ...formatBullets(formatHypotheses(ticket.board)),
+    ...formatBullets(formatHypotheses(ticket.hypotheses)),
     '',
     '## What happened',
     '',

@@ -75,10 +75,10 @@ export function describeNeed(ticket: Ticket): string | null {
 type CommandFormatter = (args: string) => string;
 
 function formatInstructions(ticket: Ticket, formatCommand: CommandFormatter): string[] {
-  const { id, phase, pending, errand, taken } = ticket;
+  const { id, phase, pending, agentRun, taken } = ticket;
   if (phase === 'awaiting-approval' && pending?.expiresAt)
     return formatApprovalInstructions(id, pending, formatCommand);
-  if (phase !== 'escalated' || errand) return [];
+  if (phase !== 'escalated' || agentRun) return [];
   return [
     '**Fixed it yourself?** Choose More Actions, Send a Signal, `retry`, and paste this as the data:',
     formatCodeBlock(JSON.stringify({ by: taken?.by ?? UNNAMED_SENDER, text: '' })),

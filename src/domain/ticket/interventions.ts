@@ -29,7 +29,7 @@ export interface AppliedRetry {
    * A retry clears the ticket's hypotheses. This is the last cleared set that identified a cause. It is kept to
    * describe the incident in case the service turns out to be fixed already.
    */
-  readonly discardedBoard: readonly Hypothesis[];
+  readonly discardedHypotheses: readonly Hypothesis[];
 }
 
 /** A person's work on the fault: they took over the ticket, or reported a change with `medic retry`. */

@@ -45,8 +45,8 @@ export const mayBeFixedByHand = (ticket: Ticket, now: Instant): boolean =>
  * ticket. Returns false if some steps may have to be rolled back by hand, because the ticket then still needs a person.
  */
 export function hasRecoveredUnattended(ticket: Ticket): boolean {
-  const { firstActAt, violations, board, applied, taken, failedRecovery } = ticket;
-  if (firstActAt === null || violations.length > 0 || taken || hasIntermittentCause(board)) return false;
+  const { firstActAt, violations, hypotheses, applied, taken, failedRecovery } = ticket;
+  if (firstActAt === null || violations.length > 0 || taken || hasIntermittentCause(hypotheses)) return false;
   const recoveredAt = getLastRecovery(ticket);
   const escalatedAt = findLastHandover(ticket)?.at ?? '';
   const leftOver = applied.slice(countRepairSteps(ticket));
@@ -63,8 +63,10 @@ export const findLastHandover = ({ trail }: Ticket) =>
  * Returns the ticket's hypotheses. If a retry restarted the investigation and the evidence supports no new hypothesis
  * yet, returns those from before the retry, if any.
  */
-export const getLastDiagnosis = ({ board, retry }: Ticket): readonly Hypothesis[] =>
-  !retry || getSupportedHypothesis(board) || retry.discardedBoard.length === 0 ? board : retry.discardedBoard;
+export const getLastDiagnosis = ({ hypotheses, retry }: Ticket): readonly Hypothesis[] =>
+  !retry || getSupportedHypothesis(hypotheses) || retry.discardedHypotheses.length === 0
+    ? hypotheses
+    : retry.discardedHypotheses;
 
 /** Describes a manual fix, such as `fixed by hand by ana: corrected the config`. */
 export const describeManualFix = ({ by, note }: Pick<ManualWork, 'by' | 'note'>): string =>

@@ -75,10 +75,10 @@ export function queueSymptoms(ticket: Ticket, symptoms: readonly Violation[]): P
  * investigation, because the diagnosis does not cover those nodes.
  */
 function listUndiagnosed(
-  { board, violations, firstActAt }: Ticket,
+  { hypotheses, violations, firstActAt }: Ticket,
   cleared: readonly Violation[],
 ): readonly Violation[] {
-  const diagnosed = getLeadingHypothesis(board)?.cause.target;
+  const diagnosed = getLeadingHypothesis(hypotheses)?.cause.target;
   const left = violations.filter(({ fingerprint }) => !cleared.some((one) => one.fingerprint === fingerprint));
   const isOnDiagnosed = ({ target }: Violation) => target === diagnosed;
   if (firstActAt !== null || !cleared.some(isOnDiagnosed) || left.some(isOnDiagnosed)) return [];
@@ -158,7 +158,7 @@ export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits)
   return {
     symptom: headline?.message ?? ticket.symptom,
     symptomLog: { ...log, reopenCount: log.reopenCount + 1, reopenedAt: at },
-    board: [],
+    hypotheses: [],
     memory: undefined,
     proof: ticket.proof?.blockedBy ? ticket.proof : null,
     refusals: [],

@@ -28,13 +28,15 @@ export function getRemainingPlan(
   { done, id }: { readonly done: number; readonly id: ProposalId },
 ): PendingProposal {
   if (done === 0) return pending;
-  const { proposal, drafts, basis, steps, ran = 0 } = pending;
+  const { proposal, drafts, approvalFacts, steps, ran = 0 } = pending;
   const left = proposal.steps.slice(done);
   return {
     ...pending,
     proposal: { ...proposal, id, steps: left },
     drafts: drafts.slice(done),
-    basis: left.flatMap((_, index) => prefixStepFacts(index + 1, getStepApprovalFacts(basis, done + index + 1))),
+    approvalFacts: left.flatMap((_, index) =>
+      prefixStepFacts(index + 1, getStepApprovalFacts(approvalFacts, done + index + 1)),
+    ),
     steps: steps?.slice(done),
     ran: ran + done,
   };

@@ -70,7 +70,7 @@ export function startOver(
   { by, note, at }: Pick<AppliedRetry, 'by' | 'note' | 'at'>,
   allowance: Limits,
 ): Partial<Ticket> {
-  const { retry, board, turn, evidence, proposals, brokenBefore, violations } = ticket;
+  const { retry, hypotheses, turn, evidence, proposals, brokenBefore, violations } = ticket;
   return {
     retryRequest: undefined,
     retry: {
@@ -81,9 +81,9 @@ export function startOver(
       turns: turn,
       evidence: evidence.length,
       proposals: proposals.length,
-      discardedBoard: getSupportedHypothesis(board) ? board : (retry?.discardedBoard ?? []),
+      discardedHypotheses: getSupportedHypothesis(hypotheses) ? hypotheses : (retry?.discardedHypotheses ?? []),
     },
-    board: [],
+    hypotheses: [],
     transcript: null,
     proof: null,
     brief: null,

@@ -22,13 +22,15 @@ export function buildCommonStatus(ticket: Ticket) {
     spent: ticket.spent,
     proof: ticket.proof,
     brief: ticket.brief,
-    ...(ticket.errand && { isErrand: true as const }),
+    ...(ticket.agentRun && { isErrand: true as const }),
   };
 }
 
 /** Returns the leading hypothesis, such as `process-dead/tikv-2` with confidence 0.95, or `null` if there is none. */
-export function getLeadingCause({ board }: Pick<Ticket, 'board'>): { cause: string; confidence: number } | null {
-  const first = getLeadingHypothesis(board);
+export function getLeadingCause({
+  hypotheses,
+}: Pick<Ticket, 'hypotheses'>): { cause: string; confidence: number } | null {
+  const first = getLeadingHypothesis(hypotheses);
   return first ? { cause: formatCause(first.cause), confidence: getConfidence(first) } : null;
 }
 

@@ -56,7 +56,7 @@ export interface Ticket {
   readonly turn: number;
   /** Hash of the model transcript so far, or `null` if there is none. */
   readonly transcript: string | null;
-  readonly board: readonly Hypothesis[];
+  readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
   readonly pending: PendingProposal | null;
@@ -133,7 +133,7 @@ export interface Ticket {
   readonly taken?: Takeover;
   readonly trail: Timeline;
   /** Set if this ticket is for an agent run, which examines supplied input instead of a service. */
-  readonly errand?: AgentRun;
+  readonly agentRun?: AgentRun;
   /** The agent's findings. Omitted if it has not finished or the ticket is an incident. */
   readonly report?: AgentReport;
   /** A model's explanation of the agent's findings, if there is one. */
@@ -185,7 +185,7 @@ export interface AppliedStep extends Step {
 
 /** The authorisation to run a step. It also covers the step's rollback, which was approved as part of the same plan. */
 export interface StepAuthorization
-  extends Pick<PendingProposal, 'basis' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
+  extends Pick<PendingProposal, 'approvalFacts' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
   readonly proposal: Pick<Proposal, 'id' | 'number' | 'cause'>;
 }
 
@@ -196,7 +196,7 @@ export interface PendingProposal {
   readonly drafts: readonly StepDraft[];
   /** `null` until policy has evaluated the proposal. */
   readonly ruling: PolicyDecision | null;
-  readonly basis: ApprovalFacts;
+  readonly approvalFacts: ApprovalFacts;
   readonly basisHash: string;
   /**
    * The rate limit of the pre-approval that covers this plan. It is enforced when the ticket asks for permission to run
@@ -302,7 +302,7 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     cleared: [],
     turn: 0,
     transcript: null,
-    board: [],
+    hypotheses: [],
     evidence: [],
     proposals: [],
     pending: null,
@@ -323,17 +323,6 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     trail: EMPTY_TIMELINE,
   };
 }
-
-/**
- * A ticket as received through continue-as-new. Tickets from older versions have no progress state or list of causes.
- */
-export type CarriedTicket = Omit<Ticket, 'progress' | 'causes'> & Partial<Pick<Ticket, 'progress' | 'causes'>>;
-
-export const resumeTicket = (carried: CarriedTicket): Ticket => ({
-  progress: INITIAL_PROGRESS,
-  causes: [],
-  ...carried,
-});
 
 /** Returns all of a ticket's violations, first the active and then the cleared ones. */
 export const listAllViolations = ({
@@ -364,9 +353,9 @@ export const getTicketTarget = (ticket: Ticket): string | null =>
  * Returns the cause class that past incidents suggest is most likely. Returns `null` if they suggest none, or if
  * anything observed or tried in this ticket contradicts the suggestion.
  */
-export function getExpectedCause({ memory, board, proposals, refusals }: Ticket): string | null {
+export function getExpectedCause({ memory, hypotheses, proposals, refusals }: Ticket): string | null {
   const likely = memory?.likely;
   if (likely === undefined || proposals.length > 0 || refusals.length > 0) return null;
-  const same = board.filter(({ cause }) => cause.class === likely);
+  const same = hypotheses.filter(({ cause }) => cause.class === likely);
   return same.length > 0 && same.every(({ status }) => status === 'refuted') ? null : likely;
 }

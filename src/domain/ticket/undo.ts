@@ -21,14 +21,14 @@ export function recordAppliedStep(
 /** Copies only the authorisation fields, because a pending proposal contains far more. */
 const pickAuthorization = ({
   proposal: { id, number, cause },
-  basis,
+  approvalFacts,
   rate,
   approvedBy,
   approvals,
   run,
 }: StepAuthorization): StepAuthorization => ({
   proposal: { id, number, cause },
-  basis,
+  approvalFacts,
   rate,
   approvedBy,
   approvals,

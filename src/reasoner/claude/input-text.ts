@@ -46,7 +46,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seen
     ),
     formatSection('OTHER OPEN TICKETS', reasonerInput.others.map(formatOtherTicket)),
     formatSection(KNOWLEDGE_HEADING, formatKnowledge(reasonerInput)),
-    formatSection('HYPOTHESES', reasonerInput.board.map(formatHypothesis)),
+    formatSection('HYPOTHESES', reasonerInput.hypotheses.map(formatHypothesis)),
     formatSection('EVIDENCE', formatEvidenceLines(reasonerInput, detail)),
     detail === 'excerpts'
       ? formatExcerpts(reasonerInput.evidence.filter((one) => getEvidenceNumber(one) > seenUpTo))
@@ -155,7 +155,7 @@ function formatRefusals({ refusals, proposals }: ReasonerInput): string[] {
 function formatEvidenceLines(reasonerInput: ReasonerInput, detail: DetailLevel): string[] {
   const queryEvidence = reasonerInput.evidence.filter(({ call }) => call !== null);
   if (detail !== 'cited') return queryEvidence.map(formatEvidence);
-  const cited = new Set(reasonerInput.board.flatMap((h) => [...h.for, ...h.against]));
+  const cited = new Set(reasonerInput.hypotheses.flatMap((h) => [...h.for, ...h.against]));
   const newest = new Map(queryEvidence.map((one) => [one.call ? serializeCall(one.call) : one.id, one.id]));
   const kept = queryEvidence.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
   const dropped = queryEvidence.length - kept.length;

@@ -11,7 +11,7 @@ import { hasTurnsToSpare, requeryCandidate } from './queries.js';
 
 export interface DecisionInput<P> {
   readonly reasonerInput: ReasonerInput;
-  readonly board: Hypotheses<P>;
+  readonly hypotheses: Hypotheses<P>;
   /** The node or other part of the service that the rule is diagnosing. */
   readonly target: Target;
   /** The installation's playbooks. */
@@ -24,10 +24,12 @@ export const MIN_CONFIDENCE_GAP = 0.15;
 const MAX_ATTEMPTS = 3;
 
 /** Decides the next step from the hypotheses, once all queries have been run. */
-export function decideNextStep<P>({ reasonerInput, board, target, playbooks }: DecisionInput<P>): NextStep {
-  const supportedHypotheses = sortByConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
+export function decideNextStep<P>({ reasonerInput, hypotheses, target, playbooks }: DecisionInput<P>): NextStep {
+  const supportedHypotheses = sortByConfidence(
+    hypotheses.filter(({ assessment }) => assessment.status === 'supported'),
+  );
   const [leading, rival] = supportedHypotheses;
-  if (!leading) return decideWithoutCause({ reasonerInput, board, target });
+  if (!leading) return decideWithoutCause({ reasonerInput, hypotheses, target });
   const isClose = rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP;
   if (isClose && !leading.candidate.explainsOthers)
     return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
@@ -38,7 +40,10 @@ export function decideNextStep<P>({ reasonerInput, board, target, playbooks }: D
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. There is no automatic fix`);
   const reasonNotToPropose = getReasonNotToPropose(reasonerInput, leading);
   if (reasonNotToPropose) return escalate(`${getCauseName(leading)}: ${reasonNotToPropose}`);
-  return requeryOpenHypotheses(reasonerInput, board) ?? propose({ reasonerInput, board, leading, repair: repairPlan });
+  return (
+    requeryOpenHypotheses(reasonerInput, hypotheses) ??
+    propose({ reasonerInput, hypotheses, leading, repair: repairPlan })
+  );
 }
 
 /**
@@ -50,7 +55,7 @@ const METRIC_LAG_MS = 12_000;
 /** Time that a service gets to recover after a person's change, which may have restarted it. */
 const RETRY_GRACE_MS = 30_000;
 
-function decideWithoutCause<P>({ reasonerInput, board, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
+function decideWithoutCause<P>({ reasonerInput, hypotheses, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
   const graceMs = reasonerInput.retry ? RETRY_GRACE_MS - msBetween(reasonerInput.retry.at, reasonerInput.at) : 0;
   if (graceMs > 0 && hasTurnsToSpare(reasonerInput))
     return {
@@ -58,7 +63,7 @@ function decideWithoutCause<P>({ reasonerInput, board, target }: Omit<DecisionIn
       why: `no cause found, but ${target} may still be recovering from the change that an operator reported`,
       forMs: graceMs,
     };
-  const undecided = describeUndecidedCauses(board);
+  const undecided = describeUndecidedCauses(hypotheses);
   if (undecided) return escalate(undecided);
   const why = `no cause found for the problem with ${target}`;
   // Estimate when the problem started. A violation's `since` may be only the time of the latest sample, so use the time
@@ -113,7 +118,7 @@ export function chooseRepairPlan<P>(
   return { title: `${title} (playbook ${name}) on ${cause.target}`, wouldHaveRefuted, effect, risk, steps };
 }
 
-interface ProposeInput<P> extends Pick<DecisionInput<P>, 'reasonerInput' | 'board'> {
+interface ProposeInput<P> extends Pick<DecisionInput<P>, 'reasonerInput' | 'hypotheses'> {
   readonly leading: ScoredCause<P>;
   readonly repair: RepairPlan;
 }
@@ -123,14 +128,14 @@ interface ProposeInput<P> extends Pick<DecisionInput<P>, 'reasonerInput' | 'boar
  * cite a query that could have refuted the cause, and an alternative cause that was considered. If either is missing,
  * the ticket is escalated instead.
  */
-function propose<P>({ reasonerInput, board, leading, repair }: ProposeInput<P>): NextStep {
+function propose<P>({ reasonerInput, hypotheses, leading, repair }: ProposeInput<P>): NextStep {
   const { wouldHaveRefuted, ...plan } = repair;
   const { candidate, assessment } = leading;
   // A probe is a query that shows whether the fault is present. If the plan has one, Medic runs it to test the
   // diagnosis, so the proposal does not need to cite another query.
   if (plan.probe) return { kind: 'propose', proposal: { ...plan, cause: candidate.cause, evidence: assessment.for } };
   const test = findRefutationTest(reasonerInput, leading);
-  const alternative = findAlternative(board, leading);
+  const alternative = findAlternative(hypotheses, leading);
   if (!test || !alternative) {
     const lack = test
       ? 'no alternative cause was considered'

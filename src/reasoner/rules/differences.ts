@@ -154,11 +154,11 @@ function preferAction<P>(
  * longer singles out that change, or failed. The hypothesis goes back to the status `open`, with low confidence.
  */
 export function withdrawDifferences<P>(
-  hypotheses: Hypotheses<P>,
-  { board }: ReasonerInput,
+  assessed: Hypotheses<P>,
+  { hypotheses }: ReasonerInput,
 ): readonly HypothesisUpdate[] {
-  const current = new Set(hypotheses.map(({ candidate }) => formatCause(candidate.cause)));
-  return board
+  const current = new Set(assessed.map(({ candidate }) => formatCause(candidate.cause)));
+  return hypotheses
     .filter(({ status, confidence }) => status === 'supported' && confidence.at(-1)?.value === DIFFERENCE_CONFIDENCE)
     .filter(({ cause }) => !current.has(formatCause(cause)))
     .map(({ cause, claim }) => ({

@@ -12,7 +12,7 @@ export interface RecoveryInput<P> {
   readonly checks: readonly HealthCheck<P>[];
   readonly clusterState: P;
   /** The candidate causes, assessed against `clusterState`. */
-  readonly board: Hypotheses<P>;
+  readonly hypotheses: Hypotheses<P>;
 }
 
 /**
@@ -26,9 +26,12 @@ export function concludeIfHealthy<P>({
   reasonerInput,
   checks,
   clusterState,
-  board,
+  hypotheses,
 }: RecoveryInput<P>): NextStep | null {
-  const mayReturn = hasIntermittentCause([...reasonerInput.board, ...board.map(({ assessment }) => assessment)]);
+  const mayReturn = hasIntermittentCause([
+    ...reasonerInput.hypotheses,
+    ...hypotheses.map(({ assessment }) => assessment),
+  ]);
   if (reasonerInput.violations.length > 0 || hasActed(reasonerInput) || mayReturn) return null;
   const ticketingResults = checks
     .filter(({ use }) => use === 'files')
@@ -50,14 +53,19 @@ export function concludeIfHealthy<P>({
  * continues until the recovery is confirmed or the symptoms return. Returns `null` if the evidence points to a cause,
  * or if too few investigation rounds remain.
  */
-export function waitForClear<P>({ reasonerInput, checks, clusterState, board }: RecoveryInput<P>): NextStep | null {
+export function waitForClear<P>({
+  reasonerInput,
+  checks,
+  clusterState,
+  hypotheses,
+}: RecoveryInput<P>): NextStep | null {
   const about = new Set(reasonerInput.violations.map(({ invariant }) => invariant));
   const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
   const isBroken = counts.some((healthCheck) => healthCheck.check(clusterState).broken.length > 0);
-  const isExplained = board.some(({ assessment }) => assessment.status === 'supported');
+  const isExplained = hypotheses.some(({ assessment }) => assessment.status === 'supported');
   if (isExplained || hasActed(reasonerInput) || (isBroken && !isReceding({ reasonerInput, checks, clusterState })))
     return null;
-  const [first] = board;
+  const [first] = hypotheses;
   const why = isBroken
     ? 'some symptoms have cleared: checking whether the others clear too'
     : 'no failing checks in the latest cluster state: checking that the cluster stays healthy';
@@ -80,7 +88,7 @@ const MAX_RECEDING_TURNS = 6;
  * Checks whether some symptoms have cleared. Symptoms clear one by one, because scores and metrics measured over a time
  * window take several seconds to reflect a recovery.
  */
-function isReceding<P>({ reasonerInput, checks, clusterState }: Omit<RecoveryInput<P>, 'board'>): boolean {
+function isReceding<P>({ reasonerInput, checks, clusterState }: Omit<RecoveryInput<P>, 'hypotheses'>): boolean {
   const about = new Set(reasonerInput.violations.map(({ invariant }) => invariant));
   const found = checks.filter(({ name }) => about.has(name)).map((healthCheck) => healthCheck.check(clusterState));
   return (

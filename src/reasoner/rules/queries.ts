@@ -22,16 +22,16 @@ export const hasTurnsToSpare = ({ left }: ReasonerInput): boolean => left.turns 
 /** Returns a step that runs queries or waits, or `null` if there is nothing more to observe. */
 export function planNextQueries<P>({
   reasonerInput,
-  board,
+  hypotheses,
 }: {
   reasonerInput: ReasonerInput;
-  board: Hypotheses<P>;
+  hypotheses: Hypotheses<P>;
 }): NextStep | null {
-  const calls = listCandidateQueries(board.map(({ candidate }) => candidate));
+  const calls = listCandidateQueries(hypotheses.map(({ candidate }) => candidate));
   const missing = calls.filter((call) => isMissing(reasonerInput, call));
-  if (missing.length > 0) return buildQueryStep(missing, `checking possible causes: ${formatClaims(board)}`);
-  if (!hasTurnsToSpare(reasonerInput) || hasSupportedIntermittentCause(board)) return null;
-  return waitForRecurrence(board) ?? requeryIfUnknown(reasonerInput, calls) ?? waitIfTooEarly(board);
+  if (missing.length > 0) return buildQueryStep(missing, `checking possible causes: ${formatClaims(hypotheses)}`);
+  if (!hasTurnsToSpare(reasonerInput) || hasSupportedIntermittentCause(hypotheses)) return null;
+  return waitForRecurrence(hypotheses) ?? requeryIfUnknown(reasonerInput, calls) ?? waitIfTooEarly(hypotheses);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { renameKey } from '../../../src/subject/definition.js';
+import { renameKey } from '../../../src/domain/text/json.js';
 import type { RedisState } from '../state.js';
 
 const renameInServers = (state: RedisState, from: string, to: string): RedisState => ({

@@ -1,4 +1,4 @@
-import { renameKey } from '../../../src/subject/definition.js';
+import { renameKey } from '../../../src/domain/text/json.js';
 import type { TikvState } from '../state.js';
 
 /** Stored states keep `health` under the key `vitals`. */

@@ -22,11 +22,11 @@ function buildTicket(text: string): Ticket {
   return {
     ...ticket,
     symptom: text,
-    board: ticket.board.map((hypothesis) => ({ ...hypothesis, because: text })),
+    hypotheses: ticket.hypotheses.map((hypothesis) => ({ ...hypothesis, because: text })),
     pending: {
       ...pending,
       changes: [text],
-      basis: [{ fact: 'process', value: text, compare: 'equal' }],
+      approvalFacts: [{ fact: 'process', value: text, compare: 'equal' }],
       steps: [{ commands: [text, text], ruling: { kind: 'needs-approval', reason: text }, trial: [text] }],
       proposal: {
         ...pending.proposal,
@@ -41,7 +41,7 @@ function buildTicket(text: string): Ticket {
 function printOnScreen(ticket: Ticket, columns?: number): string[] {
   const { screen, out } = createMockScreen({ columns });
   const status = { ...CARD.status, symptom: ticket.symptom, pending: { ...CARD.status.pending, ...ticket.pending } };
-  printCard({ ...CARD, status, board: ticket.board }, screen);
+  printCard({ ...CARD, status, hypotheses: ticket.hypotheses }, screen);
   printTicket({ status, ticket, home: '.medic', now: CARD.now }, screen);
   return out();
 }

@@ -38,7 +38,7 @@ export const CARD: CardView = {
       { what: 'expire', at: '2026-01-02T03:35:15.000Z' },
     ],
   },
-  board: HYPOTHESES.settled,
+  hypotheses: HYPOTHESES.settled,
   evidence: TIMELINE.flatMap((event) => (event.type === 'looked' ? event.evidence : [])).map((each) =>
     each.id === evidenceId(2) ? { ...each, head: 'State: exited 137\n' } : each,
   ),

@@ -34,7 +34,7 @@ const AWAITING: Ticket = {
     approvedBy: null,
     rejudged: 0,
     ruling: { kind: 'needs-approval', reason: 'policy lab does not name start-store' },
-    basis: [],
+    approvalFacts: [],
     basisHash: 'cafe',
     expiresAt: EXPIRES,
     need: { people: 2, unsigned: false, who: ['ana', 'ben', 'eva'] },
@@ -66,11 +66,11 @@ describe('medic show', () => {
     ['crash-loop', 'process-dead (e2; the process did die, but a restart alone will not help)'],
     ['process-frozen', 'process-dead (e2)'],
   ])('explains why process-dead was ruled out only when the cause is a crash loop: %s', (leading, expected) => {
-    const board = HYPOTHESES.settled.map((h) => ({
+    const hypotheses = HYPOTHESES.settled.map((h) => ({
       ...h,
       cause: { ...h.cause, class: (h.status === 'refuted' ? 'process-dead' : leading) as typeof h.cause.class },
     }));
-    expect(renderTicketLines({ ...OPEN, board })).toContain(`Ruled out ${expected}`);
+    expect(renderTicketLines({ ...OPEN, hypotheses })).toContain(`Ruled out ${expected}`);
   });
 
   it('prints the violation, the cause, the verification and where to find more detail', () => {
@@ -153,7 +153,7 @@ describe('medic show', () => {
 
   it('keeps causes that were not checked apart from those that were ruled out', () => {
     const unchecked = {
-      ...OPEN.board[0]!,
+      ...OPEN.hypotheses[0]!,
       id: 'H3',
       cause: { class: 'link-loss', target: 'tikv-0' },
       status: 'open',
@@ -161,7 +161,7 @@ describe('medic show', () => {
       against: [],
       because: 'no access to the host',
     } as const;
-    const lines = renderTicketLines({ ...OPEN, board: [...OPEN.board, unchecked] });
+    const lines = renderTicketLines({ ...OPEN, hypotheses: [...OPEN.hypotheses, unchecked] });
     expect(lines.filter((line) => /link-loss|process-frozen/.test(line))).toEqual([
       'Ruled out   process-frozen (e2)',
       'Not checked link-loss (no access to the host)',
@@ -194,7 +194,7 @@ describe('medic show', () => {
       const longHypotheses = HYPOTHESES.settled.map((hypothesis) => ({ ...hypothesis, because: long }));
       const proposal = { ...PROPOSAL, effect: long, steps: Array.from({ length: 8 }, () => PROPOSAL.steps[0]!) };
       const pending = ticket.pending && { ...ticket.pending, proposal };
-      const full = { ...ticket, violations, board: longHypotheses, pending };
+      const full = { ...ticket, violations, hypotheses: longHypotheses, pending };
       const lines = renderTicketLines(full, { columns: 80 });
       expect(lines.length).toBeLessThanOrEqual(22);
       expect(lines.filter((line) => line.length > 80)).toEqual([]);

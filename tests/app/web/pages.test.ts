@@ -55,7 +55,15 @@ describe('a ticket', () => {
     const call = { kind: 'shell', host: 'lab', command: text } as const;
     const steps = PROPOSAL.steps.map((step) => ({ ...step, call }));
     const proposal = { ...PROPOSAL, title: text, risk: text, steps };
-    const pending = { proposal, drafts: [], ruling: null, basis: [], basisHash: 'h', rate: null, expiresAt: null };
+    const pending = {
+      proposal,
+      drafts: [],
+      ruling: null,
+      approvalFacts: [],
+      basisHash: 'h',
+      rate: null,
+      expiresAt: null,
+    };
     const hint = { seq: 99, at: KILLED_STORE.filedAt, type: 'hint', by: text, text } as const;
     const part = {
       phase: 'awaiting-approval',

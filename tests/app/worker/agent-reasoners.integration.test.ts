@@ -54,7 +54,7 @@ async function explainFindings(budget: ReturnType<typeof createMockBudget>) {
     cleared: [],
     expected: [],
     others: [],
-    board: [],
+    hypotheses: [],
     proposals: [],
     refusals: [],
     hints: [],

@@ -29,7 +29,7 @@ export const update = (
 export const known = new Set([1, 2, 3].map(evidenceId));
 
 export const buildHypotheses = (...updates: readonly HypothesisUpdate[]): readonly Hypothesis[] =>
-  updateHypotheses([], updates, { turn: 1, known }).board;
+  updateHypotheses([], updates, { turn: 1, known }).hypotheses;
 
 export const buildEvidence = (id: number, part: Partial<Evidence> = {}): Evidence => ({
   id: evidenceId(id),

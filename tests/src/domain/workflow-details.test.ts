@@ -10,7 +10,7 @@ const PENDING: PendingProposal = {
   proposal,
   drafts: [],
   ruling: null,
-  basis: [],
+  approvalFacts: [],
   basisHash: 'hash',
   rate: null,
   expiresAt: proposal.at,

@@ -39,7 +39,7 @@ function buildResolvedTicket(part: Partial<Ticket> = {}): Ticket {
   return {
     ...opened,
     phase: 'resolved',
-    board: [
+    hypotheses: [
       { ...hypothesis, id: hypothesisId(1), cause: dead, status: 'confirmed', for: [evidenceId(2)], against: [] },
       {
         ...hypothesis,
@@ -91,12 +91,12 @@ describe('a post-mortem draft', () => {
   });
 
   it('records a cause that Medic does not list, with its claim, the fatal error and the repair', () => {
-    const [first] = buildResolvedTicket().board;
+    const [first] = buildResolvedTicket().hypotheses;
     const cause = { class: 'mode-changed', target: 'tikv-2' };
     const call = { kind: 'shell', host: 'lab', command: 'chmod' } as const;
     const inverse = { kind: 'none', why: '' } as const;
     const ticket = buildResolvedTicket({
-      board: [{ ...first!, cause, claim: 'its program was not executable' }],
+      hypotheses: [{ ...first!, cause, claim: 'its program was not executable' }],
       applied: [{ describe: 'set the mode of /bin/db', action: null, target: 'tikv-2', call, inverse, timeoutMs: 1 }],
     });
     const document = parseKnowledgeDocument('a.md', draftPostMortem(ticket, 'exit status 203').text);
@@ -109,9 +109,9 @@ describe('a post-mortem draft', () => {
   });
 
   it('names no cause without supporting evidence', () => {
-    const [first, ...others] = buildResolvedTicket().board;
+    const [first, ...others] = buildResolvedTicket().hypotheses;
     const unfounded = draftPostMortem(
-      buildResolvedTicket({ board: [{ ...first!, for: [], status: 'supported' }, ...others] }),
+      buildResolvedTicket({ hypotheses: [{ ...first!, for: [], status: 'supported' }, ...others] }),
     ).text;
     expect(unfounded).toContain('## Cause\n\n- Nothing.\n');
     expect(unfounded).toContain('- The cause: no evidence identifies one.\n');
@@ -120,7 +120,7 @@ describe('a post-mortem draft', () => {
 
   it('does not read its empty Cause section back as a cause', () =>
     withKnowledge({}, async (knowledge) => {
-      await knowledge.draftPostMortem(buildResolvedTicket({ board: [] }));
+      await knowledge.draftPostMortem(buildResolvedTicket({ hypotheses: [] }));
       const [document] = (await knowledge.read()).documents;
       expect(document.facts.cause).toBeUndefined();
       expect(reviewDocument(document).map(({ seen }) => seen)).toEqual(['unchanged draft']);

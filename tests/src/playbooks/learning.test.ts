@@ -86,7 +86,7 @@ async function learn({ change = edit(1), claim = 'the limit of db-1 is too low',
   const ticket: Ticket = {
     ...openTicket(filing, admission),
     phase: 'resolved',
-    board: [hypothesis(1, { cause, claim })],
+    hypotheses: [hypothesis(1, { cause, claim })],
     evidence: [found(1, null, NODES), found(2, buildDiffCall('db-1'), { differences: [changedFile(1, 'limit 1')] })],
     proposals: [
       {
@@ -186,10 +186,10 @@ describe('an accepted playbook', () => {
     await learnAndAccept();
     const results = [found(2, grep(2), 'limit 1')];
     const { hypotheses } = await runTurn('db-2', results);
-    const { board } = updateHypotheses([], hypotheses, { turn: 1, known: new Set([evidenceId(2)]) });
+    const { hypotheses: listed } = updateHypotheses([], hypotheses, { turn: 1, known: new Set([evidenceId(2)]) });
     const cause = { class: 'limit-too-low', target: 'db-2' };
     const proposals = [{ number: 1, title: '', cause, ruling: null, end: 'undone', note: '' } as const];
-    expect(await runTurn('db-2', results, { board, proposals })).toMatchObject({
+    expect(await runTurn('db-2', results, { hypotheses: listed, proposals })).toMatchObject({
       nextStep: { kind: 'escalate' },
       hypotheses: [{ cause, confidence: 0.3 }],
     });

@@ -81,7 +81,7 @@ describe('the quorum check of a typed change', () => {
   it('keeps an approval valid while its target is in a crash loop', () => {
     const getFacts = (value: string, quorum: QuorumState) =>
       evaluate(control('start', 'failing'), quorum, { targetFacts: [{ fact: 'process', value, compare: 'equal' }] })
-        .basis;
+        .approvalFacts;
     expect(getFacts('started at 1', cluster())).toEqual(getFacts('started at 2', cluster([DOWN])));
   });
 });
@@ -98,7 +98,7 @@ describe('the approval of a typed change', () => {
     ['the diff that the approver saw', { ...step, change: { ...step.change, diff: ['+ c'] } }],
     ['the identity of its file', { ...step, change: { ...step.change, site: { ...SITE, identity: '1 2 3' } } }],
   ])('covers %s', (_, other) => {
-    const [approved, same, changed] = [step, edit('b'), other].map((one) => evaluate(one).basis);
+    const [approved, same, changed] = [step, edit('b'), other].map((one) => evaluate(one).approvalFacts);
     expect(listChangedFacts(approved, same)).toEqual([]);
     expect(listChangedFacts(approved, changed)).toHaveLength(1);
     expect(hashApprovalFacts(changed)).not.toBe(hashApprovalFacts(approved));

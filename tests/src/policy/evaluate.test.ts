@@ -312,7 +312,7 @@ describe('the policy decision on a proposal or query', () => {
       ['labctl start tikv-2'],
       [`sh -c 'frobnicate; labctl ps'`, 'frobnicate', 'labctl ps'],
     ]);
-    expect(whole.basis.map(({ fact }) => fact)).toContain('step 2: command');
+    expect(whole.approvalFacts.map(({ fact }) => fact)).toContain('step 2: command');
   });
 
   it('allows a query only if every part is read-only', () => {
@@ -330,7 +330,7 @@ describe('the policy decision on a proposal or query', () => {
 
 describe('the approval facts of a policy decision', () => {
   it('include the target, liveness, impaired members, quorum margin, precondition and exact steps', () => {
-    expect(evaluateStepPolicy(input()).basis).toEqual([
+    expect(evaluateStepPolicy(input()).approvalFacts).toEqual([
       { fact: 'tikv-2 id', value: '4', compare: 'equal' },
       { fact: 'tikv-2 alive', value: 'no', compare: 'equal' },
       { fact: 'impaired elsewhere', value: 'none', compare: 'fewer' },
@@ -360,15 +360,15 @@ describe('the approval facts of a policy decision', () => {
         );
         const quorum = cluster([{ ...DEAD, impaired: `silent for ${second} s` }], { observedAt: at, groups: regions });
         const precondition = { verdict: 'yes' as const, reason: `exited ${second} s ago` };
-        return serializeApprovalFacts(evaluateStepPolicy(input({ now: at, quorum, precondition })).basis);
+        return serializeApprovalFacts(evaluateStepPolicy(input({ now: at, quorum, precondition })).approvalFacts);
       }),
     );
     expect(texts.size).toBe(1);
   });
 
   it('stay valid when PD becomes readable again, but not when it becomes unreadable', () => {
-    const readable = evaluateStepPolicy(input()).basis;
-    const unreadable = evaluateStepPolicy(input({ quorum: cluster([DEAD], { gap: 'PD unreadable' }) })).basis;
+    const readable = evaluateStepPolicy(input()).approvalFacts;
+    const unreadable = evaluateStepPolicy(input({ quorum: cluster([DEAD], { gap: 'PD unreadable' }) })).approvalFacts;
     expect(listChangedFacts(unreadable, readable)).toEqual([]);
     expect(listChangedFacts(readable, unreadable)).toEqual([
       'gaps in the cluster state: none -> it cannot be relied on',
@@ -377,16 +377,18 @@ describe('the approval facts of a policy decision', () => {
   });
 
   it('change when a second member becomes impaired, but not when a quorum margin improves', () => {
-    const before = evaluateStepPolicy(input()).basis;
-    const worse = evaluateStepPolicy(input({ quorum: cluster([DEAD, member('tikv-3', 'no', 'paused')]) })).basis;
+    const before = evaluateStepPolicy(input()).approvalFacts;
+    const worse = evaluateStepPolicy(
+      input({ quorum: cluster([DEAD, member('tikv-3', 'no', 'paused')]) }),
+    ).approvalFacts;
     expect(listChangedFacts(before, worse)).toEqual([
       'impaired elsewhere: none -> tikv-3',
       'tightest quorum margin: 0 -> -1',
     ]);
-    const stronger = evaluateStepPolicy(input({ quorum: cluster([DEAD], { groups: [] }) })).basis;
+    const stronger = evaluateStepPolicy(input({ quorum: cluster([DEAD], { groups: [] }) })).approvalFacts;
     const strong = evaluateStepPolicy(
       input({ quorum: cluster([DEAD], { groups: [group('region-9', ['tikv-1', 'tikv-3', 'tikv-4'])] }) }),
-    ).basis;
+    ).approvalFacts;
     expect(listChangedFacts(before, strong)).toEqual([]);
     expect(serializeApprovalFacts(strong)).toBe(serializeApprovalFacts(before));
     expect(serializeApprovalFacts(stronger)).toBe(serializeApprovalFacts(before));

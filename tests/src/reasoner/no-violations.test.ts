@@ -24,5 +24,5 @@ it.each([
     left: { turns: 20 },
   };
   const assessedCandidates = [{ candidate: { queries: [queryCall] }, assessment: { status } }];
-  expect(waitForClear({ reasonerInput, checks, clusterState: null, board: assessedCandidates })?.kind).toBe(kind);
+  expect(waitForClear({ reasonerInput, checks, clusterState: null, hypotheses: assessedCandidates })?.kind).toBe(kind);
 });

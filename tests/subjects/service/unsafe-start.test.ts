@@ -171,7 +171,7 @@ describe('after a promotion', () => {
       evaluate(build({ checks: [{ ...PROMOTED, severity: 'info', failing }], unsafeStart }), toStep('/opt/db/recover')),
     );
     expect([before.ruling.kind, after.ruling.kind]).toEqual(['needs-approval', 'unproven']);
-    expect(listChangedFacts(before.basis, after.basis)).toHaveLength(1);
+    expect(listChangedFacts(before.approvalFacts, after.approvalFacts)).toHaveLength(1);
   });
 
   it('the promoted node counts as up in the summary', () => {

@@ -187,7 +187,7 @@ function buildReasonerInput({ turn, clusterState, stateId, filed, evidence, prop
     picture: { evidence: stateId, lines: TIKV.summary(clusterState) },
     expected: TIKV.expectations?.(clusterState) ?? [],
     others: [],
-    board: [],
+    hypotheses: [],
     evidence: [...evidence],
     proposals,
     refusals: [],

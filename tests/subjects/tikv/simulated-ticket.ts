@@ -99,7 +99,7 @@ export async function simulateTicket(faultScenario: FaultScenario, origin: strin
       picture: { evidence: stateEvidenceId, lines: TIKV.summary(state) },
       expected: TIKV.expectations?.(state) ?? [],
       others: [],
-      board: currentHypotheses,
+      hypotheses: currentHypotheses,
       evidence: [...evidence],
       proposals,
       refusals: objections.map(({ words }) => words),
@@ -115,7 +115,7 @@ export async function simulateTicket(faultScenario: FaultScenario, origin: strin
     transcript = reasonerResult.transcript ?? null;
     const known = new Set(evidence.map(({ id }) => id));
     const change = updateHypotheses(currentHypotheses, reasonerResult.hypotheses, { turn, known });
-    currentHypotheses = change.board;
+    currentHypotheses = change.hypotheses;
     objections = filterActiveObjections(objections, reasonerResult.nextStep);
     object('hypothesis', change.refused);
     const step: NextStep = reasonerResult.nextStep;
@@ -137,12 +137,17 @@ export async function simulateTicket(faultScenario: FaultScenario, origin: strin
       );
       const missing = [
         ...listMissingJustification(step.proposal, {
-          board: currentHypotheses,
+          hypotheses: currentHypotheses,
           evidence,
           causes: TIKV.modes.map((one) => one.id),
         }),
         ...(isCapacity
-          ? listUnrefutedUpstream({ upstream: TIKV.upstream ?? [], cause: cured, board: currentHypotheses, evidence })
+          ? listUnrefutedUpstream({
+              upstream: TIKV.upstream ?? [],
+              cause: cured,
+              hypotheses: currentHypotheses,
+              evidence,
+            })
           : []),
       ];
       object('proposal', missing);

@@ -4,7 +4,7 @@ import type { ApprovalFacts, PolicyDecisionKind } from '../../../../src/domain/a
 
 const buildDecisionWithFacts = (kind: PolicyDecisionKind, process: string) => ({
   ruling: { kind, reason: 'because' },
-  basis: [{ fact: 'step 1: process', value: process, compare: 'equal' }] satisfies ApprovalFacts,
+  approvalFacts: [{ fact: 'step 1: process', value: process, compare: 'equal' }] satisfies ApprovalFacts,
 });
 
 describe('the list of changes since an approver last saw a plan', () => {

@@ -28,10 +28,10 @@ const collectedEvidence = [stateEvidence, buildEvidence(2), buildEvidence(3)];
 describe('proposal validation before the policy decision', () => {
   it('accepts a well-founded proposal', () => {
     expect(
-      listMissingJustification(DRAFT, { board: validHypotheses, evidence: collectedEvidence, causes: CAUSES }),
+      listMissingJustification(DRAFT, { hypotheses: validHypotheses, evidence: collectedEvidence, causes: CAUSES }),
     ).toEqual([]);
     expect(
-      listMissingJustification(DRAFT, { board: validHypotheses, evidence: collectedEvidence, causes: [] }),
+      listMissingJustification(DRAFT, { hypotheses: validHypotheses, evidence: collectedEvidence, causes: [] }),
     ).toEqual([]);
   });
 
@@ -161,16 +161,16 @@ describe('proposal validation before the policy decision', () => {
     ],
     ['has no steps', { steps: [] }, validHypotheses, collectedEvidence, 'the proposal has no steps'],
   ])('rejects a proposal that %s', (_, part, hypotheses, evidence, expectedText) => {
-    expect(listMissingJustification({ ...DRAFT, ...part }, { board: hypotheses, evidence, causes: CAUSES })).toContain(
-      expectedText,
-    );
+    expect(
+      listMissingJustification({ ...DRAFT, ...part }, { hypotheses: hypotheses, evidence, causes: CAUSES }),
+    ).toContain(expectedText);
   });
 });
 
 describe('a proposal that adds, moves or restarts capacity', () => {
   const slow = { class: 'pd-stale', target: 'pd' };
   const missing = (hypotheses: readonly Hypothesis[], upstream = ['process-dead', 'process-frozen']) =>
-    listUnrefutedUpstream({ upstream, cause: slow, board: hypotheses, evidence: collectedEvidence });
+    listUnrefutedUpstream({ upstream, cause: slow, hypotheses: hypotheses, evidence: collectedEvidence });
 
   it('needs no extra evidence when there are no upstream causes', () => {
     expect(missing([], [])).toEqual([]);

@@ -16,11 +16,11 @@ const updateInSecondTurn = (hypotheses: readonly Hypothesis[], ...updates: Param
 
 describe('the hypothesis list', () => {
   it('keeps the full confidence history, clamped between 0 and 1', () => {
-    const { board } = updateInSecondTurn(
+    const { hypotheses } = updateInSecondTurn(
       buildHypotheses(update(dead, 'open', 0.4, [1])),
       update(dead, 'supported', 7, [2]),
     );
-    expect(board).toMatchObject([
+    expect(hypotheses).toMatchObject([
       {
         id: 'H1',
         status: 'supported',
@@ -36,10 +36,10 @@ describe('the hypothesis list', () => {
   it('rejects an update that cites nonexistent evidence, and stays unchanged', () => {
     const before = buildHypotheses(update(dead, 'open', 0.4, [1]));
     expect(updateInSecondTurn(before, update(dead, 'supported', 0.9, [2, 9]))).toEqual({
-      board: before,
+      hypotheses: before,
       refused: ['process-dead/tikv-2 was not updated: the update cites evidence that does not exist: e9'],
     });
-    expect(updateInSecondTurn([], update(frozen, 'open', 0.4, [9])).board).toEqual([]);
+    expect(updateInSecondTurn([], update(frozen, 'open', 0.4, [9])).hypotheses).toEqual([]);
   });
 
   it.each<[HypothesisStatus, string]>([
@@ -51,15 +51,15 @@ describe('the hypothesis list', () => {
     const wrongSide = { ...update(dead, status, 0.9), [status === 'refuted' ? 'for' : 'against']: [evidenceId(2)] };
     for (const one of [update(dead, status, 0.9), wrongSide])
       expect(updateInSecondTurn(before, one)).toEqual({
-        board: before,
+        hypotheses: before,
         refused: [`process-dead/tikv-2 was not updated: ${expectedText}`],
       });
   });
 
   it('allows a claim to be withdrawn without evidence, and applies valid updates despite an invalid one', () => {
     const before = buildHypotheses(update(dead, 'supported', 0.9, [2]));
-    const { board, refused } = updateInSecondTurn(before, update(dead, 'open', 0.3), update(frozen, 'refuted', 0));
-    expect(board).toMatchObject([{ id: 'H1', status: 'open' }]);
+    const { hypotheses, refused } = updateInSecondTurn(before, update(dead, 'open', 0.3), update(frozen, 'refuted', 0));
+    expect(hypotheses).toMatchObject([{ id: 'H1', status: 'open' }]);
     expect(refused).toHaveLength(1);
   });
 
@@ -79,10 +79,10 @@ describe('the hypothesis list', () => {
 
   it(`keeps at most ${MAX_HYPOTHESES} hypotheses`, () => {
     const all = Array.from({ length: MAX_HYPOTHESES + 1 }, (_, i) => update({ ...dead, target: `t${i}` }, 'open', 0.1));
-    const { board, refused } = updateInSecondTurn([], ...all);
-    expect(board).toHaveLength(MAX_HYPOTHESES);
+    const { hypotheses, refused } = updateInSecondTurn([], ...all);
+    expect(hypotheses).toHaveLength(MAX_HYPOTHESES);
     expect(refused).toEqual(['process-dead/t20 was not updated: the limit of 20 hypotheses has been reached']);
-    expect(updateInSecondTurn(board, update({ ...dead, target: 't3' }, 'open', 0.7)).refused).toEqual([]);
+    expect(updateInSecondTurn(hypotheses, update({ ...dead, target: 't3' }, 'open', 0.7)).refused).toEqual([]);
   });
 
   it('never picks a refuted hypothesis as the most likely one', () => {
@@ -113,7 +113,7 @@ describe('the hypothesis list', () => {
             against: cited.against.map(evidenceId),
           };
           const change = updateHypotheses(hypotheses, [hypothesisUpdate], { turn, known });
-          hypotheses = change.board;
+          hypotheses = change.hypotheses;
           if (change.refused.length > 0) expect(hypotheses).toEqual(before);
           expect(
             hypotheses.flatMap((h): readonly EvidenceId[] => [...h.for, ...h.against]).every((id) => known.has(id)),

@@ -18,7 +18,8 @@ import {
 } from '../../../../src/domain/diagnosis/progress.js';
 import type { Call } from '../../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../../src/domain/ids.js';
-import { openTicket, resumeTicket } from '../../../../src/domain/ticket/ticket.js';
+import { resumeTicket } from '../../../../src/domain/stored-keys.js';
+import { openTicket } from '../../../../src/domain/ticket/ticket.js';
 import { buildEvidence, dead } from '../hypotheses.js';
 
 const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command });

@@ -28,11 +28,11 @@ describe('the text of approval facts', () => {
 });
 
 /** Computes the hash that an approval refers to, in the same way as activities/evaluate-proposal.ts. */
-function computeCardHash({ status, board, evidence }: CardView): string {
+function computeCardHash({ status, hypotheses, evidence }: CardView): string {
   const { ticket: id, severity, symptom, pending } = status;
   const approvalFacts = withCardHash(
     pending,
-    buildRationaleSections({ id, severity, symptom, proposal: pending.proposal, board, evidence }),
+    buildRationaleSections({ id, severity, symptom, proposal: pending.proposal, hypotheses, evidence }),
   );
   return hashApprovalFacts(approvalFacts);
 }

@@ -99,9 +99,9 @@ describe('symptoms that share a cause', () => {
   it('reopen the ticket if the diagnosed node recovers and another node stays down', () => {
     const other = violation('answers', 'tikv-3');
     const update = buildHypothesisUpdate('process-dead', 'open');
-    const { board } = updateHypotheses([], [update], { turn: 1, known: new Set() });
+    const { hypotheses } = updateHypotheses([], [update], { turn: 1, known: new Set() });
     const recover = (left: Violation) =>
-      triageSymptoms({ ...TICKET, board, violations: [FIRST, left] }, { at: at(9), added: [], cleared: [FIRST] })
+      triageSymptoms({ ...TICKET, hypotheses, violations: [FIRST, left] }, { at: at(9), added: [], cleared: [FIRST] })
         .symptomLog?.unhandled;
     expect(recover(other)).toEqual([other]);
     expect(recover(violation('pending-peers', null))).toEqual([]);

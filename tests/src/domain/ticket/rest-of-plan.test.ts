@@ -33,7 +33,7 @@ const plan: PendingProposal = {
   },
   drafts: TARGETS.map((target) => ({ kind: 'action', action: 'start-store', target })),
   ruling: { kind: 'pre-approved', reason: 'lab' },
-  basis: TARGETS.flatMap((target, index) => prefixStepFacts(index + 1, buildFacts(target))),
+  approvalFacts: TARGETS.flatMap((target, index) => prefixStepFacts(index + 1, buildFacts(target))),
   basisHash: 'h',
   rate: null,
   expiresAt: null,
@@ -53,7 +53,7 @@ describe('the remainder of a plan', () => {
     const rest = getRemainingPlan(plan, { done: 1, id });
     expect(rest.proposal).toMatchObject({ id: 'rest', number: 1, steps: [{ target: 'tikv-2' }, { target: 'tikv-3' }] });
     expect(rest.drafts.map(({ target }) => target)).toEqual(['tikv-2', 'tikv-3']);
-    expect(rest.basis.map(({ fact, value }) => `${fact} = ${value}`)).toEqual([
+    expect(rest.approvalFacts.map(({ fact, value }) => `${fact} = ${value}`)).toEqual([
       'step 1: process = tikv-2',
       'step 2: process = tikv-3',
     ]);

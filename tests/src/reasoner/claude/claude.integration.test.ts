@@ -423,7 +423,7 @@ describe('the conversation of a ticket', () => {
     let transcript: string | null = null;
     const notes: string[] = [];
     for (let turn = 1; turn <= 12; turn += 1) {
-      const turnResult = await runTurn(claude, buildReasonerInput({ turn, transcript, board: hypotheses }));
+      const turnResult = await runTurn(claude, buildReasonerInput({ turn, transcript, hypotheses: hypotheses }));
       transcript = turnResult.transcript ?? null;
       notes.push(...(turnResult.notes ?? []));
     }
@@ -452,7 +452,7 @@ describe('the conversation of a ticket', () => {
       changes: { contextTokens: PREFIX_TOKENS + 17_400 },
     });
     const hypotheses = [hypothesis(1, { for: [evidenceId(5)] })];
-    const turnResult = await runTurn(claude, buildReasonerInput({ turn: 3, evidence: many, board: hypotheses }));
+    const turnResult = await runTurn(claude, buildReasonerInput({ turn: 3, evidence: many, hypotheses: hypotheses }));
     const messageText = getLastMessageText(api?.requests[0] as ReceivedModelRequest);
     expect(turnResult.notes?.[0]).toContain('evidence excerpts');
     expect(messageText).toContain('H1 burnt-out/lamp-1');

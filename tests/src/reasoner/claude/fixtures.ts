@@ -196,7 +196,7 @@ export function buildReasonerInput(changes: Partial<ReasonerInput> = {}): Reason
     expected: [],
     others: [],
     picture: { evidence: evidenceId(1), lines: ['lamp-1 is dark'] },
-    board: [],
+    hypotheses: [],
     evidence: [buildQueryEvidence(1, { call: null, head: '' })],
     proposals: [],
     refusals: [],

@@ -117,7 +117,7 @@ export function buildInput(changes: Partial<ReasonerInput> = {}): ReasonerInput 
     picture: { evidence: STATE_EVIDENCE_ID, lines: ['1 of 2 lamps lit'] },
     expected: [],
     others: [],
-    board: [],
+    hypotheses: [],
     evidence: ALL_QUERY_EVIDENCE,
     proposals: [],
     refusals: [],

@@ -26,11 +26,11 @@ function decide(part: Partial<ReasonerInput>) {
   const assessed = assessCandidates(state, [deadHostReply(CRASH), PORT_REFUSED_REPLY]);
   const candidates = listHypotheses(TIKV, 'store-trouble', 'tikv-2', state);
   const reasonerInput = buildReasonerInput({ evidence: [buildQueryEvidence(2)], ...part });
-  const board = discountEarlierCrashes(
+  const hypotheses = discountEarlierCrashes(
     candidates.map((candidate) => ({ candidate, assessment: assessed[formatCause(candidate.cause)]! })),
     reasonerInput,
   );
-  return decideNextStep({ reasonerInput, board, target: 'tikv-2', playbooks: [] });
+  return decideNextStep({ reasonerInput, hypotheses, target: 'tikv-2', playbooks: [] });
 }
 
 describe('the rules on a crash loop', () => {
@@ -58,7 +58,7 @@ it.each([
   [30, 'escalate'],
 ])('the rules, finding no cause %i s after a retry, choose to %s', (seconds, kind) => {
   const reasonerInput = buildReasonerInput({ at: secondsAgo(0), retry: retriedAt(secondsAgo(seconds)) });
-  expect(decideNextStep({ reasonerInput, board: [], target: 'tikv-2', playbooks: [] })).toMatchObject({ kind });
+  expect(decideNextStep({ reasonerInput, hypotheses: [], target: 'tikv-2', playbooks: [] })).toMatchObject({ kind });
 });
 
 it('tells a model about the retry, and that it may repeat an earlier proposal', () => {

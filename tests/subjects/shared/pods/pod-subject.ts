@@ -76,7 +76,7 @@ export async function decide(open: OpenSubject, target: string, proposed: string
   const call = action?.call(target, state) ?? (proposed as Call);
   const inverse = action?.inverse(state, target) ?? { kind: 'irreversible', why: '' };
   const quorum = subject.quorum(state);
-  const { ruling, basis } = evaluateStepPolicy({
+  const { ruling, approvalFacts } = evaluateStepPolicy({
     step: { describe: '', action: action?.name ?? null, target, call, inverse, timeoutMs: 1_000 },
     phase: 'proposing',
     cause: { class: 'bad-rollout', target },
@@ -92,5 +92,5 @@ export async function decide(open: OpenSubject, target: string, proposed: string
     maxStateAgeMs: 5_000,
     targetFacts: subject.identity(state, target),
   });
-  return { ...ruling, basis, call: call as HttpCall, inverse };
+  return { ...ruling, approvalFacts, call: call as HttpCall, inverse };
 }

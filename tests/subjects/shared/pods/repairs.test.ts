@@ -73,7 +73,9 @@ describe('rolling back a revision', () => {
     const status = { ...crashing().status, restartCount: 6, state: { running: { startedAt: ago(1) } } };
     cluster.setPods({ 'web-2': { status, revision: 'new' } });
     expect(before.kind).toBe('needs-approval');
-    expect(listChangedFacts(before.basis, (await decide(open, 'web-2', 'roll-back-revision')).basis)).toEqual([]);
+    expect(
+      listChangedFacts(before.approvalFacts, (await decide(open, 'web-2', 'roll-back-revision')).approvalFacts),
+    ).toEqual([]);
   });
 
   it('patches the template conditionally, evicts the stuck pod, and changes nothing a second time', async () => {
@@ -96,7 +98,7 @@ describe('rolling back a revision', () => {
   it('names the tool that may revert it in the approval facts', async () => {
     const metadata = { labels: { 'argocd.argoproj.io/instance': 'shop' } };
     const { open } = await openWith(BAD_ROLLOUT[0], { ...BAD_ROLLOUT[1], metadata });
-    expect(JSON.stringify((await decide(open, 'web-2', 'roll-back-revision')).basis)).toMatch(
+    expect(JSON.stringify((await decide(open, 'web-2', 'roll-back-revision')).approvalFacts)).toMatch(
       /Argo CD.*may be reverted/,
     );
   });
