@@ -21,6 +21,7 @@ import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
 import { agentsFolder } from '../config/content.js';
+import { knownNames } from '../config/known-names.js';
 import { DEFAULT_WAITS } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
 import { fitToScreen } from './fit-to-screen.js';
@@ -32,12 +33,13 @@ import { followTimeline } from './timeline.js';
 
 /** Implements `medic agent list`. */
 export async function listAgents({ json }: { readonly json?: boolean }, screen: Screen): Promise<number> {
+  const { actions: declared } = await knownNames();
   const agents = (await loadAgents()).map(({ name, version, runbook, triggers = [], actions, limits }) => ({
     name,
     version,
     title: /^# (.+)$/m.exec(runbook)?.[1] ?? '',
     triggers,
-    actions,
+    actions: actions ?? declared,
     limits,
   }));
   if (json) printJson(screen, 'agents', agents);

@@ -38,7 +38,7 @@ const FrontMatter = z
     version: z.int().min(1),
     subject: z.string().min(1).optional(),
     triggers: Triggers,
-    actions: z.array(z.string().min(1)),
+    actions: z.array(z.string().min(1)).optional(),
     looks: z
       .strictObject({ apis: z.array(z.string().min(1)), programs: z.array(z.string().min(1)) })
       .describe("an agent's query scope"),
@@ -91,7 +91,7 @@ export async function loadAgent(requestedName: string, known: KnownNames = {}): 
     ...(scope.subject === undefined
       ? []
       : [{ name: scope.subject, path: ['subject'], what: 'a service type', known: known.types }]),
-    ...scope.actions.map((name, at) => ({
+    ...(scope.actions ?? []).map((name, at) => ({
       name,
       path: ['actions', at],
       what: 'the name of an action',
@@ -99,7 +99,8 @@ export async function loadAgent(requestedName: string, known: KnownNames = {}): 
     })),
   ]);
   const { wall, ...counted } = limits;
-  const agent = { ...scope, limits: { ...counted, wallMs: wall }, sha256, runbook: body.trim() };
+  const actions = scope.actions ?? (scope.subject === undefined ? [] : undefined);
+  const agent = { ...scope, actions, limits: { ...counted, wallMs: wall }, sha256, runbook: body.trim() };
   return warnings.length > 0 ? { ...agent, warnings } : agent;
 }
 

@@ -33,7 +33,6 @@ export interface Contribution<P> extends Partial<Members<P> & Sources<P> & Queri
   ownsCall?(call: Call): boolean;
   /** Converts the cluster state to and from its stored form, if released versions used other keys. */
   readonly storage?: { write(state: P): unknown; read(stored: unknown): unknown };
-  readonly isUserDefined?: true;
 }
 
 export type TicketFacts<P> = Pick<Inquiry<P>, 'service' | 'state' | 'violations'>;

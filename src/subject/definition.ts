@@ -20,7 +20,6 @@ export interface ServiceDefinition<P> extends Members<P>, Sources<P>, Queries<P>
   /** The IDs of the modes for which `isUpstream` is set. */
   readonly upstream: readonly string[];
   readonly rulesVersion: string;
-  readonly isUserDefined?: true;
   initialQueries(violations: readonly Violation[], state: P): readonly Call[];
 }
 
@@ -42,7 +41,6 @@ export function defineService<P>(name: string, contributions: readonly Contribut
   const service: ServiceDefinition<P> = {
     name,
     contributions,
-    isUserDefined: latest('isUserDefined'),
     rulesVersion: contributions.flatMap((one) => one.rulesVersion ?? []).join(' '),
 
     nodes: latest('nodes'),
@@ -85,6 +83,7 @@ export function defineService<P>(name: string, contributions: readonly Contribut
     upstream: modes.flatMap(({ id, isUpstream }) => (isUpstream ? id : [])),
 
     actions: [...new Set(join(listActions))].map((action) => addRefusals(action, contributions)),
+    exemptActions: join((one) => one.exemptActions),
     playbooks: join((one) => one.playbooks),
     getSettingAccess: latest('getSettingAccess'),
     adminCalls: join((one) => one.adminCalls),

@@ -6,6 +6,8 @@ import type { RepairPlan } from './candidate.js';
 /** How a service is changed. `P` is the cluster state. See docs/changes.md and docs/playbooks.md. */
 export interface Operations<P> {
   readonly actions: readonly NamedAction<P>[];
+  /** The actions that a runbook's own `actions` list does not restrict. It has never restricted those of a plug-in. */
+  readonly exemptActions?: readonly string[];
   /** Each step of a playbook is also one of the actions, named `PLAYBOOK/1`, `PLAYBOOK/2` and so on. */
   readonly playbooks?: readonly Playbook[];
   /** Returns the calls that read and write one runtime setting of a node, or the reason why Medic may not change it. */

@@ -81,7 +81,7 @@ export type OpenPlugin<P = unknown> = OpenSubject<P, Subject<P>>;
 
 /** Turns a plug-in's `Subject` into a service definition with one contribution. */
 export function adaptSubject<P>(subject: Subject<P>): ServiceDefinition<P> {
-  const { causes, rules, modes = [], upstream = [], signals = [], initialQueries, ...parts } = subject;
+  const { causes, rules, modes = [], upstream = [], signals = [], initialQueries, isUserDefined, ...parts } = subject;
   const toMode = ({ class: id, ...cause }: CauseClass<P>): FailureMode<P> => ({
     ...cause,
     id,
@@ -91,6 +91,7 @@ export function adaptSubject<P>(subject: Subject<P>): ServiceDefinition<P> {
   return defineService(subject.name, [
     {
       ...parts,
+      exemptActions: isUserDefined && parts.actions.map(({ name }) => name),
       modes: [...causes.map(toMode), ...modes],
       symptoms: rules.map((rule) => ({
         name: rule.name,

@@ -12,8 +12,8 @@ export interface Agent {
   readonly subject?: string;
   /** The events routed to the agent. If omitted, it only runs manually. */
   readonly triggers?: readonly Trigger[];
-  /** The names of the repair actions that the agent may propose. */
-  readonly actions: readonly string[];
+  /** The actions that the agent may propose. If omitted, it may propose all that the service declares. */
+  readonly actions?: readonly string[];
   readonly looks: AllowedQueries;
   readonly limits: Limits;
   /** The agent's procedure, in Markdown. */

@@ -1,5 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadAgent } from '../../../src/config/agent.js';
+import type { Action } from '../../../src/subject/action.js';
+import { listActionsInScope } from '../../../src/subject/agent-scope.js';
+import { definePlugin } from '../../support/diagnosis.js';
 import { getLoadError, withFile } from './config-file.js';
 
 const HEAD = `name: triage
@@ -83,13 +86,36 @@ describe('an agent file', () => {
   });
 });
 
+describe("an agent's actions", () => {
+  const actions = [
+    { name: 'start-store' },
+    { name: 'fail-over' },
+    { name: 'tidy/1', playbookStep: {} },
+  ] as Action<null>[];
+  const listActions = (head: string, service = definePlugin({ actions })) =>
+    withFile('triage.md', `---\n${head}---\n`, async (path) => listActionsInScope(await loadAgent(path), service));
+
+  it.each([
+    ['all that the service declares, if it lists none', /actions.*\n/, '', ['start-store', 'fail-over']],
+    ['those that it lists', '', '', ['start-store']],
+    ['none, if its list is empty', 'start-store', '', []],
+    ['none, if it handles no service', /subject.*\nactions.*\n/, '', []],
+  ])('are %s', async (_, from, to, expected) => {
+    expect(await listActions(HEAD.replace(from, to))).toEqual(expected);
+  });
+
+  it("include a plug-in's, even if it lists only others", async () => {
+    const plugin = definePlugin({ actions: actions.slice(1, 2), isUserDefined: true });
+    expect(await listActions(HEAD, plugin)).toEqual(['start-store', 'fail-over']);
+  });
+});
+
 describe('the default agent', () => {
-  it('may start and resume nodes, revert PD changes, and read PD and status ports, within limits', async () => {
+  it('may read PD and status ports, within limits', async () => {
     const agent = await loadAgent(new URL('../../../agents/on-call-triage.md', import.meta.url).pathname);
     expect(agent).toMatchObject({
       name: 'on-call-triage',
       subject: 'tikv',
-      actions: expect.arrayContaining(['start-store', 'resume-process', 'start-pd-member', 'cancel-removal']),
       looks: {
         apis: ['pd', 'tikv-status', 'redis', 'limiter'],
         programs: [],

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadSubjectChecks } from '../../../app/config/checks.js';
-import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { ClusterHealth, PdStore, Store, TikvState } from '../../../subjects/tikv/state.js';
@@ -376,12 +375,10 @@ describe('enable-compaction', () => {
 });
 
 describe('every action', () => {
-  it('is pre-approved in the lab and within the scope of the on-call agent', async () => {
+  it('is pre-approved in the lab', async () => {
     const { policy } = await loadPolicy('policies/lab.yaml');
-    const agent = await loadAgent('agents/on-call-triage.md');
     const names = TIKV.actions.map(({ name }) => name).sort();
     expect(policy.preApproved.map(({ action }) => action)).toEqual(expect.arrayContaining(names));
-    expect(agent.actions).toEqual(expect.arrayContaining(names));
   });
 
   it('repairs only causes from the fixed list, or shipped checks', async () => {

@@ -1,5 +1,6 @@
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import type { StepPolicyInput } from '../../../src/policy/evaluate.js';
+import { listActionsInScope } from '../../../src/subject/agent-scope.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
@@ -13,7 +14,7 @@ type PolicyInputOptions = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'n
 export const buildTikvPolicyInput = ({ agent, clusterState, ...asked }: PolicyInputOptions): StepPolicyInput => ({
   ...asked,
   phase: 'proposing',
-  scope: { agent: agent.name, actions: agent.actions },
+  scope: { agent: agent.name, actions: listActionsInScope(agent, TIKV) },
   autonomy: asked.policy.autonomy,
   rules: {
     commandClassifiers: TIKV.commandClassifiers,
