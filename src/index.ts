@@ -16,6 +16,7 @@ export type { QuorumState } from './policy/quorum-state.js';
 export type { Action } from './subject/action.js';
 export type { Assessment, CandidateCause, Facts, RepairPlan } from './subject/candidate.js';
 export { defineSubjectType, type SubjectTypeDefinition } from './subject/define-type.js';
+export { type DetectedMode, defineDetectedMode, type Problem } from './subject/detected-mode.js';
 export type { FailureMode } from './subject/failure-mode.js';
 export type { CheckVerdict, HealthCheck } from './subject/health-check.js';
 export type { SubjectNode } from './subject/members.js';

@@ -46,3 +46,17 @@ export interface CheckVerdict {
   readonly verdict: Verdict;
   readonly reason: string;
 }
+
+/**
+ * Uses a health check as the proof that a cause is gone.
+ *
+ * @param isCovered - False if the check does not look at the target, so that its silence proves nothing.
+ */
+export function verifyCheck<P>(check: HealthCheck<P>, state: P, target: Target, isCovered: boolean): CheckVerdict {
+  const { known, broken, unjudged = [] } = check.check(state);
+  const failure = broken.find((one) => (one.target ?? 'cluster') === target);
+  if (failure) return { verdict: 'no', reason: failure.message };
+  return known && isCovered && !unjudged.includes(target)
+    ? { verdict: 'yes', reason: `${target}: ${check.title}` }
+    : { verdict: 'unknown', reason: `${target}: it is not known whether ${check.title}` };
+}

@@ -1,60 +1,80 @@
-import type { Action } from './action.js';
+import type { Target } from '../domain/ids.js';
+import type { NamedAction } from './action.js';
 import type { CandidateCause } from './candidate.js';
+import type { Contribution } from './contribution.js';
+import type { ServiceDefinition } from './definition.js';
+import type { FailureMode, Inquiry, ModeCandidate, Symptom } from './failure-mode.js';
 import type { HealthCheck } from './health-check.js';
-import type { CauseClass, DiagnosisRule } from './released.js';
 
-/*
- * One service can be part of another, such as the data store behind a rate limiter. These functions adapt the inner
- * service's health checks, causes, actions and rules to the cluster state of the outer service.
- */
+/** What a service knows about its failures. Its members, sources and queries are for the outer service to describe. */
+export type Knowledge<P> = Pick<
+  Contribution<P>,
+  'name' | 'rulesVersion' | 'checks' | 'symptoms' | 'modes' | 'actions' | 'expectations'
+>;
 
-/** Extracts a component's state from that of the whole service, such as the data store's from a rate limiter's. */
-export type PartSelector<Whole, Part> = (whole: Whole) => Part;
+/** A service that is part of another, such as the data store behind a rate limiter. */
+export interface InnerService<Whole, Part> {
+  readonly service: ServiceDefinition<Part>;
+  select(whole: Whole): Part;
+}
 
-export const liftHealthCheck = <Whole, Part>(
-  healthCheck: HealthCheck<Part>,
-  selectPart: PartSelector<Whole, Part>,
-): HealthCheck<Whole> => ({
-  ...healthCheck,
-  check: (whole) => healthCheck.check(selectPart(whole)),
-  isDefinite: (whole, target) => healthCheck.isDefinite?.(selectPart(whole), target) ?? false,
-});
-
-export const liftCause = <Whole, Part>(
-  cause: CauseClass<Part>,
-  selectPart: PartSelector<Whole, Part>,
-): CauseClass<Whole> => ({
-  ...cause,
-  isGone: (whole, target) => cause.isGone(selectPart(whole), target),
-});
-
-export function liftAction<Whole, Part>(action: Action<Part>, selectPart: PartSelector<Whole, Part>): Action<Whole> {
-  const { requiresApproval, playbookStep: _, ...rest } = action;
-  return {
+/** Adapts a contribution of an inner service to the cluster state of the outer service. */
+export function liftContribution<Whole, Part>(
+  { checks, symptoms, modes, actions, expectations, ...names }: Knowledge<Part>,
+  { service, select }: InnerService<Whole, Part>,
+): Knowledge<Whole> {
+  const lift =
+    <Args extends unknown[], R>(run: (part: Part, ...args: Args) => R) =>
+    (whole: Whole, ...args: Args) =>
+      run(select(whole), ...args);
+  const lower = (inquiry: Inquiry<Whole>): Inquiry<Part> => ({
+    ...inquiry,
+    service,
+    state: select(inquiry.state),
+    rivals: inquiry.rivals.map((rival) => mapFacts(rival, () => inquiry.state)),
+  });
+  const liftCheck = ({ check, isDefinite, ...rest }: HealthCheck<Part>): HealthCheck<Whole> => ({
     ...rest,
-    precondition: (whole, target) => action.precondition(selectPart(whole), target),
-    call: (target, whole) => action.call(target, selectPart(whole)),
-    inverse: (whole, target) => action.inverse(selectPart(whole), target),
-    isDone: (whole, target) => action.isDone(selectPart(whole), target),
-    ...(requiresApproval && {
-      requiresApproval: (whole: Whole, target, runs) => requiresApproval(selectPart(whole), target, runs),
-    }),
+    check: lift(check),
+    isDefinite: isDefinite && lift(isDefinite),
+  });
+  const liftSymptom = ({ leadsTo, alternatives, ...rest }: Symptom<Part>): Symptom<Whole> => ({
+    ...rest,
+    leadsTo: (inquiry) => leadsTo?.(lower(inquiry)) ?? [],
+    alternatives: (inquiry) => alternatives?.(lower(inquiry)).map((one) => mapFacts(one, select)) ?? [],
+  });
+  const liftAction = ({ playbookStep: _, ...action }: NamedAction<Part>): NamedAction<Whole> => {
+    const precondition = lift(action.precondition);
+    const guards = { precondition, requiresApproval: action.requiresApproval && lift(action.requiresApproval) };
+    const liftBuilder =
+      <R>(build: (target: Target, part: Part) => R) =>
+      (target: Target, whole: Whole) =>
+        build(target, select(whole));
+    if ('changes' in action) return { ...action, ...guards, changes: action.changes.map(liftBuilder) };
+    const { call, inverse, isDone } = action;
+    return { ...action, ...guards, call: liftBuilder(call), inverse: lift(inverse), isDone: lift(isDone) };
+  };
+  const liftMode = (mode: FailureMode<Part>): FailureMode<Whole> => ({
+    ...mode,
+    check: mode.check && liftCheck(mode.check),
+    diagnose: (inquiry) => [mode.diagnose?.(lower(inquiry)) ?? []].flat().map((one) => mapFacts(one, select)),
+    actions: mode.actions?.map(liftAction),
+    isGone: lift(mode.isGone),
+  });
+  return {
+    ...names,
+    checks: checks?.map(liftCheck),
+    symptoms: symptoms?.map(liftSymptom),
+    modes: modes?.map(liftMode),
+    actions: actions?.map(liftAction),
+    expectations: expectations && lift(expectations),
   };
 }
 
-export const liftRule = <Whole, Part>(
-  rule: DiagnosisRule<Part>,
-  selectPart: PartSelector<Whole, Part>,
-): DiagnosisRule<Whole> => ({
-  ...rule,
-  candidates: (target, whole) =>
-    rule.candidates(target, selectPart(whole)).map((candidate) => liftCandidate(candidate, selectPart)),
-});
-
-const liftCandidate = <Whole, Part>(
-  candidate: CandidateCause<Part>,
-  selectPart: PartSelector<Whole, Part>,
-): CandidateCause<Whole> => ({
-  ...candidate,
-  assess: (facts) => candidate.assess({ ...facts, state: selectPart(facts.state) }),
+const mapFacts = <From, To, Candidate extends ModeCandidate<To>>(
+  { assess, ...rest }: Candidate,
+  select: (state: From) => To,
+): Omit<Candidate, 'assess'> & Pick<CandidateCause<From>, 'assess'> => ({
+  ...rest,
+  assess: (facts) => assess({ ...facts, state: select(facts.state) }),
 });

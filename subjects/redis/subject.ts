@@ -1,21 +1,39 @@
-import type { Expectation } from '../../src/domain/diagnosis/expectation.js';
-import { extendService, type ServiceDefinition } from '../../src/subject/definition.js';
-import { adaptSubject } from '../../src/subject/released.js';
-import { listPlannedStop } from '../shared/processes/actions.js';
-import type { ProcessManager, Service } from '../shared/processes/manager.js';
-import { ACTIONS } from './actions.js';
-import { CAUSES } from './causes.js';
+import type { Contribution } from '../../src/subject/contribution.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
+import { defineService, defineSymptom } from '../../src/subject/definition.js';
+import { listSymptomQueries } from '../../src/subject/diagnosis.js';
+import type { Knowledge } from '../../src/subject/lift.js';
+import { LABCTL } from '../shared/processes/labctl.js';
+import type { ProcessManager } from '../shared/processes/manager.js';
 import { REDIS_CHANGES } from './changes.js';
-import { REDIS_HEALTH_CHECKS } from './checks.js';
+import { acceptsWritesCheck, replicationCheck, respondsCheck } from './checks.js';
 import { TOOL_CLASSIFIERS } from './command-classifiers.js';
 import { REDIS_HTTP_CLASSIFIERS } from './http-classifiers.js';
-import { createServicesManager, getPlaybookParameters } from './processes.js';
+import { clientBuffers } from './modes/client-buffers.js';
+import { acceptsClientsCheck, clientsFull } from './modes/clients-full.js';
+import { clusterSplit } from './modes/cluster-split.js';
+import { dataLoss } from './modes/data-loss.js';
+import { diskRefuses, persistenceCheck } from './modes/disk-refuses.js';
+import { evictionCheck, memoryFull } from './modes/memory-full.js';
+import { accessRefused, stillLoading } from './modes/not-serving.js';
+import { openSlots } from './modes/open-slots.js';
+import { hasPrimaryCheck, primaryLost } from './modes/primary-lost.js';
+import { REDIS_PROCESSES } from './modes/processes.js';
+import { repeatedFailovers } from './modes/repeated-failovers.js';
+import { replicaAuth, replicaCutOff, syncStuck } from './modes/replica-link.js';
+import { replicasMissing } from './modes/replicas-missing.js';
+import { fullSyncLoopCheck, replicaBufferLimit, resyncLoop } from './modes/resync-loop.js';
+import { sentinelCutOff } from './modes/sentinel-cut-off.js';
+import { sentinelQuorum } from './modes/sentinel-quorum.js';
+import { settingChanged } from './modes/setting-changed.js';
+import { slotsCoveredCheck, slotsLost } from './modes/slots-lost.js';
+import { latencyCheck, slowCommands } from './modes/slow-commands.js';
+import { splitBrain } from './modes/split-brain.js';
+import { getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
-import { createResponseDescriber } from './rules/describe-response.js';
-import { maskResponse } from './rules/mask-response.js';
-import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
+import { describeResponse, maskResponse } from './responses.js';
 import { getIdentityFacts } from './state/identity.js';
-import { getProcessStatus } from './state/lookup.js';
+import { CLUSTER, getProcessStatus } from './state/lookup.js';
 import { describeRedisNodes } from './state/node-descriptions.js';
 import { listRedisNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
@@ -24,41 +42,99 @@ import { STORAGE } from './state/storage.js';
 import { summarizeRedisState } from './state/summary.js';
 import type { RedisState } from './state.js';
 
-export interface FleetOptions {
-  readonly name: string;
-  /** Returns the currently known systemd units or containers that run the servers, on hosts that Medic can access. */
-  readonly units: () => readonly Service[];
-}
+export const AVAILABILITY: Knowledge<RedisState> = {
+  name: 'availability',
+  // Change the version whenever a symptom, a query or a confidence in any of Redis's modes changes.
+  rulesVersion: 'redis-rules-12',
+  checks: [
+    respondsCheck,
+    hasPrimaryCheck,
+    slotsCoveredCheck,
+    acceptsWritesCheck,
+    acceptsClientsCheck,
+    replicationCheck,
+    fullSyncLoopCheck,
+    evictionCheck,
+    persistenceCheck,
+    latencyCheck,
+  ],
+  symptoms: [
+    defineSymptom('node-silent', ['answers', 'has-primary']),
+    {
+      ...defineSymptom<RedisState>('slots-uncovered', ['slots-covered']),
+      // Usually, the primary that owned the slots and all of its replicas are down.
+      leadsTo: ({ target }) => (target === CLUSTER ? [] : [{ symptom: 'node-silent', target }]),
+    },
+  ],
+  modes: [primaryLost],
+};
 
-/**
- * Creates the service definition for a Redis deployment in medic.yaml. Medic can control only the processes in `units`.
- */
-export function createFleetRedis({ name, units }: FleetOptions): ServiceDefinition<RedisState> {
-  return createRedisSubject(name, createServicesManager(units));
-}
+/** Each brings its own check. If several share a ticket, the first is investigated. */
+export const DETECTED_MODES = [
+  splitBrain,
+  dataLoss,
+  clientBuffers,
+  clusterSplit,
+  sentinelCutOff,
+  sentinelQuorum,
+  repeatedFailovers,
+  openSlots,
+];
 
-/**
- * Assembles the checks, diagnosis rules and repairs for Redis and Valkey. Supports a single server, replicas, Sentinels
- * and Redis Cluster.
- */
-export function createRedisSubject(name: string, manager: ProcessManager): ServiceDefinition<RedisState> {
-  const adapted = adaptSubject<RedisState>({
-    name,
-    checks: REDIS_HEALTH_CHECKS,
-    causes: CAUSES,
-    actions: ACTIONS,
-    ...REDIS_CHANGES,
+export const SERVERS: Knowledge<RedisState> = {
+  name: 'servers',
+  modes: [accessRefused, slowCommands, stillLoading, slotsLost, settingChanged, ...DETECTED_MODES],
+};
+
+export const DATA: Knowledge<RedisState> = {
+  name: 'data',
+  symptoms: [
+    defineSymptom('replication-broken', ['syncs-once', 'replicates']),
+    defineSymptom('writes-refused', ['takes-writes', 'keeps-keys']),
+    defineSymptom('clients-refused', ['takes-clients']),
+    defineSymptom('cannot-save', ['persists']),
+    defineSymptom('slow', ['answers-quick']),
+  ],
+  modes: [
+    replicaBufferLimit,
+    resyncLoop,
+    replicaAuth,
+    syncStuck,
+    replicaCutOff,
+    memoryFull,
+    replicasMissing,
+    diskRefuses,
+    clientsFull,
+  ],
+};
+
+/** Defines Redis or Valkey: a single server, replicas, Sentinels or a cluster. `manager` controls its processes. */
+export const defineRedis = (name: string, manager: ProcessManager): ServiceDefinition<RedisState> =>
+  defineService(name, [describeDeployment(manager), AVAILABILITY, REDIS_PROCESSES, SERVERS, DATA]);
+
+/** Redis in Medic's test lab, where `labctl` runs the servers. */
+export const REDIS = defineRedis('redis', LABCTL);
+
+function describeDeployment(manager: ProcessManager): Contribution<RedisState> {
+  return {
+    name: 'redis',
+    nodes: listRedisNodes,
+    describeNodes: describeRedisNodes,
+    processStatus: getProcessStatus,
+    getParameters: getPlaybookParameters,
+    identity: getIdentityFacts,
+    quorum: buildQuorumState,
+    summary: summarizeRedisState,
+    missingSources: listMissingRedisSources,
+    storage: STORAGE,
+    alertNames: /^(?:redis|sentinel)/i,
     commandClassifiers: [...manager.rows, ...TOOL_CLASSIFIERS],
     httpClassifiers: REDIS_HTTP_CLASSIFIERS,
-    rules: RULES,
-    rulesVersion: RULES_VERSION,
-    quorum: buildQuorumState,
-    identity: getIdentityFacts,
-    nodes: listRedisNodes,
-    processStatus: getProcessStatus,
-    describeNodes: describeRedisNodes,
-    alertNames: /^(?:redis|sentinel)/i,
-    getParameters: getPlaybookParameters,
+    promptContext: PROMPT_CONTEXT,
+    exampleHostCommands: manager.listExampleQueries,
+    initialQueries: listSymptomQueries,
+    describeResponse: (call, body) => describeResponse(manager, call, body),
+    maskResponse,
     checkAliases: () => [
       { check: 'answers' },
       { check: 'answers-quick', keywords: ['slow', 'slowly', 'late', 'latency'] },
@@ -67,18 +143,6 @@ export function createRedisSubject(name: string, manager: ProcessManager): Servi
       { check: 'replicates', keywords: ['replica', 'replicate', 'replication', 'lag'] },
       { check: 'persists', keywords: ['save', 'saved', 'disk', 'aof', 'rdb'] },
     ],
-    initialQueries: getInitialQueries,
-    expectations: listExpectations,
-    missingSources: listMissingRedisSources,
-    summary: summarizeRedisState,
-    describeResponse: createResponseDescriber(manager),
-    maskResponse: maskResponse,
-    exampleHostCommands: manager.listExampleQueries,
-    promptContext: PROMPT_CONTEXT,
-  });
-  return extendService(adapted, { name: 'storage', storage: STORAGE });
+    ...REDIS_CHANGES,
+  };
 }
-
-/** Lists the servers and Sentinels that are expected to be down because they were stopped on purpose. */
-const listExpectations = ({ servers, sentinels }: RedisState): readonly Expectation[] =>
-  [...servers, ...sentinels].flatMap(({ name, witness }) => listPlannedStop(name, witness));

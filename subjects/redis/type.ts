@@ -19,7 +19,7 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
     },
   ],
   onboarding: async () => (await import('./onboarding.js')).REDIS_ONBOARDING,
-  describe: async () => (await import('./lab.js')).REDIS,
+  describe: async () => (await import('./subject.js')).REDIS,
   sourceProtocol: {
     name: 'redis',
     description: 'The host:port of a Redis or Valkey server, whose INFO is read.',

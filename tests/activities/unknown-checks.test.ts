@@ -10,7 +10,7 @@ import { type Gap, gap } from '../../src/domain/monitor/reading.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
-import { REDIS } from '../../subjects/redis/lab.js';
+import { REDIS } from '../../subjects/redis/subject.js';
 import { createFleetTikv } from '../../subjects/tikv/subject.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import * as limiter from '../subjects/rate-limiter/states.js';

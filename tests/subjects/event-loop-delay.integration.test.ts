@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { observeNode } from '../../subjects/rate-limiter/observe/responses.js';
 import { hasClockSkew } from '../../subjects/rate-limiter/state/lookup.js';
 import type { NodeStatus } from '../../subjects/rate-limiter/state.js';
-import { latencyCheck } from '../../subjects/redis/checks/nodes.js';
+import { latencyCheck } from '../../subjects/redis/modes/slow-commands.js';
 import { createRedisConnection } from '../../subjects/redis/observe/connection.js';
 import { sendHttpRequest } from '../../subjects/tikv/observe/http.js';
 import { probeClientPort } from '../../subjects/tikv/observe/store-queries.js';

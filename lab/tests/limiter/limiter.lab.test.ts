@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { openLab } from '../../../chaos/rate-limiter/lab/open.js';
 import { openLimiterLab } from '../../../chaos/rate-limiter/own-lab.js';
 import { cacheBroken } from '../../../chaos/rate-limiter/service-faults.js';
-import { ACTIONS } from '../../../subjects/rate-limiter/actions.js';
+import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { until } from '../../../tests/support/until.js';
 import type { LaunchedDaemon } from '../../labd/daemon.js';
 import { signalProcess } from '../../labd/process-status.js';
@@ -88,7 +88,7 @@ describe('the rate limiter lab', () => {
     'does not allow an empty primary to start while a replica holds the counters',
     async () => {
       const open = openLab(dir, { profile: 'fast', now: Date.now });
-      const start = ACTIONS.find(({ name }) => name === 'start-server');
+      const start = RATE_LIMITER.actions.find(({ name }) => name === 'start-server');
       const mayStart = async () => start?.precondition(await open.observer.observe('placement'), 'redis-0').verdict;
       await until('redis-0 and its replica are known', async () => ((await mayStart()) === 'no' ? true : undefined));
       const { pid, processStart } = await lab.inspect('redis-0');

@@ -44,3 +44,6 @@ export const hasClockSkew = ({ clockAheadMs }: NodeStatus): boolean => Math.abs(
 
 export const describeClockSkew = (name: string, { clockAheadMs }: NodeStatus): string =>
   `the clock on ${name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
+
+export const listFullCaches = (state: LimiterState): readonly Target[] =>
+  listRespondingNodes(state).flatMap(({ name, nodeStatus }) => (isCacheFull(nodeStatus) ? name : []));

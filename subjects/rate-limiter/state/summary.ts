@@ -8,7 +8,7 @@ import {
   getChangedLimits,
   getNodeStatus,
   hasClockSkew,
-  isCacheFull,
+  listFullCaches,
   listRespondingNodes,
 } from './lookup.js';
 
@@ -25,7 +25,7 @@ export function summarizeLimiterState(state: LimiterState): readonly string[] {
     ...nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(describeUnresponsiveNode),
     summarizeClients(state) ?? 'no report from the clients is available',
     ...(changes.length > 0 ? [`since the last deploy, ${describeLimitChanges(changes)}`] : []),
-    ...answer.filter(({ nodeStatus }) => isCacheFull(nodeStatus)).map(({ name }) => `the cache on ${name} is full`),
+    ...listFullCaches(state).map((name) => `the cache on ${name} is full`),
     ...answer
       .filter(({ nodeStatus }) => hasClockSkew(nodeStatus))
       .map(({ name, nodeStatus }) => describeClockSkew(name, nodeStatus)),

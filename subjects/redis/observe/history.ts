@@ -1,9 +1,8 @@
 import { type Instant, msBetween, type Target } from '../../../src/domain/ids.js';
-import { getProblemKey } from '../checks/failure-modes/failure-mode.js';
-import { FAILURE_MODES } from '../checks/failure-modes.js';
 import { listLinkConditions } from '../state/durations.js';
 import { listPrimaries, listReplicaSets, listSentinelViews } from '../state/lookup.js';
 import type { DataLoss, History, HistoryEvent, RedisState, Server, ServerInfo } from '../state.js';
+import { DETECTED_MODES } from '../subject.js';
 
 /** How long events are kept. A loss of data is reported for this long. */
 const EVENT_RETENTION_MS = 3_600_000;
@@ -46,7 +45,7 @@ export function createHistoryRecorder(isOnDemand?: true): (state: RedisState) =>
 
 const listConditions = (state: RedisState): readonly string[] => [
   ...listLinkConditions(state),
-  ...FAILURE_MODES.flatMap((mode) => mode.find(state).map((problem) => getProblemKey(mode, problem))),
+  ...DETECTED_MODES.flatMap((mode) => mode.listConditions(state)),
 ];
 
 /**

@@ -1,8 +1,7 @@
 import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
 import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
-import { openSlots } from '../checks/failure-modes/open-slots.js';
-import { FAILURE_MODES } from '../checks/failure-modes.js';
+import { openSlots } from '../modes/open-slots.js';
 import { type Connection, createRedisConnection, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
 import { PROFILES } from '../profiles.js';
@@ -10,6 +9,7 @@ import type { RedisSettings } from '../settings.js';
 import { getLastInfo, listReplicaSets, listSentinelViews } from '../state/lookup.js';
 import { getDataAfterRestart } from '../state/persistence.js';
 import type { RedisState, Server } from '../state.js';
+import { DETECTED_MODES } from '../subject.js';
 import { describeDeployment, observeRedisOnce } from './observe-once.js';
 import { checkPermissions } from './permissions.js';
 
@@ -47,11 +47,11 @@ export async function examineRedis(settings: RedisSettings, deps: DiscoveryDeps)
  * whether a migration is stuck.
  */
 const listCurrentProblems = (name: string, state: RedisState): readonly Finding[] =>
-  FAILURE_MODES.filter((mode) => mode !== openSlots).flatMap((mode) =>
+  DETECTED_MODES.filter((mode) => mode !== openSlots).flatMap((mode) =>
     mode
       .find(state)
       .slice(0, 1)
-      .map(({ message, advice }) => fix(`${name} ${mode.check.name}`, `${message}. ${advice}`)),
+      .map(({ message, advice }) => fix(`${name} ${mode.checkName}`, `${message}. ${advice}`)),
   );
 
 function checkServers(name: string, state: RedisState): Finding {

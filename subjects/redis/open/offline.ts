@@ -1,6 +1,7 @@
 import type { SubjectRules, SubjectStateStore } from '../../../src/subject/type.js';
+import { createServicesManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
-import { createFleetRedis } from '../subject.js';
+import { defineRedis } from '../subject.js';
 import { buildEndpointMap, createNodeNamer, getStoredNodes } from './names.js';
 import { mapNodesToUnits } from './units.js';
 
@@ -17,7 +18,10 @@ export async function loadOfflineRules(
     kind: kind ?? ('server' as const),
   }));
   const units = mapNodesToUnits(nodes, hosts);
-  const { commandClassifiers, httpClassifiers } = createFleetRedis({ name, units: () => units });
+  const { commandClassifiers, httpClassifiers } = defineRedis(
+    name,
+    createServicesManager(() => units),
+  );
   const addresses = [...redis.endpoints, ...kept.map(({ address }) => address)];
   return { commandClassifiers, httpClassifiers, endpoints: buildEndpointMap(addresses) };
 }

@@ -7,7 +7,7 @@ import { createRedisObserver } from '../observe/observer.js';
 import { createServicesManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
 import type { RedisState } from '../state.js';
-import { createFleetRedis } from '../subject.js';
+import { defineRedis } from '../subject.js';
 import { readAccess } from './access.js';
 import { buildEndpointMap, createNodeNamer, findNodeByAddress, getStoredNodes, listNodeAddresses } from './names.js';
 import { mapNodesToUnits } from './units.js';
@@ -54,7 +54,10 @@ export async function openRedis(
           }),
   });
   return {
-    subject: createFleetRedis({ name, units: () => last?.units ?? [] }),
+    subject: defineRedis(
+      name,
+      createServicesManager(() => last?.units ?? []),
+    ),
     observer: {
       ...observer,
       async observe(tier, signal) {

@@ -57,3 +57,6 @@ export const listWithoutHostAccess = ({ units }: RedisState, names: readonly Tar
 
 /** Returns the milliseconds from `then` to the time of the cluster state. */
 export const getAgeMs = ({ at }: RedisState, then: Instant): number => Date.parse(at) - Date.parse(then);
+
+/** Takes the place of a node name for a problem that belongs to no single node. */
+export const CLUSTER: Target = 'cluster';

@@ -1,6 +1,7 @@
+import type { Target } from '../../../src/domain/ids.js';
 import type { RedisState, ReplicaLink, Server, Settings } from '../state.js';
 import { getLinkDownMs, getSyncStallMs, listEvents } from './durations.js';
-import { findServer, getLastInfo, getLimits, getSampleMs } from './lookup.js';
+import { findServer, getLastInfo, getLimits, getSampleMs, listPrimaries } from './lookup.js';
 
 /** Lists the servers that replicate directly from a server, whether or not their links are up. */
 export const listFollowers = ({ servers }: RedisState, { name }: Server): readonly Server[] =>
@@ -84,4 +85,24 @@ export function listUnstableFollowers(state: RedisState, server: Server): readon
   const followers = listFollowers(state, server);
   if (followers.length === 1) return followers;
   return followers.filter((one) => isLinkDown(one) || drops.some(({ server: name }) => name === one.name));
+}
+
+export function getLoopTarget(state: RedisState, source: Server): Target {
+  const [replica, another] = listUnstableFollowers(state, source);
+  return replica && !another ? replica.name : source.name;
+}
+
+export const isRepeatingSyncs = (source: Server | null): boolean => (source?.recent?.fullSyncs ?? 0) > 1;
+
+/** The target of a broken link is the replica, or its upstream server if all of that server's replicas are affected. */
+export function findLinkEnds(target: Target, state: RedisState): { readonly replica: Target; readonly source: Target } {
+  const server = findServer(state, target);
+  if (!server) return { replica: target, source: target };
+  const followers = listFollowers(state, server);
+  const follower = followers.find(isLinkDown) ?? (server.upstream === undefined ? followers[0] : undefined);
+  if (follower && !isLinkDown(server)) return { replica: follower.name, source: target };
+  return {
+    replica: target,
+    source: (findUpstream(state, server) ?? listPrimaries(state, server.set)[0])?.name ?? target,
+  };
 }

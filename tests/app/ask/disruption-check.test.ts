@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { checkDisruption } from '../../../app/ask/disruption-check.js';
 import { classifyQuestion } from '../../../app/ask/question.js';
 import type { ServiceDefinition } from '../../../src/subject/definition.js';
-import { REDIS } from '../../../subjects/redis/lab.js';
+import { REDIS } from '../../../subjects/redis/subject.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { deadServer, buildRedisState as redis, server } from '../../subjects/redis/states.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { Change } from '../../../src/domain/changes/change.js';
 import { createLocalHost } from '../../../src/host/local.js';
-import { REDIS } from '../../../subjects/redis/lab.js';
+import { REDIS } from '../../../subjects/redis/subject.js';
 import { TIKV_CHANGES } from '../../../subjects/tikv/changes.js';
 import { withServers } from '../../subjects/redis/servers.js';
 import { createChangeRunner, createHostContext } from '../../support/change-runner.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { HEALTH_CHECKS } from '../../../subjects/rate-limiter/checks.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
+import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { buildClientStats, buildLimiterState, DIED, node, redis, server, tenant, unresponsiveNode } from './states.js';
 
-const runChecks = (seen: LimiterState) => HEALTH_CHECKS.map((healthCheck) => healthCheck.check(seen));
+const runChecks = (seen: LimiterState) => RATE_LIMITER.checks.map((healthCheck) => healthCheck.check(seen));
 const listFailures = (seen: LimiterState) =>
   runChecks(seen).flatMap(({ invariant, broken }) =>
     broken.map(({ target, message }) => `${invariant} ${target}: ${message}`),
@@ -53,8 +53,8 @@ describe('rate limiter health checks', () => {
     const full = server('redis-0', { keys: 1_009, expiring: 9 });
     const refuses = { ...full, recent: { ...full.recent!, rejectedClients: 4 } };
     expect(listFailures(buildLimiterState({ redis: redis({ servers: [refuses] }) }))).toEqual([
-      'keys-expire redis-0: 1000 keys on redis-0 never expire',
       'takes-clients redis-0: redis-0 rejected 4 clients: 9 connected, limit 200',
+      'keys-expire redis-0: 1000 keys on redis-0 never expire',
     ]);
   });
 });

@@ -5,8 +5,7 @@ import type { SubjectContext } from '../../../activities/subject-context.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import { ACTIONS } from '../../../subjects/rate-limiter/actions.js';
-import { RULES } from '../../../subjects/rate-limiter/rules.js';
+import { listCandidates } from '../../../src/subject/diagnosis.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import {
@@ -33,8 +32,7 @@ function simulateQuery(seen: LimiterState, call: Call) {
 /** Returns the causes that the evidence supports once all queries have run, each with its repair steps. */
 function listSupportedCauses(seen: LimiterState): readonly string[] {
   const violations = listViolations(RATE_LIMITER, seen, AT);
-  const rule = RULES.find(({ matches }) => matches(violations) !== null);
-  const candidates = rule?.candidates(rule.matches(violations) ?? '', seen) ?? [];
+  const candidates = listCandidates({ service: RATE_LIMITER, state: seen, violations });
   const facts = { state: seen, stateId: evidenceId(1), getResponse: (call: Call) => simulateQuery(seen, call) };
   const supportedCandidates = candidates.filter(({ assess }) => assess(facts).status === 'supported');
   return supportedCandidates.map(({ cause, repair }) =>
@@ -108,7 +106,7 @@ describe('the rate limiter rules', () => {
 
 describe('adding a node to a rate limiter', () => {
   it('requires a query that rules out broken caches first', () => {
-    const add = ACTIONS.find(({ name }) => name === 'add-node')!;
+    const add = RATE_LIMITER.actions.find(({ name }) => name === 'add-node')!;
     const seen = buildLimiterState(buildClientStats([tenant('acme', { failed: 4 })], 400));
     const step = {
       describe: '',

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { classify } from '../../../src/policy/classify.js';
 import { buildRedisCall, classifyRedisCommand } from '../../../subjects/redis/commands.js';
-import { REDIS } from '../../../subjects/redis/lab.js';
-import { maskResponse } from '../../../subjects/redis/rules/mask-response.js';
+import { maskResponse } from '../../../subjects/redis/responses.js';
+import { REDIS } from '../../../subjects/redis/subject.js';
 import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
 
 const RULES = {

@@ -3,7 +3,6 @@ import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { evidenceId, instant } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
 import { listCandidates } from '../../../src/subject/diagnosis.js';
-import { REDIS } from '../../../subjects/redis/lab.js';
 import { createHistoryRecorder } from '../../../subjects/redis/observe/history.js';
 import { getRaisedBufferLimit } from '../../../subjects/redis/state/buffer-limit.js';
 import { readServerSource } from '../../../subjects/redis/state/check-sources.js';
@@ -20,6 +19,7 @@ import type {
   ServerInfo,
   Settings,
 } from '../../../subjects/redis/state.js';
+import { REDIS } from '../../../subjects/redis/subject.js';
 import { buildRedisState, deadServer, sentinel, server } from './states.js';
 
 const MB = 1024 ** 2;

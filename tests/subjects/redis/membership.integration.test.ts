@@ -4,7 +4,7 @@ import { expect, it } from '@jest/globals';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { disconnectClient } from '../../../subjects/redis/actions/disconnect-client.js';
 import { resetSentinel } from '../../../subjects/redis/actions/reset-sentinel.js';
-import { clientBuffers } from '../../../subjects/redis/checks/failure-modes/client-buffers.js';
+import { findBufferProblems } from '../../../subjects/redis/modes/client-buffers.js';
 import type { RedisState } from '../../../subjects/redis/state.js';
 import { until } from '../../support/until.js';
 import { type TestServer, withServers } from './servers.js';
@@ -137,9 +137,11 @@ it(
         const full = await until('the buffer is large', async () => {
           await send('EXISTS', 'x'.repeat(1_000_000));
           const state = await observe('vitals');
-          return clientBuffers.find(state).some(({ message }) => message.includes('MONITOR')) ? state : undefined;
+          return state.servers.flatMap(findBufferProblems).some(({ message }) => message.includes('MONITOR'))
+            ? state
+            : undefined;
         });
-        const [problem] = clientBuffers.find(full);
+        const [problem] = full.servers.flatMap(findBufferProblems);
         expect(problem?.message).toContain(`127.0.0.1:${socket.localPort}`);
         const [step] = problem?.repair?.steps ?? [];
         const target = step?.kind === 'action' ? step.target : '';

@@ -5,8 +5,8 @@ import { evidenceId } from '../../../src/domain/ids.js';
 import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { QueryResponse } from '../../../src/subject/candidate.js';
 import { listCandidates } from '../../../src/subject/diagnosis.js';
-import { REDIS } from '../../../subjects/redis/lab.js';
 import type { RedisState } from '../../../subjects/redis/state.js';
+import { REDIS } from '../../../subjects/redis/subject.js';
 import { buildRedisState, DIED, deadServer, RUNNING, sentinel, server } from './states.js';
 
 /** Simulates the responses of the hosts and servers in the cluster state. */

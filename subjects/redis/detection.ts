@@ -1,0 +1,52 @@
+import type { Target } from '../../src/domain/ids.js';
+import type { DetectedMode, Problem } from '../../src/subject/detected-mode.js';
+import { defineDetectedMode } from '../../src/subject/detected-mode.js';
+import { getTargetServer } from './state/changes.js';
+import { getDurationMs, predatesMedic } from './state/durations.js';
+import { getSampleMs } from './state/lookup.js';
+import type { RedisState } from './state.js';
+
+export interface RedisProblem extends Problem {
+  /**
+   * Set if the condition is normal for a short time. The problem is then reported only after it has been found with the
+   * same `id` for `samples` consecutive samples.
+   */
+  readonly lasts?: { readonly samples: number; readonly id: string };
+}
+
+interface Definition extends Omit<DetectedMode<RedisState>, 'reads' | 'find'> {
+  /** The nodes whose responses `find` needs. */
+  readonly reads: 'servers' | 'sentinels';
+  find(state: RedisState): readonly RedisProblem[];
+}
+
+/** Like `defineDetectedMode`, for problems that may have to last. The observer times each of `listConditions`. */
+export function defineRedisMode({ reads, find, ...definition }: Definition) {
+  const getKey = ({ lasts }: RedisProblem) => `${definition.check.name} ${lasts?.id ?? ''}`;
+  function getDuration(state: RedisState, problem: RedisProblem): Problem['duration'] {
+    const neededMs = (problem.lasts?.samples ?? 0) * getSampleMs(state);
+    if (state.history?.isOnDemand || getDurationMs(state, getKey(problem)) >= neededMs) return undefined;
+    // A restart of Medic must not clear an ongoing problem from its ticket.
+    return predatesMedic(state, getKey(problem)) ? 'unknown' : 'brief';
+  }
+  const mode = defineDetectedMode<RedisState>({
+    ...definition,
+    reads: (state) =>
+      Object.fromEntries(state[reads].map((node) => [node.name, 'info' in node ? node.info : node.watched])),
+    find: (state) =>
+      find(state).map((one) => ({ ...one, advice: `${one.advice}.`, duration: getDuration(state, one) })),
+  });
+  return {
+    ...mode,
+    checkName: definition.check.name,
+    find,
+    isGone: (state: RedisState, target: Target) => mode.isGone(state, getTargetServer(target)),
+    listConditions: (state: RedisState) => find(state).map(getKey),
+  };
+}
+
+const MAX_NAMES = 4;
+
+/** Joins the first few items, and says how many are left out. */
+export const formatList = (items: readonly string[], separator = ', '): string =>
+  items.slice(0, MAX_NAMES).join(separator) + (items.length > MAX_NAMES ? ` and ${items.length - MAX_NAMES} more` : '');

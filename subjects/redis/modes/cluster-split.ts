@@ -1,0 +1,44 @@
+import { buildRedisCall } from '../commands.js';
+import { defineRedisMode, formatList } from '../detection.js';
+import { findCommonView, getViewSignature } from '../state/cluster-views.js';
+import { CLUSTER } from '../state/lookup.js';
+
+/**
+ * Number of polls for which cluster nodes may disagree before this is reported (45 s in production). Gossip spreads a
+ * change within `cluster-node-timeout`, which is 15 s by default.
+ */
+const GOSSIP_SAMPLES = 9;
+
+/**
+ * Detects cluster nodes whose slot map differs from that of the others, or that consider the cluster down while the
+ * others do not.
+ */
+export const clusterSplit = defineRedisMode({
+  id: 'cluster-split',
+  title: 'some cluster nodes have a different view of the cluster from the others',
+  check: { name: 'cluster-agrees', title: 'the cluster nodes agree on the slot owners' },
+  reads: 'servers',
+  find({ servers }) {
+    const common = findCommonView(servers);
+    const dissenters = servers.filter(
+      ({ clusterView: view }) => common && view && getViewSignature(view) !== getViewSignature(common),
+    );
+    const [first] = dissenters;
+    if (!common || !first?.clusterView) return [];
+    const { slotMap, isOk, knownNodes } = first.clusterView;
+    const difference =
+      slotMap === common.slotMap
+        ? `reports cluster_state:${isOk ? 'ok' : 'fail'}, unlike the other nodes`
+        : 'assigns slots to different owners than the other nodes do';
+    return [
+      {
+        target: CLUSTER,
+        severity: 'high',
+        message: `the cluster nodes disagree: ${first.name} ${difference}, and lists ${knownNodes} nodes while the other nodes list ${common.knownNodes}; nodes with a different view: ${formatList(dissenters.map(({ name }) => name))}`,
+        advice: `Check that the nodes can reach each other on the cluster bus port, and compare their views with \`redis-cli --cluster check ${first.address}\`. A node that lost its nodes.conf rejoins with CLUSTER MEET. If the node was removed on purpose, remove it from \`endpoints\` in medic.yaml`,
+        query: buildRedisCall(first.name, 'CLUSTER', 'NODES'),
+        lasts: { samples: GOSSIP_SAMPLES, id: `${first.name} ${slotMap}` },
+      },
+    ];
+  },
+});

@@ -1,0 +1,60 @@
+import { broken, checkEach, PASSED, unknownWithout } from '../../shared/verdicts/check.js';
+import { acceptsWritesCheck } from '../checks.js';
+import type { RedisCheck, RedisMode } from '../diagnosis.js';
+import { askServer, whenPassing } from '../diagnosis.js';
+import { formatBytes } from '../state/format.js';
+import { getLastInfo } from '../state/lookup.js';
+import { getWriteRefusal } from '../state/refusals.js';
+import type { Server } from '../state.js';
+import { findBufferProblems } from './client-buffers.js';
+
+/**
+ * Checks for unintended evictions. A cache evicts keys by design, so its evictions count as a failure only if
+ * `maxmemory` has been changed.
+ */
+export const evictionCheck: RedisCheck = {
+  name: 'keeps-keys',
+  title: 'no keys are evicted unintentionally',
+  explains: ['settings-differ'],
+  use: 'files',
+  check: ({ servers }) =>
+    checkEach('keeps-keys', servers, ({ name, info, recent, changes }) => {
+      if (!info.known || recent === null) return unknownWithout(info);
+      const { policy, maxBytes } = info.value.memory;
+      const isCache = policy.startsWith('allkeys') && !changes.some((change) => change.name === 'maxmemory');
+      if (recent.evictedKeys === 0 || isCache) return PASSED;
+      return broken(
+        'high',
+        `${name} evicted ${recent.evictedKeys} keys: maxmemory of ${formatBytes(maxBytes)} is not enough (${policy})`,
+      );
+    }),
+};
+
+export const memoryFull: RedisMode = {
+  id: 'memory-full',
+  title: 'the data has outgrown the memory limit',
+  advice: 'Raise maxmemory if the host has room, delete or expire keys, or use an allkeys policy if this is a cache.',
+  explains: ['writes-refused'],
+  diagnose: (inquiry) =>
+    askServer(inquiry, {
+      claim: memoryFull.title,
+      section: 'memory',
+      settings: ['maxmemory', 'maxmemory-policy'],
+      detect,
+    }),
+  isGone: whenPassing(acceptsWritesCheck, evictionCheck),
+};
+
+function detect(server: Server) {
+  if (findBufferProblems(server).length > 0)
+    return { isPresent: false, description: 'the memory is being used by client buffers, not by data' };
+  const { usedBytes = 0, maxBytes = 0, policy = 'unknown' } = getLastInfo(server)?.memory ?? {};
+  const { keys = 0, expiring = 0 } = getLastInfo(server) ?? {};
+  const evictable = policy.startsWith('volatile')
+    ? `, which can evict only the ${expiring} of ${keys} keys with an expiry`
+    : '';
+  return {
+    isPresent: getWriteRefusal(server)?.kind === 'memory' || (server.recent?.evictedKeys ?? 0) > 0,
+    description: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} of memory is in use, and maxmemory-policy is ${policy}${evictable}`,
+  };
+}

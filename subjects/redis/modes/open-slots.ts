@@ -1,0 +1,50 @@
+import { buildRedisCall } from '../commands.js';
+import type { RedisProblem } from '../detection.js';
+import { defineRedisMode, formatList } from '../detection.js';
+import { CLUSTER, getLastInfo } from '../state/lookup.js';
+import type { OpenSlot, RedisState, Server } from '../state.js';
+
+/**
+ * Number of samples after which a slot migration that moves no keys counts as abandoned. This is 30 s with the `real`
+ * timing profile.
+ */
+const IDLE_SAMPLES = 6;
+/**
+ * Number of samples allowed for a slot migration that is moving keys. This is 30 minutes with the `real` timing
+ * profile, which is enough even for a very large slot.
+ */
+const BUSY_SAMPLES = 360;
+
+/** Detects a slot migration that was started and never finished. */
+export const openSlots = defineRedisMode({
+  id: 'migration-stuck',
+  title: 'a slot migration was started and not finished',
+  check: { name: 'slots-settled', title: 'every slot migration finishes' },
+  reads: 'servers',
+  find(state) {
+    const all = state.servers.flatMap((server) =>
+      (server.clusterView?.openSlots ?? []).map((open) => ({ server, open })),
+    );
+    return all.map(({ server, open }): RedisProblem => {
+      const isMoving = isSourceSendingKeys(state, server, open);
+      const sides = all.filter((one) => one.open.slot === open.slot).map((one) => describeSide(one.server, one.open));
+      const others = new Set(all.map((one) => one.open.slot)).size - 1;
+      return {
+        target: CLUSTER,
+        severity: 'medium',
+        message: `the migration of slot ${open.slot} ${isMoving ? 'has not finished' : 'is stuck, and no keys are moving'}: the slot is open and ${formatList(sides, ' and ')}${others > 0 ? `; other open slots: ${others}` : ''}`,
+        advice: `Commands with several keys in that slot can fail with TRYAGAIN, and no other resharding can start. If no resharding is running, finish the migration with \`redis-cli --cluster fix ${server.address}\``,
+        query: buildRedisCall(server.name, 'CLUSTER', 'NODES'),
+        lasts: { samples: isMoving ? BUSY_SAMPLES : IDLE_SAMPLES, id: `${open.slot} ${isMoving}` },
+      };
+    });
+  },
+});
+
+const describeSide = ({ name }: Server, { direction, peer }: OpenSlot): string =>
+  `${direction} on ${name} (${direction === 'migrating' ? 'to' : 'from'} ${peer})`;
+
+function isSourceSendingKeys({ servers }: RedisState, server: Server, { direction, peer }: OpenSlot): boolean {
+  const source = direction === 'migrating' ? server : servers.find(({ address }) => address === peer);
+  return source !== undefined && getLastInfo(source)?.details?.isMigrating === true;
+}

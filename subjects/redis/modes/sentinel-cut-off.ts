@@ -1,0 +1,75 @@
+import type { Target } from '../../../src/domain/ids.js';
+import { buildRedisCall } from '../commands.js';
+import type { RedisProblem } from '../detection.js';
+import { defineRedisMode, formatList } from '../detection.js';
+import { CLUSTER, findServer, isResponding } from '../state/lookup.js';
+import type { SentinelView } from '../state/sentinel-votes.js';
+import { listAllSentinelViews } from '../state/sentinel-votes.js';
+import type { RedisState } from '../state.js';
+
+/**
+ * Number of samples to wait before reporting that a Sentinel considers a working server down. A Sentinel normally
+ * notices within seconds that a server is back.
+ */
+const RECONNECT_SAMPLES = 6;
+
+/** Detects Sentinels that consider a working server down, because of a wrong password or address. */
+export const sentinelCutOff = defineRedisMode({
+  id: 'sentinel-cut-off',
+  title: 'a Sentinel cannot reach or log in to a working server',
+  check: { name: 'sentinels-connected', title: 'the Sentinels can reach every working server' },
+  reads: 'sentinels',
+  find(state) {
+    const views = listAllSentinelViews(state);
+    const servers = new Set(views.flatMap(listDownServers));
+    return [...servers]
+      .filter((server) => isWorking(state, server))
+      .flatMap((server) =>
+        buildProblem(
+          state,
+          server,
+          views.filter((view) => listDownServers(view).includes(server)),
+        ),
+      );
+  },
+});
+
+const listDownServers = ({ flags, primary, downReplicas = [] }: SentinelView): readonly Target[] => [
+  ...(flags.includes('s_down') ? [primary] : []),
+  ...downReplicas,
+];
+
+/**
+ * Checks whether a server responds to Medic. If that is unknown, checks whether its primary reports it as an online
+ * replica.
+ */
+function isWorking(state: RedisState, name: Target): boolean {
+  const server = findServer(state, name);
+  if (!server) return false;
+  if (server.reach.known) return isResponding(server);
+  return state.servers.some(
+    ({ info }) =>
+      info.known && info.value.replicas.some((one) => one.address === server.address && one.state === 'online'),
+  );
+}
+
+function buildProblem(state: RedisState, server: Target, views: readonly SentinelView[]): readonly RedisProblem[] {
+  const [view] = views;
+  if (!view) return [];
+  const isPrimary = view.primary === server;
+  const rejected = findServer(state, server)?.recent?.authFailures ?? 0;
+  const consequence = isPrimary ? `the primary ${server} down` : `the replica ${server} down and would not promote it`;
+  return [
+    {
+      target: CLUSTER,
+      severity: isPrimary ? 'high' : 'medium',
+      message: `the Sentinels at ${formatList(views.map(({ sentinel }) => sentinel.name))} consider ${consequence}, although that server is working`,
+      advice:
+        rejected > 0
+          ? `${server} recently rejected ${rejected} commands for a missing or wrong password. Correct the password on the Sentinels with SENTINEL SET ${view.name} auth-pass PASSWORD`
+          : `Check that the Sentinels can connect to that address (behind NAT, set replica-announce-ip and replica-announce-port), and check auth-pass for ${view.name}`,
+      query: buildRedisCall(view.sentinel.name, 'SENTINEL', isPrimary ? 'MASTER' : 'REPLICAS', view.name),
+      lasts: { samples: RECONNECT_SAMPLES, id: server },
+    },
+  ];
+}
