@@ -156,9 +156,7 @@ async function measureSize(size: FleetSize, calmMs: number) {
 
 function buildSubject(endpoint: string, id: number) {
   const name = `c${String(id).padStart(3, '0')}`;
-  const subject = parseSubject({ name, type: 'tikv', environment: 'production', pd: { endpoints: [endpoint] } });
-  if (typeof subject === 'string') throw new Error(subject);
-  return subject;
+  return parseSubject({ name, type: 'tikv', environment: 'production', pd: { endpoints: [endpoint] } });
 }
 
 interface MeasureOptions {

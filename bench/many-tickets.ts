@@ -90,14 +90,12 @@ async function fillArchive(home: string, { archived, history, events = 0 }: Many
 }
 
 function buildSubject(endpoint: string, id: number) {
-  const subject = parseSubject({
+  return parseSubject({
     name: `c${id}`,
     type: 'tikv',
     environment: 'production',
     pd: { endpoints: [endpoint] },
   });
-  if (typeof subject === 'string') throw new Error(subject);
-  return subject;
 }
 
 async function openOne({ client, home }: RunningFleet, number: number): Promise<void> {

@@ -150,9 +150,7 @@ async function getTicketDelays({ client }: RunningFleet, lostAt: number): Promis
 }
 
 function buildSubject(described: object) {
-  const parsed = parseSubject({ environment: 'production', ...described });
-  if (typeof parsed === 'string') throw new Error(parsed);
-  return parsed;
+  return parseSubject({ environment: 'production', ...described });
 }
 
 await main();

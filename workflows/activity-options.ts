@@ -1,6 +1,7 @@
 import { ActivityCancellationType, ActivityFailure, isCancellation, proxyActivities } from '@temporalio/workflow';
 import type { StepDraft } from '../src/domain/approval/proposal.js';
 import { MAX_REASONER_ATTEMPTS } from '../src/domain/diagnosis/next-step.js';
+import { failure, type Result, success } from '../src/domain/result.js';
 import type {
   ActionActivities,
   AuthoriseActivities,
@@ -188,11 +189,11 @@ export const trialActivities = proxyActivities<TrialActivities>({
 });
 
 /** Returns the activity's result, or its error message if it failed permanently. Cancellation is rethrown. */
-export async function catchActivityFailure<T>(promise: Promise<T>): Promise<T | string> {
+export async function catchActivityFailure<T>(promise: Promise<T>): Promise<Result<T>> {
   try {
-    return await promise;
+    return success(await promise);
   } catch (error) {
     if (isCancellation(error) || !(error instanceof ActivityFailure)) throw error;
-    return error.cause?.message ?? error.message;
+    return failure(error.cause?.message ?? error.message);
   }
 }

@@ -16,7 +16,7 @@ export async function campaign(input: CampaignInput): Promise<CampaignTally> {
       setCurrentDetails(`${formatTally(tally)}\n\nrunning trial ${summary}`);
       const trialResult = trialActivities.runTrial.executeWithOptions({ summary }, [{ campaign: name, number: next }]);
       const came = await catchActivityFailure<keyof CampaignTally>(trialResult);
-      const to = came === 'won' || came === 'lost' ? came : 'void';
+      const to = came.ok && (came.value === 'won' || came.value === 'lost') ? came.value : 'void';
       tally = { ...tally, [to]: tally[to] + 1 };
     }
   }

@@ -43,7 +43,7 @@ async function validateTarget({ subject, get }: DispatcherContext, target: strin
       { subject },
     ]),
   );
-  const members = typeof targetsResult === 'string' ? [] : targetsResult;
+  const members = targetsResult.ok ? targetsResult.value : [];
   const violated = get().tickets.flatMap(({ active }) => active.map((violation) => violation.target));
   if (members.length === 0 || [...members, ...violated].includes(target)) return;
   throw createRefusal(

@@ -98,9 +98,7 @@ export async function buildSubjectFromFlags(
   const own = (await loadOnboarding(type.name)).fromCommandLine(flags, process.env);
   const described = { name, type: type.name, environment: 'observed', autonomy: 'observe', ...own };
   const { parseSubject } = await import('../config/subject.js');
-  const parsed = parseSubject(described);
-  if (typeof parsed === 'string') throw new MedicError('MEDIC_USAGE', parsed, `See \`./medic ${commandName} --help\`.`);
-  return parsed;
+  return parseSubject(described, `See \`./medic ${commandName} --help\`.`);
 }
 
 /**

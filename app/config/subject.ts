@@ -8,6 +8,7 @@ import { parseDuration } from '../../src/config/parse-duration.js';
 import { Source } from '../../src/config/source.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { formatYamlPath } from '../../src/config/yaml-source.js';
+import { MedicError } from '../../src/domain/errors.js';
 import { AUTONOMY, type Autonomy } from '../../src/policy/policy-file.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 import type { SubjectType } from '../../src/subject/type.js';
@@ -169,11 +170,12 @@ const buildSubjectSchema = () => z.discriminatedUnion('type', [...typeSchemas]) 
 export const buildSubjectsSchema = () =>
   z.array(buildSubjectSchema()).default([]).superRefine(checkUniqueNames).superRefine(validateContainerAddresses);
 
-/** Validates a service that does not come from a file. Returns an error message if it is invalid. */
-export function parseSubject(described: object): FleetSubject | string {
+/** Validates a service that does not come from a file. Throws `MEDIC_USAGE`, with `next` as its advice. */
+export function parseSubject(described: object, next?: string): FleetSubject {
   const result = buildSubjectSchema().safeParse(described, { error: (issue) => formatZodIssue(issue, new Map()) });
   if (result.success) return result.data;
-  return result.error.issues.map(({ path, message }) => `${formatYamlPath(path)} ${message}`).join('; ');
+  const problems = result.error.issues.map(({ path, message }) => `${formatYamlPath(path)} ${message}`);
+  throw new MedicError('MEDIC_USAGE', problems.join('; '), next);
 }
 
 function validateAutonomy(

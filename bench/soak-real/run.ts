@@ -73,9 +73,7 @@ export async function runSoak({ bench, minutes, medicPort, createTarget }: SoakO
 
 function startMedic(target: SoakTarget, home: string, port: number): Promise<RunningFleet> {
   const subjects = target.subjects.map((entry) => {
-    const subject = parseSubject({ environment: 'production', ...entry });
-    if (typeof subject === 'string') throw new Error(subject);
-    return subject;
+    return parseSubject({ environment: 'production', ...entry });
   });
   return bringUpFleet({
     home,

@@ -133,8 +133,10 @@ export function createJournal({ host, dir: ofThisMachine }: { host: Host; dir: s
           command: buildStopperScript({ entry, waitMs: killAfterMs }),
           timeoutMs: killAfterMs + READ_TIMEOUT_MS,
         });
-      const found = await read(key, all).catch((error: unknown) => String(error));
-      return typeof found === 'string' ? { kind: 'unknown', reason: found, entry: null } : toRunOnceResult(run, found);
+      return read(key, all).then(
+        (found) => toRunOnceResult(run, found),
+        (error: unknown) => ({ kind: 'unknown', reason: String(error), entry: null }),
+      );
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
+import type { Result } from '../../src/domain/result.js';
 import { toStoredInput } from '../../src/domain/stored-keys.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
@@ -46,8 +47,9 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.ticket.agentRun?.actsOn) return handleFailedRemedy(run);
   const measurement = await measure(run, getInputEvidence(run).sha256);
   if (run.stopRequest) return;
-  const found = await runAgentTools(run, measurement);
-  if (typeof found === 'string') return escalate(run, `the agent could not examine its input: ${found}`);
+  const examined = await runAgentTools(run, measurement);
+  if (!examined.ok) return escalate(run, `the agent could not examine its input: ${examined.why}`);
+  const found = examined.value;
   run.updateState({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
   run.recordEvent({ type: 'examined', evidence: found.evidence, report: found.report });
   while (run.stopRequest === null && hasTurnsLeft(run)) if (await requestExplanation(run)) break;
@@ -69,7 +71,7 @@ async function handleFailedRemedy(run: TicketRun): Promise<void> {
 const hasTurnsLeft = ({ ticket: { limits, spent } }: TicketRun): boolean =>
   spent.turns < limits.turns && spent.wallMs < limits.wallMs;
 
-async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise<ExaminationResult | string> {
+async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise<Result<ExaminationResult>> {
   const { agent } = run.ticket;
   const inputHash = getInputEvidence(run).sha256;
   return catchActivityFailure(
@@ -97,12 +99,12 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
       { digest: toStoredInput(buildReasonerInput(run)), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );
-  // A string means that the model or the rules failed. Stop trying, because the report is valid without an explanation.
-  if (typeof reasonerResult === 'string') return true;
-  applyReasonerResult(run, reasonerResult);
-  const stepText = getStepText(reasonerResult.nextStep);
+  // If the model or the rules failed, stop trying, because the report is valid without an explanation.
+  if (!reasonerResult.ok) return true;
+  applyReasonerResult(run, reasonerResult.value);
+  const stepText = getStepText(reasonerResult.value.nextStep);
   if (stepText === null) run.rejectStep('conclusion', NO_QUERIES_MESSAGE);
-  else if (reasonerResult.model !== null) run.updateState({ explained: stepText });
+  else if (reasonerResult.value.model !== null) run.updateState({ explained: stepText });
   return stepText !== null;
 }
 

@@ -72,7 +72,7 @@ function acceptDecision(
   { decision, authorisation }: CheckedDecision<'counts'>,
 ): ApprovalWaitResult {
   storeApprovals(run, decision, authorisation.approvals);
-  answers.replies.set(decision, formatAccepted(run, decision));
+  answers.replies.set(decision, { accepted: formatAccepted(run, decision) });
   return 'answered';
 }
 
@@ -91,10 +91,9 @@ function awaitMoreApprovals(
   if (isNew)
     run.recordEvent({ type: 'decided', proposal: number, answer, by, note, ...describeSignature(decision), count });
   const progressText = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver`;
-  answers.replies.set(
-    decision,
-    isNew ? progressText : `${progressText}; ${by} has already approved and counts only once`,
-  );
+  answers.replies.set(decision, {
+    accepted: isNew ? progressText : `${progressText}; ${by} has already approved and counts only once`,
+  });
   answers.decision = null;
   run.publishRejection(undefined);
   run.publishStatus(`waiting for a second approver: #${number}`);

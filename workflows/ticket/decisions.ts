@@ -18,7 +18,7 @@ export interface DecisionState {
    * those versions accepted decisions without validation.
    */
   isWeighed: boolean;
-  readonly replies: Map<Decision, string | Refusal>;
+  readonly replies: Map<Decision, { readonly accepted: string } | Refusal>;
   /** Number of decisions ignored since the ticket requested approval. */
   ignored: number;
 }
@@ -93,8 +93,8 @@ async function waitForReply(
   await condition(() => answers.replies.has(decision) || answers.decision !== decision || isOver());
   const reply = answers.replies.get(decision) ?? buildMovedOnRefusal(run);
   answers.replies.delete(decision);
-  if (typeof reply !== 'string') throw toApplicationFailure(reply);
-  return reply;
+  if ('code' in reply) throw toApplicationFailure(reply);
+  return reply.accepted;
 }
 
 const buildMovedOnRefusal = ({ ticket, stopRequest }: TicketRun): Refusal => ({

@@ -65,10 +65,11 @@ async function checkFailedChange(run: TicketRun, { ref, step }: StepContext, fai
       ]),
     ),
   );
-  if (typeof settled === 'string') return { kind: 'uncertain', reason: `${failure}; ${settled}` };
-  if (settled.done === 'no') return { kind: 'not-run', reason: failure };
-  run.recordEvent({ type: 'settled', journal: settled.journal, done: settled.done === 'yes', reason: settled.reason });
-  return { kind: 'uncertain', reason: `${failure}; ${settled.reason}` };
+  if (!settled.ok) return { kind: 'uncertain', reason: `${failure}; ${settled.why}` };
+  const { done, journal, reason } = settled.value;
+  if (done === 'no') return { kind: 'not-run', reason: failure };
+  run.recordEvent({ type: 'settled', journal, done: done === 'yes', reason });
+  return { kind: 'uncertain', reason: `${failure}; ${reason}` };
 }
 
 /** Runs the step's activity. Returns `null` if it is unknown whether or how the step ran. */

@@ -63,8 +63,8 @@ async function measureObjective(
       { id, objective, from, until, ...(subject !== undefined && { subject }) },
     ]),
   );
-  if (typeof found === 'string') return { measured: { objective, failure: found } };
-  const { exit, line, sha256, seenAt } = found;
+  if (!found.ok) return { measured: { objective, failure: found.why } };
+  const { exit, line, sha256, seenAt } = found.value;
   const answer = exit !== null && exit < 300 ? { sha256 } : { failure: line };
-  return { measured: { objective, ...answer, ...(seenAt && { seenAt }) }, evidence: found };
+  return { measured: { objective, ...answer, ...(seenAt && { seenAt }) }, evidence: found.value };
 }

@@ -105,9 +105,9 @@ async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise
       [{ ticket, ...run.place, agent, phase, proposal, drafts: draft.steps }],
     ),
   );
-  if (typeof evaluation === 'string') return [];
-  const { kind, reason } = evaluation.ruling;
-  return kind === 'forbidden' ? [`${kind}: ${reason}`] : listUpstreamObjections(run, evaluation, draft.steps);
+  if (!evaluation.ok) return [];
+  const { kind, reason } = evaluation.value.ruling;
+  return kind === 'forbidden' ? [`${kind}: ${reason}`] : listUpstreamObjections(run, evaluation.value, draft.steps);
 }
 
 interface ProbeOutcome {
@@ -123,13 +123,14 @@ interface ProbeOutcome {
  */
 async function checkProbe(run: TicketRun, probe: Probe, { target }: Cause): Promise<ProbeOutcome> {
   const ids = [run.allocateEvidenceId(), run.allocateEvidenceId()] as const;
-  const check = await catchActivityFailure(
+  const checked = await catchActivityFailure(
     probeActivities.checkProbe.executeWithOptions(
       { summary: `${ids[0]}: run the probe ${formatInlineCode(describeCall(probe.call))}` },
       [{ ticket: run.ticket.id, probe, target, ids }],
     ),
   );
-  if (typeof check === 'string') return { objections: [`the probe could not be run: ${check}`] };
+  if (!checked.ok) return { objections: [`the probe could not be run: ${checked.why}`] };
+  const check = checked.value;
   const evidence = [check.own.evidence, ...(check.peer.run ? [check.peer.run.evidence] : [])];
   run.addEvidence('probe for the fault before the repair', evidence);
   const objections = listProbeObjections(probe, check);

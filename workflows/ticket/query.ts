@@ -67,7 +67,7 @@ async function runQuery(run: TicketRun, call: Call): Promise<Evidence | null> {
       { ticket: run.ticket.id, id, call },
     ]),
   );
-  if (typeof found !== 'string') return found;
-  run.recordObjection('look', `${describeCall(call)} could not be run: ${found}`);
+  if (found.ok) return found.value;
+  run.recordObjection('look', `${describeCall(call)} could not be run: ${found.why}`);
   return null;
 }

@@ -8,13 +8,13 @@ import type { TicketRun } from './run.js';
 export async function recallPastIncidents(run: TicketRun): Promise<void> {
   if (!patched('remembers')) return;
   const { id: ticket, violations } = run.ticket;
-  const memory = await catchActivityFailure(
+  const recalled = await catchActivityFailure(
     memoryActivities.recall.executeWithOptions({ summary: 'search past incidents and runbooks' }, [
       { ticket, violations },
     ]),
   );
-  if (typeof memory === 'string')
-    return run.recordEvent({ type: 'recalled', memory: EMPTY_KNOWLEDGE, failure: memory });
+  if (!recalled.ok) return run.recordEvent({ type: 'recalled', memory: EMPTY_KNOWLEDGE, failure: recalled.why });
+  const memory = recalled.value;
   if (isKnowledgeEmpty(memory)) return;
   run.updateState({ memory });
   run.recordEvent({ type: 'recalled', memory });
@@ -28,9 +28,9 @@ export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
       { ticket: toStoredTicket(run.ticket) },
     ]),
   );
-  if (typeof drafted === 'string')
-    return run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem was drafted: ${drafted}` });
-  const { playbook, ...postMortem } = drafted;
+  if (!drafted.ok)
+    return run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem was drafted: ${drafted.why}` });
+  const { playbook, ...postMortem } = drafted.value;
   if (postMortem.file !== null || postMortem.note !== '') run.recordEvent({ type: 'drafted', ...postMortem });
   if (playbook) run.recordEvent({ type: 'drafted', ...playbook });
 }

@@ -9,6 +9,7 @@ import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reas
 import { msBetween } from '../../src/domain/ids.js';
 import { isAlert } from '../../src/domain/monitor/violation.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { type Result, success } from '../../src/domain/result.js';
 import { toStoredInput } from '../../src/domain/stored-keys.js';
 import { isAwaitingAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
@@ -50,8 +51,9 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
     [{ ticket: run.ticket.id, turn: number }],
   );
   run.recordEvent({ type: 'turn', turn: number, run: seenBy });
-  const observation = await observeState(run, { number, openedBy: seenBy });
-  if (typeof observation === 'string') return escalate(run, `the cluster state could not be read: ${observation}`);
+  const observed = await observeState(run, { number, openedBy: seenBy });
+  if (!observed.ok) return escalate(run, `the cluster state could not be read: ${observed.why}`);
+  const observation = observed.value;
   if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
   if (observation.broken.length === 0 && !isAwaitingAlerts(run.ticket) && canVerifyAgain(run)) return verifyAgain(run);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
@@ -62,12 +64,12 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.ticket.hypotheses.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
   const reasonerResult = await callReasoner(run, number, seen);
-  if (typeof reasonerResult === 'string') return escalate(run, `the diagnosis failed: ${reasonerResult}`);
-  applyReasonerResult(run, reasonerResult);
+  if (!reasonerResult.ok) return escalate(run, `the diagnosis failed: ${reasonerResult.why}`);
+  applyReasonerResult(run, reasonerResult.value);
   // If someone has run `medic retry` in the meantime, skip the step that was just chosen. The retry discards the
   // evidence on which that step is based.
   if (run.ticket.retryRequest) return;
-  await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
+  await runNextStep(run, inbox, { step: reasonerResult.value.nextStep, seen });
 }
 
 /** Fallback for older histories, in which `openTurn` did not return the service's other open tickets. */
@@ -93,10 +95,10 @@ export function updateSpentWallTime(run: TicketRun): void {
 async function observeState(
   run: TicketRun,
   { number, openedBy }: { number: number; openedBy: string },
-): Promise<StateObservation | string> {
+): Promise<Result<StateObservation>> {
   const id = run.allocateEvidenceId();
   const expects = getExpectedCause(run.ticket);
-  const seen = await catchActivityFailure(
+  const result = await catchActivityFailure(
     queryActivities.lookAtPicture.executeWithOptions({ summary: `turn ${number}: read the cluster state (${id})` }, [
       {
         ticket: run.ticket.id,
@@ -107,7 +109,8 @@ async function observeState(
       },
     ]),
   );
-  if (typeof seen === 'string') return seen;
+  if (!result.ok) return result;
+  const seen = result.value;
   if (seen.run !== undefined && seen.run !== openedBy) run.recordEvent({ type: 'reset', turn: number, run: seen.run });
   run.updateState({ evidence: [...run.ticket.evidence, seen.evidence] });
   const { clients } = seen;
@@ -116,7 +119,7 @@ async function observeState(
   run.recordProgress(trackClusterState(run.ticket.progress, { broken: broken.map((v) => v.fingerprint), unknown }));
   // Older Medic versions did not record `expected`, which lists explanations for apparent faults, such as planned
   // stops.
-  return { ...seen, expected: seen.expected ?? [] };
+  return success({ ...seen, expected: seen.expected ?? [] });
 }
 
 /**
@@ -134,7 +137,7 @@ async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promis
     await runQueries(run, unasked, 'initial queries for this symptom');
 }
 
-async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<ReasonerResult | string> {
+async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<Result<ReasonerResult>> {
   return catchActivityFailure(
     reasonerActivities.think.executeWithOptions({ summary: `turn ${number}: decide the next step` }, [
       { digest: toStoredInput(buildReasonerInput(run, seen)), pictureSha: seen.observation.evidence.sha256 },

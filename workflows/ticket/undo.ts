@@ -70,8 +70,8 @@ async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<strin
       [{ ticket: run.ticket.id, ...run.place, proposal: ran.proposal, step: ran.step, try: 'undo', plan: due.step }],
     ),
   );
-  if (typeof found === 'string') return `${describe}: it is not known whether this step is still in effect: ${found}`;
-  if (found.done === 'yes') return recordNothingToUndo(run, applied, found.reason);
+  if (!found.ok) return `${describe}: it is not known whether this step is still in effect: ${found.why}`;
+  if (found.value.done === 'yes') return recordNothingToUndo(run, applied, found.value.reason);
   const end = await runStep(run, permit, due);
   await releaseTicketLease(run, 'unused' in end ? end.unused : undefined);
   return end.kind === 'applied' ? null : end.reason;

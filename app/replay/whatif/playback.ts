@@ -1,4 +1,5 @@
 import { MedicError } from '../../../src/domain/errors.js';
+import { failure, type Result, success } from '../../../src/domain/result.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import type { Decision, Hint, TicketStatus } from '../../../workflows/contract.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
@@ -331,10 +332,10 @@ class Playback {
     for (let tasks = 0; tasks < MAX_TASKS; tasks += 1) {
       if (this.isClosed) return this.buildClosedResult();
       const jobs = await this.nextJobs();
-      if (typeof jobs === 'string') return this.buildStoppedResult(jobs);
+      if (!jobs.ok) return this.buildStoppedResult(jobs.why);
       this.length += 3;
       const moment = { at: this.at, historyLength: this.length, isReplaying: false };
-      this.handleTimelineEvents((await this.stage.perform(jobs, moment, null)).events);
+      this.handleTimelineEvents((await this.stage.perform(jobs.value, moment, null)).events);
     }
     return this.buildStoppedResult(`the run exceeded ${MAX_TASKS} tasks`);
   }
@@ -343,41 +344,41 @@ class Playback {
    * Returns the next jobs to deliver to the workflow, such as activity results or a fired timer, or the reason there
    * are none.
    */
-  private async nextJobs(): Promise<readonly Job[] | string> {
+  private async nextJobs(): Promise<Result<readonly Job[]>> {
     const { activities, signals, timers } = this.stage;
     this.at += DEFAULT_ACTIVITY_MS;
     if (activities.size > 0) return this.resolveAll([...activities.values()]);
     const [signal] = signals.values();
-    if (signal) return [this.stage.resolveSignal(signal, null)];
+    if (signal) return success([this.stage.resolveSignal(signal, null)]);
     if (this.waiting !== null) return this.decideNow();
     if (this.isHandedOver)
-      return 'the ticket was handed off to a person; what that person would have done is not known';
+      return failure('the ticket was handed off to a person; what that person would have done is not known');
     const next = [...timers.values()].sort((a, b) => a.dueAt - b.dueAt)[0];
-    if (!next) return 'the ticket is waiting for a message that will never arrive';
+    if (!next) return failure('the ticket is waiting for a message that will never arrive');
     this.at = Math.max(this.at, next.dueAt);
-    return [this.stage.fireTimer(next)];
+    return success([this.stage.fireTimer(next)]);
   }
 
-  private async resolveAll(activities: readonly PendingActivity[]): Promise<readonly Job[] | string> {
+  private async resolveAll(activities: readonly PendingActivity[]): Promise<Result<readonly Job[]>> {
     const jobs: Job[] = [];
     for (const activity of activities) jobs.push(...(await this.resolve(activity, null)));
-    return this.missing.length > 0 ? this.missingWords() : jobs;
+    return this.missing.length > 0 ? failure(this.missingWords()) : success(jobs);
   }
 
-  private async decideNow(): Promise<readonly Job[] | string> {
+  private async decideNow(): Promise<Result<readonly Job[]>> {
     const { answer } = this.options;
     if (answer === null)
-      return `proposal #${this.waiting} needs a decision, but none was recorded (pass --approve or --deny)`;
+      return failure(`proposal #${this.waiting} needs a decision, but none was recorded (pass --approve or --deny)`);
     const { pending = null } = (await this.sandbox?.query<TicketStatus>(QUERIES.status)) ?? {};
-    if (!pending) return 'no proposal is pending any more';
+    if (!pending) return failure('no proposal is pending any more');
     const decision: Decision = {
       proposal: pending.proposal.id,
       basisHash: pending.basisHash,
       ...buildWhatIfDecision(answer),
     };
-    return [
+    return success([
       updateJob({ id: `whatif-${this.waiting}-${this.turn}`, name: MESSAGES.decide, args: [encodePayload(decision)] }),
-    ];
+    ]);
   }
 
   private missingWords = (): string =>

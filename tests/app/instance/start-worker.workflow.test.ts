@@ -18,7 +18,6 @@ describe('worker startup', () => {
     supervisor.preload(worker);
     const pd = { endpoints: ['http://127.0.0.1:1'] };
     const subject = parseSubject({ name: 'tikv', type: 'tikv', environment: 'observed', autonomy: 'observe', pd });
-    if (typeof subject === 'string') throw new Error(subject);
     const { port: metricsPort } = await claimPort({ option: 'metrics', preferred: 17_900 });
     const settings = buildWorkerSettings(
       { profile: 'fast', reasoner: { kind: 'recorded', ticket: 'tikv/99' } },

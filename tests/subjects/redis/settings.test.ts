@@ -23,8 +23,8 @@ describe('a Redis service in medic.yaml', () => {
     const { redis } = REDIS_ONBOARDING.fromCommandLine({ flag: 'redis', value: 'redis://u:geheim@10.0.1.4' }, {}) as {
       redis: object;
     };
-    expect(parseSubject(buildSettings(redis))).toBe(
-      'redis.endpoints[0] must be an address like `redis://10.0.1.4:6379`, without a username or password',
+    expect(() => parseSubject(buildSettings(redis))).toThrow(
+      new Error('redis.endpoints[0] must be an address like `redis://10.0.1.4:6379`, without a username or password'),
     );
   });
 
