@@ -12,6 +12,7 @@ import type { Ceilings } from '../../src/domain/budget/ceilings.js';
 import type { Ledger } from '../../src/domain/budget/ledger-state.js';
 import type { BudgetPort, ReserveResult, Settlement } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { getBackoffMs } from '../../src/util/backoff.js';
 import {
   BUDGET_ID,
   type BudgetInput,
@@ -42,8 +43,7 @@ export interface BudgetClientOptions {
 const MAX_UPDATES_IN_FLIGHT = 4;
 const ATTEMPT_TIMEOUT_MS = 10_000;
 const TOTAL_TIMEOUT_MS = 45_000;
-const INITIAL_BACKOFF_MS = 200;
-const MAX_BACKOFF_MS = 5_000;
+const BACKOFF = { firstMs: 200, maxMs: 5_000 };
 
 /**
  * Creates a client for the budget workflow, and starts that workflow if necessary. An unanswered call is retried with
@@ -89,7 +89,7 @@ async function sendWithRetry<Answer, Body>(options: BudgetClientOptions, message
       return await send(options, message, end);
     } catch (error) {
       if (error instanceof WorkflowUpdateFailedError) throw toRefusalError(error);
-      const pauseMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** tries) * (0.5 + Math.random() / 2);
+      const pauseMs = getBackoffMs(tries, BACKOFF) * (0.5 + Math.random() / 2);
       if (isNonRetryable(error) || now() + pauseMs >= end) throw unreachableError(message, error);
       await pause(pauseMs);
     }

@@ -7,6 +7,7 @@ import type { TicketId } from '../../src/domain/ids.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { Delivery } from '../../src/notify/post.js';
+import { getBackoffMs } from '../../src/util/backoff.js';
 import { withCommandName } from '../../src/util/command-name.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import type { MedicConfig } from '../config/medic.js';
@@ -61,7 +62,7 @@ export function createRefreshQueue({ refresh, pauseMs, warn, signal }: RefreshQu
       const { why, isPermanent, afterMs } = describeFailure(error);
       if (isPermanent || attempt >= MAX_ATTEMPTS) return warn(`the Slack message of ${ticket} is out of date: ${why}`);
       add(ticket, { isForced, attempt: attempt + 1 });
-      await pause(afterMs ?? Math.min(MAX_BACKOFF_MS, pauseMs * 2 ** attempt));
+      await pause(afterMs ?? getBackoffMs(attempt, { firstMs: pauseMs, maxMs: MAX_BACKOFF_MS }));
     }
   }
 

@@ -4,6 +4,7 @@ import pTimeout from 'p-timeout';
 import { readSecret } from '../../src/config/secret-source.js';
 import type { SlackAppConfig } from '../../src/config/slack.js';
 import { getProxyAgent } from '../../src/host/proxy-fetch.js';
+import { getBackoffMs } from '../../src/util/backoff.js';
 import type { Env } from '../../src/util/env.js';
 import { buildClientOptions, describeFailure, REQUEST_TIMEOUT_MS, SILENT_LOGGER } from './api.js';
 
@@ -43,7 +44,7 @@ export async function keepConnected(options: SocketOptions): Promise<void> {
       const { why, afterMs } = describeFailure(error);
       if (failures === 0) warn(`buttons and replies in Slack do not work until Medic can connect: ${why}`);
       failures += 1;
-      waitMs = afterMs ?? Math.min(MAX_BACKOFF_MS, pauseMs * 2 ** failures);
+      waitMs = afterMs ?? getBackoffMs(failures, { firstMs: pauseMs, maxMs: MAX_BACKOFF_MS });
     }
     await sleep(waitMs, undefined, { signal }).catch(() => undefined);
   }

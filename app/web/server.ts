@@ -1,10 +1,8 @@
 import { stat } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import { getRequestListener } from '@hono/node-server';
 import type { SubjectContext, SubjectContexts } from '../../activities/subject-context.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import type { UnreadableRecord } from '../../src/evidence/unreadable-record.js';
-import { listen } from '../../src/telemetry/listen.js';
+import { serve } from '../../src/util/http-server.js';
 import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
 import { loadMedicConfig } from '../config/medic.js';
@@ -56,17 +54,15 @@ export async function startWeb({ home, configFile, subjectContexts, ...given }: 
     history: createCheckHistory(objects),
     readAccess: createAccessReader(configFile),
   };
-  const app = await createWebApp(deps);
-  const server = createServer(
-    { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS, connectionsCheckingInterval: 5_000 },
-    (incoming, outgoing) => void respond(incoming, outgoing),
-  );
-  const respond = getRequestListener(
-    (request, { incoming }) => app.fetch(request, { address: incoming.socket.remoteAddress ?? '' }),
-    // Stop Hono from replacing the global `Request` and `Response` classes, which the worker's HTTP clients use.
-    { overrideGlobalObjects: false },
-  );
-  const listening = await listen(server, { ...settings.listen, words: `port ${settings.listen.port} of the web page` });
+  const listening = await serve(await createWebApp(deps), {
+    ...settings.listen,
+    description: `port ${settings.listen.port} of the web page`,
+    timeouts: {
+      requestTimeout: REQUEST_TIMEOUT_MS,
+      headersTimeout: REQUEST_TIMEOUT_MS,
+      connectionsCheckingInterval: 5_000,
+    },
+  });
   const saveHistory = () => deps.history.save().catch((error) => warn(`the check history was not saved: ${error}`));
   const upkeep = setInterval(() => {
     void saveHistory();

@@ -16,7 +16,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
-import type { ListeningServer } from '../../src/telemetry/listen.js';
+import type { ListeningServer } from '../../src/util/http-server.js';
 import { type DispatcherPort, MESSAGES, type StopSignal } from '../../workflows/contract.js';
 import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';

@@ -1,9 +1,35 @@
 import { readFile } from 'node:fs/promises';
 import { get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { HealthyWorker } from '../../src/telemetry/server.js';
+import type { TicketRow } from '../../workflows/contract.js';
+import type { NamedDispatcher } from '../client/dispatcher-states.js';
+import type { Watcher } from '../client/watchers.js';
 import { getHomeLockHolder } from '../instance/process/instance.js';
-import { type ListsAccess, listsFile, type WorkerLists } from './lists.js';
+
+/** The data that `medic tickets` and `medic status` need from Temporal. */
+export interface WorkerLists {
+  readonly running: readonly TicketRow[];
+  /** The status of each service that has a freeze or a maintenance window. */
+  readonly desks: readonly NamedDispatcher[];
+  /**
+   * The worker that monitors each service. `null` if there is only one worker, which reports its monitored services
+   * itself.
+   */
+  readonly watchers: readonly Watcher[] | null;
+}
+
+/**
+ * Port and token of the worker's list server, which CLI commands query instead of Temporal. Anyone who can read the
+ * home directory can read the port and token.
+ */
+export interface ListsAccess {
+  readonly port: number;
+  readonly token: string;
+}
+
+export const listsFile = (home: string): string => join(home, 'lists.json');
 
 const TIMEOUT_MS = 1_000;
 

@@ -2,6 +2,7 @@ import type { Step } from '../domain/approval/proposal.js';
 import { describeChange } from '../domain/changes/describe.js';
 import type { ServiceChange } from '../domain/changes/prepared.js';
 import type { Target } from '../domain/ids.js';
+import { parseByteSize } from '../domain/text/size.js';
 import { forbid, type Refusal, reject } from '../policy/changes/refusal.js';
 import type { OpenSubject } from '../subject/type.js';
 
@@ -91,7 +92,6 @@ export function buildServiceStep(change: ServiceChange, before: string | null, a
   };
 }
 
-const SIZE_PREFIXES = 'kmgtp';
 const DURATIONS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
 
 /** Checks whether two setting values may be equivalent, such as `1gb` and `1073741824`, or `1h` and `1h0m0s`. */
@@ -100,13 +100,9 @@ export const isSameValue = (a: string, b: string): boolean =>
 
 function listMeanings(value: string): readonly (string | number)[] {
   const text = value.trim().toLowerCase();
-  const [, amount, prefix, suffix] = /^(\d+(?:\.\d+)?)([kmgtp]?)(i?b)?$/.exec(text) ?? [];
-  const power = prefix ? SIZE_PREFIXES.indexOf(prefix) + 1 : 0;
+  // As in Redis, `1k` is 1000 and `1kb` is 1024.
+  const bytes = parseByteSize(text, text.endsWith('b') ? 1024 : 1000);
   const parts = /^(\d+(ms|[smhd]))+$/.test(text) ? [...text.matchAll(/(\d+)(ms|[smhd])/g)] : [];
   const durationMs = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (DURATIONS_MS[unit] ?? 0), 0);
-  return [
-    text,
-    ...(amount ? [Number(amount) * (suffix ? 1024 : 1000) ** power] : []),
-    ...(parts.length > 0 ? [`${durationMs} ms`] : []),
-  ];
+  return [text, ...(bytes === null ? [] : [bytes]), ...(parts.length > 0 ? [`${durationMs} ms`] : [])];
 }

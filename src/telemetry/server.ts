@@ -1,9 +1,8 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
+import { Hono } from 'hono';
 import type { Registry } from 'prom-client';
 import type { Instant } from '../domain/ids.js';
 import type { Coverage } from '../domain/monitor/unknown-checks.js';
-import { type ListeningServer, listen } from './listen.js';
+import { type ListeningServer, serve } from '../util/http-server.js';
 
 /** Health of this process, not of a monitored service. `failing` includes a human-readable reason. */
 export type Health = HealthyWorker | { readonly status: 'failing'; readonly reason: string };
@@ -42,51 +41,18 @@ export interface TelemetryServer extends ListeningServer {
  * @throws `MEDIC_PORT_TAKEN` if the port is in use.
  */
 export async function startTelemetryServer(options: TelemetryServerOptions): Promise<TelemetryServer> {
-  const server = createServer((request, response) => {
-    handleRequest(request, options).then(
-      (reply) => send(request, response, reply),
-      (failure: Error) => send(request, response, buildTextReply(500, failure.message)),
-    );
-  });
-  const { port, host = '127.0.0.1' } = options;
-  const listening = await listen(server, { host, port, words: `port ${port} on ${host}` });
-  return { ...listening, url: `http://127.0.0.1:${listening.port}` };
-}
-
-interface Reply {
-  readonly status: number;
-  readonly type: string;
-  readonly body: string;
-}
-
-async function handleRequest(
-  { method, url }: IncomingMessage,
-  { registry, health }: TelemetryServerOptions,
-): Promise<Reply> {
-  if (method !== 'GET' && method !== 'HEAD') return buildTextReply(405, 'only GET and HEAD are supported');
-  switch (url?.split('?')[0]) {
-    case '/metrics':
-      return { status: 200, type: registry.contentType, body: await registry.metrics() };
-    case '/healthz': {
+  const { registry, health, port, host = '127.0.0.1' } = options;
+  const app = new Hono()
+    .get('/metrics', async (c) => c.body(await registry.metrics(), 200, { 'content-type': registry.contentType }))
+    .get('/healthz', async (c) => {
       const found = await health();
-      return {
-        status: found.status === 'ok' ? 200 : 503,
-        type: 'application/json',
-        body: `${JSON.stringify(found)}\n`,
-      };
-    }
-    default:
-      return buildTextReply(404, 'not found; use /metrics or /healthz');
-  }
-}
-
-const buildTextReply = (status: number, text: string): Reply => ({
-  status,
-  type: 'text/plain; charset=utf-8',
-  body: `${text}\n`,
-});
-
-function send({ method }: IncomingMessage, response: ServerResponse, { status, type, body }: Reply): void {
-  response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(body) });
-  response.end(method === 'HEAD' ? undefined : body);
+      return c.body(`${JSON.stringify(found)}\n`, found.status === 'ok' ? 200 : 503, {
+        'content-type': 'application/json',
+      });
+    })
+    .get('*', (c) => c.text('not found; use /metrics or /healthz\n', 404))
+    .all('*', (c) => c.text('only GET and HEAD are supported\n', 405))
+    .onError((error, c) => c.text(`${error.message}\n`, 500));
+  const listening = await serve(app, { host, port, description: `port ${port} on ${host}` });
+  return { ...listening, url: `http://127.0.0.1:${listening.port}` };
 }

@@ -9,7 +9,7 @@ import type { Onboarding } from '../../src/subject/onboarding.js';
 import { formatPath } from './commands.js';
 import { buildLayout } from './layout.js';
 import { HOST_QUERY_TIMEOUT_MS } from './observe/observer.js';
-import { probePort } from './observe/port.js';
+import { probeConnection } from './observe/port.js';
 import { PROFILES } from './profiles.js';
 import type { ServiceSettings } from './settings.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
@@ -64,7 +64,8 @@ const checkNodes = async (settings: ServiceSettings): Promise<Finding> =>
 async function checkPorts({ name, nodes, minUp }: ServiceLayout): Promise<Finding> {
   const failures = await Promise.all(
     nodes.map(async ({ name: node, hostname, port, address }) => {
-      const connection = port === undefined ? null : await probePort(hostname, port, PROFILES.real.watch.requestMs);
+      const connection =
+        port === undefined ? null : await probeConnection(hostname, port, PROFILES.real.watch.requestMs);
       return connection && connection.kind !== 'open' ? [`${node} at ${address}: ${connection.reason}`] : [];
     }),
   );

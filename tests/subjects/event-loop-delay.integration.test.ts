@@ -1,11 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
+import { probePort } from '../../src/host/probe-port.js';
+import { parseAddress } from '../../src/subject/address.js';
 import { observeNode } from '../../subjects/rate-limiter/observe/responses.js';
 import { hasClockSkew } from '../../subjects/rate-limiter/state/lookup.js';
 import type { NodeStatus } from '../../subjects/rate-limiter/state.js';
 import { latencyCheck } from '../../subjects/redis/modes/slow-commands.js';
 import { createRedisConnection } from '../../subjects/redis/observe/connection.js';
 import { sendHttpRequest } from '../../subjects/tikv/observe/http.js';
-import { probeClientPort } from '../../subjects/tikv/observe/store-queries.js';
 import { serveHttp, serveUnresponsive } from '../support/http-server.js';
 import { withServers } from './redis/servers.js';
 
@@ -44,7 +45,7 @@ describe("a stall of Medic's own event loop", () => {
     const outcomes = await duringStall(
       Promise.all([
         sendHttpRequest({ origin: `http://${address}`, method: 'GET', path: '/', deadlineMs: TIMEOUT_MS }),
-        probeClientPort({ address, deadlineMs: TIMEOUT_MS }),
+        probePort(parseAddress(address), { timeoutMs: TIMEOUT_MS }),
       ]),
     );
     await server.close();

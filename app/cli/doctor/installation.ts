@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
-import { connect } from 'node:net';
 import { dirname, resolve } from 'node:path';
 import type { HttpTarget } from '../../../src/config/notify.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../../src/domain/finding.js';
+import { describePortFailure, probePort } from '../../../src/host/probe-port.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { Env } from '../../../src/util/env.js';
 import { openKeyring } from '../../client/payload-keys.js';
 import { readTemporalEndpoint } from '../../client/temporal-env.js';
@@ -94,28 +95,14 @@ async function targetFinding(target: HttpTarget, env: Env, reach: CheckScope): P
     if (!URL.canParse(address)) return fix(name, "the notification target's secret is not a valid URL");
     const url = new URL(address);
     const port = url.port || (url.protocol === 'https:' ? '443' : '80');
-    const why = await probePort(url.hostname.replace(/^\[(.*)\]$/, '$1'), Number(port));
     const hostAndPort = `${url.hostname}:${port}`;
-    return why === null
+    const result = await probePort(parseAddress(hostAndPort), { timeoutMs: CONNECT_TIMEOUT_MS });
+    return result.kind === 'open'
       ? ok(name, `${hostAndPort} is reachable; \`./medic notify test\` sends a test notification`)
-      : unreachable(name, `${hostAndPort} ${why}`);
+      : unreachable(name, `${hostAndPort} ${describePortFailure(result)}`);
   } catch (error) {
     return fix(name, formatFindingError(error));
   }
-}
-
-/**
- * Opens a TCP connection and closes it without sending data. Returns the failure reason, or `null` if the port is open.
- */
-function probePort(host: string, port: number): Promise<string | null> {
-  const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
-  return new Promise<string | null>((resolve) => {
-    socket.once('connect', () => resolve(null));
-    socket.once('timeout', () => resolve(`no connection within ${CONNECT_TIMEOUT_MS} ms`));
-    socket.once('error', ({ code, message }: NodeJS.ErrnoException) =>
-      resolve(code === 'ECONNREFUSED' ? 'connection refused' : message),
-    );
-  }).finally(() => socket.destroy());
 }
 
 /**

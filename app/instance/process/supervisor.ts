@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { MedicError } from '../../../src/domain/errors.js';
+import { getBackoffMs } from '../../../src/util/backoff.js';
 import { type Child, type ChildSpec, type ExitStatus, startChild } from './child.js';
 import { isForeignListener } from './listener.js';
 
@@ -113,7 +114,7 @@ export function createSupervisor({
       report({ name: slot.spec.name, what: 'died', ...exitStatus });
       if (exitStatus.afterMs >= backOff.steadyMs) restarts = 0;
       if (restarts >= backOff.restarts) return report({ name: slot.spec.name, what: 'gave-up', ...exitStatus });
-      await restart(slot, { ending: exitStatus, delayMs: Math.min(backOff.firstMs * 2 ** restarts, backOff.maxMs) });
+      await restart(slot, { ending: exitStatus, delayMs: getBackoffMs(restarts, backOff) });
     }
   }
 

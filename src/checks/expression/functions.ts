@@ -1,3 +1,4 @@
+import { parseByteSize } from '../../domain/text/size.js';
 import { median } from '../../util/statistics.js';
 import type { Scope } from './scope.js';
 import { describeType, isMapping, Metric, mapNumbers, parseNumber, toNumber, toText, Unknown } from './value.js';
@@ -83,9 +84,9 @@ const listDistinct = (list: unknown): unknown[] => [
 /** Parses a size such as `192GiB` or `64mb`. Every unit is a power of 1024, as in TiKV. */
 export function parseBytes(value: unknown): number {
   if (typeof value !== 'string') return toNumber(value);
-  const [, number, unit = ''] = /^(\d{1,20}(?:\.\d{1,20})?) ?([KMGTPE]?)i?B?$/i.exec(value.trim()) ?? [];
-  if (number === undefined) throw new Unknown('invalid', 'bytes() expected a size like 10GiB');
-  return Number(number) * 1024 ** (unit === '' ? 0 : 'KMGTPE'.indexOf(unit.toUpperCase()) + 1);
+  const bytes = parseByteSize(value.trim(), 1024);
+  if (bytes === null) throw new Unknown('invalid', 'bytes() expected a size like 10GiB');
+  return bytes;
 }
 
 const SECONDS_BY_UNIT = { ns: 1e-9, us: 1e-6, µs: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3_600, d: 86_400 };

@@ -1,6 +1,7 @@
 import type { Target } from '../../domain/ids.js';
 import type { CheckResult } from '../../domain/monitor/violation.js';
 import type { NodeDescription } from '../../subject/members.js';
+import { getBackoffMs } from '../../util/backoff.js';
 import type { LogMark } from './errors.js';
 import type { Snapshot } from './snapshot.js';
 import { advanceBaseline, type BaselineStore } from './store.js';
@@ -158,7 +159,7 @@ export class SnapshotKeeper {
     }
     const snapshot = await takeSnapshot(node);
     progress.failedAttempts = snapshot ? 0 : progress.failedAttempts + 1;
-    const retryMs = Math.min(intervalMs, FIRST_RETRY_MS * 2 ** (progress.failedAttempts - 1));
+    const retryMs = getBackoffMs(progress.failedAttempts - 1, { firstMs: FIRST_RETRY_MS, maxMs: intervalMs });
     if (generation !== progress.generation) return;
     progress.dueAtMs = now() + (snapshot ? intervalMs : retryMs);
     if (!snapshot) return;

@@ -13,7 +13,7 @@ import { createProcessManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import { describeOutage } from '../state/nodes.js';
 import type { Connection, NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
-import { probePort } from './port.js';
+import { probeConnection } from './port.js';
 
 /** A node's automatic restarts, as counted between samples. */
 interface RestartHistory {
@@ -130,7 +130,7 @@ export async function probeNode(
 ): Promise<Reading<Connection>> {
   const origin = { at: instant(now()), source: 'TCP probe' };
   if (port === undefined) return gap(`${NOT_AVAILABLE}no \`port\` is set`, origin);
-  return known(await probePort(hostname, port, PROFILES[profile].watch.requestMs), origin);
+  return known(await probeConnection(hostname, port, PROFILES[profile].watch.requestMs), origin);
 }
 
 /** Finds a node's data directories that are certainly missing or empty, and those that Medic could not list. */

@@ -1,5 +1,6 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
+import { getBackoffMs } from '../../../src/util/backoff.js';
 import type { TikvInventory } from '../inventory.js';
 import type { TikvState } from '../state.js';
 import type { DiscoveredCluster } from './discover.js';
@@ -66,7 +67,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
 
   function getDelayMs(): number {
     const canRetry = failures > 0 && last?.health.leadership.known;
-    return canRetry ? Math.min(FIRST_RETRY_MS * 2 ** (failures - 1), everyMs) : everyMs;
+    return canRetry ? getBackoffMs(failures - 1, { firstMs: FIRST_RETRY_MS, maxMs: everyMs }) : everyMs;
   }
 
   async function refreshInventory(): Promise<void> {

@@ -1,7 +1,6 @@
-import { connect } from 'node:net';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import { startTimeout } from '../../../src/host/responsive-clock.js';
+import { probePort } from '../../../src/host/probe-port.js';
 import { parseAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
@@ -12,13 +11,6 @@ import { toReachability } from './pd-members.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 import { readStores, type StoreNames } from './pd-stores.js';
 import type { PortMemory } from './port-memory.js';
-
-interface PortProbeOptions {
-  /** The address to connect to, as `host:port`. */
-  readonly address: string;
-  readonly deadlineMs: number;
-  readonly signal?: AbortSignal;
-}
 
 export interface StorePortOptions {
   readonly inventory: TikvInventory;
@@ -111,11 +103,8 @@ function queryClientPort(
   signal?: AbortSignal,
 ): Reading<ClientPort> | Promise<Reading<ClientPort>> {
   const query = async () => {
-    const endpoint = await probeClientPort({
-      address: resolveReachableAddress(address, statusAddress),
-      deadlineMs: requestMs,
-      signal,
-    });
+    const target = parseAddress(resolveReachableAddress(address, statusAddress));
+    const endpoint = await probePort(target, { timeoutMs: requestMs, signal });
     return known(endpoint, { at: instant(clock()), source: `${name} client port` });
   };
   return ports.query({ port: `client ${address}`, query, isOpen: ({ kind }) => kind === 'open', goodForMs });
@@ -154,29 +143,4 @@ function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): St
     source: 'inventory',
   });
   return { reach: notInInventory, clientPort: notInInventory };
-}
-
-const ABORTED: ClientPort = { kind: 'broken', why: 'The operation was aborted' };
-
-/** Opens a TCP connection and closes it without sending anything. Never throws. */
-export function probeClientPort({ address, deadlineMs, signal }: PortProbeOptions): Promise<ClientPort> {
-  const { host, port } = parseAddress(address);
-  if (signal?.aborted) return Promise.resolve(ABORTED);
-  // Do not pass the signal to `connect`. Node 20 never removes that listener, so the signal would keep every socket alive.
-  const socket = connect({ host, port: Number(port) });
-  return new Promise((resolve) => {
-    const end = (found: ClientPort) => {
-      cancelTimeout();
-      signal?.removeEventListener('abort', abort);
-      socket.destroy();
-      resolve(found);
-    };
-    const abort = () => end(ABORTED);
-    signal?.addEventListener('abort', abort);
-    const cancelTimeout = startTimeout(() => end({ kind: 'silent', afterMs: deadlineMs }), deadlineMs);
-    socket.once('connect', () => end({ kind: 'open' }));
-    socket.on('error', ({ code, message }: NodeJS.ErrnoException) =>
-      end(code === 'ECONNREFUSED' ? { kind: 'refused' } : { kind: 'broken', why: message }),
-    );
-  });
 }

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import { startIntake } from '../../../app/intake/server.js';
 import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { ListeningServer } from '../../../src/telemetry/listen.js';
+import type { ListeningServer } from '../../../src/util/http-server.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 
 /** A webhook body as Alertmanager 0.27 sends it. */
@@ -67,7 +67,7 @@ interface RequestOptions {
   readonly path?: string;
   readonly method?: string;
   readonly authorization?: string | null;
-  readonly body?: string;
+  readonly body?: string | ReadableStream;
 }
 
 async function send({
@@ -79,7 +79,7 @@ async function send({
   const response = await fetch(`http://127.0.0.1:${intake.port}${path}`, {
     method,
     headers: authorization === null ? {} : { authorization },
-    ...(method === 'POST' ? { body: body ?? JSON.stringify(WEBHOOK) } : {}),
+    ...(method === 'POST' ? { body: body ?? JSON.stringify(WEBHOOK), duplex: 'half' } : {}),
   });
   return { status: response.status, body: (await response.json()) as Record<string, unknown> };
 }
@@ -162,6 +162,13 @@ describe('the alert intake', () => {
     expect((await send({ body })).status).toBe(200);
     expect(reports[0]?.firing).toHaveLength(1_500);
     expect(logged).toEqual([expect.stringContaining('max_alerts')]);
+  });
+
+  it('applies the size limit to a body of unknown length', async () => {
+    const stream = (text: string) => new Blob([text]).stream();
+    expect((await send({ body: stream(JSON.stringify(WEBHOOK)) })).status).toBe(200);
+    expect(reports).toHaveLength(1);
+    expect((await send({ path: '/intake/files', body: stream('x'.repeat(4 * 1024 * 1024 + 1)) })).status).toBe(413);
   });
 
   it('rejects bodies over 32 MiB, unknown paths and other methods', async () => {

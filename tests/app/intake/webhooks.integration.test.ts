@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import type { IntakeMessage } from '../../../app/intake/intake-message.js';
 import { startIntake } from '../../../app/intake/server.js';
 import { hasValidSignature } from '../../../app/intake/signature.js';
-import type { ListeningServer } from '../../../src/telemetry/listen.js';
+import type { ListeningServer } from '../../../src/util/http-server.js';
 
 let intake: ListeningServer;
 let receivedMessages: IntakeMessage[] = [];

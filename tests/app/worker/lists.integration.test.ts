@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { openInstance } from '../../../app/instance/process/instance.js';
-import { listsFile, serveLists } from '../../../app/worker/lists.js';
-import { fetchWorkerLists } from '../../../app/worker/worker-client.js';
+import { serveLists } from '../../../app/worker/lists.js';
+import { fetchWorkerLists, listsFile } from '../../../app/worker/worker-client.js';
 import { withHome } from '../../src/evidence/home.js';
 import { createCommandRunner } from '../cli/command-runner.js';
 

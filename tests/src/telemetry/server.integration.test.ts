@@ -1,4 +1,5 @@
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { describe, expect, it } from '@jest/globals';
 import { createMetrics, type MetricsOptions } from '../../../src/telemetry/metrics.js';
 import { type Health, startTelemetryServer, type TelemetryServer } from '../../../src/telemetry/server.js';
@@ -146,6 +147,13 @@ describe('the telemetry server', () => {
     withServer(async ({ server }) => {
       expect(server.url).toBe(`http://127.0.0.1:${server.port}`);
       await expect(fetch(`http://[::1]:${server.port}/healthz`)).rejects.toThrow();
+    }));
+
+  it("answers a load balancer's HTTP/1.0 check, which has no Host header", () =>
+    withServer(async ({ server }) => {
+      const socket = connect(server.port, '127.0.0.1');
+      socket.write('GET /healthz HTTP/1.0\r\n\r\n');
+      expect(await text(socket)).toMatch(/^HTTP\/1.1 200/);
     }));
 
   it('rejects unknown paths and POST requests', () =>

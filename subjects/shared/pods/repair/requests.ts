@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { HttpCall } from '../../../../src/domain/diagnosis/query.js';
 import { parseJsonOrUndefined } from '../../../../src/domain/text/json.js';
+import { parseByteSize } from '../../../../src/domain/text/size.js';
 import { WORKLOADS_API } from '../names.js';
 
 /*
@@ -58,22 +59,10 @@ export function parseRepairCall({ method, path, body = '' }: HttpCall): Repair |
   return RepairSchema.safeParse({ ...fields, action: path.slice(1) }).data ?? null;
 }
 
-const UNIT_BYTES: Readonly<Record<string, number>> = {
-  '': 1,
-  k: 1e3,
-  M: 1e6,
-  G: 1e9,
-  T: 1e12,
-  Ki: 1024,
-  Mi: 1024 ** 2,
-  Gi: 1024 ** 3,
-  Ti: 1024 ** 4,
-};
-
 /** Parses a quantity such as `512Mi`. The server rewrites `1024Mi` as `1Gi`, so quantities are compared in bytes. */
-export function toBytes(quantity: string | undefined): number {
-  const [, count, unit = ''] = /^([\d.]+)([A-Za-z]*)$/.exec(quantity ?? '') ?? [];
-  return Number(count) * (UNIT_BYTES[unit] ?? Number.NaN);
+export function toBytes(quantity = ''): number {
+  // Units are case-sensitive in Kubernetes, where `m` means a thousandth.
+  return (/^[\d.]+([KMGT]i|[kMGT])?$/.test(quantity) ? parseByteSize(quantity, 1000) : null) ?? Number.NaN;
 }
 
 /**
