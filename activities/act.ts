@@ -3,12 +3,13 @@ import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../src/domain/diagnosis/query.js';
 import { MedicError } from '../src/domain/errors.js';
 import { evidenceId, getActionSubject, instant } from '../src/domain/ids.js';
+import { failure, type Result, success } from '../src/domain/result.js';
 import { getStepApprovalFacts } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
 import { createJournal, formatJournalKey, type JournalKey, type StepOutcome } from '../src/host/journal.js';
 import { serializeRollback } from '../src/policy/approval-facts.js';
-import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';
+import { evaluateStepPolicy } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
 import { joinOutput, MAX_OUTPUT_CHARS, toHttpOutcome, toShellOutcome } from './act-outcome.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
@@ -69,23 +70,23 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
     return refused(
       `the ticket's permission to make changes expires in ${Math.round(leftMs / 1000)} s, which is less than the command's timeout`,
     );
-  const carryOut = buildCommand({ deps, subjectContext, key }, input.plan);
-  if (typeof carryOut === 'string') return refused(carryOut);
+  const command = buildCommand(input.plan, key, subjectContext, deps);
+  if (!command.ok) return refused(command.why);
 
-  const { basis, forbidden } = await recheckPolicy(deps, subjectContext, input);
-  if (forbidden) return refused(forbidden);
+  const current = await recheckPolicy(deps, subjectContext, input);
+  if (!current.ok) return refused(current.why);
   const seen = getStepApprovalFacts(input.basis, input.step);
   if (input.undoes) {
     if (!isApprovedRollback(seen, input.plan)) return refused('the command does not match the rollback in the plan');
   } else {
-    const changes = listChangedFacts(seen, basis);
+    const changes = listChangedFacts(seen, current.value);
     if (changes.length > 0) return refused('the conditions under which this step was approved have changed', changes);
   }
 
   const conflict = await findSettingConflict(subjectContext, input.plan);
   if (conflict) return refused(conflict);
 
-  const outcome = await carryOut();
+  const outcome = await command.value();
   await stopIfCancelled();
   return withConfirmation(subjectContext, { step: input.plan, journal }, outcome);
 }
@@ -97,56 +98,43 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
 const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): boolean =>
   seen.find(({ fact }) => fact === 'undo')?.value === serializeRollback({ kind: 'restore', describe, call });
 
-interface StepContext {
-  readonly deps: ActDeps;
-  readonly subjectContext: SubjectContext;
-  readonly key: JournalKey;
-}
+/** Runs a step at most once. The function that it resolves to throws if the outcome is uncertain. */
+type Command = () => Promise<() => ActionOutcome>;
 
-/**
- * Returns a function that runs the step at most once, or a string with the reason why the step cannot run. The returned
- * function resolves to a getter for the step's outcome.
- */
 function buildCommand(
-  { deps, subjectContext, key }: StepContext,
   { call, timeoutMs, isCheck, patch, change }: Step,
-): (() => Promise<() => ActionOutcome>) | string {
+  key: JournalKey,
+  { observer, hosts, readSecrets }: SubjectContext,
+  deps: ActDeps,
+): Result<Command> {
   const journal = formatJournalKey(key);
-  if (patch) return async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed manually', tail: '' });
-  if (call.kind === 'http') {
-    const send = (signal: AbortSignal) => subjectContext.observer.http(call, signal);
-    return async () => {
+  if (patch)
+    return success(async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed manually', tail: '' }));
+  if (call.kind === 'http')
+    return success(async () => {
+      const send = (signal: AbortSignal) => observer.http(call, signal);
       const once = await deps.httpJournal.sendOnce({ key, call, timeoutMs, send }, getCancellationSignal());
       return () => toHttpOutcome(once, journal);
-    };
-  }
-  const host = subjectContext.hosts.get(call.host);
-  if (!host) return `no host named ${call.host}`;
-  return async () => {
+    });
+  const host = hosts.get(call.host);
+  if (!host) return failure(`no host named ${call.host}`);
+  return success(async () => {
     const onHost = createJournal({ host, dir: deps.journalDir });
     const limits = { timeoutMs, ignoresDetached: change !== undefined };
     const once = await onHost.runOnce({ key, command: call.command, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
-    const known = (await subjectContext.readSecrets?.()) ?? [];
-    const printed = isWanted ? await storeOutput(once.outcome, { call, deps, known }) : null;
-    return () => ({
-      ...toShellOutcome(once, { journal, host, known }),
-      ...(printed ? { printed } : {}),
-    });
-  };
+    const known = (await readSecrets?.()) ?? [];
+    const printed = isWanted && (await storeOutput(once.outcome, call, known, deps));
+    return () => ({ ...toShellOutcome(once, { journal, host, known }), ...(printed && { printed }) });
+  });
 }
 
-/**
- * Stores a step's output as evidence. Used when the step is a query, or when its output is too long to include in the
- * step's outcome, as with an Ansible play.
- */
+/** Stores the output of a query, or output that is too long for a step's outcome, as evidence. */
 async function storeOutput(
   outcome: StepOutcome,
-  {
-    call,
-    deps: { evidence, now },
-    known,
-  }: { readonly call: ShellCall; readonly deps: ActDeps; readonly known: readonly string[] },
+  call: ShellCall,
+  known: readonly string[],
+  { evidence, now }: ActDeps,
 ): Promise<Omit<Evidence, 'id'>> {
   const { exitCode, durationMs } = outcome;
   const at = instant(now() - durationMs);
@@ -156,28 +144,28 @@ async function storeOutput(
 }
 
 /**
- * Rechecks policy and approvals against the current configuration. Nothing may run while a configuration file is
- * invalid.
+ * Rechecks policy and approvals against the current configuration, and returns the facts as they are now. Nothing may
+ * run while a configuration file is invalid.
  */
 async function recheckPolicy(
   deps: ActDeps,
   context: SubjectContext,
   input: ActionInput,
-): Promise<{ readonly basis: ApprovalFacts; readonly forbidden: string | null }> {
-  try {
-    const { ruling, approvalFacts: basis } = await reevaluateStep(deps, context, input);
-    return { basis, forbidden: await getRefusalReason(deps, input, ruling) };
-  } catch (error) {
-    if (!(error instanceof MedicError)) throw error;
-    return { basis: [], forbidden: `the policy could not be evaluated: ${error.code} ${error.message}` };
-  }
-}
-
-function reevaluateStep(deps: ActDeps, context: SubjectContext, input: ActionInput): Promise<StepEvaluation> {
+): Promise<Result<ApprovalFacts>> {
   const { plan: step, cause, agent } = input;
   const key = journalKey(getCurrentRunId(), input);
   const phase = input.undoes ? 'undoing' : 'remediating';
-  return decideOnFreshState(context, { now: deps.now, signal: getCancellationSignal() }, async (facts) =>
-    evaluateStepPolicy(await buildPolicyInput(deps, context, { step, phase, cause, agent, facts, key })),
-  );
+  try {
+    const { ruling, approvalFacts } = await decideOnFreshState(
+      context,
+      { now: deps.now, signal: getCancellationSignal() },
+      async (facts) =>
+        evaluateStepPolicy(await buildPolicyInput(deps, context, { step, phase, cause, agent, facts, key })),
+    );
+    const refusal = await getRefusalReason(deps, input, ruling);
+    return refusal === null ? success(approvalFacts) : failure(refusal);
+  } catch (error) {
+    if (!(error instanceof MedicError)) throw error;
+    return failure(`the policy could not be evaluated: ${error.code} ${error.message}`);
+  }
 }

@@ -5,7 +5,7 @@ import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
-import { describeProbedPlaybook } from './playbook-lines.js';
+import { describePlaybook } from './playbook-lines.js';
 import { printJson, type Screen } from './screen.js';
 
 interface DraftOptions {
@@ -27,7 +27,7 @@ export async function listDrafts(options: DraftOptions, screen: Screen): Promise
   }
   for (const draft of drafts) {
     screen.out(screen.paint.bold(`${draft.name}  ${draft.file}`));
-    for (const line of describeProbedPlaybook(draft)) screen.out(`  ${line}`);
+    for (const line of describePlaybook(draft)) screen.out(`  ${line}`);
   }
   screen.out(
     drafts.length > 0

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { withDryRun } from '../../activities/dry-run.js';
+import { describeChange } from '../../src/domain/changes/describe.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, ok } from '../../src/domain/finding.js';
@@ -14,7 +15,8 @@ import { PLACEHOLDER } from '../../src/playbooks/fill.js';
 import { getPlaybookFolder } from '../../src/playbooks/folder.js';
 import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
 import { isProbed } from '../../src/playbooks/probed.js';
-import type { Action } from '../../src/subject/action.js';
+import { getTargetNode, type NamedAction } from '../../src/subject/action.js';
+import { buildActionStep, expandPlan, findAction } from '../../src/subject/plan.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { openHosts } from '../config/hosts.js';
@@ -26,7 +28,7 @@ import type { FleetSubject } from '../config/subject.js';
 import { openJsonStore } from '../worker/json-store.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
-import { describeProbedPlaybook } from './playbook-lines.js';
+import { describePlaybook } from './playbook-lines.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
@@ -85,26 +87,18 @@ export async function showPlaybook(
   screen.out(screen.paint.bold(`${name}  ${playbook.title}`));
   screen.out(`${file}`);
   screen.out(`fixes ${playbook.cures.join(', ')}; effect: ${playbook.effect}; risk: ${playbook.risk}`);
-  if (isProbed(playbook)) {
-    for (const line of describeProbedPlaybook(playbook)) screen.out(line);
-    return EXIT.ok;
-  }
-  for (const [at, step] of steps.entries()) screen.out(`${at + 1}. ${describePlaybookStep(step)}`);
+  for (const line of describePlaybook(playbook)) screen.out(line);
   for (const { play, files, tasks } of plays) {
     screen.out(
       `${play} loads ${formatCountWithNoun(files.length, 'file')} and has ${formatCountWithNoun(tasks.length, 'task')}:`,
     );
     for (const task of tasks) screen.out(`  - ${task.name} (${task.module})`);
   }
+  if (playbook.probe) return EXIT.ok;
   screen.out("To pre-approve this playbook, add this line under `preApproved` in the service's policy file:");
   screen.out(`  - {action: ${name}, sha256: ${shortHash(sha256)}, agent: on-call-triage, max: 1 per target per 1h}`);
   return EXIT.ok;
 }
-
-const describePlaybookStep = ({ check, run, play, action, describe }: LoadedPlaybook['steps'][number]): string => {
-  if (check !== undefined) return `check: ${check}`;
-  return `${describe ?? 'action'}: ${run ?? (play === undefined ? action : `ansible-playbook ${play}`)}`;
-};
 
 /** Implements `medic playbook check [NAME]`. Exits with 3 if a playbook has an error. */
 export async function checkPlaybooks(
@@ -189,17 +183,17 @@ async function dryRunSteps(
 ) {
   const open = await openSubjectForDryRun(fleetSubject, home, screen);
   try {
-    const actions = open.subject.actions.flatMap((action) =>
-      action.name.startsWith(`${name}/`) && 'call' in action ? action : [],
-    );
-    if (actions.length === 0)
+    if (!open.subject.playbooks?.some((playbook) => playbook.name === name))
       throw new MedicError(
         'MEDIC_USAGE',
         `${fleetSubject.name} has no playbook ${name} that can be dry-run; playbooks that set \`probe\` do not support dry runs`,
       );
     const clusterState = await open.observer.observe('placement');
     const steps: DryRunStepResult[] = [];
-    for (const action of actions) steps.push(await dryRunStep(open, action, { target, clusterState }));
+    for (const draft of expandPlan(open.subject, [{ kind: 'action', action: name, target }])) {
+      const action = draft.kind === 'action' && findAction(open.subject, draft.action);
+      if (action) steps.push(await dryRunStep(open, action, target, clusterState));
+    }
     return steps;
   } finally {
     await open.observer.close();
@@ -209,21 +203,16 @@ async function dryRunSteps(
 type DryRunStepResult = Awaited<ReturnType<typeof dryRunStep>>;
 
 /** Dry-runs a step against the current cluster state. The dry run is skipped if the precondition is not met. */
-async function dryRunStep(
-  open: OpenSubject,
-  action: Action<unknown>,
-  { target, clusterState }: { readonly target: string; readonly clusterState: unknown },
-) {
+async function dryRunStep(open: OpenSubject, action: NamedAction<unknown>, target: string, clusterState: unknown) {
   const precondition = action.precondition(clusterState, target);
-  const step = {
-    describe: action.describe(target),
-    action: action.name,
-    target,
-    timeoutMs: action.timeoutMs,
-    call: action.call(target, clusterState),
-    inverse: action.inverse(clusterState, target),
-  };
-  if (precondition.verdict !== 'yes') return { ...step, precondition, trial: undefined, failure: null };
+  const untried = { precondition, trial: undefined, failure: null };
+  if ('changes' in action) {
+    const change = action.changes[0]?.(target, clusterState) ?? null;
+    const describe = change ? describeChange(change, getTargetNode(target)) : action.name;
+    return { describe, action: action.name, target, change, ...untried };
+  }
+  const step = buildActionStep(action, target, clusterState);
+  if (precondition.verdict !== 'yes') return { ...step, ...untried };
   const readOnlyDecision = { commands: [], ruling: { kind: 'read', reason: '' } } as const;
   const trialDeps = { secrets: listEnvSecrets(process.env), signal: undefined };
   const { trial, ruling } = await withDryRun(open, { step, ruled: readOnlyDecision, clusterState }, trialDeps);
@@ -235,8 +224,9 @@ export function printDryRunStep(step: DryRunStepResult, number: number, screen: 
   const { precondition, trial = [], failure } = step;
   const out = (line: string) => screen.out(precondition.verdict === 'yes' ? line : line.replace(PLACEHOLDER, '<$1>'));
   out(`${number}. ${step.describe}`);
-  out(`   ${describeCall(step.call)}`);
-  out(`   can run: ${precondition.verdict}, ${precondition.reason}; undo: ${describeRollback(step)}`);
+  if ('call' in step) out(`   ${describeCall(step.call)}`);
+  const undo = 'call' in step ? describeRollback(step) : 'the prior state is recorded when the step runs';
+  out(`   can run: ${precondition.verdict}, ${precondition.reason}; undo: ${undo}`);
   for (const line of trial) out(`     ${line}`);
   if (failure) out(`   ${failure}`);
 }

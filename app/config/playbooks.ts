@@ -63,7 +63,7 @@ export async function withBuiltInPlaybooks(
     ...playbooks.map((playbook): LoadedPlaybook => ({ ...playbook, file: playbook.name, projects: new Map() })),
     ...builtIn.filter(({ name, projects }) => projects.size === 0 && !playbooks.some((own) => own.name === name)),
   ];
-  const ready = usable.map((playbook) => ({ playbook, plays: new Map() }));
+  const ready = usable.map((playbook) => ({ playbook }));
   return extendService(subject, contributePlaybooks(ready, subject));
 }
 
@@ -92,9 +92,10 @@ export async function attachPlaybooks(
   playbookSource: PlaybookSource,
   deps: AttachPlaybooksDeps,
 ): Promise<OpenSubject> {
-  // A playbook with a probe adds no actions to the service. Instead, `tryPlaybooksFirst` loads it in every
-  // investigation round and proposes it if its probe finds the fault.
-  const all = (await installedPlaybooks(playbookSource)).filter(({ probe }) => !probe);
+  // A probed playbook that has only typed changes needs no actions: `tryPlaybooksFirst` rereads it in every round.
+  const all = (await installedPlaybooks(playbookSource)).filter(
+    ({ probe, steps }) => !probe || steps.some(({ change }) => !change),
+  );
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
   const ansible = needAnsible.length > 0 && deps.hosts.length > 0 ? await findAnsible(ansibleSearch(deps.env)) : null;
   const usable = ansible ? all : all.filter((one) => !needAnsible.includes(one));

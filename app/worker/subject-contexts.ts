@@ -64,7 +64,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
         subjects.includes(learning.type),
       );
     const isLive = settings.reasoner.kind === 'rules' || settings.reasoner.kind === 'claude';
-    const reasoner = isLive ? tryPlaybooksFirst(chosen, { subject, load }) : chosen;
+    const reasoner = isLive ? tryPlaybooksFirst(chosen, { subject, load, warn: deps.warn }) : chosen;
     return { ...open, reasoner, watch, learning, configuredHosts, times: getTimings(watch, settings.waits) };
   });
   return {

@@ -53,12 +53,7 @@ export interface HostChangeRequest {
   /** Compares the target with its healthy state. If omitted, the healthy state is unknown. */
   readonly getComparison?: () => Promise<HealthyComparison>;
   readonly self: SelfScope;
-  /**
-   * Time within which Medic must log in again after a change that could make the host unreachable. Otherwise, the host
-   * rolls the change back.
-   *
-   * @default 30
-   */
+  /** Replaces `CONFIRM_SECONDS`. */
   readonly confirmSeconds?: number;
 }
 

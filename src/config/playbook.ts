@@ -1,12 +1,9 @@
-import { basename } from 'node:path';
 import * as z from 'zod';
 import { ChangeSchema } from '../changes/schema.js';
 import { isCauseClassName } from '../domain/diagnosis/cause.js';
 import { MAX_PROBE_TEXT_LENGTH } from '../domain/diagnosis/probe.js';
 import { Duration } from './duration.js';
 import { NAME } from './name.js';
-import { parseYaml } from './yaml-file.js';
-import type { YamlText } from './yaml-source.js';
 
 const Text = z.string().trim().min(1);
 const ShortName = z.string().regex(NAME, { error: 'must be a short name like `free-disk-space`' });
@@ -139,11 +136,6 @@ export const PlaybookSchema = z
     steps: z.array(Step).min(1).max(MAX_STEPS),
   })
   .describe('a playbook')
-  .refine(({ probe, steps }) => steps.every(({ change }) => (change === undefined) === (probe === undefined)), {
-    path: ['steps'],
-    error:
-      'must all be `change` steps if the playbook has a `probe`; without a `probe`, `change` steps are not allowed',
-  })
   .refine(({ probe, roles, claim }) => probe !== undefined || (roles ?? claim) === undefined, {
     error: 'needs a `probe`, because it has `roles` or `claim`',
   });
@@ -152,15 +144,3 @@ export type PlaybookDefinition = z.output<typeof PlaybookSchema>;
 export type PlaybookStep = PlaybookDefinition['steps'][number];
 export type PlaybookProbe = z.output<typeof Probe>;
 export type PlaybookParameter = z.output<typeof Parameter>;
-
-/** Reads `playbooks/<name>.yaml`. Throws `MEDIC_CONFIG_*` with line and column. */
-export function parsePlaybook(text: YamlText): PlaybookDefinition {
-  const called = basename(text.path).replace(/\.ya?ml$/, '');
-  return parseYaml(
-    text,
-    PlaybookSchema.refine(({ name }) => name === called, {
-      path: ['name'],
-      error: `must be \`${called}\` to match the file name`,
-    }),
-  );
-}

@@ -14,9 +14,8 @@ import { MASK } from '../domain/text/redact.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import { parseState, type ServiceDefinition } from '../subject/definition.js';
 import type { SubjectNode } from '../subject/members.js';
-import { listPlaceholders } from './fill.js';
-import { type DifferenceValues, getDifferenceValues, mapStrings } from './probed.js';
-import { findProbedDifference, getProbedFact } from './probed-difference.js';
+import { listPlaceholders, mapStrings } from './fill.js';
+import { type DifferenceValues, findProbedDifference, getDifferenceValues, getProbedFact } from './probed.js';
 
 export type PlaybookDraft =
   | { readonly kind: 'draft'; readonly name: string; readonly text: string }
@@ -125,7 +124,7 @@ function formatDraft({ probe, difference, changes }: Repair, origin: Origin): Pl
     steps: changes.map((change) => ({ change: generalise(withoutOwnUnit(change, node)) })),
   };
   const claim = swapNodeValues(toOneLine(origin.claim.replace(/[{}]/g, ''), MAX_LINE_LENGTH), values, PLACEHOLDERS);
-  const used = listPlaceholders(JSON.stringify([repair, claim]));
+  const used = listPlaceholders([repair, claim]);
   const parameters = DECLARED_FACTS.filter((fact) => used.includes(fact)).map((fact) => [fact, { from: fact }]);
   // The same repair gets the same name on every node, so that it is drafted only once.
   const hash = createHash('sha256')

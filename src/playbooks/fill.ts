@@ -1,7 +1,8 @@
 import type { PlaybookParameter } from '../config/playbook.js';
+import { failure, type Result, success } from '../domain/result.js';
+import type { SubjectNode } from '../subject/members.js';
 
-/** Parameter values by name, or a description of what is missing. */
-export type ResolvedParameters = { readonly values: Readonly<Record<string, string>> } | { readonly missing: string };
+export type Values = Readonly<Record<string, string>>;
 
 /**
  * Allowed formats by parameter type. No format allows whitespace or shell metacharacters, so values can be inserted
@@ -22,18 +23,18 @@ export const isName = (text: string): boolean => PARAMETER_PATTERNS.name.test(te
  */
 export function resolveParameters(
   parameters: Readonly<Record<string, PlaybookParameter>>,
-  facts: Readonly<Record<string, string>>,
-): ResolvedParameters {
+  facts: Values,
+): Result<Values> {
   const values: Record<string, string> = { ...facts };
   for (const [name, parameter] of Object.entries(parameters)) {
     const fact = parameter.from === undefined ? undefined : facts[parameter.from];
     const value = fact ?? parameter.default;
-    if (value === undefined) return { missing: `\`${name}\` needs the target's ${parameter.from}, which is not known` };
+    if (value === undefined) return failure(`\`${name}\` needs the target's ${parameter.from}, which is not known`);
     const wrong = validateValue(String(value), parameter);
-    if (wrong) return { missing: `\`${name}\` ${wrong}` };
+    if (wrong) return failure(`\`${name}\` ${wrong}`);
     values[name] = String(value);
   }
-  return { values };
+  return success(values);
 }
 
 function validateValue(value: string, { type, min = -Infinity, max = Infinity }: PlaybookParameter): string | null {
@@ -45,12 +46,24 @@ function validateValue(value: string, { type, min = -Infinity, max = Infinity }:
 
 export const PLACEHOLDER = /\{\{\s*([a-zA-Z]\w*)\s*\}\}/g;
 
-/** Returns the placeholder names between `{{` and `}}`. */
-export const listPlaceholders = (text: string): readonly string[] =>
-  [...text.matchAll(PLACEHOLDER)].map(([, name]) => name ?? '');
+/** Returns the names between `{{` and `}}` in a text, or in all the strings of some data. */
+export function listPlaceholders(data: unknown): readonly string[] {
+  if (typeof data === 'string') return [...data.matchAll(PLACEHOLDER)].map(([, name]) => name ?? '');
+  return typeof data === 'object' && data !== null ? Object.values(data).flatMap(listPlaceholders) : [];
+}
 
-export const fillPlaceholders = (text: string, values: Readonly<Record<string, string>>): string =>
+export const fillPlaceholders = (text: string, values: Values): string =>
   text.replace(
     PLACEHOLDER,
     (placeholder, name: string) => (Object.hasOwn(values, name) ? values[name] : undefined) ?? placeholder,
   );
+
+/** Returns a copy of JSON data with each string replaced. `key` is the name of the string's field. */
+export const mapStrings = <T>(data: T, replace: (text: string, key: string) => string): T =>
+  JSON.parse(JSON.stringify(data), (key, value: unknown) => (typeof value === 'string' ? replace(value, key) : value));
+
+export const fillData = <T>(data: T, values: Values): T => mapStrings(data, (text) => fillPlaceholders(text, values));
+
+/** Returns a node's values for a playbook. They come from the service, so any that is not a plain name is dropped. */
+export const getNodeFacts = ({ name, parameters }: SubjectNode): Values =>
+  Object.fromEntries(Object.entries({ ...parameters, target: name }).filter(([, value]) => isName(value)));

@@ -1,12 +1,11 @@
 import { existsSync } from 'node:fs';
 import { constants, copyFile, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readConfigText } from '../config/yaml-file.js';
 import type { PostMortemDraftResult } from '../domain/diagnosis/memory.js';
 import { MedicError } from '../domain/errors.js';
 import { writeUserFile } from '../knowledge/write-user-file.js';
 import type { PlaybookDraft } from './draft.js';
-import { isPlaybookFile, type LoadedPlaybook, parseCheckedPlaybook } from './load.js';
+import { isPlaybookFile, type LoadedPlaybook, loadParsedPlaybook, loadPlaybook, parsePlaybook } from './load.js';
 import { isProbed, type ProbedPlaybook } from './probed.js';
 
 /** Maximum number of draft playbooks that one folder may hold. */
@@ -27,12 +26,10 @@ const listFiles = async (folder: string): Promise<readonly string[]> =>
 export async function readProbedPlaybooks(
   folder: string,
   warn: (why: string) => void,
-): Promise<readonly (ProbedPlaybook & LoadedPlaybook)[]> {
+): Promise<readonly ProbedPlaybook[]> {
   const playbooks = (await listFiles(folder)).map(async (name) => {
-    const file = join(folder, name);
     try {
-      const { text, sha256 } = await readConfigText(file);
-      return [{ ...parseCheckedPlaybook({ path: file, text }), file, sha256, isShipped: false, projects: new Map() }];
+      return [await loadPlaybook(join(folder, name))];
     } catch (error) {
       if (!(error instanceof MedicError)) throw error;
       warn(`skipped a playbook: ${error.message}`);
@@ -53,7 +50,7 @@ export async function saveDraft(folder: string, draft: PlaybookDraft): Promise<P
   if (!existsSync(file)) {
     if ((await listFiles(drafts)).length >= MAX_DRAFTS) return skip(`${drafts} already has ${MAX_DRAFTS} drafts`);
     try {
-      parseCheckedPlaybook({ path: file, text });
+      await loadParsedPlaybook(parsePlaybook({ path: file, text }), { file, sha256: '', isShipped: false });
       await writeUserFile(file, text);
     } catch (error) {
       return skip((error as Error).message);

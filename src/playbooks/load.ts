@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
-import { type PlaybookDefinition, type PlaybookStep, parsePlaybook } from '../config/playbook.js';
-import { readConfigText } from '../config/yaml-file.js';
+import { basename, dirname, join, resolve } from 'node:path';
+import { type PlaybookDefinition, PlaybookSchema, type PlaybookStep } from '../config/playbook.js';
+import { parseYaml, readConfigText } from '../config/yaml-file.js';
 import type { YamlText } from '../config/yaml-source.js';
 import { MedicError } from '../domain/errors.js';
 import { readPlay } from './ansible/play.js';
@@ -36,7 +36,19 @@ export async function loadPlaybooks(folder: string, isShipped = false): Promise<
 /** Loads one playbook. Throws `MEDIC_CONFIG_*` with file, line and column. */
 export async function loadPlaybook(file: string, isShipped = false): Promise<LoadedPlaybook> {
   const { text, sha256 } = await readConfigText(file);
-  const playbook = parseCheckedPlaybook({ path: file, text });
+  return loadParsedPlaybook(parsePlaybook({ path: file, text }), { file, sha256, isShipped });
+}
+
+/**
+ * Loads a playbook that `PlaybookSchema` has parsed, with the plays that it names. Throws `MEDIC_CONFIG_*`.
+ *
+ * @param origin - Its `sha256` is the hash of the playbook's own text.
+ */
+export async function loadParsedPlaybook(
+  playbook: PlaybookDefinition,
+  { file, sha256, isShipped }: Pick<LoadedPlaybook, 'file' | 'sha256' | 'isShipped'>,
+): Promise<LoadedPlaybook> {
+  checkPlaceholders(playbook, file);
   const projects = new Map<string, Project>();
   for (const play of new Set(playbook.steps.flatMap(listPlays))) {
     const path = resolve(dirname(file), play);
@@ -49,12 +61,13 @@ export async function loadPlaybook(file: string, isShipped = false): Promise<Loa
 
 export const isPlaybookFile = (name: string): boolean => /\.ya?ml$/.test(name);
 
-/** Parses a playbook and validates its placeholders, without reading its plays. Throws `MEDIC_CONFIG_*`. */
-export function parseCheckedPlaybook(file: YamlText): PlaybookDefinition {
-  const playbook = parsePlaybook(file);
-  const wrong = validatePlaceholders(playbook) ?? validateProbedPlaceholders(playbook);
-  if (wrong) throw new MedicError('MEDIC_CONFIG_INVALID', `${file.path}  ${wrong}`);
-  return playbook;
+export function parsePlaybook(text: YamlText): PlaybookDefinition {
+  const called = basename(text.path).replace(/\.ya?ml$/, '');
+  const schema = PlaybookSchema.refine(({ name }) => name === called, {
+    path: ['name'],
+    error: `must be \`${called}\` to match the file name`,
+  });
+  return parseYaml(text, schema);
 }
 
 const listPlays = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play].filter((file) => file !== undefined);
@@ -107,34 +120,28 @@ function hashPlaybook(fileHash: string, projects: ReadonlyMap<string, Project>):
   return hash.digest('hex');
 }
 
-/**
- * Validates placeholders and returns the first problem. Each `{{name}}` must be a declared parameter or one of
- * `TARGET_FACTS`. Free-text parameters are not allowed in commands.
- */
-function validatePlaceholders({ steps, parameters }: PlaybookDefinition): string | null {
-  for (const [at, { check, run, on, describe, variables = {}, undo }] of steps.entries()) {
-    const commands = [check, run, on, undo?.run].filter((text) => text !== undefined);
-    const others = [describe, ...Object.values(variables).map(String)].filter((text) => text !== undefined);
-    const unknown = [...commands, ...others]
-      .flatMap(listPlaceholders)
-      .find((name) => !TARGET_FACTS.includes(name) && !parameters[name]);
-    if (unknown) return `step ${at + 1}: ${describeUnknownPlaceholder(unknown)}`;
-    const text = commands.flatMap(listPlaceholders).find((name) => parameters[name]?.type === 'text');
-    if (text) return `step ${at + 1}: \`{{${text}}}\` is a text parameter, which is only allowed in \`variables\``;
-    const later = listPlaceholders(describe ?? '').find((name) => parameters[name]?.from !== undefined);
-    if (later) return `step ${at + 1}: \`describe\` is shown before \`{{${later}}}\` is known: remove that placeholder`;
+/** Requires every `{{name}}` to be known, and keeps free text out of commands. */
+function checkPlaceholders({ steps, probe, claim, parameters }: PlaybookDefinition, file: string): void {
+  const find = (data: unknown, isWrong: (name: string) => boolean) => listPlaceholders(data).find(isWrong);
+  const isText = (name: string) => parameters[name]?.type === 'text';
+  const refuse = (why: string): never => {
+    throw new MedicError('MEDIC_CONFIG_INVALID', `${file}  ${why}`);
+  };
+  const requireKnown = (data: unknown, where: string) => {
+    const name = find(data, (one) => !TARGET_FACTS.includes(one) && !Object.hasOwn(parameters, one));
+    const advice = `Declare it under \`parameters\`, or use a built-in placeholder: ${TARGET_FACTS.join(', ')}`;
+    if (name) refuse(`${where}unknown placeholder \`{{${name}}}\`. ${advice}`);
+  };
+  for (const [at, { check, run, on, describe = '', variables, undo, change }] of steps.entries()) {
+    const [where, commands] = [`step ${at + 1}: `, [check, run, on, undo?.run]];
+    requireKnown([commands, describe, variables, change], where);
+    const text = find(commands, isText);
+    if (text)
+      refuse(`${where}\`{{${text}}}\` is a text parameter, which is only allowed in \`variables\` and \`change\``);
+    const later = find(describe, (name) => parameters[name]?.from !== undefined);
+    if (later) refuse(`${where}\`describe\` is shown before \`{{${later}}}\` is known: remove that placeholder`);
   }
-  return null;
+  requireKnown([probe, claim], '');
+  const text = find([probe?.query], isText);
+  if (text) refuse(`probe: \`{{${text}}}\` is a text parameter, which is not allowed in a query`);
 }
-
-function validateProbedPlaceholders({ probe, claim, steps, parameters }: PlaybookDefinition): string | null {
-  const unknown = listPlaceholders(JSON.stringify([probe, claim, steps.map(({ change }) => change)])).find(
-    (name) => !TARGET_FACTS.includes(name) && !Object.hasOwn(parameters, name),
-  );
-  if (unknown) return describeUnknownPlaceholder(unknown);
-  const text = listPlaceholders(probe?.query ?? '').find((name) => parameters[name]?.type === 'text');
-  return text ? `probe: \`{{${text}}}\` is a text parameter, which is not allowed in a query` : null;
-}
-
-const describeUnknownPlaceholder = (name: string): string =>
-  `unknown placeholder \`{{${name}}}\`. Declare it under \`parameters\`, or use a built-in placeholder: ${TARGET_FACTS.join(', ')}`;

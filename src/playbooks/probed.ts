@@ -1,20 +1,39 @@
 import { ChangeSchema } from '../changes/schema.js';
-import type { PlaybookDefinition, PlaybookProbe } from '../config/playbook.js';
+import type { PlaybookProbe } from '../config/playbook.js';
+import type { StepDraft } from '../domain/approval/proposal.js';
 import type { Change } from '../domain/changes/change.js';
+import { describeChange } from '../domain/changes/describe.js';
 import type { Probe } from '../domain/diagnosis/probe.js';
-import { parseQuery } from '../domain/diagnosis/query.js';
-import type { Difference } from '../domain/drift/comparison.js';
+import { type Call, parseQuery } from '../domain/diagnosis/query.js';
+import { type Comparison, DIFF_API, type Difference, getDifferenceKey } from '../domain/drift/comparison.js';
 import type { SubjectNode } from '../subject/members.js';
-import { fillPlaceholders, isName, listPlaceholders, resolveParameters } from './fill.js';
+import { fillData, getNodeFacts, listPlaceholders, resolveParameters } from './fill.js';
+import type { LoadedPlaybook } from './load.js';
+
+/** A playbook with a probe, which is a query that shows whether the playbook's fault is present. */
+export type ProbedPlaybook = LoadedPlaybook & { readonly probe: PlaybookProbe };
+
+export const isProbed = (playbook: LoadedPlaybook): playbook is ProbedPlaybook => playbook.probe !== undefined;
 
 /**
- * A playbook with a probe, which is a query that shows whether the playbook's fault is present. All of its steps are
- * structured changes, such as file edits (see docs/changes.md).
+ * Returns the `fact` parameter of a call to the `diff` API, or `null` for any other call. The parameter names the
+ * single node property to compare.
  */
-export type ProbedPlaybook = PlaybookDefinition & { readonly probe: PlaybookProbe };
+export const getProbedFact = (call: Call): string | null =>
+  call.kind === 'http' && call.api === DIFF_API ? new URLSearchParams(call.path.split('?')[1]).get('fact') : null;
 
-export const isProbed = <T extends PlaybookDefinition>(playbook: T): playbook is T & ProbedPlaybook =>
-  playbook.probe !== undefined;
+/**
+ * Searches the JSON response of a `diff` query, which lists how a node differs from its healthy state. Returns the
+ * difference in the property that `call` asks about, such as a file's owner.
+ */
+export function findProbedDifference({ call }: Probe, comparisonJson: string): Difference | undefined {
+  try {
+    const { differences } = JSON.parse(comparisonJson) as Comparison;
+    return differences.find((difference) => getDifferenceKey(difference) === getProbedFact(call));
+  } catch {
+    return undefined;
+  }
+}
 
 /** The healthy value and the faulty value of a node property, such as a setting. */
 export type DifferenceValues = NonNullable<PlaybookProbe['difference']>;
@@ -46,6 +65,7 @@ export interface FilledPlaybook {
   readonly probe: Probe;
   readonly difference: DifferenceValues | undefined;
   readonly changes: readonly Change[];
+  readonly steps: readonly StepDraft[];
 }
 
 /**
@@ -55,26 +75,26 @@ export interface FilledPlaybook {
 export function fillPlaybook(playbook: ProbedPlaybook, node: SubjectNode): FilledPlaybook | null {
   // Accept an unknown role, because the role of a node that is down may not be available.
   if (playbook.roles && node.role !== 'unknown' && !playbook.roles.includes(node.role)) return null;
-  // Drop values that are not plain names. They come from the service, and could otherwise inject shell syntax.
-  const facts = Object.entries({ ...node.parameters, target: node.name }).filter(([, value]) => isName(value));
-  const resolved = resolveParameters(playbook.parameters, Object.fromEntries(facts));
-  if ('missing' in resolved) return null;
-  const { probe, steps, claim = playbook.title } = playbook;
-  const filled = mapStrings({ probe, steps, claim }, (text) => fillPlaceholders(text, resolved.values));
+  const values = resolveParameters(playbook.parameters, getNodeFacts(node));
+  if (!values.ok) return null;
+  const { name, probe, claim = playbook.title } = playbook;
+  const filled = fillData({ probe, claim, changes: playbook.steps.map(({ change }) => change ?? null) }, values.value);
   const call = parseQuery(filled.probe.query);
-  const changes = ChangeSchema.array().safeParse(filled.steps.map(({ change }) => change));
-  if (!call || !changes.success || listPlaceholders(JSON.stringify(filled)).length > 0) return null;
-  const { faultWhen, difference } = filled.probe;
+  const { data: changes } = ChangeSchema.nullable().array().safeParse(filled.changes);
+  if (!call || !changes || listPlaceholders(filled).length > 0) return null;
+  const target = node.name;
   return {
     playbook,
-    node: node.name,
+    node: target,
     claim: filled.claim,
-    probe: { call, faultWhen },
-    difference,
-    changes: changes.data,
+    probe: { call, faultWhen: filled.probe.faultWhen },
+    difference: filled.probe.difference,
+    changes: changes.filter((change) => change !== null),
+    // Changes are written out, so that a playbook that has only changes can be accepted without a restart.
+    steps: changes.map((change, at) =>
+      change
+        ? { kind: 'change', describe: describeChange(change, target), change, target }
+        : { kind: 'action', action: `${name}/${at + 1}`, target },
+    ),
   };
 }
-
-/** Returns a copy of JSON data with each string replaced. `key` is the name of the string's field. */
-export const mapStrings = <T>(data: T, replace: (text: string, key: string) => string): T =>
-  JSON.parse(JSON.stringify(data), (key, value: unknown) => (typeof value === 'string' ? replace(value, key) : value));

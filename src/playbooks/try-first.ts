@@ -1,7 +1,6 @@
 import { toCanonicalJson } from '../domain/canonical.js';
-import { describeChange } from '../domain/changes/describe.js';
 import { formatCause } from '../domain/diagnosis/cause.js';
-import type { HypothesisUpdate } from '../domain/diagnosis/hypothesis.js';
+import type { Hypothesis, HypothesisUpdate } from '../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../domain/diagnosis/next-step.js';
 import { showsFault } from '../domain/diagnosis/probe-verdict.js';
 import { type Call, serializeCall } from '../domain/diagnosis/query.js';
@@ -11,8 +10,14 @@ import type { EvidenceId } from '../domain/ids.js';
 import type { Reasoner, ReasonerTools } from '../reasoner/reasoner.js';
 import { hashRulesVersion, NO_MODEL } from '../reasoner/rules.js';
 import { parseState, type ServiceDefinition } from '../subject/definition.js';
-import { type FilledPlaybook, fillPlaybook, getDifferenceValues, type ProbedPlaybook } from './probed.js';
-import { findProbedDifference } from './probed-difference.js';
+import { findAction } from '../subject/plan.js';
+import {
+  type FilledPlaybook,
+  fillPlaybook,
+  findProbedDifference,
+  getDifferenceValues,
+  type ProbedPlaybook,
+} from './probed.js';
 
 /**
  * The confidence assigned to a playbook's cause when the playbook's probe finds the fault. It is higher than for any
@@ -32,9 +37,10 @@ const MAX_QUERIES = 2 * MAX_CALLS_PER_QUERY;
 const MAX_PROPOSALS = 3;
 
 export interface PlaybookDeps {
-  readonly subject: Pick<ServiceDefinition<unknown>, 'nodes' | 'contributions'>;
+  readonly subject: Pick<ServiceDefinition<unknown>, 'nodes' | 'contributions' | 'actions'>;
   /** Returns the service's current playbooks. It is called in every round of an investigation. */
   readonly load: () => Promise<readonly ProbedPlaybook[]>;
+  readonly warn: (why: string) => void;
 }
 
 /**
@@ -57,11 +63,12 @@ export function tryPlaybooksFirst(reasoner: Reasoner, deps: PlaybookDeps): Reaso
 }
 
 async function listCandidates(
-  { subject, load }: PlaybookDeps,
+  deps: PlaybookDeps,
   { violations, expected, picture: stateSummary }: ReasonerInput,
   { body }: ReasonerTools,
 ): Promise<readonly FilledPlaybook[]> {
-  const playbooks = await load();
+  const { subject, load } = deps;
+  const playbooks = (await load()).filter((playbook) => isInstalled(playbook, deps));
   if (playbooks.length === 0) return [];
   const nodes = (subject.nodes?.(parseState(subject, await body(stateSummary.evidence))) ?? []).filter(
     ({ name }) =>
@@ -69,6 +76,18 @@ async function listCandidates(
       !expected.some(({ target }) => target === name),
   );
   return nodes.flatMap((node) => playbooks.flatMap((playbook) => fillPlaybook(playbook, node) ?? []));
+}
+
+/** Steps other than typed changes run from the copy that Medic loaded when it started, so the file must still match it. */
+function isInstalled({ name, steps, sha256 }: ProbedPlaybook, { subject, warn }: PlaybookDeps): boolean {
+  const isCurrent = steps.every(
+    ({ change }, at) => change || findAction(subject, `${name}/${at + 1}`)?.playbookStep?.sha256 === sha256,
+  );
+  if (!isCurrent)
+    warn(
+      `skipped playbook ${name}: it has steps other than \`change\`, so it must be in the service's \`playbooks\` folder when Medic starts`,
+    );
+  return isCurrent;
 }
 
 async function decide(
@@ -109,12 +128,10 @@ const getQuery = ({ difference, node, probe }: FilledPlaybook): Call => (differe
 
 const getCause = ({ playbook, node }: FilledPlaybook) => ({ class: playbook.cures[0] ?? playbook.name, target: node });
 
-const describeMatch = ({ playbook, claim }: FilledPlaybook): string => `${claim} (playbook ${playbook.name})`;
-
 function propose(candidate: FilledPlaybook, id: EvidenceId): Pick<ReasonerResult, 'nextStep' | 'hypotheses'> {
-  const { playbook, node, claim, probe, changes } = candidate;
+  const { playbook, node, claim, probe, steps } = candidate;
   const cause = getCause(candidate);
-  const because = describeMatch(candidate);
+  const because = `${claim} (playbook ${playbook.name})`;
   const proposal = {
     title: `playbook ${playbook.name} on ${node}: ${claim}`,
     playbook: playbook.name,
@@ -123,13 +140,22 @@ function propose(candidate: FilledPlaybook, id: EvidenceId): Pick<ReasonerResult
     effect: playbook.effect,
     risk: playbook.risk,
     probe,
-    steps: changes.map(
-      (change) => ({ kind: 'change', describe: describeChange(change, node), change, target: node }) as const,
-    ),
+    steps,
   };
   return {
     nextStep: { kind: 'propose', proposal },
-    hypotheses: [{ cause, claim, status: 'supported', confidence: CONFIDENCE, for: [id], against: [], because }],
+    hypotheses: [
+      {
+        cause,
+        claim,
+        status: 'supported',
+        confidence: CONFIDENCE,
+        for: [id],
+        against: [],
+        because,
+        playbook: playbook.name,
+      },
+    ],
   };
 }
 
@@ -140,7 +166,7 @@ function propose(candidate: FilledPlaybook, id: EvidenceId): Pick<ReasonerResult
  */
 function wasTried(candidate: FilledPlaybook, { proposals, hypotheses }: ReasonerInput): boolean {
   const past = proposals.filter(({ cause }) => formatCause(cause) === formatCause(getCause(candidate)));
-  if (past.length === 0) return hypotheses.some(({ because }) => because === describeMatch(candidate));
+  if (past.length === 0) return hypotheses.some((hypothesis) => isFrom(candidate, hypothesis, proposals));
   return past.length >= MAX_PROPOSALS || past.some(({ end }) => end !== 'expired');
 }
 
@@ -148,9 +174,21 @@ function wasTried(candidate: FilledPlaybook, { proposals, hypotheses }: Reasoner
  * Lowers the confidence in each cause whose playbook has already been tried, so that those causes do not outrank
  * another diagnosis.
  */
-const demote = (candidates: readonly FilledPlaybook[], { hypotheses }: ReasonerInput): readonly HypothesisUpdate[] =>
+const demote = (
+  candidates: readonly FilledPlaybook[],
+  { hypotheses, proposals }: ReasonerInput,
+): readonly HypothesisUpdate[] =>
   hypotheses
-    .filter(({ because, confidence }) =>
-      candidates.some((one) => because === describeMatch(one) && confidence.at(-1)?.value === CONFIDENCE),
-    )
+    .filter(({ confidence }) => confidence.at(-1)?.value === CONFIDENCE)
+    .filter((hypothesis) => candidates.some((candidate) => isFrom(candidate, hypothesis, proposals)))
     .map(({ id: _, ...hypothesis }) => ({ ...hypothesis, confidence: CONFIDENCE_AFTER_TRYING }));
+
+/** Checks whether a playbook's probe made the latest update to a hypothesis. */
+function isFrom(candidate: FilledPlaybook, hypothesis: Hypothesis, proposals: ReasonerInput['proposals']): boolean {
+  if (formatCause(hypothesis.cause) !== formatCause(getCause(candidate))) return false;
+  const { name } = candidate.playbook;
+  if (hypothesis.playbook !== undefined) return hypothesis.playbook === name;
+  // Released versions named the playbook only on the proposal.
+  const wasDemoted = hypothesis.confidence.some(({ value }) => value === CONFIDENCE_AFTER_TRYING);
+  return !wasDemoted && proposals.some(({ playbook }) => playbook === name);
+}

@@ -14,6 +14,7 @@ import type { Host } from '../../src/host/host.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
 import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { SelfScope } from '../../src/policy/classifiers/self.js';
+import type { PolicyFile } from '../../src/policy/policy-file.js';
 import type { QuorumState } from '../../src/policy/quorum-state.js';
 import type { PolicyEvaluation } from '../../workflows/activity-contract.js';
 import { EMPTY_SELF_SCOPE } from './empty-self-scope.js';
@@ -51,20 +52,25 @@ interface RunnerOptions {
   readonly home: string;
   readonly target?: string;
   readonly self?: Partial<SelfScope>;
+  readonly preApproved?: PolicyFile['preApproved'];
+  readonly recentRuns?: number;
 }
 
 /**
  * Runs structured changes, such as file edits, without Temporal. It uses the real activities to evaluate policy, run
  * each step (`act`) and check uncertain outcomes (`settle`). A single person approves each plan.
  */
-export function createChangeRunner(context, { home, target = 'db-1', self }: RunnerOptions) {
+export function createChangeRunner(
+  context,
+  { home, target = 'db-1', self, preApproved = [], recentRuns = 0 }: RunnerOptions,
+) {
   const ticket = ticketId(context.subject.name, 1);
   const cause = { class: 'other', target };
   const deps = {
     subjectContexts: new Map([[context.subject.name, context]]),
-    dispatcher: { countRecentRuns: async () => 0 },
-    policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),
-    agent: async () => ({ name: 'agent', actions: [] }),
+    dispatcher: { countRecentRuns: async () => recentRuns },
+    policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved }),
+    agent: async () => ({ name: 'agent', actions: preApproved.map(({ action }) => action) }),
     authority: async () => EMPTY_AUTHORITY,
     self: { ...EMPTY_SELF_SCOPE, ...self },
     now: Date.now,
@@ -100,6 +106,8 @@ export function createChangeRunner(context, { home, target = 'db-1', self }: Run
   const judge = (...changes: Change[]) =>
     judgeDrafts(changes.map((change) => ({ kind: 'change', describe: 'a harmless step', change, target })));
 
+  const isUndo = (plan: PolicyEvaluation, index: number, step: Step) =>
+    step.change?.isRollback === true || step.call === plan.proposal.steps[index]?.inverse.call;
   const getRef = (plan: PolicyEvaluation, index: number, isUndo: boolean) => ({
     ticket,
     proposal: plan.proposal.id,
@@ -109,19 +117,19 @@ export function createChangeRunner(context, { home, target = 'db-1', self }: Run
   const act = (plan: PolicyEvaluation, index = 0, step: Step = plan.proposal.steps[index]) =>
     inActivity(() =>
       createActActivities(deps).act({
-        ...getRef(plan, index, step.change?.isRollback === true),
+        ...getRef(plan, index, isUndo(plan, index, step)),
         agent: 'agent',
         cause,
         plan: step,
         lease: { until: instant(Date.now() + 600_000) },
         basis: plan.basis,
-        approvedBy: 'ana',
-        undoes: step.change?.isRollback && instant(Date.now()),
+        approvedBy: plan.ruling.kind === 'pre-approved' ? null : 'ana',
+        undoes: isUndo(plan, index, step) ? instant(Date.now()) : undefined,
       }),
     );
   const settle = (plan: PolicyEvaluation, index = 0, step: Step = plan.proposal.steps[index]) =>
     inActivity(() =>
-      createSettleActivities(deps).settle({ ...getRef(plan, index, step.change?.isRollback === true), plan: step }),
+      createSettleActivities(deps).settle({ ...getRef(plan, index, isUndo(plan, index, step)), plan: step }),
     );
 
   /** Rolls one step back. Returns `null` if there is nothing to roll back. */

@@ -77,6 +77,7 @@ function applyUpdate(
     because: update.because,
     ...(update.advice !== undefined && { advice: update.advice }),
     ...(update.returnsWithinMs !== undefined && { returnsWithinMs: update.returnsWithinMs }),
+    ...(update.playbook !== undefined && { playbook: update.playbook }),
   };
   return { hypotheses: old ? hypotheses.map((h) => (h.id === old.id ? next : h)) : [...hypotheses, next], refused };
 }

@@ -19,6 +19,8 @@ export interface Hypothesis {
   readonly advice?: string;
   /** For an intermittent cause, the time for which its symptom may disappear before returning. */
   readonly returnsWithinMs?: number;
+  /** The playbook whose probe found this cause, unless a model or the rules have since updated the hypothesis. */
+  readonly playbook?: string;
 }
 
 /** An update to a hypothesis, made by the model or the rules. A new cause creates a new hypothesis. */
@@ -32,4 +34,5 @@ export interface HypothesisUpdate {
   readonly because: string;
   readonly advice?: string;
   readonly returnsWithinMs?: number;
+  readonly playbook?: string;
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -12,10 +12,13 @@ import type { PastProposal, ReasonerInput } from '../../../src/domain/diagnosis/
 import { buildDiffCall, buildFactCall, type Difference } from '../../../src/domain/drift/comparison.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
+import { contributePlaybooks } from '../../../src/playbooks/actions.js';
 import { draftPlaybook } from '../../../src/playbooks/draft.js';
 import { getPlaybookFolder, readProbedPlaybooks, saveDraft } from '../../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../../src/playbooks/try-first.js';
+import { extendService } from '../../../src/subject/definition.js';
 import type { SubjectNode } from '../../../src/subject/members.js';
+import { findAction } from '../../../src/subject/plan.js';
 import { createMockScreen } from '../../app/cli/mock-screen.js';
 import { definePlugin } from '../../support/diagnosis.js';
 import { firstAttempt } from '../../support/first-attempt.js';
@@ -53,11 +56,14 @@ const FACT_PROBE: Probe = {
 
 let home: string;
 let modelCalls: number;
+let service: typeof subject;
 const warnings: string[] = [];
+const warn = (why: string) => warnings.push(why);
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'medic-learning-'));
   writeFileSync(join(home, 'medic.yaml'), 'version: 1\n');
   modelCalls = 0;
+  service = subject;
 });
 afterEach(() => rmSync(home, { recursive: true, force: true }));
 
@@ -124,9 +130,9 @@ function runTurn(target: string, results: readonly Evidence[], part: Partial<Rea
       return { ...buildReasonerResult({ kind: 'escalate', why: 'asked the model' }, false), hypotheses: [] };
     },
   };
-  const load = () => readProbedPlaybooks(getPlaybookFolder(home), (why) => warnings.push(why));
+  const load = () => readProbedPlaybooks(getPlaybookFolder(home), warn);
   const all = [found(1, null, nodes), ...results];
-  return tryPlaybooksFirst(model, { subject, load }).reason(
+  return tryPlaybooksFirst(model, { subject: service, load, warn }).reason(
     buildReasonerInput({ violations: [violation('process-running', target)], evidence: all, ...part }),
     { body: async (id) => all.find((one) => one.id === id)?.head ?? '', attempt: firstAttempt() },
   );
@@ -193,6 +199,55 @@ describe('an accepted playbook', () => {
       nextStep: { kind: 'escalate' },
       hypotheses: [{ cause, confidence: 0.3 }],
     });
+  });
+
+  it('is recognised as tried by its name, even after its claim was edited', async () => {
+    await learnAndAccept();
+    const results = [found(2, grep(2), 'limit 1')];
+    const { hypotheses } = await runTurn('db-2', results);
+    const reworded = hypotheses.map((one) => ({ ...one, claim: 'other words', because: 'other words' }));
+    const { hypotheses: listed } = updateHypotheses([], reworded, { turn: 1, known: new Set([evidenceId(2)]) });
+    expect(await runTurn('db-2', results, { hypotheses: listed })).toMatchObject({
+      nextStep: { kind: 'escalate' },
+      hypotheses: [{ confidence: 0.3 }],
+    });
+  });
+
+  it('loses confidence once in a ticket from a release, whose hypothesis does not name the playbook', async () => {
+    await learnAndAccept();
+    const results = [found(2, grep(2), 'limit 1')];
+    const [{ playbook, ...released }] = (await runTurn('db-2', results)).hypotheses;
+    const context = { turn: 1, known: new Set([evidenceId(2)]) };
+    const { hypotheses: listed } = updateHypotheses([], [released], context);
+    const proposals = [
+      { number: 1, title: '', cause: released.cause, playbook, ruling: null, end: 'undone', note: '' } as const,
+    ];
+    const { hypotheses } = await runTurn('db-2', results, { hypotheses: listed, proposals });
+    expect(hypotheses).toMatchObject([{ confidence: 0.3 }]);
+    const raisedByModel = updateHypotheses(listed, [...hypotheses, released], context).hypotheses;
+    expect((await runTurn('db-2', results, { hypotheses: raisedByModel, proposals })).hypotheses).toEqual([]);
+  });
+
+  it('can mix commands with changes, but runs only the commands that Medic loaded when it started', async () => {
+    await learnAndAccept();
+    const read = async () => (await readProbedPlaybooks(getPlaybookFolder(home), warn))[0];
+    const { file, name } = await read();
+    appendFileSync(file, '  - check: nc -z localhost {{port}}\n');
+    const results = [found(2, grep(2), 'limit 1')];
+    expect((await runTurn('db-2', results)).nextStep.kind).toBe('escalate');
+    expect(warnings.at(-1)).toContain(name);
+
+    service = extendService(subject, contributePlaybooks([{ playbook: await read() }], subject));
+    expect((await runTurn('db-2', results)).nextStep).toMatchObject({
+      proposal: { steps: [{ change: edit(2) }, { kind: 'change' }, { action: `${name}/3`, target: 'db-2' }] },
+    });
+    const check = findAction(service, `${name}/3`);
+    expect(check.call('db-2', NODES)).toEqual({ kind: 'shell', host: 'kv2', command: 'nc -z localhost 7002' });
+    expect(check.requiresApproval(NODES, 'db-2', 0)).not.toBeNull();
+    expect(service.playbooks).toEqual([]);
+
+    appendFileSync(file, '# edited\n');
+    expect((await runTurn('db-2', results)).nextStep.kind).toBe('escalate');
   });
 
   it('that probes a fact applies to the same change of the file, and to no other', async () => {
