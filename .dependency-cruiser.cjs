@@ -24,11 +24,11 @@ const ONE_SERVICE = '^subjects/(?!shared/)[^/]+/|^chaos/[^/]+/|^lab/';
 const PURE_SUBJECT = [
   '^src/subject/(action|address|candidate|contribution|definition|detected-mode|diagnosis|failure-mode|health-check|lift)\\.ts$',
   '^src/subject/(members|observer|operations|queries|released|settings|sources)\\.ts$',
-  '^src/util/statistics\\.ts$',
+  '^src/util/(group-by|statistics)\\.ts$',
   '^src/checks/(outcome|health-checks)\\.ts$',
   '^subjects/shared/(verdicts/|(processes|host-diagnostics)/(?!observe))',
   '^subjects/[^/]+/(state|checks|causes|changes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
-  '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',
+  '^subjects/[^/]+/(commands|classifiers|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',
   '^subjects/[^/]+/(state|checks|causes|actions|rules|modes|diagnosis)/',
   '^subjects/[^/]+/(symptoms|diagnosis|detection|responses|describe-response|condense-response)\\.ts$',
 ];

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { readLiveConfig } from '../../lab/limiter/live-config.js';
 import { deploy, resolveCommit } from '../../lab/limiter/source.js';
-import { WATCH_TIMINGS } from '../../subjects/rate-limiter/profiles.js';
+import { DEFAULT_WATCH } from '../../src/domain/profile.js';
 import { limiterFault } from './limiter-fault.js';
 
 /** Tag of the faulty revision in the lab's Git repository. */
@@ -23,7 +23,7 @@ export const badDeploy = limiterFault<DeployDetail>({
   }),
   async apply(lab) {
     // Give a newly started Medic instance time to record a known-good revision.
-    await pause(WATCH_TIMINGS[lab.topology().profile].proofWindowMs);
+    await pause(DEFAULT_WATCH[lab.topology().profile].proofWindowMs);
     deploy(lab.dir, BAD_REVISION);
   },
   async observe({ dir }, { detail: { good } }) {

@@ -77,7 +77,7 @@ export function describeQuorumMargin(quorum: QuorumState, victims: readonly Targ
   return `tightest group ${margin.group}: ${margin.live} of ${margin.voters} live${unknown}, ${margin.need} needed`;
 }
 
-const createEqualityFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });
+export const createEqualityFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });
 
 const createMarginFact = ({ spare: value }: Margin): ApprovalFact => ({
   fact: 'tightest quorum margin',

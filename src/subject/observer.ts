@@ -44,3 +44,5 @@ export interface HttpResult {
   /** The member that responded. */
   readonly node: string | null;
 }
+
+export const noResponse = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });

@@ -3,7 +3,6 @@ import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { HealthCheck } from '../../src/subject/health-check.js';
 import type { Finding } from '../shared/verdicts/check.js';
 import { broken, buildCheck, checkEach, LATE, PASSED, UNKNOWN } from '../shared/verdicts/check.js';
-import { MAX_P95_MS } from './profiles.js';
 import type { ClientReport, LimiterNode, LimiterState } from './state.js';
 
 export const nodeRespondsCheck: HealthCheck<LimiterState> = {
@@ -21,6 +20,12 @@ function checkNodeResponds({ name, status }: LimiterNode): Finding {
   if (!status.known) return UNKNOWN;
   return 'silent' in status.value ? broken('high', `${name} is not responding (${status.value.silent})`) : PASSED;
 }
+
+/**
+ * Limit for the p95 latency of rate limit decisions. Above this, clients would be better off skipping the rate limiter
+ * than waiting for it.
+ */
+const MAX_P95_MS = 200;
 
 /** Builds a health check for a symptom that clients report, whichever component causes it. */
 const defineClientCheck = (

@@ -7,7 +7,6 @@ import {
   restrictedQuery,
   UNKNOWN_MUTATION,
 } from '../../src/policy/classifier.js';
-import { buildSettingTarget } from './state/changes.js';
 import { SETTINGS } from './state.js';
 
 /** Builds a call for Medic's own Redis client. The command's words form the path, as in `/CONFIG/GET/maxmemory`. */
@@ -153,7 +152,7 @@ function classifyConfigSet([name = '', ...rest]: readonly string[], node: Target
   // make Medic rule out other causes of the incident before running the command.
   return {
     kind: 'mutate',
-    influence: { touches: [buildSettingTarget({ name: node }, setting)], takesAway: [] },
+    influence: { touches: [`${node} ${setting}`], takesAway: [] },
     reversible: true,
     restorative: false,
   };

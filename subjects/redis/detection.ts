@@ -1,7 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
+import { getTargetNode } from '../../src/subject/action.js';
 import type { DetectedMode, Problem } from '../../src/subject/detected-mode.js';
 import { defineDetectedMode } from '../../src/subject/detected-mode.js';
-import { getTargetServer } from './state/changes.js';
 import { getDurationMs, predatesMedic } from './state/durations.js';
 import { getSampleMs } from './state/lookup.js';
 import type { RedisState } from './state.js';
@@ -40,13 +40,7 @@ export function defineRedisMode({ reads, find, ...definition }: Definition) {
     ...mode,
     checkName: definition.check.name,
     find,
-    isGone: (state: RedisState, target: Target) => mode.isGone(state, getTargetServer(target)),
+    isGone: (state: RedisState, target: Target) => mode.isGone(state, getTargetNode(target)),
     listConditions: (state: RedisState) => find(state).map(getKey),
   };
 }
-
-const MAX_NAMES = 4;
-
-/** Joins the first few items, and says how many are left out. */
-export const formatList = (items: readonly string[], separator = ', '): string =>
-  items.slice(0, MAX_NAMES).join(separator) + (items.length > MAX_NAMES ? ` and ${items.length - MAX_NAMES} more` : '');

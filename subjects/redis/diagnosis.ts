@@ -1,5 +1,6 @@
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../src/domain/ids.js';
+import { getTargetNode } from '../../src/subject/action.js';
 import type { Assessment, Facts } from '../../src/subject/candidate.js';
 import type { FailureMode, Inquiry, ModeCandidate } from '../../src/subject/failure-mode.js';
 import type { HealthCheck } from '../../src/subject/health-check.js';
@@ -8,7 +9,6 @@ import { open, refuted, supported } from '../shared/verdicts/assessment.js';
 import { allOf } from '../shared/verdicts/verdict.js';
 import { buildRedisCall } from './commands.js';
 import { wasBufferLimitRaised } from './state/buffer-limit.js';
-import { getTargetServer } from './state/changes.js';
 import { CLUSTER, findNode, findServer } from './state/lookup.js';
 import type { Reachability, RedisState, Server, SettingName } from './state.js';
 
@@ -20,7 +20,7 @@ export type RedisCheck = HealthCheck<RedisState>;
 export const whenPassing =
   (...checks: readonly RedisCheck[]): RedisMode['isGone'] =>
   (state, target) => {
-    const name = getTargetServer(target);
+    const name = getTargetNode(target);
     const exists = name === CLUSTER || findNode(state, name) !== null;
     return allOf(...checks.map((check) => verifyCheck(check, state, name, exists)));
   };

@@ -22,10 +22,7 @@ import type { RedisState } from './state.js';
  *
  * @param given - The settings from the command line, which are known to work.
  */
-function draftRedisConfig(
-  state: RedisState,
-  given: { readonly endpoints: readonly string[] } & Record<string, unknown>,
-): SubjectDraft {
+function draftRedisConfig(state: RedisState, given: FlagSettings): SubjectDraft {
   const { servers, sentinels } = state;
   const { endpoints, password, ...rest } = given;
   // Add the Sentinels to the endpoints. Medic must query them to know that it should wait for an automatic failover.

@@ -1,6 +1,7 @@
 import type { Instant, Target } from '../../src/domain/ids.js';
 import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { ProfileName } from '../../src/domain/profile.js';
+import { renameKey } from '../../src/domain/text/json.js';
 import type { Service } from '../shared/processes/manager.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
@@ -314,3 +315,14 @@ export interface ClusterNode {
   readonly isFailing: boolean;
   readonly slots: number;
 }
+
+const renameInServers = (state: RedisState, from: string, to: string): RedisState => ({
+  ...state,
+  servers: state.servers.map((server) => renameKey(server, from, to)),
+});
+
+/** Stored states keep each server's `recent` counters under the key `lately`. */
+export const STORAGE = {
+  write: (state: RedisState): unknown => renameInServers(state, 'recent', 'lately'),
+  read: (stored: unknown): RedisState => renameInServers(stored as RedisState, 'lately', 'recent'),
+};

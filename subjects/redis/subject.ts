@@ -7,8 +7,7 @@ import { LABCTL } from '../shared/processes/labctl.js';
 import type { ProcessManager } from '../shared/processes/manager.js';
 import { REDIS_CHANGES } from './changes.js';
 import { acceptsWritesCheck, replicationCheck, respondsCheck } from './checks.js';
-import { TOOL_CLASSIFIERS } from './command-classifiers.js';
-import { REDIS_HTTP_CLASSIFIERS } from './http-classifiers.js';
+import { REDIS_HTTP_CLASSIFIERS, TOOL_CLASSIFIERS } from './classifiers.js';
 import { clientBuffers } from './modes/client-buffers.js';
 import { acceptsClientsCheck, clientsFull } from './modes/clients-full.js';
 import { clusterSplit } from './modes/cluster-split.js';
@@ -32,15 +31,12 @@ import { splitBrain } from './modes/split-brain.js';
 import { getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { describeResponse, maskResponse } from './responses.js';
-import { getIdentityFacts } from './state/identity.js';
 import { CLUSTER, getProcessStatus } from './state/lookup.js';
-import { describeRedisNodes } from './state/node-descriptions.js';
-import { listRedisNodes } from './state/nodes.js';
+import { describeRedisNodes, getIdentityFacts, listRedisNodes } from './state/members.js';
 import { buildQuorumState } from './state/quorum-state.js';
-import { listMissingRedisSources } from './state/sources.js';
-import { STORAGE } from './state/storage.js';
-import { summarizeRedisState } from './state/summary.js';
+import { listMissingRedisSources, summarizeRedisState } from './state/summary.js';
 import type { RedisState } from './state.js';
+import { STORAGE } from './state.js';
 
 export const AVAILABILITY: Knowledge<RedisState> = {
   name: 'availability',

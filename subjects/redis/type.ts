@@ -1,6 +1,6 @@
+import { DEFAULT_WATCH } from '../../src/domain/profile.js';
 import type { SubjectType } from '../../src/subject/type.js';
 import { openSubject } from '../shared/open-subject.js';
-import { PROFILES } from './profiles.js';
 import type { RedisSettings } from './settings.js';
 import type { RedisState } from './state.js';
 
@@ -8,7 +8,7 @@ import type { RedisState } from './state.js';
 export const REDIS_TYPE: SubjectType<RedisSettings> = {
   name: 'redis',
   title: 'Redis',
-  watch: { real: PROFILES.real.watch, fast: PROFILES.fast.watch },
+  watch: DEFAULT_WATCH,
   settings: async () => (await import('./settings.js')).REDIS_SETTINGS,
   discoveryOptions: [
     {
@@ -29,5 +29,5 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
   checkSupport: async () => (await import('./check-support.js')).REDIS_CHECK_SUPPORT,
   open: async (settings, deps) => openSubject(settings, deps, (await import('./open/service.js')).openRedis),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
-  openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as RedisState),
+  openRecorded: async (state) => (await import('./open/offline.js')).openRecorded(state as RedisState),
 };

@@ -1,6 +1,8 @@
 import type { PodSettings } from '../../src/config/kubernetes.js';
+import type { ServiceDefinition } from '../../src/subject/definition.js';
+import { noResponse } from '../../src/subject/observer.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
-import type { OpenDeps, OpenSubject } from '../../src/subject/type.js';
+import type { OpenDeps, OpenSubject, SubjectRules } from '../../src/subject/type.js';
 import type { PodDirectory } from './pods/observe/directory.js';
 
 /**
@@ -16,3 +18,19 @@ export async function openSubject<Settings extends SubjectSettings & PodSettings
   const { openInPods } = await import('./pods/open.js');
   return openInPods(settings.kubernetes, deps, (pods) => open(settings, deps, pods));
 }
+
+/** Opens a recorded cluster state as if it were a live service, for `medic whatif`. Every query fails. */
+export const openRecording = <P>(
+  subject: ServiceDefinition<P>,
+  state: P,
+  endpoints: SubjectRules['endpoints'],
+): OpenSubject<P> => ({
+  subject,
+  observer: {
+    observe: async () => state,
+    http: async () => noResponse('live queries are disabled in a what-if run'),
+    close: async () => {},
+  },
+  hosts: new Map(),
+  endpoints: () => endpoints,
+});

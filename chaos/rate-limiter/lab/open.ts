@@ -1,10 +1,10 @@
 import { delimiter, join } from 'node:path';
 import { connectLimiter } from '../../../lab/limiter/client.js';
 import { filterByRole } from '../../../lab/limiter/topology.js';
+import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { createLimiterObserver } from '../../../subjects/rate-limiter/observe/observer.js';
-import { WATCH_TIMINGS } from '../../../subjects/rate-limiter/profiles.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { createRedisObserver } from '../../../subjects/redis/observe/observer.js';
@@ -27,7 +27,7 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
   }));
   const servers = [...filterByRole(nodes, 'redis'), ...filterByRole(nodes, 'sentinel')];
   const getNodeName = (address: string) => servers.find((node) => node.address === address)?.name ?? address;
-  const list = () => lab.ps({ timeoutMs: WATCH_TIMINGS[profile].sampleMs });
+  const list = () => lab.ps({ timeoutMs: DEFAULT_WATCH[profile].sampleMs });
   const queryHosts = () => observeLabHost({ nodes: list, source: `${host} labd`, clock: now });
   const addresses = servers.map(({ address }) => address);
   const path = [join(dir, 'bin'), '/usr/bin', '/bin'].join(delimiter);

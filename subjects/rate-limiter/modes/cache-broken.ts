@@ -1,6 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { negateVerdict } from '../../../src/domain/monitor/reading.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { RepairPlan } from '../../../src/subject/candidate.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { verifyCheck } from '../../../src/subject/health-check.js';
@@ -14,16 +13,15 @@ import { describeRedisLoad, listStatusQueries } from '../diagnosis.js';
 import { findNode, getNodeStatus, isCacheFull, listFullCaches } from '../state/lookup.js';
 import type { LimiterState } from '../state.js';
 
-const clearCache: Action<LimiterState> = {
+const clearCache = defineAction<LimiterState>({
   name: 'clear-cache',
   describe: (target) => `clear the cache on ${target}`,
   cures: ['cache-broken'],
   precondition: hasFullCache,
   call: (node) => ({ kind: 'http', api: 'limiter', node, method: 'POST', path: '/cache/clear' }),
-  inverse: () => ({ kind: 'none', why: 'the cached data is also in Redis' }),
-  isDone: (state, target) => negateVerdict(hasFullCache(state, target)),
+  needsNoRollback: 'the cached data is also in Redis',
   timeoutMs: 10_000,
-};
+});
 
 export const cacheBroken: LimiterMode = {
   id: 'cache-broken',

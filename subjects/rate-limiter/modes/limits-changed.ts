@@ -1,7 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
-import type { Action } from '../../../src/subject/action.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { Assessment } from '../../../src/subject/candidate.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { cite } from '../../redis/diagnosis.js';
@@ -16,7 +16,7 @@ const runOnLab = (command: string): ShellCall => ({ kind: 'shell', host: 'lab', 
 
 const LIMITS_QUERY = runOnLab('limiterctl limits');
 
-const restoreLimits: Action<LimiterState> = {
+const restoreLimits = defineAction<LimiterState>({
   name: 'restore-limits',
   describe: () => 'restore the deployed limits',
   cures: ['limits-changed'],
@@ -26,9 +26,7 @@ const restoreLimits: Action<LimiterState> = {
     const commands = (getChangedLimits(state) ?? []).map(({ key, now }) => `limiterctl limits set '${key}' ${now}`);
     return { kind: 'restore', describe: 'reapply the changed limits', call: runOnLab(commands.join(' && ') || 'true') };
   },
-  isDone: areLimitsDeployed,
-  timeoutMs: 15_000,
-};
+});
 
 export const limitsChanged: LimiterMode = {
   id: 'limits-changed',

@@ -1,16 +1,19 @@
 import * as z from 'zod';
-import type { Instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { instant } from '../../../src/domain/ids.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import { gap, known } from '../../../src/domain/monitor/reading.js';
+import { failure, type Result, success } from '../../../src/domain/result.js';
+import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
+import type { HttpResult } from '../../../src/subject/observer.js';
+import { noResponse } from '../../../src/subject/observer.js';
 import type { ClientReport, NodeStatus, NoResponse } from '../state.js';
-
-const CountSchema = z.number();
 
 const StatusSchema = z.object({
   revision: z.string(),
   clock: z.number(),
-  lately: z.object({ allowed: CountSchema, refused: CountSchema, failed: CountSchema, redisCalls: CountSchema }),
-  cache: z.object({ entries: CountSchema, capacity: CountSchema }),
+  lately: z.object({ allowed: z.number(), refused: z.number(), failed: z.number(), redisCalls: z.number() }),
+  cache: z.object({ entries: z.number(), capacity: z.number() }),
   changedLimits: z.array(z.object({ key: z.string(), was: z.string(), now: z.string() })),
 });
 
@@ -18,10 +21,10 @@ const ReportSchema = z.object({
   tenants: z.array(
     z.object({
       key: z.string(),
-      calls: CountSchema,
-      failed: CountSchema,
-      over: CountSchema,
-      wronglyRefused: CountSchema,
+      calls: z.number(),
+      failed: z.number(),
+      over: z.number(),
+      wronglyRefused: z.number(),
     }),
   ),
   p95Ms: z.number().nullable(),
@@ -38,15 +41,15 @@ export interface NodeRequestOptions {
 }
 
 /** Returns a node's self-reported status, or the reason it is not responding. */
-export async function observeNode(requestOptions: NodeRequestOptions): Promise<Reading<NodeStatus | NoResponse>> {
-  const sentAt = requestOptions.clock();
-  const seen = { at: new Date(sentAt).toISOString() as Instant, source: requestOptions.name };
-  const answer = await fetchJson(requestOptions, '/status');
-  if (typeof answer === 'string') return known({ silent: answer }, seen);
-  const status = StatusSchema.safeParse(answer.json);
+export async function observeNode(options: NodeRequestOptions): Promise<Reading<NodeStatus | NoResponse>> {
+  const sentAt = options.clock();
+  const seen = { at: instant(sentAt), source: options.name };
+  const answer = await fetchJson(options, '/status');
+  if (!answer.ok) return known({ silent: answer.why }, seen);
+  const status = StatusSchema.safeParse(answer.value);
   if (!status.success) return gap("the node's /status response could not be parsed", seen);
   const { clock, ...rest } = status.data;
-  return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, requestOptions.clock()) }, seen);
+  return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, options.clock()) }, seen);
 }
 
 /**
@@ -56,28 +59,32 @@ export async function observeNode(requestOptions: NodeRequestOptions): Promise<R
 const clockOffsetMs = (nodeTime: number, sentAt: number, receivedAt: number): number =>
   Math.round(nodeTime - Math.min(Math.max(nodeTime, sentAt), receivedAt));
 
-export async function observeClients(requestOptions: NodeRequestOptions): Promise<Reading<ClientReport>> {
-  const seen = { at: new Date(requestOptions.clock()).toISOString() as Instant, source: requestOptions.name };
-  const answer = await fetchJson(requestOptions, '/');
-  if (typeof answer === 'string') return gap(`the clients are not responding (${answer})`, seen);
-  const report = ReportSchema.safeParse(answer.json);
+export async function observeClients(options: NodeRequestOptions): Promise<Reading<ClientReport>> {
+  const seen = { at: instant(options.clock()), source: options.name };
+  const answer = await fetchJson(options, '/');
+  if (!answer.ok) return gap(`the clients are not responding (${answer.why})`, seen);
+  const report = ReportSchema.safeParse(answer.value);
   return report.success ? known(report.data, seen) : gap('the client report could not be parsed', seen);
 }
 
-/** Fetches JSON from a node. Returns a string with the reason if there was no response. */
-async function fetchJson(
-  { address, requestMs, signal }: NodeRequestOptions,
-  path: string,
-): Promise<{ readonly json: unknown } | string> {
+async function fetchJson(options: NodeRequestOptions, path: string): Promise<Result<unknown>> {
+  const result = await send(options, 'GET', path);
+  if (result.failure !== undefined) return failure(result.failure);
+  const json = parseJsonOrUndefined(result.body);
+  return json === undefined ? failure(`HTTP ${result.status}, and the response is not JSON`) : success(json);
+}
+
+export async function send(options: NodeRequestOptions, method: string, path: string): Promise<HttpResult> {
+  const { name: node, address, requestMs, signal } = options;
   try {
     return await withTimeout(requestMs, async (timeout) => {
-      const response = await fetch(`http://${address}${path}`, {
-        signal: signal ? AbortSignal.any([timeout, signal]) : timeout,
-      });
-      return { json: await response.json() };
+      const either = signal ? AbortSignal.any([timeout, signal]) : timeout;
+      const response = await fetch(`http://${address}${path}`, { method, signal: either });
+      return { status: response.status, body: await response.text(), node };
     });
   } catch (error) {
     const { code } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
-    return code === 'ECONNREFUSED' ? 'connection refused' : (code ?? (error as Error).message);
+    if (code === 'ECONNREFUSED') return { ...noResponse('connection refused'), node, sent: false };
+    return { ...noResponse(code ?? (error as Error).message), node };
   }
 }

@@ -1,5 +1,6 @@
 import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
+import { createEqualityFact } from '../../../src/policy/approval-facts.js';
 import type { Member, QuorumState } from '../../../src/policy/quorum-state.js';
 import { REDIS } from '../../redis/subject.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
@@ -38,10 +39,8 @@ export function getIdentityFacts(state: LimiterState, target: Target): readonly 
   if (node) {
     const { witness } = node;
     const process = witness.known ? `${witness.value.state}, started ${witness.value.startedAt}` : 'unknown';
-    return [buildEqualityFact('target', `${target} (node)`), buildEqualityFact('process', process)];
+    return [createEqualityFact('target', `${target} (node)`), createEqualityFact('process', process)];
   }
   if (target !== 'cluster') return REDIS.identity(state.redis, target);
-  return [buildEqualityFact('changed limits', describeLimitChanges(getChangedLimits(state) ?? []) || 'none')];
+  return [createEqualityFact('changed limits', describeLimitChanges(getChangedLimits(state) ?? []) || 'none')];
 }
-
-const buildEqualityFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });

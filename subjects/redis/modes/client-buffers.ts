@@ -1,12 +1,26 @@
+import type { Target } from '../../../src/domain/ids.js';
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
+import { defineAction, getTargetNode } from '../../../src/subject/action.js';
 import type { RepairPlan } from '../../../src/subject/candidate.js';
-import { buildClientTarget, disconnectClient } from '../actions/disconnect-client.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
 import type { RedisProblem } from '../detection.js';
-import { defineRedisMode, formatList } from '../detection.js';
-import { hasDominantClient, hasLargeClientBuffers, MIN_CLIENT_SHARE } from '../state/client-memory.js';
-import { formatBytes } from '../state/format.js';
-import type { ClientBuffer, Server } from '../state.js';
+import { defineRedisMode } from '../detection.js';
+import { hasDominantClient, hasLargeClientBuffers, MIN_CLIENT_SHARE } from '../state/clients.js';
+import { formatBytes, formatList } from '../state/format.js';
+import { findServer } from '../state/lookup.js';
+import type { ClientBuffer, RedisState, Server } from '../state.js';
+
+/** The target looks like `redis-1 client 7`. A server process never reuses a client ID. */
+export const disconnectClient = defineAction<RedisState>({
+  name: 'disconnect-client',
+  describe: (target) => `disconnect client ${getClientId(target)} from ${getTargetNode(target)}`,
+  cures: ['client-buffers'],
+  precondition: hasLargeBuffer,
+  call: (target) => buildRedisCall(getTargetNode(target), 'CLIENT', 'KILL', 'ID', getClientId(target)),
+  needsNoRollback: 'only the client can open its connection again',
+});
 
 /**
  * Detects when client buffers are using up memory that is meant for data, usually because a client has stopped reading
@@ -69,6 +83,18 @@ const buildDisconnectRepair = (server: Server, clients: readonly ClientBuffer[])
   steps: clients.map(({ id }) => ({
     kind: 'action',
     action: 'disconnect-client',
-    target: buildClientTarget(server, id),
+    target: `${server.name} client ${id}`,
   })),
 });
+
+const getClientId = (target: Target): string => /^\S+ client (\d+)$/.exec(target)?.[1] ?? '';
+
+function hasLargeBuffer(state: RedisState, target: Target): CheckVerdict {
+  const { info, largestClients } = findServer(state, getTargetNode(target)) ?? {};
+  if (!info?.known || largestClients?.known === false)
+    return unknown(`the clients of ${getTargetNode(target)} cannot be listed`);
+  const client = largestClients?.value.find(({ id }) => id === getClientId(target));
+  return client
+    ? yes(`the client at ${client.address} has one of the largest buffers`)
+    : no(`${target} is not a client with a large buffer`);
+}

@@ -1,4 +1,5 @@
 import { parseAddress } from '../../../src/subject/address.js';
+import { groupBy } from '../../../src/util/group-by.js';
 import { supported } from '../../shared/verdicts/assessment.js';
 import { broken, checkEach, PASSED, unknownWithout } from '../../shared/verdicts/check.js';
 import { isAtClientLimit } from '../checks.js';
@@ -63,10 +64,9 @@ function detect(server: Server) {
 
 /** Names the host with the most connections in a `CLIENT LIST` reply. */
 function describeBusiestHost(reply: string): string {
-  const counts = new Map<string, number>();
   const clients = parseClientList(reply);
-  for (const host of clients.map(({ address }) => parseAddress(address).host))
-    counts.set(host, (counts.get(host) ?? 0) + 1);
-  const [busiest] = [...counts].sort((a, b) => b[1] - a[1]);
-  return busiest ? `; ${busiest[1]} of the ${clients.length} listed connections come from ${busiest[0]}` : '';
+  const [busiest] = [...groupBy(clients, ({ address }) => parseAddress(address).host)].sort(
+    (a, b) => b[1].length - a[1].length,
+  );
+  return busiest ? `; ${busiest[1].length} of the ${clients.length} listed connections come from ${busiest[0]}` : '';
 }

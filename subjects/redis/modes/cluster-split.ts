@@ -1,7 +1,9 @@
+import { groupBy } from '../../../src/util/group-by.js';
 import { buildRedisCall } from '../commands.js';
-import { defineRedisMode, formatList } from '../detection.js';
-import { findCommonView, getViewSignature } from '../state/cluster-views.js';
+import { defineRedisMode } from '../detection.js';
+import { formatList } from '../state/format.js';
 import { CLUSTER } from '../state/lookup.js';
+import type { ClusterView } from '../state.js';
 
 /**
  * Number of polls for which cluster nodes may disagree before this is reported (45 s in production). Gossip spreads a
@@ -42,3 +44,22 @@ export const clusterSplit = defineRedisMode({
     ];
   },
 });
+
+/**
+ * Returns a string for comparing views of the cluster. Two nodes get the same string if they agree on the slot owners
+ * and on whether the cluster is up.
+ */
+const getViewSignature = ({ isOk, slotMap }: ClusterView): string => `${isOk} ${slotMap}`;
+
+/**
+ * Returns the view of the Redis Cluster that most nodes share. In a tie, it prefers a view in which the cluster is up,
+ * and then the view with more members.
+ */
+export function findCommonView(nodes: readonly { readonly clusterView?: ClusterView }[]): ClusterView | undefined {
+  const views = nodes.flatMap(({ clusterView }) => clusterView ?? []);
+  const votes = groupBy(views, getViewSignature);
+  const countVotes = (view: ClusterView) => votes.get(getViewSignature(view))?.length ?? 0;
+  return views.sort(
+    (a, b) => countVotes(b) - countVotes(a) || Number(b.isOk) - Number(a.isOk) || b.knownNodes - a.knownNodes,
+  )[0];
+}

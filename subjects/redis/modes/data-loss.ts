@@ -1,7 +1,8 @@
 import { buildRedisCall } from '../commands.js';
 import type { RedisProblem } from '../detection.js';
-import { defineRedisMode, formatList } from '../detection.js';
+import { defineRedisMode } from '../detection.js';
 import { listEvents } from '../state/durations.js';
+import { formatList } from '../state/format.js';
 import { findServer, getLastInfo } from '../state/lookup.js';
 import { getDataAfterRestart } from '../state/persistence.js';
 import { listFollowers } from '../state/replication.js';

@@ -1,9 +1,12 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { Assessment, RepairPlan } from '../../../src/subject/candidate.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import type { Finding } from '../../shared/verdicts/check.js';
 import { broken, checkEach, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
-import { failOver } from '../actions/fail-over.js';
+import { allOf, no, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
 import type { RedisCheck, RedisMode } from '../diagnosis.js';
 import { cite, whenPassing } from '../diagnosis.js';
@@ -11,14 +14,15 @@ import { findBestReplica, getFailoverStatus, isPromotable } from '../state/failo
 import {
   findServer,
   getLastInfo,
+  isResponding,
   isUnresponsive,
+  listPrimaries,
   listReplicaSets,
   listSentinelViews,
   listServersInSet,
 } from '../state/lookup.js';
 import { explainUnsafeStart } from '../state/persistence.js';
 import { listFollowers } from '../state/replication.js';
-import { listAllSentinelViews } from '../state/sentinel-votes.js';
 import type { RedisState, Server } from '../state.js';
 
 /**
@@ -37,6 +41,26 @@ export const hasPrimaryCheck: RedisCheck = {
     ),
 };
 
+/**
+ * Forces a failover when the primary is down and the Sentinels have not failed over in time. The target is the lost
+ * primary.
+ */
+const failOver = defineAction<RedisState>({
+  name: 'fail-over',
+  describe: (target) => `fail over from ${target} to a replica`,
+  cures: ['primary-lost'],
+  precondition: (state, target) =>
+    allOf(isOverdue(state, target), hasReplica(state, target), hasSentinel(state, target)),
+  call: (target, state) =>
+    buildFailoverCall(state, target) ?? buildRedisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
+  needsNoRollback: 'there is no working primary to switch back to',
+  isDone: (state, target) =>
+    listPrimaries(state, getReplicaSet(state, target)).length > 0
+      ? yes('another server accepts writes')
+      : no('no server accepts writes'),
+  capacity: 'always',
+});
+
 export const primaryLost: RedisMode = {
   id: 'primary-lost',
   title: 'the primary is down and no replica took over',
@@ -46,7 +70,7 @@ export const primaryLost: RedisMode = {
   diagnose({ state, target }) {
     const set = findServer(state, target)?.set;
     if (set === undefined) return [];
-    const view = listAllSentinelViews(state).find((one) => one.set === set);
+    const [view] = listSentinelViews(state, set);
     const query = view ? buildRedisCall(view.sentinel.name, 'SENTINEL', 'MASTERS') : buildRedisCall(target, 'PING');
     const replica = findBestReplica(state, set);
     return {
@@ -128,4 +152,28 @@ function checkPrimary(state: RedisState, set: Target): Finding {
     'critical',
     `none of the ${listServersInSet(state, set).length} servers of the replica set ${set} is accepting writes: ${failover.why}`,
   );
+}
+
+const getReplicaSet = (state: RedisState, target: Target): Target => findServer(state, target)?.set ?? target;
+
+function isOverdue(state: RedisState, target: Target): CheckVerdict {
+  const failover = getFailoverStatus(state, getReplicaSet(state, target));
+  if (failover.kind === 'none') return no('a primary is already accepting writes');
+  return failover.kind === 'overdue' ? yes(`no replica took over: ${failover.why}`) : no(failover.why);
+}
+
+function hasReplica(state: RedisState, target: Target): CheckVerdict {
+  const replica = findBestReplica(state, getReplicaSet(state, target));
+  if (replica && !isPromotable(replica)) return no('Sentinel does not promote a replica with replica-priority 0');
+  return replica ? yes(`replica ${replica.name} has the data`) : no('no replica is able to take over as primary');
+}
+
+const hasSentinel = (state: RedisState, target: Target): CheckVerdict =>
+  buildFailoverCall(state, target)
+    ? yes('a Sentinel that monitors this primary is responding')
+    : no('no Sentinel that monitors this primary is responding');
+
+function buildFailoverCall(state: RedisState, target: Target): HttpCall | null {
+  const view = listSentinelViews(state, getReplicaSet(state, target)).find(({ sentinel }) => isResponding(sentinel));
+  return view ? buildRedisCall(view.sentinel.name, 'SENTINEL', 'FAILOVER', view.name) : null;
 }

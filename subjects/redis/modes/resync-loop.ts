@@ -1,20 +1,23 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { defineAction, getTargetNode } from '../../../src/subject/action.js';
 import type { RepairPlan } from '../../../src/subject/candidate.js';
 import type { Inquiry } from '../../../src/subject/failure-mode.js';
 import { broken, checkEach, PASSED, unknownWithout } from '../../shared/verdicts/check.js';
-import { raiseBufferLimit } from '../actions/raise-buffer-limit.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { replicationCheck } from '../checks.js';
+import { buildRedisCall } from '../commands.js';
 import type { RedisCheck, RedisMode } from '../diagnosis.js';
 import { askServer, whenPassing } from '../diagnosis.js';
 import type { ReplicaBufferLimit } from '../state/buffer-limit.js';
 import {
   describeBufferLimit,
+  formatBufferLimit,
   getBytesPerSync,
   getLowestLimitBytes,
   getRaisedBufferLimit,
   getReplicaBufferLimit,
+  wasBufferLimitRaised,
 } from '../state/buffer-limit.js';
-import { buildSettingTarget } from '../state/changes.js';
 import { formatBytes } from '../state/format.js';
 import { findServer, getLastInfo } from '../state/lookup.js';
 import { findLinkEnds, getLoopTarget, isInResyncLoop, isRepeatingSyncs, listFollowers } from '../state/replication.js';
@@ -46,6 +49,32 @@ export const fullSyncLoopCheck: RedisCheck = {
       },
     ),
 };
+
+/** Raises the output buffer limit for replicas. The target looks like `redis-1 client-output-buffer-limit`. */
+const raiseBufferLimit = defineAction<RedisState>({
+  name: 'raise-replica-buffer',
+  describe: (target) => `raise the output buffer limit for replicas on ${getTargetNode(target)}`,
+  cures: ['replica-buffer-limit'],
+  precondition(state, target) {
+    const server = findServer(state, getTargetNode(target));
+    if (!server?.info.known) return unknown(`${getTargetNode(target)} is not responding`);
+    if (!isInResyncLoop(state, server)) return no(`${server.name} is not repeating full syncs`);
+    return getRaisedBufferLimit(server)
+      ? yes(`${server.name} keeps repeating full syncs, and its host has memory for a larger buffer`)
+      : no(`the replica buffer limit on ${server.name} is unknown or disabled, or the host lacks memory to raise it`);
+  },
+  call: (target, state) => buildSetLimitCall(state, target, getRaisedBufferLimit),
+  inverse: (state, target) => ({
+    kind: 'restore',
+    describe: 'restore the previous limit',
+    call: buildSetLimitCall(state, target, getReplicaBufferLimit),
+  }),
+  isDone(state, target) {
+    const server = findServer(state, getTargetNode(target));
+    if (!server?.info.known) return unknown(`${getTargetNode(target)} is not responding`);
+    return wasBufferLimitRaised(server) ? yes('the limit was raised') : no('the limit was not raised');
+  },
+});
 
 export const replicaBufferLimit: RedisMode = {
   id: 'replica-buffer-limit',
@@ -118,11 +147,12 @@ const buildRaiseBufferRepair = (name: Target, limit: ReplicaBufferLimit): Repair
     'evidence that the replica is not stuck in a resync loop, or that writes do not overflow its output buffer',
   effect: 'the writes during a full sync fit in the buffer, so the sync can finish',
   risk: `${name} can use up to ${formatBytes(limit.hardBytes)} more memory for a slow replica; the configuration file is not modified`,
-  steps: [
-    {
-      kind: 'action',
-      action: 'raise-replica-buffer',
-      target: buildSettingTarget({ name }, 'client-output-buffer-limit'),
-    },
-  ],
+  steps: [{ kind: 'action', action: 'raise-replica-buffer', target: `${name} client-output-buffer-limit` }],
 });
+
+function buildSetLimitCall(state: RedisState, target: Target, getLimit: (server: Server) => ReplicaBufferLimit | null) {
+  const server = findServer(state, getTargetNode(target));
+  const limit = server && getLimit(server);
+  const value = limit ? formatBufferLimit(limit) : '';
+  return buildRedisCall(getTargetNode(target), 'CONFIG', 'SET', 'client-output-buffer-limit', value);
+}

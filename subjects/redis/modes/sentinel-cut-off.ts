@@ -1,10 +1,10 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { buildRedisCall } from '../commands.js';
 import type { RedisProblem } from '../detection.js';
-import { defineRedisMode, formatList } from '../detection.js';
-import { CLUSTER, findServer, isResponding } from '../state/lookup.js';
-import type { SentinelView } from '../state/sentinel-votes.js';
-import { listAllSentinelViews } from '../state/sentinel-votes.js';
+import { defineRedisMode } from '../detection.js';
+import { formatList } from '../state/format.js';
+import type { SentinelView } from '../state/lookup.js';
+import { CLUSTER, findServer, isResponding, listAllSentinelViews } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 
 /**

@@ -1,15 +1,15 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
+import { defineAction, getTargetItem, getTargetNode } from '../../../src/subject/action.js';
 import type { RepairPlan } from '../../../src/subject/candidate.js';
 import type { ModeCandidate } from '../../../src/subject/failure-mode.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { refuted, supported } from '../../shared/verdicts/assessment.js';
-import { unknown } from '../../shared/verdicts/verdict.js';
-import { isChanged, restoreSetting } from '../actions/restore-setting.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
 import type { RedisMode } from '../diagnosis.js';
 import { cite, listSuspectChanges } from '../diagnosis.js';
-import { buildSettingTarget, findSettingChange, getTargetServer, getTargetSetting } from '../state/changes.js';
-import { findServer } from '../state/lookup.js';
+import { findServer, findSettingChange } from '../state/lookup.js';
 import { findLinkEnds } from '../state/replication.js';
 import type { RedisState, SettingChange, SettingName } from '../state.js';
 
@@ -26,6 +26,23 @@ const SUSPECTS: Readonly<Record<string, readonly SettingName[]>> = {
   'clients-refused': ['maxclients'],
 };
 
+/** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
+export const restoreSetting = defineAction<RedisState>({
+  name: 'restore-setting',
+  describe: (target) => `restore the previous value of ${getTargetItem(target)} on ${getTargetNode(target)}`,
+  cures: ['setting-changed'],
+  precondition: isChanged,
+  call: (target, state) => buildConfigSetCall(target, findSettingChange(state, target)?.was ?? ''),
+  inverse(state, target) {
+    const now = findSettingChange(state, target)?.now ?? '';
+    return {
+      kind: 'restore',
+      describe: `change the setting back to \`${now}\``,
+      call: buildConfigSetCall(target, now),
+    };
+  },
+});
+
 export const settingChanged: RedisMode = {
   id: 'setting-changed',
   title: 'a setting was changed',
@@ -38,14 +55,14 @@ export const settingChanged: RedisMode = {
   },
   isGone(state, target) {
     // While a server is not responding, the cluster state has only its last known settings.
-    const info = findServer(state, getTargetServer(target))?.info;
+    const info = findServer(state, getTargetNode(target))?.info;
     if (info && !info.known) return unknown(`${target} cannot be read: ${info.reason}`);
     return negateVerdict(isChanged(state, target));
   },
 };
 
 function buildCandidate(name: Target, change: SettingChange): ModeCandidate<RedisState> {
-  const target = buildSettingTarget({ name }, change.name);
+  const target = `${name} ${change.name}`;
   const query = buildRedisCall(name, 'CONFIG', 'GET', change.name);
   return {
     cause: { class: 'setting-changed', target },
@@ -62,9 +79,22 @@ function buildCandidate(name: Target, change: SettingChange): ModeCandidate<Redi
 }
 
 const buildRestoreSettingRepair = (target: Target, { was, now }: SettingChange): RepairPlan => ({
-  title: `set ${getTargetSetting(target)} on ${getTargetServer(target)} back to \`${was}\``,
-  wouldHaveRefuted: `evidence that ${getTargetSetting(target)} has not changed`,
-  effect: `${getTargetServer(target)} uses \`${was}\` again, without a restart`,
+  title: `set ${getTargetItem(target)} on ${getTargetNode(target)} back to \`${was}\``,
+  wouldHaveRefuted: `evidence that ${getTargetItem(target)} has not changed`,
+  effect: `${getTargetNode(target)} uses \`${was}\` again, without a restart`,
   risk: `if the change to \`${now}\` was intentional, an operator must make it again; the configuration file is not modified`,
   steps: [{ kind: 'action', action: 'restore-setting', target }],
 });
+
+const buildConfigSetCall = (target: Target, value: string) =>
+  buildRedisCall(getTargetNode(target), 'CONFIG', 'SET', getTargetItem(target), value);
+
+function isChanged(state: RedisState, target: Target): CheckVerdict {
+  const settings = findServer(state, getTargetNode(target))?.settings;
+  if (!settings?.known)
+    return unknown(`the value of ${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
+  const change = findSettingChange(state, target);
+  return change
+    ? yes(`${target} changed from \`${change.was}\` to \`${change.now}\``)
+    : no(`${target} has the same value as when Medic first read it`);
+}

@@ -2,7 +2,7 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
-import { findCommonView } from '../state/cluster-views.js';
+import { findCommonView } from '../modes/cluster-split.js';
 import type { Reachability, RedisState, Sentinel, Server } from '../state.js';
 import type { NodeObservation } from './node.js';
 import { FORGOTTEN_AFTER_MS } from './removals.js';
@@ -144,7 +144,6 @@ function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
   const { name, address, info, before, recent, settings, changes, clusterView, largestClients } = node;
   const upstream = getUpstreamAddress(node, found.getReportedPrimary);
   const set = found.sets.get(name) ?? name;
-  const processStatus = found.statusOf(name);
   const reach = getReachability(node, found);
   return {
     name,
@@ -156,7 +155,7 @@ function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
     recent,
     settings,
     changes,
-    witness: processStatus,
+    witness: found.statusOf(name),
     ...(upstream && { upstream: found.getNameByAddress(upstream) }),
     ...(clusterView && { clusterView }),
     ...(largestClients && { largestClients }),

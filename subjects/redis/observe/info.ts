@@ -84,10 +84,7 @@ function parsePrimaryLink(info: InfoFields, from: string): PrimaryLink {
   const isUp = info.get('master_link_status') === 'up';
   const silentS = getNumberField(info, isUp ? 'master_last_io_seconds_ago' : 'master_link_down_since_seconds');
   return {
-    address: resolveReachableAddress(
-      formatAddress({ host: info.get('master_host') ?? '', port: info.get('master_port') ?? '' }),
-      from,
-    ),
+    address: toAddress(info.get('master_host'), info.get('master_port'), from),
     isUp,
     isSyncing: info.get('master_sync_in_progress') === '1',
     silentS: silentS < 0 ? null : silentS,
@@ -103,10 +100,7 @@ function parseReplicaLinks(info: InfoFields, from: string): ReplicaLink[] {
     const parts = parseKeyValues(value);
     return [
       {
-        address: resolveReachableAddress(
-          formatAddress({ host: parts.get('ip') ?? '', port: parts.get('port') ?? '' }),
-          from,
-        ),
+        address: toAddress(parts.get('ip'), parts.get('port'), from),
         state: parts.get('state') ?? 'unknown',
         lagS: Number(parts.get('lag') ?? 0),
         behindBytes: Math.max(0, offset - Number(parts.get('offset') ?? offset)),
@@ -129,3 +123,7 @@ function parseCounts(info: InfoFields): Counts {
     streamBytes: getNumberField(info, 'master_repl_offset'),
   };
 }
+
+/** Builds the address at which Medic can reach a peer that the node at `from` reports. */
+export const toAddress = (host: string | undefined, port: string | undefined, from: string): string =>
+  resolveReachableAddress(formatAddress({ host: host ?? '', port: port ?? '' }), from);

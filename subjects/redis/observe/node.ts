@@ -2,9 +2,8 @@ import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { type InfoFields, parseInfoFields } from '../../../src/domain/text/redis-info.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
-import { shouldListClients } from '../state/client-memory.js';
-import { listLargestClients } from '../state/clients.js';
-import { isOnline } from '../state/replication.js';
+import { listLargestClients, shouldListClients } from '../state/clients.js';
+import { isOnline, SYNC_WINDOW_SAMPLES } from '../state/replication.js';
 import type {
   ClientBuffer,
   ClusterState,
@@ -29,22 +28,15 @@ import {
 } from './sentinels.js';
 import { watchSettings } from './settings-watch.js';
 
-/**
- * Time windows over which counter increases are measured. Full syncs need a longer window, because each takes a while
- * and repeated syncs are only apparent over time.
- */
-interface CounterWindows {
-  readonly countsMs: number;
-  readonly syncsMs: number;
-}
-
 interface Sample {
   readonly atMs: number;
   readonly counts: Counts;
 }
 
 /** Tracks how much one server's counters have increased. The counters reset when its process restarts. */
-function createCounterTracker({ countsMs, syncsMs }: CounterWindows) {
+function createCounterTracker(sampleMs: number) {
+  // Full syncs need a longer window, because each takes a while and repeated syncs are only apparent over time.
+  const [countsMs, syncsMs] = [2 * sampleMs, SYNC_WINDOW_SAMPLES * sampleMs];
   let samples: readonly Sample[] = [];
   let process = '';
   return (runId: string, { atMs, counts }: Sample): RecentCounters | null => {
@@ -114,18 +106,15 @@ export interface NodePoller {
   poll(tier: ObservationTier, signal?: AbortSignal): Promise<NodeObservation>;
 }
 
-export interface NodePollerOptions {
-  readonly kept: StoredNode;
-  readonly connection: Connection;
-  readonly times: CounterWindows;
-  /** Returns milliseconds since the epoch. */
-  readonly clock: () => number;
-}
-
 /** Creates a poller for one address. */
-export function createNodePoller({ kept, connection, times, clock }: NodePollerOptions): NodePoller {
+export function createNodePoller(
+  kept: StoredNode,
+  connection: Connection,
+  sampleMs: number,
+  clock: () => number,
+): NodePoller {
   const { address } = kept;
-  const trackCounters = createCounterTracker(times);
+  const trackCounters = createCounterTracker(sampleMs);
   const settings = watchSettings(kept.settings, clock());
   let { kind, before } = kept;
   let runId = before?.runId;
@@ -152,7 +141,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
     before = info;
     streams = getReplicationIds(fields);
     const atMs = clock();
-    await settings.read(connection, { atMs, isDue: tier === 'placement' });
+    await settings.read(connection, atMs, tier === 'placement');
     const { cluster = null, clusterView } = fields.get('cluster_enabled') === '1' ? await observeCluster(signal) : {};
     return {
       info: known(info, seen()),

@@ -1,53 +1,43 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
+import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { HttpResult, ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
+import { noResponse } from '../../../src/subject/observer.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import { parseCommandPath } from '../commands.js';
-import { PROFILES } from '../profiles.js';
-import { SYNC_WINDOW_SAMPLES } from '../state/replication.js';
+import { findNode, isResponding } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 import { composeTopology, listReplicationMembers, mergeNodeObservations, type NodeIdentity } from './compose.js';
-import type { Connection } from './connection.js';
 import { createRedisConnection, type RedisAccess } from './connection.js';
 import { createHistoryRecorder } from './history.js';
 import { createNodePoller, type NodeObservation, type StoredNode } from './node.js';
 import { createReplicaSetGrouper } from './replica-sets.js';
+import type { Roster } from './roster.js';
 import { createRoster } from './roster.js';
 
-interface CommandClientOptions {
-  /** Returns the latest cluster state, or `null` if there is none yet. */
-  readonly getState: () => RedisState | null;
-  readonly getConnection: (address: string) => Connection | undefined;
+/** Runs a query or repair on the named node, or on any responding node if none is named. Never throws. */
+async function sendCommand(
+  call: HttpCall,
+  state: RedisState | null,
+  roster: Roster,
+  signal?: AbortSignal,
+): Promise<HttpResult> {
+  const { api, node, path } = call;
+  if (api !== 'redis') return noResponse(`unknown API ${api}; the only API is redis`);
+  const target = state && (node ? findNode(state, node) : [...state.servers, ...state.sentinels].find(isResponding));
+  const connection = target && roster.node(target.address)?.connection;
+  if (!connection)
+    return noResponse(node ? `${node} is not a server in this Redis deployment` : 'no server is responding');
+  const reply = await connection.send(parseCommandPath(path), { signal });
+  if (reply.kind === 'silence')
+    return { ...noResponse(reply.why), node: target.name, ...(!reply.sent && { sent: false }) };
+  if (reply.kind === 'error') return { status: 400, body: reply.text, node: target.name };
+  const body = typeof reply.value === 'string' ? reply.value : JSON.stringify(reply.value);
+  return { status: 200, body, node: target.name };
 }
-
-/**
- * Creates a client that runs query and repair commands on the named server, or on any responding server if none is
- * named. The client never throws.
- */
-function createCommandClient({ getState, getConnection }: CommandClientOptions) {
-  return async ({ api, node, path }: HttpCall, signal?: AbortSignal): Promise<HttpResult> => {
-    if (api !== 'redis') return buildFailureResult(`unknown API ${api}; the only API is redis`);
-    const seen = getState();
-    const all = seen ? [...seen.servers, ...seen.sentinels] : [];
-    const targetNode = all.find(({ name, reach }) =>
-      node ? name === node : reach.known && reach.value.kind === 'answers',
-    );
-    const connection = targetNode && getConnection(targetNode.address);
-    if (!connection)
-      return buildFailureResult(node ? `${node} is not a server in this Redis deployment` : 'no server is responding');
-    const reply = await connection.send(parseCommandPath(path), { signal });
-    if (reply.kind === 'value') return { status: 200, body: formatReply(reply.value), node: targetNode.name };
-    if (reply.kind === 'error') return { status: 400, body: reply.text, node: targetNode.name };
-    return { ...buildFailureResult(reply.why), node: targetNode.name, ...(reply.sent ? {} : { sent: false }) };
-  };
-}
-
-const formatReply = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
-
-const buildFailureResult = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });
 
 export interface RedisObserverOptions {
   /** The `host:port` of some servers or Sentinels. The rest are discovered through them. */
@@ -88,19 +78,16 @@ export interface RedisObserverOptions {
 export function createRedisObserver(options: RedisObserverOptions): SubjectObserver<RedisState> {
   const { addresses: given, getCredentials = () => [{}], getNodeName = (address: string) => address } = options;
   const { profile, clock, queryHosts, listUnits, kept = [], slowdown = startSlowdownWatch() } = options;
-  const { requestMs, sampleMs } = PROFILES[profile].watch;
+  const { requestMs, sampleMs } = DEFAULT_WATCH[profile];
   const roster = createRoster({
     given,
     kept,
     relocate: options.relocate,
     clock,
-    createPoller: (one) =>
-      createNodePoller({
-        kept: one,
-        clock,
-        connection: createRedisConnection({ address: one.address, getCredentials, timeoutMs: requestMs }),
-        times: { countsMs: 2 * sampleMs, syncsMs: SYNC_WINDOW_SAMPLES * sampleMs },
-      }),
+    createPoller(one) {
+      const connection = createRedisConnection({ address: one.address, getCredentials, timeoutMs: requestMs });
+      return createNodePoller(one, connection, sampleMs, clock);
+    },
   });
   const groupReplicaSets = createReplicaSetGrouper();
   const remember = createNodeSaver(options.saveNodes);
@@ -116,22 +103,18 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
       const found = mergeNodeObservations(observations, { given, getNodeName, named });
       const lookupStatus = await queryHosts(found.nodes, tier, signal);
       const slower = slowdown.worst();
+      const sets = groupReplicaSets(listReplicationMembers(found));
       last = addHistory({
         at,
         profile,
-        ...composeTopology({
-          ...found,
-          at,
-          statusOf: lookupStatus,
-          sets: groupReplicaSets(listReplicationMembers(found)),
-        }),
+        ...composeTopology({ ...found, at, statusOf: lookupStatus, sets }),
         ...(listUnits && { units: listUnits(found.nodes) }),
         ...(isTooSlowFor(profile, slower) && { busy: describeSlowdown(slower) }),
       });
       await remember(observations);
       return last;
     },
-    http: createCommandClient({ getState: () => last, getConnection: (address) => roster.node(address)?.connection }),
+    http: (call, signal) => sendCommand(call, last, roster, signal),
     async close() {
       roster.close();
       slowdown.close();

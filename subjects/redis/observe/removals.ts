@@ -3,21 +3,16 @@ import type { NodeObservation } from './node.js';
 /** A node is considered decommissioned once it has been unresponsive for this long and no node reports it. */
 export const FORGOTTEN_AFTER_MS = 24 * 3_600_000;
 
-export interface RemovalOptions {
-  /** Addresses from medic.yaml, which are never removed. */
-  readonly given: readonly string[];
-  /** Returns milliseconds since the epoch. */
-  readonly clock: () => number;
-}
-
 /**
  * Creates a function that returns the addresses of the nodes that were removed on purpose. A node that no other node
  * reports counts as removed in three cases:
  * - The Sentinels or cluster nodes that listed it no longer do, as after `SENTINEL RESET` or `CLUSTER FORGET`.
  * - It was detached from its replica set, as by `REPLICAOF NO ONE`, and then stopped without having taken writes.
  * - It has been unresponsive for a day.
+ *
+ * @param given - Addresses from medic.yaml, which are never removed.
  */
-export function createRemovalTracker({ given, clock }: RemovalOptions) {
+export function createRemovalTracker(given: readonly string[], clock: () => number) {
   /** For each address, the Sentinels or cluster nodes that most recently had it in their member lists. */
   const listers = new Map<string, readonly string[]>();
   /**

@@ -41,7 +41,7 @@ export function createRoster(options: RosterOptions): Roster {
   };
   for (const address of [...given, ...kept.map((one) => one.address)]) meet(address);
 
-  const findRemoved = createRemovalTracker({ given, clock });
+  const findRemoved = createRemovalTracker(given, clock);
 
   /**
    * Switches polling to the new address of each node that has moved. Its old address may be reassigned to another

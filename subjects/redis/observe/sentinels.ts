@@ -1,6 +1,5 @@
-import { formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import type { MonitoredSet } from '../state.js';
-import { parseReplyPairsList } from './replies.js';
+import { toAddress } from './info.js';
 
 /** A Sentinel's view of one primary, identified by address instead of name. */
 export type MonitoredSetByAddress = Omit<MonitoredSet, 'set' | 'primary' | 'downSentinels' | 'downReplicas'> & {
@@ -15,7 +14,7 @@ export const parseSentinelMasters = (reply: unknown, from: string): readonly Mon
     const count = (name: string) => Number(fields.get(name) ?? 0);
     return {
       name: fields.get('name') ?? '',
-      address: getReportedAddress(fields, from),
+      address: toAddress(fields.get('ip'), fields.get('port'), from),
       flags: (fields.get('flags') ?? '').split(','),
       quorum: count('quorum'),
       others: count('num-other-sentinels'),
@@ -55,7 +54,7 @@ export const parseReportedNodes = (
   { from, follows }: { readonly from: string; readonly follows?: string },
 ): readonly ReportedNode[] =>
   parseReplyPairsList(reply).map((fields) => ({
-    address: getReportedAddress(fields, from),
+    address: toAddress(fields.get('ip'), fields.get('port'), from),
     isDown: isDown(fields.get('flags') ?? ''),
     isSentinel: /\bsentinel\b/.test(fields.get('flags') ?? ''),
     isListed: true,
@@ -66,5 +65,12 @@ export const parseReportedNodes = (
 
 export const isDown = (flags: string): boolean => /\b[so]_down\b/.test(flags);
 
-const getReportedAddress = (fields: ReadonlyMap<string, string>, from: string): string =>
-  resolveReachableAddress(formatAddress({ host: fields.get('ip') ?? '', port: fields.get('port') ?? '' }), from);
+/** Parses a reply of alternating names and values, as returned by `CONFIG GET` and `SENTINEL MASTERS`. */
+export function parseReplyPairs(reply: unknown): ReadonlyMap<string, string> {
+  const replyItems = Array.isArray(reply) ? reply.map(String) : [];
+  return new Map(replyItems.flatMap((word, index) => (index % 2 === 0 ? [[word, replyItems[index + 1] ?? '']] : [])));
+}
+
+/** Parses a list of replies that each consist of alternating names and values. */
+const parseReplyPairsList = (reply: unknown): readonly ReadonlyMap<string, string>[] =>
+  Array.isArray(reply) ? reply.map(parseReplyPairs) : [];

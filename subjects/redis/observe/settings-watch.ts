@@ -3,7 +3,7 @@ import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { CONTEXT_SETTINGS, SETTINGS, type SettingChange, type Settings } from '../state.js';
 import type { Connection, Reply } from './connection.js';
-import { parseReplyPairs } from './replies.js';
+import { parseReplyPairs } from './sentinels.js';
 
 /**
  * Interval between reads of a server's settings during routine sampling. Settings change only when a person changes
@@ -11,20 +11,13 @@ import { parseReplyPairs } from './replies.js';
  */
 const READ_INTERVAL_MS = 60_000;
 
-export interface SettingsWatch {
-  /** Reads the settings if the interval has passed. `isDue` forces a read. */
-  read(connection: Connection, now: { readonly atMs: number; readonly isDue: boolean }): Promise<void>;
-  settings(): Reading<Settings>;
-  changes(): readonly SettingChange[];
-}
-
 /**
  * Tracks one server's settings. Each is read by name, because a wildcard pattern would also return passwords. For
  * `masterauth`, Medic records only whether it is set, never its value.
  *
  * @param first - The previously known settings.
  */
-export function watchSettings(first: Settings | null, startMs: number): SettingsWatch {
+export function watchSettings(first: Settings | null, startMs: number) {
   const source = 'CONFIG GET';
   let current: Reading<Settings> = first
     ? known(first, { at: instant(startMs), source })
@@ -35,7 +28,8 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
   return {
     settings: () => current,
     changes: () => changes,
-    async read(connection, { atMs, isDue }) {
+    /** Reads the settings if the interval has passed. `isDue` forces a read. */
+    async read(connection: Connection, atMs: number, isDue: boolean) {
       if (!isDue && atMs - readAt < READ_INTERVAL_MS) return;
       const names = [...SETTINGS, ...CONTEXT_SETTINGS];
       const replies = await Promise.all(names.map((name) => connection.send(['CONFIG', 'GET', name])));
@@ -49,7 +43,7 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
       }
       hasWorked = true;
       const now: Settings = Object.fromEntries(values.flatMap(keepSetting));
-      changes = listSettingChanges(changes, { was: current.known ? current.value : now, now, at });
+      changes = listSettingChanges(changes, current.known ? current.value : now, now, at);
       current = known(now, { at, source });
     },
   };
@@ -67,19 +61,15 @@ function keepSetting([name, value]: readonly [string, string]): readonly (readon
 const describeReadFailure = (replies: readonly Reply[]): string =>
   replies.flatMap((reply) => (reply.kind === 'error' ? [reply.text] : []))[0] ?? 'the server returned no settings';
 
-interface SettingsTransition {
-  readonly was: Settings;
-  readonly now: Settings;
-  readonly at: Instant;
-}
-
 /**
  * Lists the changed settings, each with its value from before the first change. A setting that was reverted is not
  * listed.
  */
 function listSettingChanges(
   known: readonly SettingChange[],
-  { was, now, at }: SettingsTransition,
+  was: Settings,
+  now: Settings,
+  at: Instant,
 ): readonly SettingChange[] {
   return SETTINGS.flatMap((name): SettingChange[] => {
     const old = known.find((change) => change.name === name);

@@ -1,12 +1,13 @@
 import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
+import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
+import { failure, success } from '../../../src/domain/result.js';
 import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
 import { openSlots } from '../modes/open-slots.js';
 import { type Connection, createRedisConnection, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
-import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';
-import { getLastInfo, listReplicaSets, listSentinelViews } from '../state/lookup.js';
+import { getLastInfo, listReplicaSets, listSentinelViews, listVersions } from '../state/lookup.js';
 import { getDataAfterRestart } from '../state/persistence.js';
 import type { RedisState, Server } from '../state.js';
 import { DETECTED_MODES } from '../subject.js';
@@ -20,7 +21,7 @@ import { checkPermissions } from './permissions.js';
 const DEFAULT_SENTINEL_PORT = '26379';
 
 /** Versions that Medic was tested with. Others may work too. */
-const TESTED_VERSIONS: Readonly<Record<string, RegExp>> = { redis: /^(6\.2|7\.|8\.)/, valkey: /^[789]\./ };
+const TESTED_VERSIONS = /^(redis (6\.2|[78]\.)|valkey [789]\.)/;
 
 /**
  * Checks which nodes of a Redis deployment respond, whether Medic can read everything it needs, and whether the setup
@@ -28,15 +29,15 @@ const TESTED_VERSIONS: Readonly<Record<string, RegExp>> = { redis: /^(6\.2|7\.|8
  */
 export async function examineRedis(settings: RedisSettings, deps: DiscoveryDeps): Promise<readonly Finding[]> {
   const { name, redis } = settings;
-  const access = await readAccess(redis, deps.env).catch((error: unknown) => formatFindingError(error));
-  if (typeof access === 'string') return [fix(`${name} access`, access)];
+  const access = await readAccess(redis, deps.env).then(success, (error) => failure(formatFindingError(error)));
+  if (!access.ok) return [fix(`${name} access`, access.why)];
   const met = await observeRedisOnce(settings, deps);
   if (!met.known) return [unreachable(`${name} servers`, met.reason)];
   const state = met.value;
   return [
     checkServers(name, state),
     checkVersions(name, state),
-    ...(await runConnectionChecks(name, state, access)),
+    ...(await runConnectionChecks(name, state, access.value)),
     ...checkPersistence(name, state),
     ...listCurrentProblems(name, state),
   ];
@@ -63,11 +64,10 @@ function checkServers(name: string, state: RedisState): Finding {
   return silent.length === 0 ? ok(`${name} servers`, summary) : unreachable(`${name} servers`, summary);
 }
 
-function checkVersions(name: string, { servers }: RedisState): Finding {
-  const infos = servers.flatMap((server) => getLastInfo(server) ?? []);
-  const versions = [...new Set(infos.map(({ software, version }) => `${software} ${version}`))].join(', ');
-  const isKnown = infos.every(({ software, version }) => TESTED_VERSIONS[software]?.test(version));
-  return ok(`${name} versions`, isKnown ? versions : `${versions} (not tested with Medic)`);
+function checkVersions(name: string, state: RedisState): Finding {
+  const versions = listVersions(state);
+  const note = versions.every((version) => TESTED_VERSIONS.test(version)) ? '' : ' (not tested with Medic)';
+  return ok(`${name} versions`, `${versions.join(', ')}${note}`);
 }
 
 /**
@@ -82,12 +82,8 @@ async function runConnectionChecks(
   const found = servers.filter(({ info }) => info.known);
   const server = found.find(({ info }) => info.known && info.value.role === 'primary') ?? found[0];
   if (!server) return [];
-  const { requestMs } = PROFILES.real.watch;
-  const connection = createRedisConnection({
-    address: server.address,
-    getCredentials: () => access,
-    timeoutMs: requestMs,
-  });
+  const timeoutMs = DEFAULT_WATCH.real.requestMs;
+  const connection = createRedisConnection({ address: server.address, getCredentials: () => access, timeoutMs });
   try {
     return [
       await checkPermissions(`${name} permissions`, server.name, connection),

@@ -6,7 +6,7 @@ import { createRedisObserver } from '../observe/observer.js';
 import { readAccess } from '../open/access.js';
 import { createNodeNamer } from '../open/names.js';
 import type { RedisSettings } from '../settings.js';
-import { getLastInfo, listReplicaSets } from '../state/lookup.js';
+import { listReplicaSets, listVersions } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 
 /**
@@ -48,11 +48,8 @@ const describeNodeFailures = ({ servers, sentinels }: RedisState): string =>
 /** Describes a deployment, for example `redis 7.4.7, 2 servers, 3 Sentinels`. */
 export function describeDeployment(state: RedisState): string {
   const { servers, sentinels, cluster } = state;
-  const versions = servers
-    .flatMap((server) => getLastInfo(server) ?? [])
-    .map((info) => `${info.software} ${info.version}`);
   return [
-    [...new Set(versions)].join(' and '),
+    listVersions(state).join(' and '),
     formatCountWithNoun(servers.length, 'server'),
     ...(sentinels.length > 0 ? [formatCountWithNoun(sentinels.length, 'Sentinel')] : []),
     ...(cluster ? [`a cluster of ${formatCountWithNoun(listReplicaSets(state).length, 'shard')}`] : []),

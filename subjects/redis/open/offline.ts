@@ -1,27 +1,23 @@
-import type { SubjectRules, SubjectStateStore } from '../../../src/subject/type.js';
-import { createServicesManager } from '../processes.js';
+import type { OpenSubject, SubjectRules, SubjectStateStore } from '../../../src/subject/type.js';
+import { openRecording } from '../../shared/open-subject.js';
+import { createServicesManager, getProcessManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
+import type { RedisState } from '../state.js';
 import { defineRedis } from '../subject.js';
-import { buildEndpointMap, createNodeNamer, getStoredNodes } from './names.js';
-import { mapNodesToUnits } from './units.js';
+import { buildEndpointMap, createNodeNamer, getStoredNodes, listNodeAddresses, mapNodesToUnits } from './names.js';
 
 /** Builds the command classifiers for a Redis deployment from the servers that were discovered earlier. */
-export async function loadOfflineRules(
-  { name, redis, hosts }: RedisSettings,
-  memory: SubjectStateStore,
-): Promise<SubjectRules> {
+export async function loadOfflineRules(settings: RedisSettings, memory: SubjectStateStore): Promise<SubjectRules> {
+  const { name, redis, hosts } = settings;
   const kept = getStoredNodes(await memory.read());
   const getNodeName = createNodeNamer(hosts);
-  const nodes = kept.map(({ address, kind }) => ({
-    name: getNodeName(address),
-    address,
-    kind: kind ?? ('server' as const),
-  }));
+  const nodes = kept.map(({ address, kind }) => ({ name: getNodeName(address), address, kind: kind ?? 'server' }));
   const units = mapNodesToUnits(nodes, hosts);
-  const { commandClassifiers, httpClassifiers } = defineRedis(
-    name,
-    createServicesManager(() => units),
-  );
+  const manager = createServicesManager(() => units);
+  const { commandClassifiers, httpClassifiers } = defineRedis(name, manager);
   const addresses = [...redis.endpoints, ...kept.map(({ address }) => address)];
   return { commandClassifiers, httpClassifiers, endpoints: buildEndpointMap(addresses) };
 }
+
+export const openRecorded = (state: RedisState): OpenSubject<RedisState> =>
+  openRecording(defineRedis('redis', getProcessManager(state)), state, buildEndpointMap(listNodeAddresses(state)));

@@ -9,8 +9,14 @@ import type { RedisSettings } from '../settings.js';
 import type { RedisState } from '../state.js';
 import { defineRedis } from '../subject.js';
 import { readAccess } from './access.js';
-import { buildEndpointMap, createNodeNamer, findNodeByAddress, getStoredNodes, listNodeAddresses } from './names.js';
-import { mapNodesToUnits } from './units.js';
+import {
+  buildEndpointMap,
+  createNodeNamer,
+  findNodeByAddress,
+  getStoredNodes,
+  listNodeAddresses,
+  mapNodesToUnits,
+} from './names.js';
 
 /** Timeout for a host query, which has to allow for an SSH login. */
 const HOST_QUERY_TIMEOUT_MS = 8_000;

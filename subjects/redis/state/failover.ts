@@ -11,7 +11,7 @@ import {
   listSentinelViews,
   listServersInSet,
 } from './lookup.js';
-import { canElectLeader, describeVotes, listAllSentinelViews } from './sentinel-votes.js';
+import { canElectLeader, describeVotes } from './sentinel-votes.js';
 
 /** The failover status of a replica set. */
 export type FailoverStatus =
@@ -84,7 +84,7 @@ function findFailoverObstacle(state: RedisState, set: Target): string | null {
   const replicas = listServersInSet(state, set).filter(isResponding);
   if (replicas.length > 0 && !replicas.some(isPromotable))
     return `every replica has ${state.cluster ? 'cluster-replica-no-failover yes' : 'replica-priority 0'}`;
-  const views = listAllSentinelViews(state).filter((view) => view.set === set);
+  const views = listSentinelViews(state, set);
   const [first] = views;
   if (first && !views.some(canElectLeader)) return `only ${describeVotes(first)}`;
   if (first && views.every(({ sentinel }) => sentinel.isTilted)) return 'every Sentinel is in TILT mode';

@@ -1,12 +1,14 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
-import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { ProfileName } from '../../../src/domain/profile.js';
+import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
+import { getTargetItem, getTargetNode } from '../../../src/subject/action.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
-import { PROFILES, type RedisLimits } from '../profiles.js';
-import type { MonitoredSet, Reachability, RedisState, Sentinel, Server, ServerInfo } from '../state.js';
+import type { MonitoredSet, Reachability, RedisState, Sentinel, Server, ServerInfo, SettingChange } from '../state.js';
 
-export const getLimits = ({ profile }: RedisState): RedisLimits => PROFILES[profile].limits;
+export const getLimits = ({ profile }: RedisState): RedisLimits => LIMITS[profile];
 
-export const getSampleMs = ({ profile }: RedisState): number => PROFILES[profile].watch.sampleMs;
+export const getSampleMs = ({ profile }: RedisState): number => DEFAULT_WATCH[profile].sampleMs;
 
 export const findServer = ({ servers }: RedisState, name: Target): Server | null =>
   servers.find((server) => server.name === name) ?? null;
@@ -17,10 +19,8 @@ export const findNode = ({ servers, sentinels }: RedisState, name: Target): Serv
 
 /** Returns the process status of a server or Sentinel, as reported by its host. */
 export const getProcessStatus = (state: RedisState, name: Target): Reading<ProcessStatus> =>
-  findNode(state, name)?.witness ?? buildUnknownNodeGap(state, name);
-
-const buildUnknownNodeGap = ({ at }: RedisState, name: Target): Gap =>
-  gap(`${name} is not among the nodes that Medic observed`, { at, source: 'picture' });
+  findNode(state, name)?.witness ??
+  gap(`${name} is not among the nodes that Medic observed`, { at: state.at, source: 'picture' });
 
 export const isResponding = ({ reach }: { readonly reach: Reading<Reachability> }): boolean =>
   reach.known && reach.value.kind === 'answers';
@@ -44,9 +44,19 @@ export const listServersInSet = ({ servers }: RedisState, set: Target): readonly
 export const listPrimaries = (state: RedisState, set: Target): readonly Server[] =>
   listServersInSet(state, set).filter(({ info }) => info.known && info.value.role === 'primary');
 
+/** One Sentinel's view of one replica set. */
+export interface SentinelView extends MonitoredSet {
+  readonly sentinel: Sentinel;
+}
+
+export const listAllSentinelViews = ({ sentinels }: RedisState): readonly SentinelView[] =>
+  sentinels.flatMap((sentinel) =>
+    (sentinel.watched.known ? sentinel.watched.value : []).map((view) => ({ ...view, sentinel })),
+  );
+
 /** Returns the Sentinels' views of a set. The list is empty if no Sentinel monitors it. */
-export const listSentinelViews = ({ sentinels }: RedisState, set: Target): readonly MonitoredSet[] =>
-  sentinels.flatMap(({ watched }) => (watched.known ? watched.value.filter((one) => one.set === set) : []));
+export const listSentinelViews = (state: RedisState, set: Target): readonly SentinelView[] =>
+  listAllSentinelViews(state).filter((view) => view.set === set);
 
 /**
  * Returns the nodes in `names` whose hosts Medic cannot access. Medic cannot restart these nodes, so they can share a
@@ -60,3 +70,33 @@ export const getAgeMs = ({ at }: RedisState, then: Instant): number => Date.pars
 
 /** Takes the place of a node name for a problem that belongs to no single node. */
 export const CLUSTER: Target = 'cluster';
+
+/** Lists the distinct versions that the servers run, such as `redis 7.4.7`. */
+export const listVersions = ({ servers }: RedisState): readonly string[] => [
+  ...new Set(servers.flatMap((server) => getLastInfo(server) ?? []).map((info) => `${info.software} ${info.version}`)),
+];
+
+/** Returns the change to the setting in a target such as `redis-1 maxmemory`, or `null` if it has its first value. */
+export const findSettingChange = (state: RedisState, target: Target): SettingChange | null =>
+  findServer(state, getTargetNode(target))?.changes.find(({ name }) => name === getTargetItem(target)) ?? null;
+
+/** Thresholds above which a health check fails. Values are in milliseconds unless the name says otherwise. */
+interface RedisLimits {
+  /** Maximum replica lag, in seconds. */
+  readonly lagS: number;
+  /** Maximum amount by which a server's latency may exceed its own fastest response time. */
+  readonly slowerMs: number;
+  /**
+   * Time allowed for a new primary to take over after a Sentinel marks the old one as down. After that, the failover is
+   * assumed to have failed.
+   */
+  readonly failoverMs: number;
+  /** Maximum number of full syncs per replica within 60 samples. More indicate a resync loop. */
+  readonly fullSyncs: number;
+}
+
+/** `fast` is for a lab whose Sentinels are configured to fail over quickly. */
+const LIMITS: Readonly<Record<ProfileName, RedisLimits>> = {
+  real: { lagS: 30, slowerMs: 100, failoverMs: 60_000, fullSyncs: 2 },
+  fast: { lagS: 10, slowerMs: 100, failoverMs: 10_000, fullSyncs: 2 },
+};

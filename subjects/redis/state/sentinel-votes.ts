@@ -1,25 +1,11 @@
-import type { MonitoredSet, RedisState, Sentinel } from '../state.js';
-
-/** One Sentinel's view of one replica set. */
-export interface SentinelView extends MonitoredSet {
-  readonly sentinel: Sentinel;
-}
-
-export const listAllSentinelViews = ({ sentinels }: RedisState): readonly SentinelView[] =>
-  sentinels.flatMap((sentinel) =>
-    (sentinel.watched.known ? sentinel.watched.value : []).map((view) => ({ ...view, sentinel })),
-  );
+import { groupBy } from '../../../src/util/group-by.js';
+import type { MonitoredSet, RedisState } from '../state.js';
+import type { SentinelView } from './lookup.js';
+import { listAllSentinelViews } from './lookup.js';
 
 /** Groups the Sentinels' views by the name under which they monitor a primary. */
-export function groupViewsByName(state: RedisState): readonly (readonly [SentinelView, ...SentinelView[]])[] {
-  const groups = new Map<string, [SentinelView, ...SentinelView[]]>();
-  for (const view of listAllSentinelViews(state)) {
-    const group = groups.get(view.name);
-    if (group) group.push(view);
-    else groups.set(view.name, [view]);
-  }
-  return [...groups.values()];
-}
+export const groupViewsByName = (state: RedisState) =>
+  [...groupBy(listAllSentinelViews(state), ({ name }) => name).values()] as [SentinelView, ...SentinelView[]][];
 
 /** Counts votes as `SENTINEL CKQUORUM` does. A failover needs both the quorum and a majority of all listed Sentinels. */
 export function countVotes({ others, quorum, downSentinels = [] }: MonitoredSet) {

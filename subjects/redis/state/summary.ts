@@ -2,7 +2,9 @@ import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
+import type { MissingSource } from '../../../src/subject/sources.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
+import { listIfMissing, listIfMissingOnNodes } from '../../shared/verdicts/missing-sources.js';
 import type { RedisState, Sentinel, Server } from '../state.js';
 import { formatBytes } from './format.js';
 import {
@@ -13,6 +15,7 @@ import {
   listReplicaSets,
   listSentinelViews,
   listServersInSet,
+  listVersions,
 } from './lookup.js';
 import { getWriteRefusal } from './refusals.js';
 
@@ -44,18 +47,16 @@ export function summarizeRedisState(state: RedisState): readonly string[] {
 }
 
 /** Builds the first summary line, for example `2 of 3 servers responding, 3 of 3 Sentinels; redis 7.4.7`. */
-function formatHeadline({ servers, sentinels }: RedisState): string {
+function formatHeadline(state: RedisState): string {
+  const { servers, sentinels } = state;
   const unchecked = (nodes: readonly (Server | Sentinel)[]) => {
     const count = nodes.filter(({ reach }) => !reach.known).length;
     return count > 0 ? ` (${count} not checked)` : '';
   };
   const formatRespondingCount = (nodes: readonly (Server | Sentinel)[]) =>
     `${nodes.filter(isResponding).length} of ${nodes.length}`;
-  const versions = servers
-    .flatMap((server) => getLastInfo(server) ?? [])
-    .map((info) => `${info.software} ${info.version}`);
   const others = sentinels.length > 0 ? `, ${formatRespondingCount(sentinels)} Sentinels${unchecked(sentinels)}` : '';
-  return `${formatRespondingCount(servers)} servers responding${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'version unknown'}`;
+  return `${formatRespondingCount(servers)} servers responding${unchecked(servers)}${others}; ${listVersions(state).join(', ') || 'version unknown'}`;
 }
 
 function describeUnresponsiveNode({ name, reach, witness }: Server | Sentinel): string {
@@ -108,4 +109,15 @@ function describeReplica(server: Server): string {
   return link.isSyncing
     ? `${server.name} is running a full sync`
     : `${server.name} has no link to ${link.address}${since}`;
+}
+
+/** Lists the data sources of a Redis deployment that gave no data, the most important first. */
+export function listMissingRedisSources({ servers, sentinels, cluster }: RedisState): readonly MissingSource[] {
+  const responding = servers.filter(({ info }) => info.known);
+  return [
+    ...listIfMissingOnNodes('INFO', servers, ({ info }) => info),
+    ...listIfMissing('CLUSTER INFO and CLUSTER NODES', cluster),
+    ...listIfMissingOnNodes('SENTINEL MASTERS', sentinels, ({ watched }) => watched),
+    ...listIfMissingOnNodes('CONFIG GET', responding, ({ settings }) => settings),
+  ];
 }

@@ -5,15 +5,21 @@ import type { Contribution } from '../../../src/subject/contribution.js';
 import { explainSymptom, findSymptom, listCandidates } from '../../../src/subject/diagnosis.js';
 import type { Inquiry, Symptom } from '../../../src/subject/failure-mode.js';
 import type { Members } from '../../../src/subject/members.js';
-import { POD_MODES } from './causes.js';
 import { POD_READY, waitForStartingPods } from './checks.js';
-import { describePod, findPod, formatWorkload, listPods, listWorkloads } from './lookup.js';
+import { toFailureMode } from './diagnosis.js';
+import { describePod, describeReadiness, findPod, listPods } from './lookup.js';
+import { badConfigMap } from './modes/bad-configmap.js';
+import { crashLoopBackOff, failingProbe, oomKilled, podUnresponsive } from './modes/failing-container.js';
+import { missingImage, podStarting, podStuck, unschedulable } from './modes/not-started.js';
+import { badRollout, stuckRollout } from './modes/rollout.js';
+import { fullVolume, unboundVolume } from './modes/volumes.js';
 import { POD_CHECK, WORKLOADS_API } from './names.js';
+import { parseReport, summarizeReport } from './queries.js';
 import { addPodsToQuorum } from './quorum.js';
-import { buildPodActions, describeDefinition } from './repair/actions.js';
+import { buildPodActions } from './repair/actions.js';
 import { buildWorkloadClassifiers, KUBECTL_GUARD } from './repair/classifiers.js';
+import { describeDefinition } from './repair/describe.js';
 import { listChangedConfigMaps } from './repair/plan.js';
-import { parseReport, summarizeReport } from './rules/queries.js';
 import type { WithPods } from './state.js';
 
 const PROMPT_CONTEXT = `The nodes run in Kubernetes pods, so there are no shell commands for them. \`GET /pods/NAME\` on the API \`${WORKLOADS_API}\` returns a pod's
@@ -21,6 +27,23 @@ status, its events (newest first), its volume claims, and what changed in its po
 log with \`previous=true\`. Wait while Kubernetes is starting or replacing a pod. Repair pods only with the actions restart-pod, roll-back-revision,
 restore-configmap and raise-memory-limit, whose target is the node. The last three also evict the broken pods if that is needed. Secrets cannot be read, and
 volume claims cannot be deleted.`;
+
+/** Causes come before the symptoms that they explain. */
+const MODES = [
+  stuckRollout,
+  badConfigMap,
+  badRollout,
+  fullVolume,
+  unboundVolume,
+  failingProbe,
+  oomKilled,
+  crashLoopBackOff,
+  missingImage,
+  unschedulable,
+  podStuck,
+  podUnresponsive,
+  podStarting,
+];
 
 /**
  * Contributes Kubernetes support to a service whose nodes run in pods.
@@ -36,14 +59,14 @@ export function contributePods(
     const state = getState();
     return state && { state, quorum: quorum(state) };
   };
+  const actions = buildPodActions(quorum);
   return {
     name: 'kubernetes',
     isPlatform: true,
-    rulesVersion: 'pods-1',
+    rulesVersion: 'pods-2',
     checks: [POD_READY],
     symptoms: [podNotReady],
-    modes: POD_MODES,
-    actions: buildPodActions(quorum),
+    modes: MODES.map((mode) => toFailureMode(mode, actions)),
     commandClassifiers: [KUBECTL_GUARD],
     httpClassifiers: buildWorkloadClassifiers(getLatest),
     tools: [WORKLOADS_API],
@@ -138,10 +161,6 @@ function getIdentityFacts(own: readonly ApprovalFact[], state: WithPods, target:
 function summarizePods(state: WithPods): string {
   const { workloads } = state.kubernetes;
   if (!workloads.known) return `Kubernetes cannot be read: ${workloads.reason}`;
-  const counts = listWorkloads(state).map((workload) => {
-    const ready = workload.pods.filter(({ health }) => health.kind === 'ready').length;
-    return `${formatWorkload(workload)} ${ready} of ${workload.replicas} ready`;
-  });
   const unready = listPods(state).find(({ pod }) => pod.health.kind !== 'ready');
-  return `Kubernetes: ${counts.join(', ')}${unready ? `; ${describePod(unready.pod)}` : ''}`;
+  return `Kubernetes: ${describeReadiness(workloads.value)}${unready ? `; ${describePod(unready.pod)}` : ''}`;
 }

@@ -9,7 +9,7 @@ import {
   REPAIR_PERMISSIONS,
 } from '../../../src/kubernetes/permissions.js';
 import type { Env } from '../../../src/util/env.js';
-import { formatWorkload } from './lookup.js';
+import { describeReadiness } from './lookup.js';
 import { createPodWatcher } from './observe/directory.js';
 import { openPodMemory } from './observe/memory.js';
 import { listWorkloadRefs } from './observe/objects.js';
@@ -49,11 +49,7 @@ export async function examineKubernetes({ name, autonomy, kubernetes }: SubjectI
       checkRole('repair', REPAIR_PERMISSIONS),
     ]);
     if (!workloads.known) return [fix(`${name} workloads`, workloads.reason), ...roles];
-    const counts = workloads.value.map((workload) => {
-      const ready = workload.pods.filter(({ health }) => health.kind === 'ready').length;
-      return `${formatWorkload(workload)} ${ready} of ${workload.replicas} ready`;
-    });
-    return [ok(`${name} workloads`, counts.join(', ')), ...roles];
+    return [ok(`${name} workloads`, describeReadiness(workloads.value)), ...roles];
   } catch (error) {
     if (!(error instanceof KubernetesError)) throw error;
     return [unreachable(`${name} workloads`, `${client.location}: ${error.message}`)];

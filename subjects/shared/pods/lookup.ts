@@ -45,11 +45,11 @@ export const describePod = ({ name, health }: Pick<Pod, 'name' | 'health'>): str
 /** Returns the number at the end of the name of a StatefulSet's pod. */
 export const getOrdinal = ({ name }: Pick<Pod, 'name'>): number => Number(name.slice(name.lastIndexOf('-') + 1));
 
-/**
- * Warns that a tool such as Helm may revert a change to a Kubernetes object. Returns an empty list if no tool manages
- * the object.
- */
-export const listRevertWarning = (object: string, managedBy: string | undefined): readonly string[] =>
-  managedBy
-    ? [`${managedBy} manages ${object}, so this change may be reverted unless you also make it in ${managedBy}`]
-    : [];
+/** Returns a line such as `statefulset/web 2 of 3 ready`. */
+export const describeReadiness = (workloads: readonly Workload[]): string =>
+  workloads
+    .map(
+      (one) =>
+        `${formatWorkload(one)} ${one.pods.filter(({ health }) => health.kind === 'ready').length} of ${one.replicas} ready`,
+    )
+    .join(', ');

@@ -8,6 +8,7 @@ import { parseAddress } from '../../../src/subject/address.js';
 import { attach } from '../../../src/subject/attach.js';
 import type { SubjectNode } from '../../../src/subject/members.js';
 import type { HttpResult } from '../../../src/subject/observer.js';
+import { noResponse } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { contributePods } from './contribution.js';
 import { findPod, formatWorkload, listWorkloads } from './lookup.js';
@@ -52,7 +53,7 @@ export async function openInPods<P>(
   async function answer(call: HttpCall, signal?: AbortSignal): Promise<HttpResult> {
     const state = toState(await watcher.read(true, signal));
     const { workloads } = state.kubernetes;
-    if (!workloads.known) return { status: null, body: '', failure: workloads.reason, sent: false, node: null };
+    if (!workloads.known) return { ...noResponse(workloads.reason), sent: false };
     if (call.method === 'GET') {
       const found = findPod(state, call.path.replace(/^\/pods\//, ''));
       if (!found) return respond(404, `${call.path} is not a pod of this service`);

@@ -6,7 +6,7 @@ import { listCandidates } from '../../../src/subject/diagnosis.js';
 import { createHistoryRecorder } from '../../../subjects/redis/observe/history.js';
 import { getRaisedBufferLimit } from '../../../subjects/redis/state/buffer-limit.js';
 import { readServerSource } from '../../../subjects/redis/state/check-sources.js';
-import { shouldListClients } from '../../../subjects/redis/state/client-memory.js';
+import { shouldListClients } from '../../../subjects/redis/state/clients.js';
 import { findBestReplica, getFailoverStatus } from '../../../subjects/redis/state/failover.js';
 import type {
   ClusterView,

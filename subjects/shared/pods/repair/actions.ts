@@ -4,16 +4,16 @@ import type { QuorumState } from '../../../../src/policy/quorum-state.js';
 import type { Action } from '../../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../verdicts/verdict.js';
-import type { PodCause } from '../causes.js';
-import { describePod, findPod, findWorkload, formatWorkload, isProblem, listRevertWarning } from '../lookup.js';
+import { describePod, findPod, findWorkload, formatWorkload, isProblem } from '../lookup.js';
 import { POD_ACTIONS, type PodActionName } from '../names.js';
 import type { WithPods, Workload } from '../state.js';
+import { listRepairWarnings } from './describe.js';
 import { isRolloutStuck, listChangedConfigMaps, type PlannedRepair, planRepair } from './plan.js';
 import { type Repair, toBytes, toRepairCall } from './requests.js';
 
 interface ActionDefinition {
   readonly describe: (target: Target) => string;
-  readonly cures: readonly PodCause[];
+  readonly cures: readonly string[];
   readonly isDone: (workload: Workload, state: WithPods, target: Target) => CheckVerdict;
 }
 
@@ -72,18 +72,6 @@ function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: W
     ? unknown(describePod(pod))
     : yes(`the memory limit of container ${container} is ${limit}`);
 }
-
-/** Lists the warnings about tools, such as Helm, that may revert a repair. */
-export function listRepairWarnings(repair: Repair, workload: Workload): readonly string[] {
-  if (repair.action === 'restart-pod') return [];
-  if (repair.action !== 'restore-configmap') return listRevertWarning(describeDefinition(workload), workload.managedBy);
-  const { managedBy } = workload.configMaps.find(({ name }) => name === repair.configMap)?.current ?? {};
-  return listRevertWarning(`configmap/${repair.configMap}`, managedBy);
-}
-
-/** Names the object in which a workload is defined, such as `tidbcluster/basic`. */
-export const describeDefinition = (workload: Workload): string =>
-  workload.owner ? `${workload.owner.kind.toLowerCase()}/${workload.owner.name}` : formatWorkload(workload);
 
 function getInverse(repair: Repair | undefined): Inverse {
   if (!repair || repair.action === 'restart-pod')

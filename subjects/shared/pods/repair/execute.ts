@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { V1ConfigMap, V1ObjectMeta } from '@kubernetes/client-node';
 import { getObject, KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
 import type { HttpResult } from '../../../../src/subject/observer.js';
+import { noResponse } from '../../../../src/subject/observer.js';
 import { formatWorkload } from '../lookup.js';
 import { getConfigMapKey, getContent } from '../observe/config-maps.js';
 import type { PodMemoryStore } from '../observe/memory.js';
@@ -31,7 +32,7 @@ export async function executeRepair(repair: Repair, context: RepairContext): Pro
     if (!(error instanceof KubernetesError)) throw error;
     // A server error, such as a timeout, does not show that the write failed.
     const isUncertain = error.status === null || error.status >= 500;
-    if (isUncertain) return { status: null, body: '', failure: error.message, node: null };
+    if (isUncertain) return noResponse(error.message);
     return { status: error.status, body: error.message.replace(/^HTTP \d+: /, ''), node: null };
   }
 }

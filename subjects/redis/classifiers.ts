@@ -1,3 +1,5 @@
+import type { HttpCall } from '../../src/domain/diagnosis/query.js';
+import type { HttpClassifier } from '../../src/policy/classifier.js';
 import {
   type Argv,
   type CommandClass,
@@ -9,7 +11,7 @@ import type { Inventory } from '../../src/policy/inventory.js';
 import { checkHost } from '../../src/policy/readers/reader.js';
 import { type OptionSpec, readOptions } from '../../src/policy/shell/options.js';
 import { isLiteral } from '../../src/policy/shell/words.js';
-import { classifyRedisCommand } from './commands.js';
+import { classifyRedisCommand, parseCommandPath } from './commands.js';
 
 /** Classifiers for the tools that come with a server, under both their Redis and Valkey names. */
 export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'].flatMap((software) => [
@@ -56,4 +58,25 @@ function forbidProgram(program: string, why: string): CommandClassifier {
     program,
     classify: () => ({ kind: 'forbidden', reason: `${why}, so Medic never runs this program` }),
   };
+}
+
+/**
+ * Classifiers for calls from Medic's own Redis client, which are represented as HTTP requests. The Redis command in the
+ * path decides whether a call is read-only. The HTTP method is ignored.
+ */
+export const REDIS_HTTP_CLASSIFIERS: readonly HttpClassifier[] = (['GET', 'POST', 'PUT', 'DELETE'] as const).map(
+  (method) => ({
+    api: 'redis',
+    method,
+    path: /^\//,
+    classify,
+  }),
+);
+
+function classify({ path, node }: HttpCall): CommandClass {
+  try {
+    return classifyRedisCommand(parseCommandPath(path), node ?? null);
+  } catch {
+    return { kind: 'forbidden', reason: `${path} is not a valid Redis command` };
+  }
 }

@@ -1,9 +1,8 @@
 import type { Target } from '../../../../src/domain/ids.js';
 import type { RepairPlan } from '../../../../src/subject/candidate.js';
-import { describeDefinition, listRepairWarnings } from '../repair/actions.js';
-import type { Repair } from '../repair/requests.js';
-import type { Workload } from '../state.js';
-import { describeConfigChange, listTemplateChanges } from './changes.js';
+import { formatWorkload } from '../lookup.js';
+import type { ConfigChange, ConfigMapUse, TemplateChange, Workload } from '../state.js';
+import type { Repair } from './requests.js';
 
 /** Builds the plan that a person sees for a repair. */
 export function buildRepairPlan(repair: Repair, workload: Workload, target: Target): RepairPlan {
@@ -58,4 +57,43 @@ function describeRepair(repair: Repair, workload: Workload): Omit<RepairPlan, 's
         risk: 'a memory leak would reach the new limit too, and the Kubernetes nodes must have the memory to spare',
       };
   }
+}
+
+/** Lists the warnings about tools, such as Helm, that may revert a repair. */
+export function listRepairWarnings(repair: Repair, workload: Workload): readonly string[] {
+  if (repair.action === 'restart-pod') return [];
+  if (repair.action !== 'restore-configmap') return listRevertWarning(describeDefinition(workload), workload.managedBy);
+  const { managedBy } = workload.configMaps.find(({ name }) => name === repair.configMap)?.current ?? {};
+  return listRevertWarning(`configmap/${repair.configMap}`, managedBy);
+}
+
+/** Names the object in which a workload is defined, such as `tidbcluster/basic`. */
+export const describeDefinition = (workload: Workload): string =>
+  workload.owner ? `${workload.owner.kind.toLowerCase()}/${workload.owner.name}` : formatWorkload(workload);
+
+/**
+ * Warns that a tool such as Helm may revert a change to a Kubernetes object. Returns an empty list if no tool manages
+ * the object.
+ */
+const listRevertWarning = (object: string, managedBy: string | undefined): readonly string[] =>
+  managedBy
+    ? [`${managedBy} manages ${object}, so this change may be reverted unless you also make it in ${managedBy}`]
+    : [];
+
+const MAX_LISTED = 3;
+
+export function listTemplateChanges(changes: readonly TemplateChange[]): string {
+  const more = changes.length > MAX_LISTED ? [`${changes.length - MAX_LISTED} more fields`] : [];
+  return [...changes.slice(0, MAX_LISTED).map(({ text }) => text), ...more].join(', ');
+}
+
+export const describeConfigChange = ({ name, changes }: ConfigMapUse): string =>
+  `configmap/${name} ${changes.map(describeKeyChange).join(', ')}`;
+
+function describeKeyChange({ key, removed, added }: ConfigChange): string {
+  const [before, after] = [removed, added].map((lines) => lines.filter(Boolean).join(' | '));
+  if (before && after) return `changed ${key} from "${before}" to "${after}"`;
+  if (after) return `added "${after}" to ${key}`;
+  if (before) return `removed "${before}" from ${key}`;
+  return `changed ${key} (the change is in binary data, whitespace or redacted text)`;
 }

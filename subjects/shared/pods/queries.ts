@@ -1,13 +1,13 @@
-import type { HttpCall } from '../../../../src/domain/diagnosis/query.js';
-import type { EvidenceId } from '../../../../src/domain/ids.js';
-import { parseJsonOrUndefined } from '../../../../src/domain/text/json.js';
-import type { Facts } from '../../../../src/subject/candidate.js';
-import { KUBERNETES } from '../../../../src/tools/kubernetes.js';
-import { splitNonEmptyLines } from '../../processes/manager.js';
-import { describePod, isProblem } from '../lookup.js';
-import { WORKLOADS_API } from '../names.js';
-import { buildPath } from '../observe/objects.js';
-import type { Pod, PodReport, WithPods } from '../state.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { EvidenceId } from '../../../src/domain/ids.js';
+import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
+import type { Facts } from '../../../src/subject/candidate.js';
+import { KUBERNETES } from '../../../src/tools/kubernetes.js';
+import { splitNonEmptyLines } from '../processes/manager.js';
+import { describePod, isProblem } from './lookup.js';
+import { WORKLOADS_API } from './names.js';
+import { buildPath } from './observe/objects.js';
+import type { Pod, PodReport, WithPods } from './state.js';
 
 export const buildReportQuery = ({ name }: Pod): HttpCall => ({
   kind: 'http',

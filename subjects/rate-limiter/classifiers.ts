@@ -1,5 +1,6 @@
+import type { HttpClassifier } from '../../src/policy/classifier.js';
 import { type Argv, type CommandClass, type CommandClassifier, READ } from '../../src/policy/classifier.js';
-import { TOOL_CLASSIFIERS } from '../redis/command-classifiers.js';
+import { REDIS_HTTP_CLASSIFIERS, TOOL_CLASSIFIERS } from '../redis/classifiers.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 
 /** Classification of a reversible change that applies to all nodes at once. */
@@ -26,4 +27,21 @@ export const COMMAND_CLASSIFIERS: readonly CommandClassifier[] = [
   { program: 'limiterctl', classify: classifyCtl },
   ...LABCTL.rows,
   ...TOOL_CLASSIFIERS,
+];
+
+export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
+  { api: 'limiter', method: 'GET', path: /^\/status$/, classify: () => READ },
+  {
+    api: 'limiter',
+    method: 'POST',
+    path: /^\/cache\/clear$/,
+    // Clearing the cache loses nothing, because all cached data is also in Redis.
+    classify: ({ node }) => ({
+      kind: 'mutate',
+      reversible: true,
+      restorative: true,
+      influence: { touches: node === undefined ? [] : [node], takesAway: [] },
+    }),
+  },
+  ...REDIS_HTTP_CLASSIFIERS,
 ];

@@ -1,0 +1,139 @@
+import type { Target } from '../../../src/domain/ids.js';
+import { msBetween } from '../../../src/domain/ids.js';
+import { toOneLine } from '../../../src/domain/text/plain-text.js';
+import type { QuorumState } from '../../../src/policy/quorum-state.js';
+import type { Action } from '../../../src/subject/action.js';
+import type { Assessment } from '../../../src/subject/candidate.js';
+import type { FailureMode, Inquiry, ModeCandidate } from '../../../src/subject/failure-mode.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
+import { findErrorLine, findLastLine } from '../processes/log-errors.js';
+import { tooEarly, undecided } from '../verdicts/assessment.js';
+import { no, unknown, yes } from '../verdicts/verdict.js';
+import type { PodInWorkload } from './lookup.js';
+import { describePod, findPod, findWorkload, formatWorkload, isProblem } from './lookup.js';
+import type { PodActionName } from './names.js';
+import type { PodFacts } from './queries.js';
+import { buildReportQuery, getPodFacts, listLogQueries } from './queries.js';
+import { buildRepairPlan, describeDefinition } from './repair/describe.js';
+import { planRepair } from './repair/plan.js';
+import type { Pod, PodEvent, PodHealth, WithPods } from './state.js';
+
+/** A failure mode that Kubernetes data can reveal, whichever service runs in the pod. */
+export interface PodMode {
+  readonly id: string;
+  readonly title: string;
+  /** A phrase that follows the pod's name. */
+  readonly claim: string;
+  /** The pod states that this mode can be behind. `ready` counts only if the node in the pod is not responding. */
+  readonly behind: readonly PodHealth['kind'][] | ((found: PodInWorkload) => boolean);
+  /** @param nodeProblem - What is wrong with the node in the pod, if it is not responding. */
+  assess(facts: PodFacts, nodeProblem: string): Assessment;
+  advise(names: AdviceNames): string;
+  readonly action?: PodActionName;
+  /** Returns false if the action would not help in this state of the pod. */
+  canRepair?(pod: Pod): boolean;
+}
+
+interface AdviceNames extends PodInWorkload {
+  /** The object in which the workload is defined. */
+  readonly definition: string;
+  readonly container: string | undefined;
+  /** The command that describes the pod, or its workload if the pod does not exist. */
+  readonly describe: string;
+  kubectl(args: string): string;
+}
+
+export const toFailureMode = (mode: PodMode, actions: readonly Action<WithPods>[]): FailureMode<WithPods> => ({
+  id: mode.id,
+  title: mode.title,
+  explains: 'any',
+  actions: actions.filter(({ name }) => name === mode.action),
+  diagnose: (inquiry) => diagnose(mode, inquiry) ?? [],
+  isGone: checkReady,
+});
+
+function diagnose(mode: PodMode, { service, state, target }: Inquiry<WithPods>): ModeCandidate<WithPods> | null {
+  const { behind, action } = mode;
+  const found = findPod(state, target);
+  if (!found || !(typeof behind === 'function' ? behind(found) : behind.includes(found.pod.health.kind))) return null;
+  const { pod, workload } = found;
+  const { namespace } = state.kubernetes;
+  const quorum = service.quorum(state);
+  const nodeProblem = findUnresponsiveNode(target, quorum);
+  if (pod.health.kind === 'ready' && nodeProblem === null) return null;
+  const planned = action && (mode.canRepair?.(pod) ?? true) ? planRepair(action, { ...found, quorum }) : undefined;
+  return {
+    claim: `pod ${pod.name} ${mode.claim}`,
+    queries: [buildReportQuery(pod), ...listLogQueries(namespace, pod)],
+    advice: mode.advise(getAdviceNames(namespace, found)),
+    ...(planned?.repair && { repair: buildRepairPlan(planned.repair, workload, target) }),
+    // Several causes can be true at once, such as a bad rollout and the missing image that it introduced. The most
+    // likely one is then accepted as the root cause.
+    ...(isProblem(pod.health) && { explainsOthers: true }),
+    assess(facts) {
+      const podFacts = getPodFacts(facts, pod);
+      if (!podFacts)
+        return undecided(`pod ${pod.name} has not been read`, { checkNext: `\`kubectl describe pod ${pod.name}\`` });
+      if (podFacts.pod.health.kind !== pod.health.kind || podFacts.pod.uid !== pod.uid)
+        return tooEarly(0.3, `the status has just changed: ${describePod(pod)}`);
+      const assessed = mode.assess(podFacts, nodeProblem ?? '');
+      const refusal = assessed.status === 'supported' && planned?.refusal;
+      return refusal ? { ...assessed, because: `${assessed.because}; ${refusal}` } : assessed;
+    },
+  };
+}
+
+function getAdviceNames(namespace: string, { pod, workload }: PodInWorkload): AdviceNames {
+  const kubectl = (args: string) => `\`kubectl -n ${namespace} ${args}\``;
+  const container = (isProblem(pod.health) && pod.health.container) || pod.containers[0]?.name;
+  const describe = kubectl(pod.uid ? `describe pod ${pod.name}` : `describe ${formatWorkload(workload)}`);
+  return { pod, workload, definition: describeDefinition(workload), container, describe, kubectl };
+}
+
+/**
+ * Describes the target's problem if it is a service node that is not confirmed to be alive. Returns `null` if there are
+ * several voting members and none is confirmed alive, because Medic then probably cannot reach the pod network.
+ */
+function findUnresponsiveNode(target: Target, { members }: QuorumState): string | null {
+  const voters = members.filter(({ votes }) => votes !== false);
+  if (voters.length > 1 && voters.every(({ alive }) => alive !== 'yes')) return null;
+  return members.find(({ id, alive }) => id === target && alive !== 'yes')?.impaired ?? null;
+}
+
+/**
+ * Checks that the target's pod is ready. If a Deployment has replaced the pod, the replacement has a different name, so
+ * all of the Deployment's pods must be ready.
+ */
+function checkReady(state: WithPods, target: Target): CheckVerdict {
+  const { workloads } = state.kubernetes;
+  if (!workloads.known) return unknown(`Kubernetes cannot be read: ${workloads.reason}`);
+  const own = findPod(state, target)?.pod;
+  const pods = own ? [own] : (findWorkload(state, target)?.pods ?? []);
+  if (pods.length === 0) return unknown(`${target} has no pod`);
+  for (const pod of pods) {
+    if (pod.health.kind !== 'ready') return no(describePod(pod));
+    if (pod.health.hasJustRestarted) return no(`a container of pod ${pod.name} has just restarted`);
+  }
+  return yes(own ? describePod(own) : `${target} was replaced, and all ${pods.length} pods are ready`);
+}
+
+/**
+ * Confidence given to a diagnosis that only restates the pod's status, such as a crash loop. A diagnosis that explains
+ * the status, such as a bad rollout, ranks higher.
+ */
+export const SYMPTOM = 0.75;
+
+/** Describes a pod's problem and quotes the log line that most likely explains the problem. */
+export function describeExit({ pod, log }: PodFacts): string {
+  const line = log && (findErrorLine(log.lines) ?? findLastLine(log.lines));
+  if (line) return `${describePod(pod)}; its log says "${toOneLine(line, 300)}"`;
+  return `${describePod(pod)}${log ? '; its log is empty' : ''}`;
+}
+
+export const waitFor = (why: string, { pod, reportId }: PodFacts): Assessment => ({
+  ...tooEarly(0.6, `waiting for Kubernetes: ${why}`, { for: [reportId] }),
+  decidedBy: `whether pod ${pod.name} becomes ready (${why})`,
+});
+
+export const findRecentEvent = ({ events, at }: PodFacts, withinMs: number, test: (event: PodEvent) => boolean) =>
+  events.find((event) => msBetween(event.at, at) < withinMs && test(event));
