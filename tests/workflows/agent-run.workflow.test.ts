@@ -11,6 +11,7 @@ import { DEFAULT_WAITS } from '../../app/worker/settings.js';
 import { loadAgent } from '../../src/config/agent.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { buildOverview } from '../../src/domain/render/overview.js';
+import { fromStoredTicket, type StoredTicket } from '../../src/domain/stored-keys.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
@@ -60,7 +61,11 @@ async function withRun(
       };
       const id = await startAgentRun(deps, { agent, material: inputFiles, title: given, askedBy, ...asked });
       const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
-      await work({ ticket, notices: counts.notices, state: () => ticket.query<Ticket>(QUERIES.ticket) });
+      await work({
+        ticket,
+        notices: counts.notices,
+        state: () => ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket),
+      });
     },
     { queue: 'medic' },
   );

@@ -208,8 +208,16 @@ function setStopRequest(run: TicketRun, stopRequest: StopRequest): void {
 const getStopPriority = ({ kind, kill, undo }: StopRequest): number =>
   kind === 'abort' ? 4 + (kill ? 1 : 0) - (undo ? 1 : 0) : ['merge', 'take', 'close'].indexOf(kind);
 
-const isViolationUpdate = (data: ViolationUpdate | null | undefined): boolean =>
-  Boolean(data?.mergeInto) || Array.isArray(data?.refreshed) || [data?.added, data?.cleared].every(Array.isArray);
+function isViolationUpdate(data: ViolationUpdate | null | undefined): boolean {
+  if (data?.mergeInto) return typeof data.mergeInto === 'string';
+  if (data?.refreshed) return isViolationList(data.refreshed);
+  return !Number.isNaN(Date.parse(String(data?.at))) && [data?.added, data?.cleared].every(isViolationList);
+}
+
+const VIOLATION_TEXTS = ['invariant', 'fingerprint', 'severity', 'message', 'since'];
+
+const isViolationList = (list: unknown): boolean =>
+  Array.isArray(list) && list.every((one) => VIOLATION_TEXTS.every((key) => typeof one?.[key] === 'string'));
 
 function handleViolationUpdate(run: TicketRun, { at, added, cleared, refreshed, mergeInto }: ViolationUpdate): void {
   if (mergeInto) return requestMerge(run, mergeInto);

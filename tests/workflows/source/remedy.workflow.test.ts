@@ -8,6 +8,7 @@ import { examineInThread } from '../../../app/agents/examine-in-thread.js';
 import { DEFAULT_WAITS } from '../../../app/worker/settings.js';
 import { loadAgent } from '../../../src/config/agent.js';
 import { evidenceId, instant } from '../../../src/domain/ids.js';
+import { fromStoredTicket, type StoredTicket } from '../../../src/domain/stored-keys.js';
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
@@ -114,7 +115,7 @@ async function runDeployVerification(
         const id = await startAgentRun(deps, runRequest);
         const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
         await waitForPhase(ticket, phase);
-        await check({ ticket, state: await ticket.query<Ticket>(QUERIES.ticket) });
+        await check({ ticket, state: await ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket) });
         if (phase === 'escalated') await closeManually(ticket);
       },
       { queue: 'medic' },

@@ -4,7 +4,7 @@ import { createEventCounter } from '../../../app/worker/ticket-metrics.js';
 import type { PolicyDecisionKind } from '../../../src/domain/approval/proposal.js';
 import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { buildOverview } from '../../../src/domain/render/overview.js';
-import type { Ticket } from '../../../src/domain/ticket/ticket.js';
+import { fromStoredTicket, type StoredTicket } from '../../../src/domain/stored-keys.js';
 import type { VerificationSample } from '../../../src/domain/ticket/verification.js';
 import { addMs } from '../../../src/domain/ticket/waits.js';
 import { draftPostMortem } from '../../../src/knowledge/post-mortem.js';
@@ -106,14 +106,14 @@ describe('a retry while the service is still down', () => {
     const scene = createScene();
     return withEscalatedTicket(scene, async (ticket) => {
       expect((await ticket.status()).brief).toMatch(/Fixed it yourself\? \.\/medic retry tikv\/\d+/);
-      const before = await ticket.query<Ticket>(QUERIES.ticket);
+      const before = await ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket);
       await ticket.signal(MESSAGES.retry, RETRY);
 
       const input = scene.inputs.at(-1)!;
       expect(input).toMatchObject({ board: [], proposals: [], refusals: [], transcript: null, left: { turns: 1 } });
       expect(input.retry).toMatchObject({ by: 'ana', note: RETRY.text, earlier: [{ number: 1, end: 'ran' }] });
       expect(input.evidence.map(({ call }) => call)).toEqual([null, INSPECT]);
-      const after = await ticket.query<Ticket>(QUERIES.ticket);
+      const after = await ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket);
       expect(after.evidence).toEqual([...before.evidence, ...input.evidence]);
       expect(scene.counts).toMatchObject({ judged: 2, acts: 2 });
 
@@ -133,7 +133,7 @@ describe('a retry while the service is still down', () => {
       const objections = (await ticket.timeline()).flatMap((event) => (event.type === 'returned' ? event.missing : []));
       expect(objections).toContainEqual(expect.stringMatching(/update cites evidence .*: e2$/));
       expect(objections).toContainEqual(expect.stringMatching(/proposal cites evidence .*: e2$/));
-      expect((await ticket.query<Ticket>(QUERIES.ticket)).proposals).toHaveLength(1);
+      expect((await ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket)).proposals).toHaveLength(1);
       expect(scene.counts.acts).toBe(1);
     });
   });
@@ -142,7 +142,7 @@ describe('a retry while the service is still down', () => {
     const scene = createScene({ acts: 1 });
     return withEscalatedTicket(scene, async (ticket) => {
       await ticket.signal(MESSAGES.retry, RETRY);
-      const { phase, limits } = await ticket.query<Ticket>(QUERIES.ticket);
+      const { phase, limits } = await ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket);
       const { usd, tokens, acts } = scene.input.admission.limits;
       expect({ phase, limits }).toMatchObject({ phase: 'escalated', limits: { usd, tokens, acts } });
       expect(scene.counts.acts).toBe(1);
@@ -171,7 +171,7 @@ describe('a retry while the service is still down', () => {
     scene.activities.gate = async () => ({ granted: false, why: 'frozen', reason: 'tikv is frozen' });
     return withVirtualTicket(scene, async (ticket) => {
       await ticket.signal(MESSAGES.retry, RETRY);
-      const { proposals } = await ticket.query<Ticket>(QUERIES.ticket);
+      const { proposals } = await ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket);
       expect(proposals.map(({ end }) => end)).toEqual(['not-run', null]);
       expect(scene.counts.acts).toBe(0);
     });
@@ -209,7 +209,7 @@ describe('a fix made by hand', () => {
       expect(await getPhase(ticket)).toBe('verifying');
       await ticket.advance(VERIFICATION_MS);
 
-      const closed = await ticket.query<Ticket>(QUERIES.ticket);
+      const closed = await ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket);
       const fix = `fixed by hand by ana: ${RETRY.text}`;
       expect(closed).toMatchObject({ phase: 'resolved', fixedBy: { by: 'ana', note: RETRY.text } });
       expect(closed.trail.events).toContainEqual(expect.objectContaining({ type: 'fixed', by: 'ana' }));
@@ -324,7 +324,7 @@ it('verifies an unreported recovery, and credits neither Medic nor a person', ()
   return withEscalatedTicket(scene, async (ticket) => {
     await reportRecovery(scene, ticket);
     await ticket.advance(STABILITY_MS + VERIFICATION_MS);
-    const closed = await ticket.query<Ticket>(QUERIES.ticket);
+    const closed = await ticket.query<StoredTicket>(QUERIES.ticket).then(fromStoredTicket);
     expect(closed).toMatchObject({ phase: 'self-cleared', proof: { result: 'healthy' } });
     expect(closed.fixedBy).toBeUndefined();
     expect(draftPostMortem(closed).text).toContain('cure: null');

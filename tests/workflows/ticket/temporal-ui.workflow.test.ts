@@ -87,6 +87,8 @@ it('shows each malformed or unknown signal as rejected, and keeps waiting', () =
         ['close', {}],
         ['retry', { text: 7 }],
         ['sighting', null],
+        ['sighting', { at: new Date(0), added: [null], cleared: [] }],
+        ['sighting', { refreshed: [{}] }],
         ['yes', null],
       ] as const;
       for (const [name, data] of signals) {
