@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { type Difference, EXISTENCE_KINDS, REPLACED_DATA, type SpaceUser } from '../../domain/drift/comparison.js';
+import { type Difference, EXISTENCE_KINDS, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { parseAddress } from '../../subject/address.js';
@@ -13,8 +13,9 @@ import {
   parseFactKey,
   type Snapshot,
 } from '../snapshot/snapshot.js';
+import { ACCESS_KINDS } from '../values.js';
 import { compareText, findIncludedFiles, getContentFact, listReplacedLines } from './contents.js';
-import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
+import { type CompareContext, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
 
 /** Matches files that a healthy service may delete or leave empty: logs, locks, temporary files and transfers. */
 const DISPOSABLE =
@@ -24,7 +25,7 @@ const DISPOSABLE =
  * Lists the groups of data files that are now missing or empty, although every healthy snapshot has content in them.
  * Files whose names differ only in their numbers form one group, because a database replaces such files as it runs.
  */
-function listLostDataFiles({ current, baseline, peers }: CompareInput): readonly Difference[] {
+function listLostDataFiles({ current, baseline, peers }: CompareContext): readonly Difference[] {
   if (!baseline) return [];
   const healthy = [baseline.atStart, baseline.latest, ...peers.map(({ latest }) => latest)];
   const isUsual = (directory: string, group: string) =>
@@ -32,40 +33,15 @@ function listLostDataFiles({ current, baseline, peers }: CompareInput): readonly
   return Object.entries(current.dataFiles ?? {}).flatMap(([directory, groups]) =>
     Object.keys(baseline.latest.dataFiles?.[directory] ?? {})
       .filter((group) => groups[group] !== 'present' && !DISPOSABLE.test(group) && isUsual(directory, group))
-      .map(
-        (group): Difference => ({
-          kind: 'data',
-          name: directory + group,
-          healthy: 'present',
-          current: groups[group] ?? null,
-          basis: 'snapshot',
-        }),
-      ),
+      .map((group) => ({ name: directory + group, current: groups[group] ?? null }))
+      .map((lost): Difference => ({ kind: 'data', ...lost, healthy: 'present', basis: 'snapshot' })),
   );
 }
 
-/**
- * Checks whether `differences` already reports the missing data files in `lost`, or one of their parent directories.
- */
-const isLossReported = (lost: Difference, differences: readonly Difference[]): boolean =>
-  differences.some(({ kind, name }) => (kind === 'entry' || kind === 'file') && isWithin(lost.name, name));
-
-/** The snapshots to compare, plus observations from the host that snapshots do not store. */
-export interface CompareContext extends CompareInput {
-  readonly isFailing: boolean;
-  /** Directories that exist only while the process runs. */
-  readonly runtimeDirs: readonly string[];
-  /** Maps each missing path to a nearby file or directory that now has the same inode number. */
-  readonly moves: ReadonlyMap<string, { readonly path: string; readonly inode: Inode }>;
-  /** What has filled each full file system, by mount point. */
-  readonly spaceUsers?: ReadonlyMap<string, SpaceUser>;
-  readonly clockOffsetMs: number;
-  /** The text of each file as it is on the host. Nothing from it may be stored or shown. */
-  readonly unredacted?: ReadonlyMap<string, string>;
-}
-
 /** `unread` means that the current value is unknown. `no-reference` means that the healthy value is unknown. */
-export type FactVerdict = Difference | 'same' | 'unread' | 'no-reference';
+type FactVerdict =
+  | { readonly outcome: 'differs'; readonly difference: Difference }
+  | { readonly outcome: 'same' | 'unread' | 'no-reference' };
 
 /**
  * Lists the properties of a node, such as file owners and routes, that differ from their healthy values. Differences
@@ -73,15 +49,12 @@ export type FactVerdict = Difference | 'same' | 'unread' | 'no-reference';
  */
 export function listDifferences(context: CompareContext): readonly Difference[] {
   const { current, baseline, peers } = context;
-  const snapshots = [
-    current,
-    ...[...(baseline ? [baseline] : []), ...peers].flatMap((one) => [one.atStart, one.latest]),
-  ];
+  const snapshots = [current, ...[baseline ?? [], peers].flat().flatMap((one) => [one.atStart, one.latest])];
   const keys = new Set(snapshots.flatMap(({ facts }) => Object.keys(facts)));
   const verdicts = [...keys].map((key) => compareFact(parseFactKey(key), context));
   return foldConsequences([
     ...listReplacedData(context),
-    ...verdicts.filter((verdict) => typeof verdict !== 'string'),
+    ...verdicts.flatMap((verdict) => (verdict.outcome === 'differs' ? [verdict.difference] : [])),
     ...(context.isFailing ? listLostDataFiles(context) : []),
   ]);
 }
@@ -123,49 +96,40 @@ function listReplacedData({ current, baseline, isHealthy }: CompareContext): rea
 
 export function compareFact(fact: FactId, context: CompareContext): FactVerdict {
   const value = getContentFact(context.current, fact);
-  if (value === undefined) return 'unread';
+  if (value === undefined) return { outcome: 'unread' };
   const healthy = findHealthyValue(fact, value, context);
-  if (!healthy) return 'no-reference';
+  if (!healthy) return { outcome: 'no-reference' };
   const { hunks, syntaxError } = fact.kind === 'file' ? compareText(fact.name, value, healthy, context) : {};
   const isSame =
     hunks && value !== null && healthy.value !== null
       ? hunks.length === 0 && !syntaxError
       : isSameValue(fact, healthy.value, value);
-  if (isSame || isExpected(fact, { value, healthy: healthy.value }, context)) return 'same';
+  if (isSame || isExpected(fact, value, healthy.value, context)) return { outcome: 'same' };
   const isGone = value === null || fact.kind === 'program' || fact.kind === 'entry';
   const movedTo = isGone && healthy.basis === 'snapshot' ? findMove(fact, healthy, context) : undefined;
   const changedAtMs = getChangeTime(fact, movedTo?.inode ?? context.current.inodes[fact.name]);
   const permissions = isGone ? findPermissions(fact, healthy) : undefined;
-  return {
+  const [source] = healthy.sources;
+  const isAccessLost = source && checkAccessLoss(fact, source, context.current);
+  const filledBy = fact.kind === 'space' ? context.spaceUsers?.get(fact.name) : undefined;
+  const includes = source && findIncludedFiles(hunks ?? [], source, context.current);
+  const shownHunks = hunks ?? (source && listReplacedLines(fact, source, context.current));
+  const difference: Difference = {
     ...fact,
     healthy: healthy.value && withoutDigest(healthy.value),
     current: value && withoutDigest(value),
     basis: healthy.basis,
     ...(changedAtMs ? { changedAt: instant(changedAtMs - context.clockOffsetMs) } : {}),
     ...(healthy.wasHealthyWith && { wasHealthyWith: true }),
-    ...describeDetails({ ...fact, hunks }, healthy, context),
-    ...(hunks && { hunks }),
+    ...(isAccessLost !== undefined && { isAccessLost }),
+    ...(filledBy && { filledBy }),
+    ...(includes && { includes }),
+    ...(shownHunks && { hunks: shownHunks }),
     ...(syntaxError && { syntaxError }),
     ...(permissions && { permissions }),
     ...(movedTo && { movedTo: movedTo.path }),
   };
-}
-
-function describeDetails(
-  fact: Pick<Difference, 'kind' | 'name' | 'hunks'>,
-  { sources: [source] }: HealthyValue,
-  { current, spaceUsers }: CompareContext,
-): Pick<Difference, 'isAccessLost' | 'filledBy' | 'includes' | 'hunks'> {
-  const isAccessLost = source && checkAccessLoss(fact, source, current);
-  const filledBy = fact.kind === 'space' ? spaceUsers?.get(fact.name) : undefined;
-  const includes = source && findIncludedFiles(fact.hunks ?? [], source, current);
-  const hunks = source && listReplacedLines(fact, source, current);
-  return {
-    ...(isAccessLost !== undefined && { isAccessLost }),
-    ...(filledBy && { filledBy }),
-    ...(includes && { includes }),
-    ...(hunks && { hunks }),
-  };
+  return { outcome: 'differs', difference };
 }
 
 /**
@@ -173,7 +137,8 @@ function describeDetails(
  */
 function isExpected(
   { kind, name }: FactId,
-  { value, healthy }: { readonly value: string | null; readonly healthy: string | null },
+  value: string | null,
+  healthy: string | null,
   { current, baseline, peers, isFailing, runtimeDirs }: CompareContext,
 ): boolean {
   if (kind === 'listener' || kind === 'lock') {
@@ -188,7 +153,7 @@ function isExpected(
     (value ?? healthy) === 'socket' ||
     /\.(pid|sock)$/.test(name) ||
     current.logFiles.includes(name) ||
-    runtimeDirs.some((directory) => name === directory || isBelow(name, directory))
+    runtimeDirs.some((directory) => isWithin(name, directory))
   );
 }
 
@@ -213,8 +178,7 @@ function getChangeTime({ kind }: FactId, inode: Inode | undefined): number | nul
   if (!inode || !PATH_KINDS.includes(kind)) return null;
   // Use ctime as the time of an owner, mode or attribute change only if it is later than mtime, because writing to the
   // file also updates ctime.
-  const isMetadata = kind === 'owner' || kind === 'mode' || kind === 'attribute';
-  return isMetadata && inode.changedAtMs <= inode.modifiedAtMs ? null : inode.changedAtMs;
+  return ACCESS_KINDS.includes(kind) && inode.changedAtMs <= inode.modifiedAtMs ? null : inode.changedAtMs;
 }
 
 function findPermissions({ kind, name }: FactId, { sources: [source] }: HealthyValue): Difference['permissions'] {
@@ -231,7 +195,7 @@ function foldConsequences(differences: readonly Difference[]): readonly Differen
   const isConsequence = (difference: Difference): boolean => {
     const { kind, name, current, healthy } = difference;
     const above = entries.filter((entry) => isBelow(name, entry.name));
-    if (kind === 'data') return isLossReported(difference, differences);
+    if (kind === 'data') return [...entries, ...files].some((lost) => isWithin(name, lost.name));
     if (kind === 'file') return current === null && above.some(({ movedTo, current: now }) => movedTo || now !== null);
     if (kind === 'entry')
       return (

@@ -10,10 +10,10 @@ import { parseStat } from '../snapshot/path-facts.js';
 import { type FactId, getFact, isInDataDir, PATH_KINDS, type Snapshot } from '../snapshot/snapshot.js';
 import { type Baseline, type BaselineStore, mapBaseline } from '../snapshot/store.js';
 import { alignMasks } from '../snapshot/stored-masks.js';
-import { type CompareContext, compareFact, listDifferences } from './compare.js';
+import { compareFact, listDifferences } from './compare.js';
 import { addConfigCheck } from './config-check.js';
 import { getContentFact } from './contents.js';
-import { appliesAtStart } from './healthy-value.js';
+import { appliesAtStart, type CompareContext } from './healthy-value.js';
 import { listKnownDependencies, mergeDependencies } from './known-dependencies.js';
 import { translatePeers } from './peers.js';
 import { limitComparison } from './serialize.js';
@@ -87,7 +87,7 @@ export class NodeComparer {
 
   async compare(target: NodeInCluster, signal?: AbortSignal): Promise<Comparison | { readonly failure: string }> {
     const { node, nodes } = target;
-    const { collection, context, peerNames } = await this.#read(target, { signal });
+    const { collection, context, peerNames } = await this.#read(target, signal);
     const { snapshot, failure, notChecked, clock, secrets } = collection;
     if (failure !== null && collection.records.output('clock') === undefined) return { failure };
     const { baseline, peers, isFailing } = context;
@@ -109,11 +109,7 @@ export class NodeComparer {
         ...mergeDependencies(snapshot, (baseline ?? peers[0])?.latest),
         peerAddresses: others.slice(0, MAX_PEER_ADDRESSES),
       },
-      errors: listErrors(collection, {
-        ...this.#findErrorStart(node, collection, context),
-        isFailing,
-        secrets,
-      }),
+      errors: listErrors(collection, { ...this.#findErrorStart(node, collection, context), isFailing, secrets }),
       differences: listDifferences(context),
       ...(notices.length > 0 && { notices }),
       notChecked: [...notChecked, ...listUnreadFiles(collection, context)],
@@ -130,7 +126,7 @@ export class NodeComparer {
     { fact, line, isPeerCheck }: FactRequest,
     signal?: AbortSignal,
   ): Promise<FactResult> {
-    const { collection, context } = await this.#read(target, { fact, signal });
+    const { collection, context } = await this.#read(target, signal, fact);
     const { current, baseline, isHealthy } = context;
     const verdict = compareFact(fact, context);
     const key = getDifferenceKey(fact);
@@ -138,19 +134,20 @@ export class NodeComparer {
     // unknown, if it does not use the file being checked, or if it is running normally with a different value.
     const isReference = isHealthy && isPeerCheck;
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
-    if (verdict === 'same') return { answer: 'same' };
-    if (typeof verdict !== 'string') {
-      if (line !== undefined && isPartRestored(verdict, line)) return { answer: 'same' };
+    if (verdict.outcome === 'same') return { answer: 'same' };
+    if (verdict.outcome === 'differs') {
+      const { difference } = verdict;
+      if (line !== undefined && isPartRestored(difference, line)) return { answer: 'same' };
       const isUnapplied = appliesAtStart(fact) && baseline?.atStart.process.runId === current.process.runId;
-      return { answer: isReference && (isUnapplied || verdict.wasHealthyWith) ? 'same' : 'differs' };
+      return { answer: isReference && (isUnapplied || difference.wasHealthyWith) ? 'same' : 'differs' };
     }
     const isUnused = entry !== undefined && !(baseline && getFact(baseline.latest, fact));
     // Treat a data file that no longer exists as healthy. A running service routinely deletes data files, and a deleted
     // file cannot have the wrong owner or mode.
-    if (isUnused && entry === null && verdict === 'unread' && isInDataDir(current, fact.name))
+    if (isUnused && entry === null && verdict.outcome === 'unread' && isInDataDir(current, fact.name))
       return { answer: 'same' };
-    if (isReference && (verdict === 'no-reference' || isUnused)) return { answer: 'same' };
-    const reason = verdict === 'unread' ? `${key} could not be read` : `no healthy value is known for ${key}`;
+    if (isReference && (verdict.outcome === 'no-reference' || isUnused)) return { answer: 'same' };
+    const reason = verdict.outcome === 'unread' ? `${key} could not be read` : `no healthy value is known for ${key}`;
     return { failure: collection.failure ?? reason };
   }
 
@@ -160,23 +157,17 @@ export class NodeComparer {
     await collect(node, { known, part: 'node', readsErrors: false, readsSettings: false, signal }, this.#deps);
   }
 
-  async #read(target: NodeInCluster, { fact, signal }: { readonly fact?: FactId; readonly signal?: AbortSignal }) {
+  async #read(target: NodeInCluster, signal?: AbortSignal, fact?: FactId) {
     const { node } = target;
     const baseline = await this.#deps.store.read(node);
-    const finding = this.#findPeers(target, { role: node.role ?? baseline?.latest.role ?? null, signal });
+    const finding = this.#findPeers(target, node.role ?? baseline?.latest.role ?? null, signal);
     // If this node has no healthy snapshot, use a peer's snapshot to learn which files and ports to inspect. They
     // cannot be discovered from a process that is down.
     const [model] = baseline ? [baseline] : translatePeers([...(await finding).values()], describeIdentity(node));
     const known = listKnownDependencies(model, { isOwn: baseline !== null, fact });
     const part = fact && (NETWORK_PART.test(fact.kind) ? ('network' as const) : ('node' as const));
-    const options = {
-      known,
-      part,
-      kind: fact?.kind,
-      readsErrors: !fact,
-      readsSettings: !fact || fact.kind === 'setting',
-      signal,
-    };
+    const readsSettings = !fact || fact.kind === 'setting';
+    const options = { known, part, kind: fact?.kind, readsErrors: !fact, readsSettings, signal };
     const [collection, peers] = await Promise.all([collect(node, options, this.#deps), finding]);
     const { snapshot: current, records, report, clock } = collection;
     const isHealthy = target.isHealthy(node);
@@ -199,15 +190,12 @@ export class NodeComparer {
     return { collection, context, peerNames: [...peers.keys()] };
   }
 
-  async #findPeers(
-    { node, nodes, isHealthy }: NodeInCluster,
-    { role, signal }: { readonly role: string | null; readonly signal?: AbortSignal },
-  ): Promise<ReadonlyMap<Target, Baseline>> {
+  async #findPeers({ node, nodes, isHealthy }: NodeInCluster, role: string | null, signal?: AbortSignal) {
     const isPeer = (other: NodeDescription) =>
       other.name !== node.name && role !== null && other.role === role && other.runner.kind === node.runner.kind;
     const peers = nodes.filter((other) => isPeer(other) && isHealthy(other)).slice(0, MAX_PEERS);
     const baselines = await Promise.all(peers.map((peer) => this.#readPeer(peer, signal)));
-    return new Map(peers.flatMap(({ name }, at) => (baselines[at] ? [[name, baselines[at]]] : [])));
+    return new Map(peers.flatMap(({ name }, at) => (baselines[at] ? [[name, baselines[at]] as const] : [])));
   }
 
   async #readPeer(peer: NodeDescription, signal: AbortSignal | undefined): Promise<Baseline | null> {

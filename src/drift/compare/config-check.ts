@@ -65,26 +65,17 @@ export async function addConfigCheck(
  * Builds the command that runs the service's configuration check. Returns `null` unless the program is the one that ran
  * when the node was healthy, and can run as the same user.
  */
-function buildCommand(
-  file: string,
-  { node: { configCheck, runner, sudo }, healthy, current }: CheckedNode,
-): string | null {
-  const {
-    startFiles,
-    dataDirs: [dataDir],
-    workingDirectory,
-  } = healthy.dependencies;
+function buildCommand(file: string, { node, healthy, current }: CheckedNode): string | null {
+  const { configCheck, runner, sudo } = node;
+  const { startFiles, dataDirs, workingDirectory } = healthy.dependencies;
+  const [dataDir] = dataDirs;
   const name = startFiles.find((path) => posix.basename(path) === configCheck?.program);
   const user = healthy.dependencies.user?.split(':')[0] ?? 'root';
   if (!configCheck || !name || !dataDir || !sudo || runner.kind !== 'systemd' || user === 'root') return null;
   const checksum = getFact(healthy, { kind: 'program', name });
   if (!checksum || checksum !== getFact(current, { kind: 'program', name })) return null;
   const properties = [...SANDBOX, `User=${user}`, `WorkingDirectory=${workingDirectory ?? '/'}`];
-  const words = [
-    ...properties.flatMap((one) => ['-p', one]),
-    '--',
-    name,
-    ...configCheck.buildArguments({ file, dataDir }),
-  ];
+  const command = [name, ...configCheck.buildArguments({ file, dataDir })];
+  const words = [...properties.flatMap((one) => ['-p', one]), '--', ...command];
   return `set -o pipefail; : | sudo -n systemd-run --quiet --pipe --wait --collect ${words.map(quote).join(' ')} 2>&1 | cat`;
 }

@@ -2,7 +2,7 @@ import type { Difference, Hunk } from '../../domain/drift/comparison.js';
 import { compareByKey } from '../keys/compare-keys.js';
 import { withoutDigest } from '../snapshot/secrets.js';
 import { type FactId, type FactValue, getFact, type Snapshot } from '../snapshot/snapshot.js';
-import type { HealthyValue } from './healthy-value.js';
+import type { CompareContext, HealthyValue } from './healthy-value.js';
 import { buildHunks, isInert } from './hunks.js';
 
 const MAX_INCLUDED_LINES = 40;
@@ -19,12 +19,6 @@ export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): Fact
   return other ? `${kind === 'file' ? 'binary or very large' : 'text'}, ${other}` : undefined;
 }
 
-interface TextContext {
-  readonly current: Snapshot;
-  readonly isFailing: boolean;
-  readonly unredacted?: ReadonlyMap<string, string>;
-}
-
 /**
  * Compares a file with its healthy version, by key if its format allows that and otherwise by line. Returns no `hunks`
  * if the text of either version is unknown.
@@ -33,7 +27,7 @@ export function compareText(
   path: string,
   value: string | null,
   healthy: HealthyValue,
-  { current, isFailing, unredacted }: TextContext,
+  { current, isFailing, unredacted }: CompareContext,
 ): Pick<Difference, 'hunks' | 'syntaxError'> {
   const lines = value === null ? null : current.lines[path];
   if (lines === undefined) return {};

@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
-import type { Difference } from '../../domain/drift/comparison.js';
+import type { Difference, SpaceUser } from '../../domain/drift/comparison.js';
 import {
   type FactId,
   type FactValue,
   getFact,
   HOST_FILES,
+  type Inode,
   isChangedSinceStart,
   isInDataDir,
   PATH_KINDS,
@@ -12,14 +13,24 @@ import {
 } from '../snapshot/snapshot.js';
 import type { Baseline } from '../snapshot/store.js';
 
-/** A node's current snapshot, and the healthy snapshots to compare it with: its own and those of its peers. */
-export interface CompareInput {
+/** A node's current snapshot, the healthy ones to compare it with, and observations that snapshots do not store. */
+export interface CompareContext {
   readonly current: Snapshot;
   readonly baseline: Baseline | null;
   /** The stored snapshots of healthy peers, with each peer's names, addresses and ports replaced by this node's. */
   readonly peers: readonly Baseline[];
   /** True if the node passes its checks now. */
   readonly isHealthy: boolean;
+  readonly isFailing: boolean;
+  /** Directories that exist only while the process runs. */
+  readonly runtimeDirs: readonly string[];
+  /** Maps each missing path to a nearby file or directory that now has the same inode number. */
+  readonly moves: ReadonlyMap<string, { readonly path: string; readonly inode: Inode }>;
+  /** What has filled each full file system, by mount point. */
+  readonly spaceUsers?: ReadonlyMap<string, SpaceUser>;
+  readonly clockOffsetMs: number;
+  /** The text of each file as it is on the host. Nothing from it may be stored or shown. */
+  readonly unredacted?: ReadonlyMap<string, string>;
 }
 
 /** The expected value of a node's property, such as a file's mode, and the snapshots that the value comes from. */
@@ -38,7 +49,7 @@ export const appliesAtStart = ({ kind, name }: FactId): boolean =>
     : kind === 'account' || (kind === 'unit' && !LIVE_PROPERTY.test(name));
 
 /** Finds the expected value of a node's property, such as a file's mode. Returns `null` if none is known. */
-export function findHealthyValue(fact: FactId, value: string | null, input: CompareInput): HealthyValue | null {
+export function findHealthyValue(fact: FactId, value: string | null, input: CompareContext): HealthyValue | null {
   const own = input.baseline && findOwnValue(fact, value, input.baseline, input);
   if (own && !isSameValue(fact, own.value, value)) return isSharedByPeers(fact, value, input) ? { ...own, value } : own;
   const shared = findPeerValue(fact, value, input);
@@ -54,7 +65,7 @@ function findOwnValue(
   fact: FactId,
   value: string | null,
   baseline: Baseline,
-  input: CompareInput,
+  input: CompareContext,
 ): HealthyValue | null {
   const [atStart, latest] = [baseline.atStart, baseline.latest].map((snapshot): HealthyValue | null => {
     const healthy = getFact(snapshot, fact);
@@ -83,7 +94,7 @@ const selectProof = (fact: FactId, peer: Baseline): Snapshot =>
  * Checks whether the healthy peers are known to work with a value. A file that changed after a peer started does not
  * count, because the peer may never have read it.
  */
-function isSharedByPeers(fact: FactId, value: string | null, { peers }: CompareInput): boolean {
+function isSharedByPeers(fact: FactId, value: string | null, { peers }: CompareContext): boolean {
   const informed = peers.filter((peer) => getFact(selectProof(fact, peer), fact) !== undefined);
   return (
     informed.length > 0 &&
@@ -98,7 +109,7 @@ function isSharedByPeers(fact: FactId, value: string | null, { peers }: CompareI
 }
 
 /** Returns the value on which the healthy peers agree. Values that vary between peers are treated as node-specific. */
-function findPeerValue(fact: FactId, value: string | null, { peers, current }: CompareInput): HealthyValue | null {
+function findPeerValue(fact: FactId, value: string | null, { peers, current }: CompareContext): HealthyValue | null {
   const sources = peers.map((peer) => selectProof(fact, peer)).filter((one) => getFact(one, fact) !== undefined);
   const [first, ...others] = sources.map((source) => getFact(source, fact));
   if (first === undefined) return null;
@@ -115,7 +126,7 @@ function findPeerValue(fact: FactId, value: string | null, { peers, current }: C
  * Infers the expected owner, mode or attribute of a new file or folder in a data directory, from what the directory
  * held when the node was healthy.
  */
-function inferUsualValue(fact: FactId, { current, baseline, peers }: CompareInput): HealthyValue | null {
+function inferUsualValue(fact: FactId, { current, baseline, peers }: CompareContext): HealthyValue | null {
   const { kind, name } = fact;
   const source = (baseline ?? peers[0])?.latest;
   // A file system that was mounted after the snapshot has no recorded value, so expect it to have free space.
@@ -127,14 +138,11 @@ function inferUsualValue(fact: FactId, { current, baseline, peers }: CompareInpu
     posix.dirname(path) === posix.dirname(name) &&
     source.inodes[path]?.type === type &&
     getFact(source, { kind, name: path }) === value;
-  const usual = source.outliers.some(isLikeThis) ? value : getUsualValue(kind, { value, type, source });
+  const usual = source.outliers.some(isLikeThis) ? value : getUsualValue(kind, value, type, source);
   return usual === null ? null : { value: usual, sources: [], basis: baseline ? 'snapshot' : 'peers' };
 }
 
-function getUsualValue(
-  kind: FactId['kind'],
-  { value, type, source }: { readonly value: string; readonly type: string | undefined; readonly source: Snapshot },
-): string | null {
+function getUsualValue(kind: FactId['kind'], value: string, type: string | undefined, source: Snapshot): string | null {
   if (kind === 'attribute') return 'none';
   if (kind === 'mode')
     return (Number.parseInt(value, 8) | (type === 'directory' ? 0o700 : 0o600)).toString(8).padStart(4, '0');

@@ -23,8 +23,7 @@ export function buildHunks(healthy: readonly string[] | null, current: readonly 
   const runs = findRuns(healthy ?? [], lines);
   let usedUntil = 0;
   return runs.map((run, at) => {
-    const bounds = { from: usedUntil, to: runs[at + 1]?.start ?? lines.length };
-    const revert = healthy && buildRevert(run, lines, bounds);
+    const revert = healthy && buildRevert(run, lines, usedUntil, runs[at + 1]?.start ?? lines.length);
     usedUntil = revert?.end ?? run.end;
     return {
       line: run.start + 1,
@@ -35,14 +34,20 @@ export function buildHunks(healthy: readonly string[] | null, current: readonly 
   });
 }
 
+/** Counts the items that two sequences share at their start, and the further items that they share at their end. */
+export function countSharedEnds(a: string | readonly string[], b: string | readonly string[]) {
+  const limit = Math.min(a.length, b.length);
+  let [start, end] = [0, 0];
+  while (start < limit && a[start] === b[start]) start++;
+  while (start + end < limit && a.at(-1 - end) === b.at(-1 - end)) end++;
+  return { start, end };
+}
+
 /** Builds one edit that turns `current` into `wanted`. Returns `null` if redaction hides text that it needs. */
 export function buildSingleEdit(wanted: readonly string[], current: readonly string[]): TextEdit | null {
-  const limit = Math.min(wanted.length, current.length);
-  let [start, kept] = [0, 0];
-  while (start < limit && wanted[start] === current[start]) start++;
-  while (start + kept < limit && wanted.at(-1 - kept) === current.at(-1 - kept)) kept++;
+  const { start, end: kept } = countSharedEnds(wanted, current);
   const run = { start, end: current.length - kept, healthy: wanted.slice(start, wanted.length - kept) };
-  return buildRevert(run, current, { from: 0, to: current.length })?.edit ?? null;
+  return buildRevert(run, current, 0, current.length)?.edit ?? null;
 }
 
 function findRuns(healthy: readonly string[], current: readonly string[]): readonly Run[] {
@@ -69,11 +74,7 @@ function findRuns(healthy: readonly string[], current: readonly string[]): reado
  * Builds the edit that reverts a range of changed lines. Unchanged lines between `from` and `to` are added as context
  * until the text to replace occurs only once in the file.
  */
-function buildRevert(
-  run: Run,
-  lines: readonly string[],
-  { from, to }: { readonly from: number; readonly to: number },
-): { readonly edit: TextEdit; readonly end: number } | null {
+function buildRevert(run: Run, lines: readonly string[], from: number, to: number) {
   if (![...run.healthy, ...lines.slice(run.start, run.end)].every(isVerbatim)) return null;
   let { start, end } = run;
   for (let added = 0; added <= MAX_CONTEXT_LINES; added++) {

@@ -17,13 +17,6 @@ export interface RenderLimits {
   readonly lineLength: number;
 }
 
-/** A comparison's sections, as lines of text. Untrusted text from the host never appears at the start of a line. */
-export interface RenderedComparison {
-  readonly errors: readonly string[];
-  readonly differences: readonly string[];
-  readonly notChecked: readonly string[];
-}
-
 export function describeBasis({ snapshotAt, peers }: Comparison): string {
   const parts = [...(snapshotAt ? [`its snapshot of ${snapshotAt.replace(/\.\d+Z$/, 'Z')}`] : []), ...peers];
   return parts.length === 0 ? 'no snapshot and no healthy peer to compare with' : `compared with ${parts.join(', ')}`;
@@ -40,11 +33,8 @@ export function describeGaps(comparison: Comparison): string | null {
   const interruption = getInterruption(comparison);
   if (interruption !== null) return `the comparison did not finish (${interruption})`;
   if (!snapshotAt && peers.length === 0) return 'nothing to compare with';
-  const names = take(
-    notChecked.map(({ what }) => what),
-    MAX_NAMED_GAPS,
-  );
-  return names.length > 0 ? `partial comparison (not checked: ${names.join(', ')})` : null;
+  const names = notChecked.map(({ what }) => what);
+  return names.length > 0 ? `partial comparison (not checked: ${take(names, MAX_NAMED_GAPS).join(', ')})` : null;
 }
 
 /** Summarises a comparison in one line. */
@@ -62,7 +52,8 @@ export function summarizeComparison(comparison: Comparison): string {
   return `${node}: ${parts.join(', ')}${first ? `; first: ${describeDifference(first.difference)}` : ''}`;
 }
 
-export function renderComparison(comparison: Comparison, limits: RenderLimits): RenderedComparison {
+/** Returns a comparison's sections as lines. Untrusted text from the host never appears at the start of a line. */
+export function renderComparison(comparison: Comparison, limits: RenderLimits) {
   const shorten = (line: string) => toOneLine(line, limits.lineLength);
   const differences = rankDifferences(comparison).map(({ difference, reasons }, at) => [
     shorten(`${at + 1}. ${describeDifference(difference)}`),

@@ -1,15 +1,17 @@
 import { ChangeSchema } from '../../changes/schema.js';
 import type { TextEdit } from '../../domain/changes/change.js';
-import type { Difference, Hunk } from '../../domain/drift/comparison.js';
+import type { Difference, FileFormat, Hunk } from '../../domain/drift/comparison.js';
 import { MASK } from '../../domain/text/redact.js';
 import { buildHunks, buildSingleEdit, isInert } from '../compare/hunks.js';
-import { withoutDigest } from '../snapshot/secrets.js';
-import { type Format, findFormat } from './formats.js';
+import { joinLines, withoutDigest } from '../snapshot/secrets.js';
 import { groupChanges } from './group-changes.js';
 import { identifyChanges, type KeyChange, listKeyChanges, type Version } from './key-changes.js';
-import { hasChangedSecret, joinLines, markChangedSecrets, replaceMasks, STAND_IN } from './masks.js';
+import { hasChangedSecret, markChangedSecrets, replaceMasks, STAND_IN } from './masks.js';
+import { parseIni } from './parse-ini.js';
+import { parseToml } from './parse-toml.js';
+import { parseJson, parseYaml } from './parse-yaml.js';
 import { restoreKeys } from './restore.js';
-import { getLineNumber, hasOwnLines, type Setting, type Span, toWholeLines } from './setting.js';
+import { getLineNumber, hasOwnLines, type Parsed, type Setting, type Span, toWholeLines } from './setting.js';
 
 export interface FileVersions {
   readonly path: string;
@@ -43,7 +45,7 @@ export function compareByKey(file: FileVersions): Pick<Difference, 'hunks' | 'sy
   const unredacted = file.unredacted?.replace(/^\uFEFF/, '') ?? replaceMasks(lines);
   const hasSecrets = lines.some((line) => line !== withoutDigest(line));
   // Redaction can break the syntax of a file, or hide an error in it.
-  const parsed = current && !hasSecrets ? current : format.parse(unredacted);
+  const parsed = current && !hasSecrets ? current : tryParse(unredacted, format);
   if (parsed && 'errorAt' in parsed) {
     const line = Math.min(getLineNumber(unredacted, parsed.errorAt), Math.max(1, lines.length));
     return { syntaxError: { format: format.name, line } };
@@ -53,12 +55,39 @@ export function compareByKey(file: FileVersions): Pick<Difference, 'hunks' | 'sy
     const text = markChangedSecrets(version, current, unredacted.split('\n'));
     return text === version.text ? version : { text, root: parseRoot(text, format) ?? version.root };
   });
-  const hunks = healthy && listHunks({ file, format, healthy, others, current });
+  const hunks = healthy && listHunks(file, format, healthy, others, current);
   return hunks ? { hunks: [...listBomHunks(file), ...hunks] } : {};
 }
 
+interface Format {
+  readonly name: FileFormat;
+  readonly parse: (text: string) => Parsed;
+}
+
+const UNIT_PATH = /\.(service|socket|timer|mount|slice|target|path)$|\/systemd\/.*\.conf$/;
+
+/** Chooses a file's format by its path or, if that says nothing, by the text that it had when the node was healthy. */
+function findFormat(path: string, healthyText: string): Format | null {
+  if (/\.ya?ml$/.test(path)) return { name: 'YAML', parse: parseYaml };
+  if (path.endsWith('.toml')) return { name: 'TOML', parse: parseToml };
+  if (UNIT_PATH.test(path)) return { name: 'INI', parse: (text) => parseIni(text, 'unit') };
+  if (path.endsWith('.json') || healthyText.trimStart().startsWith('{')) return { name: 'JSON', parse: parseJson };
+  // Without a section, a `.conf` file of assignments may be a shell script, in which order and spaces matter.
+  const isIni = /\.(ini|cnf)$/.test(path) || (/\.(conf|cfg)$/.test(path) && /^\[.+\]\r?$/m.test(healthyText));
+  return isIni ? { name: 'INI', parse: (text) => parseIni(text, 'ini') } : null;
+}
+
+/** Returns `null` if the parser gave up without finding an error, for example on very deep nesting. */
+function tryParse(text: string, format: Format): Parsed | null {
+  try {
+    return format.parse(text);
+  } catch {
+    return null;
+  }
+}
+
 function parseRoot(text: string, format: Format): Setting | null {
-  const parsed = format.parse(text);
+  const parsed = tryParse(text, format);
   return parsed && 'root' in parsed ? parsed.root : null;
 }
 
@@ -75,16 +104,7 @@ function listBomHunks({ healthy, current, isFailing }: FileVersions): readonly H
   return [{ line: 1, healthy: [], current: ['(byte order mark)'], keys: [], ...(revert && { revert }) }];
 }
 
-interface ParsedVersions {
-  readonly file: FileVersions;
-  readonly format: Format;
-  readonly healthy: Version;
-  readonly others: readonly Version[];
-  readonly current: Version;
-}
-
-function listHunks(versions: ParsedVersions): readonly Hunk[] | null {
-  const { file, format, healthy, others, current } = versions;
+function listHunks(file: FileVersions, format: Format, healthy: Version, others: readonly Version[], current: Version) {
   const changes = listKeyChanges(healthy, current);
   const identify = (change: KeyChange) => identifyChanges([change]);
   // A key on which the peers disagree is specific to each node.
@@ -100,7 +120,7 @@ function listHunks(versions: ParsedVersions): readonly Hunk[] | null {
     .map((group) => {
       const restored = restoreKeys(group, { healthy, current, changes, parse });
       const revert = restored === null ? null : buildRevert(restored, file);
-      return { ...describeGroup(group, versions), ...(revert && { revert }) };
+      return { ...describeGroup(group, file, healthy, current), ...(revert && { revert }) };
     })
     .toSorted((a, b) => a.line - b.line);
 }
@@ -114,7 +134,7 @@ function buildRevert(restored: string, { path, current }: FileVersions): TextEdi
   return isUsable ? edit : null;
 }
 
-function describeGroup(group: readonly KeyChange[], { file, healthy, current }: ParsedVersions): Hunk {
+function describeGroup(group: readonly KeyChange[], file: FileVersions, healthy: Version, current: Version): Hunk {
   const [oldLines, newLines] = [dropBom(file.healthy[0] ?? []), dropBom(file.current)];
   const [oldText, newText] = [oldLines, newLines].map((lines) => joinLines(lines.map(withoutDigest)));
   const listSpans = (side: 'healthy' | 'current') =>

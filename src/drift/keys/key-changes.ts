@@ -31,15 +31,10 @@ const MAX_CANDIDATES = 10;
 
 /** Lists the settings that differ. The order of keys is ignored, but not that of list items or of a repeated key. */
 export const listKeyChanges = (healthy: Version, current: Version): readonly KeyChange[] =>
-  compareChildren(healthy.root, current.root, { path: null, healthyText: healthy.text });
+  compareChildren(healthy.root, current.root, null, healthy.text);
 
-interface Position {
-  /** `null` at the root of the file. */
-  readonly path: string | null;
-  readonly healthyText: string;
-}
-
-function compareChildren(healthy: Setting, current: Setting, { path, healthyText }: Position): readonly KeyChange[] {
+/** @param path - `null` at the root of the file. */
+function compareChildren(healthy: Setting, current: Setting, path: string | null, healthyText: string): KeyChange[] {
   const matches = new Map<Setting, Setting>();
   const parents = { healthy, current, matches };
   const [before, after] = [groupByName(healthy), groupByName(current)];
@@ -69,22 +64,12 @@ function compareSetting(change: KeyChange, healthyText: string): readonly KeyCha
     // A change to an anchor's value is reported at the anchor, not at each of its aliases.
     if (healthy.value === current.value || (healthy.alias && healthy.alias === current.alias)) return [];
     if (healthy.kind === current.kind && !healthy.alias && !current.alias && hasParts(healthy, healthyText))
-      return compareChildren(healthy, current, { path, healthyText });
+      return compareChildren(healthy, current, path, healthyText);
     if (healthy.body && current.body) return [change];
   }
   return [
-    ...listBlocks(healthy, path).map((block) => ({
-      ...change,
-      path: block.path,
-      healthy: block.setting,
-      current: null,
-    })),
-    ...listBlocks(current, path).map((block) => ({
-      ...change,
-      path: block.path,
-      healthy: null,
-      current: block.setting,
-    })),
+    ...listBlocks(healthy, path).map(([path, healthy]) => ({ ...change, path, healthy, current: null })),
+    ...listBlocks(current, path).map(([path, current]) => ({ ...change, path, healthy: null, current })),
   ];
 }
 
@@ -95,12 +80,12 @@ const hasParts = ({ kind, children, body }: Setting, text: string): boolean =>
     (children.some((child) => child.kind !== 'scalar') || text.slice(body?.start, body?.end).includes('\n')));
 
 /** Splits a table that is spread over the file, such as `[a.b]` and `[a.c]`, into parts that are each in one place. */
-function listBlocks(setting: Setting | null, path: string): readonly { path: string; setting: Setting }[] {
-  if (!setting || setting.body) return setting ? [{ path, setting }] : [];
+function listBlocks(setting: Setting | null, path: string): readonly (readonly [string, Setting])[] {
+  if (!setting || setting.body) return setting ? [[path, setting]] : [];
   const isInside = ({ entry, children }: Setting): boolean =>
     entry ? contains(setting.entry, entry) : children.every(isInside);
   return [
-    ...(setting.entry ? [{ path, setting: { ...setting, children: setting.children.filter(isInside) } }] : []),
+    ...(setting.entry ? [[path, { ...setting, children: setting.children.filter(isInside) }] as const] : []),
     ...setting.children.flatMap((child) => (isInside(child) ? [] : listBlocks(child, joinPath(path, child.name)))),
   ];
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { MASK } from '../../domain/text/redact.js';
-import { isRedactionOf, withoutDigest } from '../snapshot/secrets.js';
+import { isRedactionOf, joinLines, withoutDigest } from '../snapshot/secrets.js';
 import { contains, type Setting } from './setting.js';
 
 /**
@@ -14,8 +14,6 @@ const SAME_SECRET = toStandIn(99_999);
 /** Checks whether text from {@link markChangedSecrets} has a secret that changed. */
 export const hasChangedSecret = (text: string): boolean =>
   text.match(STAND_IN)?.some((one) => one !== SAME_SECRET) ?? false;
-
-export const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
 
 /** Returns a stored file's text in a form that parses, in which all secrets are equal. */
 export const replaceMasks = (lines: readonly string[]): string =>

@@ -1,21 +1,25 @@
 import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import { isWithin } from '../../policy/classifiers/paths.js';
 import { isInert } from '../compare/hunks.js';
-import { type Clue, findStrongest, POINTS, type Signal, sumPoints } from './clues.js';
+import { type Clue, findStrongest, isAboutAccess, POINTS, type Signal, signalIf, sumPoints } from './clues.js';
 import { findCausedClass, RESOURCE_LIMIT } from './error-classes.js';
 import {
   containsTerm,
+  DATA_DAMAGE,
   isRaised,
   listDistinctiveTerms,
   listNamedLines,
   listNamedPaths,
   listQuotedNames,
   listQuotedValues,
+  listSizeTerms,
   listWords,
   measureMention,
+  parseAmount,
+  REJECTED_CONFIGURATION,
 } from './mentions.js';
-import { listSettingNames, subtractAssignments } from './setting-names.js';
+import { type Assignment, listSettingNames, subtractAssignments } from './setting-names.js';
 import { changesRedactedValue, type HunkPart, hasNewLineEndings, splitHunk } from './split-hunk.js';
-import { listValueSignals } from './value-signals.js';
 
 /** One independent edit of a file. `signals` lists the reasons to suspect that this edit caused the failure. */
 export interface LineChange extends HunkPart {
@@ -45,17 +49,11 @@ export function rankLineChanges(
       ({ healthy: [before = ''], current }) =>
         !(current.length === 1 && RESOURCE_LIMIT.test(before) && isRaised(before, current[0] ?? '')),
     )
-    .map((change) => ({ ...change, signals: listLineSignals(change, { file, comparison, clues }) }))
+    .map((change) => ({ ...change, signals: listLineSignals(change, file, comparison, clues) }))
     .toSorted((a, b) => sumPoints(b.signals) - sumPoints(a.signals));
 }
 
-interface LineContext {
-  readonly file: Difference;
-  readonly comparison: Comparison;
-  readonly clues: readonly Clue[];
-}
-
-function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContext): readonly Signal[] {
+function listLineSignals(part: HunkPart, file: Difference, comparison: Comparison, clues: readonly Clue[]) {
   const [before, after] = [listEffective(part.healthy).join('\n'), listEffective(part.current).join('\n')];
   const terms = [
     ...listDistinctiveTerms(after).filter((term) => !containsTerm(before, term)),
@@ -66,6 +64,7 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
   const isCited = (line: number) => line >= first && line < first + Math.max(1, part.current.length);
   const { unit } = comparison.dependencies;
   const lost = findLostDependency(before, after, comparison);
+  const hangs = comparison.startup === 'stuck' && part.current.some((line) => mayBlock(line, file));
   const breaksScript = hasNewLineEndings(part) && (file.name.endsWith('.sh') || before.startsWith('#!'));
   const values = listQuotedValues(after).filter((value) => !containsTerm(before, value));
   const newWords = (after.match(/[\w-]{3,}/g) ?? []).filter((word) => !containsTerm(before, word));
@@ -105,15 +104,9 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
       return caused ? { points: POINTS.related, reason: `the changed setting can cause ${caused.name}` } : null;
     }),
     ...listValueSignals(subtractAssignments(listEffective(part.current), listEffective(part.healthy)), clues),
-    ...(lost
-      ? [{ points: POINTS.related, reason: `the edit removed a reference to ${lost}, which the node needs` }]
-      : []),
-    ...(comparison.startup === 'stuck' && part.current.some((line) => mayBlock(line, file))
-      ? [{ points: POINTS.related, reason: 'startup hangs in a command that runs before the program' }]
-      : []),
-    ...(breaksScript
-      ? [{ points: POINTS.related, reason: 'the script now has CRLF line endings, which a shell cannot run' }]
-      : []),
+    ...signalIf(lost !== undefined, POINTS.related, `the edit removed a reference to ${lost}, which the node needs`),
+    ...signalIf(hangs, POINTS.related, 'startup hangs in a command that runs before the program'),
+    ...signalIf(breaksScript, POINTS.related, 'the script now has CRLF line endings, which a shell cannot run'),
   ];
 }
 
@@ -185,3 +178,67 @@ const IGNORES_FAILURE = /^\s*[A-Z]\w+=-\//;
  */
 const MAX_SETTING_LINE = 120;
 const SETS_VARIABLES = /^\s*([A-Z]\w+=|export )/;
+
+/**
+ * Looks for a fatal error that refers to one of the values set by an edit. An error from a parser or a library often
+ * describes a value without naming the setting that it came from.
+ */
+function listValueSignals(assignments: readonly Assignment[], clues: readonly Clue[]): readonly Signal[] {
+  return findStrongest(clues, (clue) => {
+    if (!clue.isFatal || DATA_DAMAGE.test(clue.text)) return null;
+    const linked = assignments.find((one) =>
+      one.value.startsWith('/') ? isAboutPath(clue, one) : repeatsValue(clue.text, one.value),
+    );
+    return linked
+      ? { points: POINTS.related, reason: `${clue.label} refers to the new value of ${linked.name}` }
+      : null;
+  });
+}
+
+/**
+ * Checks whether an error refers indirectly to the path that a setting specifies, for example by naming a parent
+ * directory or describing the path's purpose.
+ */
+function isAboutPath(clue: Clue, { name, value }: Assignment): boolean {
+  const { text, paths } = clue;
+  // The error may name a parent of the configured path, because creating nested directories fails at the first one that
+  // cannot be created.
+  if (paths.length > 0) return isAboutAccess(clue) && paths.some((path) => path !== value && isWithin(value, path));
+  // Look for the path's purpose in the setting's name. For example, an error about a "cache directory" matches both
+  // `proxy-cache-dir` and `--cache-file`.
+  const purposes = [...text.matchAll(/\b([a-z]+) (?:dir|file|path)/gi)];
+  return (
+    purposes.some(([, purpose = '']) => containsTerm(name, purpose)) ||
+    (isAboutAccess(clue) && REJECTED_CONFIGURATION.test(text))
+  );
+}
+
+/**
+ * Checks whether an error message mentions a setting's value. The message may quote the value, give the same size or
+ * duration in another unit, or contain the host and port of an address in the value.
+ */
+function repeatsValue(message: string, value: string): boolean {
+  // Match only quotes that follow whitespace or start the message. This skips the strings in compact JSON, which are
+  // all quoted whether or not the error is about them.
+  const quoted = [...message.matchAll(/(?:^|\s)\\*"([^"\\]+)\\*"/g)];
+  const addresses = [...value.matchAll(/([\w.-]+\.\w+):(\d+)/g)];
+  return (
+    quoted.some(([, text]) => text === value) ||
+    addresses.some(([, host = '', port = '']) => containsTerm(message, host) && containsTerm(message, port)) ||
+    (!TIMEOUT.test(message) && listConversions(value).some((term) => containsTerm(message, term)))
+  );
+}
+
+/**
+ * Matches a timeout message. The duration in such a message is usually a round number, so it could equal the value of
+ * an unrelated setting by chance.
+ */
+const TIMEOUT = /timed out|deadline|\bafter \d/i;
+const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+function listConversions(value: string): readonly string[] {
+  if (/^\d+[KMGT]i?B$/.test(value)) return listSizeTerms(String(parseAmount(value)));
+  const [, count, unit = ''] = /^(\d+)(ms|[smh])$/.exec(value) ?? [];
+  const ms = Number(count) * (UNIT_MS[unit] ?? 0);
+  return ms > 0 ? [`${ms}ms`, `${ms} ms`] : [];
+}

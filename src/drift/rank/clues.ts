@@ -1,4 +1,4 @@
-import type { Comparison } from '../../domain/drift/comparison.js';
+import type { Comparison, FactKind } from '../../domain/drift/comparison.js';
 import { classifyError, type ErrorClass } from './error-classes.js';
 import { listNamedPaths } from './mentions.js';
 
@@ -76,6 +76,16 @@ export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Sign
     .toSorted((a, b) => b.points - a.points)
     .slice(0, 1);
 }
+
+export const findClassCausedBy = ({ classes }: Clue, kind: FactKind): ErrorClass | undefined =>
+  classes.find(({ kinds }) => kinds.includes(kind));
+
+/** Checks whether an error says that a path could not be opened. */
+export const isAboutAccess = (clue: Clue): boolean =>
+  (findClassCausedBy(clue, 'owner') ?? findClassCausedBy(clue, 'entry')) !== undefined;
+
+export const signalIf = (applies: boolean | undefined, points: number, reason: string): readonly Signal[] =>
+  applies ? [{ points, reason }] : [];
 
 export const sumPoints = (signals: readonly Signal[]): number => signals.reduce((sum, { points }) => sum + points, 0);
 

@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net';
 import type { Comparison, Dependencies, Difference } from '../../domain/drift/comparison.js';
 import { parseAddress } from '../../subject/address.js';
-import { POINTS, type Signal } from './clues.js';
+import { POINTS, type Signal, signalIf } from './clues.js';
 
 /**
  * Scores how a difference in routes, firewall rules or interfaces affects traffic between the node and other members.
@@ -11,7 +11,7 @@ export function listNetworkSignals(difference: Difference, comparison: Compariso
   // A network change rarely makes a process exit. If the process is down or in a crash loop, halve the score, so that
   // the change is blamed only if an error message also points to the network.
   const points = comparison.process === 'failing' ? reach / 2 : reach;
-  return points > 0 ? [{ points, reason: 'the change affects traffic between the node and other members' }] : [];
+  return signalIf(points > 0, points, 'the change affects traffic between the node and other members');
 }
 
 /** The minimum MTU for IPv6. A smaller MTU is almost never deliberate. */

@@ -1,6 +1,7 @@
 import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
-import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
+import { getRemovedBits, isData, OWNER_BITS, parseMount } from '../values.js';
+import { type Clue, findClassCausedBy, findStrongest, POINTS, type Signal, signalIf } from './clues.js';
 
 /**
  * Checks whether the node needs a path: the node uses the path itself or something below it, or the path is inside the
@@ -8,7 +9,7 @@ import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
  */
 export function isNeededPath(path: string, { startFiles, dataDirs, paths, workingDirectory }: Dependencies): boolean {
   const needed = [...startFiles, ...dataDirs, ...paths, ...(workingDirectory ? [workingDirectory] : [])];
-  return needed.some((one) => isWithin(one, path)) || dataDirs.some((directory) => isWithin(path, directory));
+  return needed.some((one) => isWithin(one, path)) || isData(path, { dataDirs });
 }
 
 /** Lists the reasons to blame the failure on a change to a path's existence, permissions, mount or content. */
@@ -21,8 +22,9 @@ export function listPathSignals(
   const harm = measureHarm(difference, comparison.dependencies);
   // Blame a newly created file only if an error message names that exact file.
   const isNew = kind === 'entry' && healthy === null;
-  const fromError = findStrongest(clues, ({ label, paths, classes, isFatal }) => {
-    const caused = classes.find(({ kinds }) => kinds.includes(kind));
+  const fromError = findStrongest(clues, (clue) => {
+    const { label, paths, classes, isFatal } = clue;
+    const caused = findClassCausedBy(clue, kind);
     const isNamed = paths.includes(name);
     if (isNew) return isNamed ? { points: POINTS.named + POINTS.weak, reason: `${label} names this path` } : null;
     // Some programs name the path that they could not use, but leave out the system's error message.
@@ -45,18 +47,9 @@ export function listPathSignals(
   const isOnPath = !isNew && harm > 0 && isNeededPath(name, comparison.dependencies);
   const { process, dependencies } = comparison;
   const isDataClosed = process === 'failing' && difference.isAccessLost && dependencies.dataDirs.includes(name);
-  const closed = isDataClosed ? [{ points: POINTS.related, reason: 'the node has lost access to its data' }] : [];
-  return [
-    ...(fromError.length > 0 ? fromError : closed),
-    ...(isOnPath ? [{ points: harm, reason: 'the node needs this path' }] : []),
-  ];
+  const closed = signalIf(isDataClosed, POINTS.related, 'the node has lost access to its data');
+  return [...(fromError.length > 0 ? fromError : closed), ...signalIf(isOnPath, harm, 'the node needs this path')];
 }
-
-export const OWNER_BITS = 0o700;
-
-/** Returns the permission bits that a change of mode removed. */
-export const getRemovedBits = ({ healthy, current }: Pick<Difference, 'healthy' | 'current'>): number =>
-  Number.parseInt(healthy ?? '', 8) & ~Number.parseInt(current ?? '', 8);
 
 /** Scores how likely the change is to stop the node from using the path. */
 export function measureHarm(
@@ -65,7 +58,7 @@ export function measureHarm(
 ): number {
   if (isAccessLost !== undefined) return isAccessLost ? POINTS.related : 0;
   const isLost = current === null || current === REPLACED_DATA;
-  if (isLost && dataDirs.some((directory) => isWithin(name, directory))) return POINTS.named;
+  if (isLost && isData(name, { dataDirs })) return POINTS.named;
   if (healthy === null || current === null) return POINTS.related;
   if (kind === 'space' && current !== 'ok') return POINTS.named;
   if (kind === 'mode') {
@@ -85,6 +78,6 @@ export function measureHarm(
  * Returns the properties of a mount that can make it unusable: its source, its type, and the options `ro` and `noexec`.
  */
 function listRestrictions(mount: string): string {
-  const [source, type, options = ''] = mount.split(' ');
-  return [source, type, ...options.split(',').filter((option) => option === 'ro' || option === 'noexec')].join();
+  const { source, type, options } = parseMount(mount);
+  return [source, type, ...options.filter((option) => option === 'ro' || option === 'noexec')].join();
 }

@@ -1,7 +1,18 @@
 import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { msBetween } from '../../domain/ids.js';
+import { parseExit, parseHoldingUnit } from '../values.js';
 import { isIncidental, type LineChange, rankLineChanges } from './changed-lines.js';
-import { type Clue, findStrongest, listClues, POINTS, type Signal, sumPoints } from './clues.js';
+import {
+  type Clue,
+  findClassCausedBy,
+  findStrongest,
+  isAboutAccess,
+  listClues,
+  POINTS,
+  type Signal,
+  signalIf,
+  sumPoints,
+} from './clues.js';
 import { containsTerm, DATA_DAMAGE, REJECTED_CONFIGURATION } from './mentions.js';
 import { listNetworkSignals } from './network-signals.js';
 import { isNeededPath, listPathSignals } from './path-signals.js';
@@ -32,7 +43,7 @@ export function rankDifferences(comparison: Comparison, symptoms: readonly strin
       const lines = rankLineChanges(difference, comparison, clues);
       const links =
         difference.kind === 'file'
-          ? listFileSignals(difference, lines, { comparison, clues })
+          ? listFileSignals(difference, lines, comparison, clues)
           : listSignals(difference, comparison, clues);
       const signals = [...links, ...(sumPoints(links) > 0 ? listTimeSignals(difference, comparison) : [])];
       return {
@@ -91,20 +102,19 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
  * error, and low otherwise, for example if it was killed.
  */
 function listDataSignals(clues: readonly Clue[]): readonly Signal[] {
-  const hasGivenUp = clues.some(
-    ({ text, isFatal }) => isFatal && /^exited with status (?!137|143)[1-9]|SIGABRT/.test(text),
-  );
-  return [
-    {
-      points: hasGivenUp ? POINTS.named + POINTS.weak : POINTS.weak,
-      reason: 'the missing data files were present when the node was healthy',
-    },
-  ];
+  const codes = clues.flatMap(({ text, isFatal }) => (isFatal && parseExit(text)?.code) || []);
+  const hasAborted = clues.some(({ text, isFatal }) => isFatal && text.includes('SIGABRT'));
+  const hasGivenUp = hasAborted || codes.some((code) => !KILLED_CODES.includes(code));
+  const points = hasGivenUp ? POINTS.named + POINTS.weak : POINTS.weak;
+  return [{ points, reason: 'the missing data files were present when the node was healthy' }];
 }
 
+/** The exit codes with which a shell or a container engine reports SIGKILL and SIGTERM. */
+const KILLED_CODES = [137, 143];
+
 const listClassSignals = ({ kind }: Difference, clues: readonly Clue[]): readonly Signal[] =>
-  findStrongest(clues, ({ classes }) => {
-    const caused = classes.find(({ kinds }) => kinds.includes(kind));
+  findStrongest(clues, (clue) => {
+    const caused = findClassCausedBy(clue, kind);
     return caused ? { points: POINTS.related, reason: `the change can cause ${caused.name}` } : null;
   });
 
@@ -119,7 +129,8 @@ function listHolderSignals(
 ): readonly Signal[] {
   const { kind, name, current } = difference;
   const isNeeded = kind === 'lock' || dependencies.ports.some((port) => name === `tcp/${port}`);
-  const isOwn = current?.replace(/\.service$/, '') === `unit ${dependencies.unit?.replace(/\.service$/, '')}`;
+  const holder = parseHoldingUnit(current)?.replace(/\.service$/, '');
+  const isOwn = holder !== undefined && holder === dependencies.unit?.replace(/\.service$/, '');
   if (current === null || isOwn || !isNeeded) return [];
   const points = current === 'unknown' ? POINTS.related : POINTS.named;
   return [
@@ -137,32 +148,26 @@ const STORED_STATE = /\b(data|database|exists?)\b/i;
 function listFileSignals(
   file: Difference,
   lines: readonly LineChange[],
-  { comparison, clues }: { readonly comparison: Comparison; readonly clues: readonly Clue[] },
+  comparison: Comparison,
+  clues: readonly Clue[],
 ): readonly Signal[] {
   const isNewAndOpaque = file.healthy === null && file.hunks === undefined;
   if (file.current === null || isNewAndOpaque) return listPathSignals({ ...file, kind: 'entry' }, comparison, clues);
   const [top] = lines;
   // The content of keys, certificates and binary files is not stored, so only an error can link them to the failure.
-  if (file.hunks === undefined)
-    return listPathSignals(
-      { ...file, kind: file.healthy?.startsWith('certificate') ? 'certificate' : 'program' },
-      comparison,
-      clues,
-    );
-  if (!top)
-    return file.syntaxError
-      ? []
-      : [{ points: 0, reason: 'the edit only raised limits, or changed comments or blank lines' }];
+  const opaqueKind = file.healthy?.startsWith('certificate') ? 'certificate' : 'program';
+  if (file.hunks === undefined) return listPathSignals({ ...file, kind: opaqueKind }, comparison, clues);
+  if (!top) return signalIf(!file.syntaxError, 0, 'the edit only raised limits, or changed comments or blank lines');
   const { process, startedAt, dependencies } = comparison;
   const isStartFile = dependencies.startFiles.includes(file.name);
   const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;
   if (isStartFile && isPending)
     return [{ points: 0, reason: 'the file changed after the process started, so the edit may not be in effect yet' }];
-  const named = findStrongest(clues, ({ text, label, paths, classes, isFatal }) => {
+  const named = findStrongest(clues, (clue) => {
+    const { text, label, paths, isFatal } = clue;
     // If the file cannot be opened, its content is not the problem.
-    const isAboutAccess = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
+    if (isAboutAccess(clue) || text.includes('Failed at step')) return null;
     const isNamed = paths.includes(file.name) || containsTerm(text, file.name);
-    if (isAboutAccess || text.includes('Failed at step')) return null;
     if (isNamed) return { points: POINTS.related, reason: `${label} names the file` };
     const mayBeData = DATA_DAMAGE.test(text) || (STORED_STATE.test(text) && top.signals.length === 0);
     if (mayBeData || lines.every((line) => isIncidental(line, file, comparison))) return null;
@@ -183,5 +188,5 @@ const RECENT_MS = 30 * 60_000;
 function listTimeSignals({ changedAt, wasHealthyWith }: Difference, { at }: Comparison): readonly Signal[] {
   if (wasHealthyWith) return [{ points: -POINTS.related, reason: 'the node was healthy with this value' }];
   const isRecent = changedAt !== undefined && msBetween(changedAt, at) <= RECENT_MS;
-  return isRecent ? [{ points: POINTS.recent, reason: 'the change was made in the last 30 minutes' }] : [];
+  return signalIf(isRecent, POINTS.recent, 'the change was made in the last 30 minutes');
 }

@@ -1,5 +1,5 @@
 import type { Comparison, Difference } from '../../domain/drift/comparison.js';
-import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
+import { type Clue, findStrongest, POINTS, type Signal, signalIf } from './clues.js';
 import { findCausedClass, RESOURCE_LIMIT } from './error-classes.js';
 import { isRaised, listDistinctiveTerms, listSizeTerms, listWords, measureMention, parseAmount } from './mentions.js';
 
@@ -25,6 +25,7 @@ export function listSettingSignals(
   // A unit property or limit always affects the process, whereas most kernel parameters and service settings do not.
   const isLimit = kind === 'unit' || kind === 'limit';
   const applies = isLimit || isDrasticCut(difference);
+  const isStalled = process === 'running' && isStarving(difference);
   return [
     ...findStrongest(clues, ({ text, label }) => {
       // For a service setting, also look for the individual words of its name in the service's error messages. Do not
@@ -36,9 +37,7 @@ export function listSettingSignals(
       const caused = findCausedClass(name, dependencies, clue);
       return caused ? { points: POINTS.related, reason: `the change can cause ${caused.name}` } : null;
     }),
-    ...(process === 'running' && isStarving(difference)
-      ? [{ points: POINTS.related, reason: 'the new value is low enough to stall the process' }]
-      : []),
+    ...signalIf(isStalled, POINTS.related, 'the new value is low enough to stall the process'),
     { points: applies ? POINTS.related : POINTS.weak, reason: 'this setting affects the process' },
   ];
 }

@@ -1,6 +1,6 @@
 import type { Hunk } from '../../domain/drift/comparison.js';
 import { MASK } from '../../domain/text/redact.js';
-import { isInert } from '../compare/hunks.js';
+import { countSharedEnds, isInert } from '../compare/hunks.js';
 import { getKey } from './setting-names.js';
 
 /** One independent edit within a hunk: a changed line, an added setting, or the whole hunk if it cannot be split. */
@@ -68,10 +68,7 @@ const isContinued = (line: string): boolean => /\\\s*$/.test(line);
  * suffix make up most of the text.
  */
 function isSimilar(a: string, b: string): boolean {
-  const limit = Math.min(a.length, b.length);
-  let [start, end] = [0, 0];
-  while (start < limit && a[start] === b[start]) start++;
-  while (start + end < limit && a.at(-1 - end) === b.at(-1 - end)) end++;
+  const { start, end } = countSharedEnds(a, b);
   return 2 * (start + end) > Math.max(a.length, b.length);
 }
 

@@ -1,19 +1,28 @@
 import { posix } from 'node:path';
-import { type Comparison, type Difference, EXISTENCE_KINDS, type FactKind } from '../../domain/drift/comparison.js';
+import {
+  type Comparison,
+  type Difference,
+  EXISTENCE_KINDS,
+  type FactKind,
+  getInterruption,
+} from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { isIncidental, type LineChange } from '../rank/changed-lines.js';
 import { POINTS, sumPoints } from '../rank/clues.js';
-import { NETWORK_KINDS } from '../rank/error-classes.js';
-import { getRemovedBits, isNeededPath, measureHarm, OWNER_BITS } from '../rank/path-signals.js';
+import { isNeededPath, measureHarm } from '../rank/path-signals.js';
 import { EXPLAINS_FAILURE, type RankedDifference, rankDifferences } from '../rank/rank.js';
 import { getKey, listSettingNames } from '../rank/setting-names.js';
 import { completeBlocks } from '../rank/split-hunk.js';
+import { ACCESS_KINDS, getRemovedBits, isData, OWNER_BITS, parseExit } from '../values.js';
 
 /**
  * A change suspected of causing the failure: the differences made by one command or edit, most suspicious first. For a
  * file, `lines` contains only the suspected edits.
  */
 export type Suspect = readonly [RankedDifference, ...RankedDifference[]];
+
+const includes = (suspect: Suspect, one: RankedDifference): boolean =>
+  suspect.some(({ difference }) => difference === one.difference);
 
 /**
  * Lists the changes that best explain the failure. Returns one change if the evidence is clear, several if they explain
@@ -28,7 +37,7 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
   for (const one of linked) {
     const same = suspects.find((members) => members.some((other) => isSameEvent(one.difference, other.difference)));
     if (!same) suspects.push([one]);
-    else if (!same.some(({ difference }) => difference === one.difference)) same.push(one);
+    else if (!includes(same, one)) same.push(one);
   }
   const best = suspects[0]?.[0].score ?? 0;
   // Round the suspects' scores down before comparing them. The fractional part, such as a bonus for a known change
@@ -55,11 +64,8 @@ function addNearbyLosses(suspect: Suspect, ranked: readonly RankedDifference[], 
     return isClosed ? `${kind} ${place}` : null;
   };
   const losses = new Set(suspect.flatMap((one) => getLoss(one) ?? []));
-  const isListed = (one: RankedDifference) => suspect.some(({ difference }) => difference === one.difference);
-  return [...suspect, ...ranked.filter((one) => losses.has(getLoss(one) ?? '') && !isListed(one))];
+  return [...suspect, ...ranked.filter((one) => losses.has(getLoss(one) ?? '') && !includes(suspect, one))];
 }
-
-const ACCESS_KINDS: readonly FactKind[] = ['owner', 'mode', 'attribute'];
 
 /**
  * Extends a suspected change of a path's owner, mode or flags to the others of these that changed. Together they decide
@@ -81,6 +87,8 @@ function addOtherAttributes(suspect: Suspect, ranked: readonly RankedDifference[
   return [...suspect, ...others];
 }
 
+const NETWORK_KIND = /^(route|routing-rule|address|neighbour|qdisc|iptables|nftables|interface)$/;
+
 /**
  * Lists the changes on a working node's host that certainly block traffic to or from another member.
  *
@@ -92,7 +100,7 @@ export function listNetworkSuspects(
 ): readonly Suspect[] {
   const dependencies = { ...comparison.dependencies, peerAddresses };
   return listSuspects({ ...comparison, dependencies, errors: [] }, []).filter(
-    ([{ difference }]) => NETWORK_KINDS.includes(difference.kind) && !difference.wasHealthyWith,
+    ([{ difference }]) => NETWORK_KIND.test(difference.kind) && !difference.wasHealthyWith,
   );
 }
 
@@ -104,15 +112,13 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
   const { dependencies, notChecked } = comparison;
   // Give up if a file, the host or its systemd journal could not be read, because the unread source may contain the
   // error message or the real cause.
-  if (notChecked.some(({ what }) => /\/|^the host |^journal$/.test(what))) return [];
-  if (!isSilentExit(comparison)) return [];
+  const hasGap = notChecked.some(({ what }) => what === 'journal' || what.includes('/'));
+  if (hasGap || getInterruption(comparison) !== null || !isSilentExit(comparison)) return [];
   // Give up if a file was added to or removed from a data directory, because that is as likely to be the cause as an
   // edit to a startup file.
   const isDataChanged = comparison.differences.some(
     ({ kind, name, wasHealthyWith }) =>
-      (kind === 'entry' || kind === 'data') &&
-      !wasHealthyWith &&
-      dependencies.dataDirs.some((directory) => isWithin(name, directory)),
+      (kind === 'entry' || kind === 'data') && !wasHealthyWith && isData(name, dependencies),
   );
   if (isDataChanged) return [];
   const ranked = rankDifferences(comparison);
@@ -122,26 +128,20 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
     .filter(({ difference, score }) => !difference.wasHealthyWith && (score > 0 || !difference.isAccessLost))
     .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
     .map((one) => addOtherAttributes([{ ...one, reasons: [SILENT_EXIT_REASON] }], ranked))
-    .filter(
-      ([first], at, all) =>
-        !all
-          .slice(0, at)
-          .flat()
-          .some(({ difference }) => difference === first.difference),
-    )
+    .filter(([first], at, all) => !all.slice(0, at).some((earlier) => includes(earlier, first)))
     .flatMap(splitByLine);
   const unchecked = suspects.filter(([{ difference }]) => !difference.passesCheck);
   // Narrow the suspects using the service's configuration check. If every changed file passed, suspect none. If only
   // some passed, keep those as suspects unless the process exited with status 0, because a valid file can still cause a
   // crash.
-  const isCleanExit = comparison.errors.some(({ text }) => text === 'exited with status 0');
+  const isCleanExit = comparison.errors.some(({ text }) => parseExit(text)?.code === 0);
   return isCleanExit || unchecked.length === 0 ? unchecked : suspects;
 }
 
 /** Checks whether the process exited by itself without a message. */
 export function isSilentExit({ errors }: Comparison): boolean {
   const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
-  return messages.length > 0 && messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text));
+  return messages.length > 0 && messages.every(({ text }) => parseExit(text)?.isExplained === false);
 }
 
 const SILENT_EXIT_REASON =

@@ -2,8 +2,9 @@ import { posix } from 'node:path';
 import type { Change } from '../../domain/changes/change.js';
 import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
-import { getRemovedBits, isNeededPath, OWNER_BITS } from '../rank/path-signals.js';
+import { isNeededPath } from '../rank/path-signals.js';
 import type { RankedDifference } from '../rank/rank.js';
+import { getRemovedBits, isData, OWNER_BITS, parseHoldingUnit, parseMount } from '../values.js';
 import { isRouteOf, type Suspect } from './explain.js';
 import { findObjection } from './objections.js';
 import { planEdits, REDACTED } from './revert-edits.js';
@@ -27,7 +28,7 @@ function planTreeReverts(differences: readonly Difference[], { dataDirs, user }:
   return dataDirs.flatMap((directory) => {
     const inside = differences.filter(({ name }) => isWithin(name, directory));
     const owners = inside.filter(({ kind, healthy }) => kind === 'owner' && healthy === user);
-    const modes = inside.filter((one) => one.kind === 'mode' && getRemovedBits(one) & OWNER_BITS);
+    const modes = inside.filter((path) => path.kind === 'mode' && getRemovedBits(path) & OWNER_BITS);
     const reverts: TreeRevert[] = [];
     if (user !== null && owners.length > MAX_SINGLE_STEPS)
       reverts.push({
@@ -37,7 +38,7 @@ function planTreeReverts(differences: readonly Difference[], { dataDirs, user }:
     if (modes.length > MAX_SINGLE_STEPS)
       reverts.push({
         change: { kind: 'grant-owner-access', path: findCommonPath(modes) },
-        covers: modes.filter((one) => one !== differences[0]),
+        covers: modes.filter((mode) => mode !== differences[0]),
       });
     return reverts;
   });
@@ -51,6 +52,8 @@ function findCommonPath(differences: readonly Difference[]): string {
 
 /** The changes that restore the healthy state, or the reason why a person has to act. */
 export type Revert = { readonly changes: readonly Change[] } | { readonly whyNot: string };
+
+const one = (change: Change): Revert => ({ changes: [change] });
 
 const MAX_CHANGES = 8;
 
@@ -128,7 +131,6 @@ const restoresDescendants = (outer: Difference, inner: Difference): boolean =>
 
 function revertDifference(ranked: RankedDifference, { dependencies }: Comparison): Revert {
   const { kind, name, healthy, current, descendants = 0 } = ranked.difference;
-  const one = (change: Change): Revert => ({ changes: [change] });
   switch (kind) {
     case 'file':
     case 'program':
@@ -145,13 +147,8 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
       return one({ kind: 'network', table: kind, operation: current === null ? 'add' : 'delete', entry: name });
     case 'listener':
     case 'lock': {
-      const [, unit] = /^unit (\S+)$/.exec(current ?? '') ?? [];
-      return unit
-        ? one({ kind: 'control-unit', unit, operation: 'stop' })
-        : {
-            whyNot:
-              'the process that holds the port or lock is not a systemd unit, so stopping it could not be rolled back',
-          };
+      const unit = parseHoldingUnit(current);
+      return unit ? one({ kind: 'control-unit', unit, operation: 'stop' }) : NOT_A_UNIT;
     }
     case 'job':
       if (healthy !== null || name === '/etc/crontab')
@@ -166,14 +163,8 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
     case 'attribute': {
       const has = (flags: string | null, flag: string) => flags !== 'none' && flags?.includes(flag) === true;
       const changed = (['i', 'a'] as const).filter((flag) => has(healthy, flag) !== has(current, flag));
-      return {
-        changes: changed.map((attribute) => ({
-          kind: 'set-attribute',
-          path: name,
-          attribute,
-          on: has(healthy, attribute),
-        })),
-      };
+      const restore = (attribute: 'i' | 'a') => ({ path: name, attribute, on: has(healthy, attribute) });
+      return { changes: changed.map((flag) => ({ kind: 'set-attribute', ...restore(flag) })) };
     }
     default:
   }
@@ -202,6 +193,9 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
   }
 }
 
+const NOT_A_UNIT: Revert = {
+  whyNot: 'the process that holds the port or lock is not a systemd unit, so stopping it could not be rolled back',
+};
 const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that restores the healthy value' };
 
 /**
@@ -210,19 +204,18 @@ const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that res
 function revertContainerMemory(name: string, healthy: number, current: number): Revert | null {
   if (name !== 'Memory' || current === 0) return null;
   if (healthy === 0) return { whyNot: 'the container has to be created again to remove its memory limit' };
-  return healthy > current ? { changes: [{ kind: 'set-memory-limit', bytes: healthy }] } : null;
+  return healthy > current ? one({ kind: 'set-memory-limit', bytes: healthy }) : null;
 }
 
 function revertMount({ name: path, healthy, current }: Difference, dataDirs: readonly string[]): Revert {
-  if (current === null) return { changes: [{ kind: 'mount', path, operation: 'mount' }] };
-  const listOptions = (mount: string) => mount.split(' ')[2]?.split(',') ?? [];
+  if (current === null) return one({ kind: 'mount', path, operation: 'mount' });
   const lifted = Object.entries({ ro: 'rw', noexec: 'exec' })
-    .filter(([option]) => listOptions(current).includes(option) && !listOptions(healthy ?? '').includes(option))
+    .filter(([option]) => parseMount(current).options.includes(option) && !parseMount(healthy).options.includes(option))
     .map(([, opposite]) => opposite);
-  if (lifted.length > 0) return { changes: [{ kind: 'mount', path, operation: 'remount', options: lifted.join() }] };
+  if (lifted.length > 0) return one({ kind: 'mount', path, operation: 'remount', options: lifted.join() });
   return dataDirs.some((directory) => isWithin(directory, path) || isWithin(path, directory))
     ? { whyNot: "the new file system may now hold the node's data" }
-    : { changes: [{ kind: 'mount', path, operation: 'unmount' }] };
+    : one({ kind: 'mount', path, operation: 'unmount' });
 }
 
 /** Matches the paths of files that a database or a backup is likely to need, wherever they are. */
@@ -235,18 +228,18 @@ const POSSIBLE_DATA =
  */
 function freeSpace({ name, filledBy }: Difference, dependencies: Dependencies): Revert {
   if (!filledBy) return NO_TYPED_CHANGE;
-  const { path, isNewAndClosed, heldBy = '', isDeleted, example = '' } = filledBy;
+  const { path, isNewAndClosed, heldBy, isDeleted, example = '' } = filledBy;
   const isSpare = !isNeededPath(path, dependencies) && !POSSIBLE_DATA.test(posix.join(path, example));
-  const [, unit] = /^unit (\S+)$/.exec(heldBy) ?? [];
+  const unit = parseHoldingUnit(heldBy);
   if (isDeleted)
     return isSpare && unit
-      ? { changes: [{ kind: 'control-unit', unit, operation: 'restart' }] }
+      ? one({ kind: 'control-unit', unit, operation: 'restart' })
       : {
           whyNot: `a process still has the deleted file ${path} open, and Medic cannot safely restart that process to free the space`,
         };
   if (name === '/') return NO_TYPED_CHANGE;
   return isNewAndClosed && isSpare
-    ? { changes: [{ kind: 'move', path }] }
+    ? one({ kind: 'move', path })
     : { whyNot: `${path} may still be needed and cannot safely be moved` };
 }
 
@@ -254,31 +247,29 @@ function revertPath(ranked: RankedDifference, dataDirs: readonly string[]): Reve
   const { difference } = ranked;
   const { kind, name: path, healthy, current, movedTo } = difference;
   const isDataMovedAway = dataDirs.includes(path) && current === null && movedTo !== undefined;
-  if (dataDirs.some((directory) => isWithin(path, directory)) && !isDataMovedAway)
+  if (isData(path, { dataDirs }) && !isDataMovedAway)
     return { whyNot: "the path is part of the node's data, which Medic never creates, edits or removes" };
-  if (healthy === null) return { changes: [{ kind: 'move', path }] };
+  if (healthy === null) return one({ kind: 'move', path });
   if (kind === 'file' && current !== null) {
     if (!difference.hunks) return NO_TYPED_CHANGE;
     const plan = planEdits(ranked);
-    return 'edits' in plan ? { changes: [{ kind: 'edit-file', path, edits: plan.edits }] } : plan;
+    return 'edits' in plan ? one({ kind: 'edit-file', path, edits: plan.edits }) : plan;
   }
   // If a log file was replaced by something else, such as a directory, just move that away. The process then recreates
   // the log file.
-  if (healthy === 'file' && current !== null && path.endsWith('.log')) return { changes: [{ kind: 'move', path }] };
+  if (healthy === 'file' && current !== null && path.endsWith('.log')) return one({ kind: 'move', path });
   const restored = restorePath(difference);
   const isInTheWay = current !== null && !(current.startsWith('symlink') && healthy.startsWith('symlink'));
   return 'changes' in restored && isInTheWay ? { changes: [{ kind: 'move', path }, ...restored.changes] } : restored;
 }
 
 function restorePath({ kind, name: path, healthy, movedTo, permissions, hunks }: Difference): Revert {
-  if (movedTo !== undefined) return { changes: [{ kind: 'move', path: movedTo, to: path }] };
+  if (movedTo !== undefined) return one({ kind: 'move', path: movedTo, to: path });
   const [, to] = /^symlink to (.+)$/s.exec(healthy ?? '') ?? [];
-  if (to !== undefined) return { changes: [{ kind: 'set-symlink', path, to }] };
-  if (permissions && healthy === 'directory') return { changes: [{ kind: 'create-directory', path, ...permissions }] };
+  if (to !== undefined) return one({ kind: 'set-symlink', path, to });
+  if (permissions && healthy === 'directory') return one({ kind: 'create-directory', path, ...permissions });
   if (!permissions || (kind !== 'file' && !hunks)) return { whyNot: 'Medic has no saved copy to restore' };
-  if (hunks?.length === 0) return { changes: [{ kind: 'create-file', path, content: '', ...permissions }] };
+  if (hunks?.length === 0) return one({ kind: 'create-file', path, content: '', ...permissions });
   const content = hunks?.[0]?.revert?.new;
-  return content === undefined
-    ? REDACTED
-    : { changes: [{ kind: 'create-file', path, content: `${content}\n`, ...permissions }] };
+  return content === undefined ? REDACTED : one({ kind: 'create-file', path, content: `${content}\n`, ...permissions });
 }

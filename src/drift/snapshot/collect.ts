@@ -110,12 +110,9 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
     ...listUnread(records, node),
     ...(settings === null ? [{ what: 'runtime settings', why: explainResponse(response) }] : []),
   ];
-  const snapshot = buildSnapshot(
-    node,
-    { records, report, clock, settings: settings ?? [], options },
-    { ...deps, secrets },
-  );
-  return { snapshot, records, secrets, report, clock, notChecked, failure };
+  const readings = { records, report, clock, secrets };
+  const snapshot = buildSnapshot(node, readings, settings ?? [], options.known?.ports ?? [], deps.now());
+  return { ...readings, snapshot, notChecked, failure };
 }
 
 /**
@@ -173,18 +170,18 @@ export function describeIdentity({ name, host, runner, addresses }: NodeDescript
   return { name, host, ...(runner.kind === 'unknown' ? {} : { runner: runner.name }), ...Object.fromEntries(parts) };
 }
 
-interface Readings extends Pick<Collection, 'records' | 'report' | 'clock'> {
-  readonly settings: readonly Fact[];
-  readonly options: ScriptOptions;
-}
-
-function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now }: CollectDeps): Snapshot {
-  const { records, report, clock, settings, options } = readings;
+function buildSnapshot(
+  node: NodeDescription,
+  { records, report, clock, secrets }: Pick<Collection, 'records' | 'report' | 'clock' | 'secrets'>,
+  settings: readonly Fact[],
+  knownPorts: readonly number[],
+  atMs: number,
+): Snapshot {
   const { runner, addresses } = node;
   const { inodes, ...metadata } = parseMetadata(records);
-  const contents = parseContents(records, { inodes, secrets, nowMs: clock.nowMs });
+  const contents = parseContents(records, inodes, secrets, clock.nowMs);
   const declaredPorts = addresses.map((address) => Number(parseAddress(address).port)).filter(Boolean);
-  const listeners = parseListeners(records, runner, [...declaredPorts, ...(options.known?.ports ?? [])]);
+  const listeners = parseListeners(records, runner, [...declaredPorts, ...knownPorts]);
   const accounts = parseAccounts(records);
   const tables = parseNetworkTables(records);
   const hasClock = records.output('clock') !== undefined && runner.kind !== 'lab';
@@ -201,7 +198,7 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
     ...tables.flatMap(([table, entries]) =>
       entries.map((entry): Fact => [table, redact(entry, { known: secrets }).text, 'present']),
     ),
-    ...parseInterfaces(records).map(([name, value]): Fact => ['interface', name, value]),
+    ...parseInterfaces(records),
     ...parseSysctls(records),
     ...(hasClock ? [['clock', 'offset', describeClock(clock)] as const] : []),
     ...settings,
@@ -213,7 +210,7 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
   // Discard directory listings if the script was cut off, because their entries may not all have been reported.
   const listings = records.output('end') === undefined ? [] : [...records.all('listing')];
   return {
-    at: instant(now()),
+    at: instant(atMs),
     role: node.role,
     identity: {
       ...describeIdentity(node),

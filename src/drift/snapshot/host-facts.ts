@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 import type { FactKind, SpaceUser } from '../../domain/drift/comparison.js';
+import { isWithin } from '../../policy/classifiers/paths.js';
 import type { NodeRunner } from '../../subject/members.js';
 import type { Records } from './records.js';
-import { CHURNING_NAME, isBelow } from './snapshot.js';
+import { CHURNING_NAME } from './snapshot.js';
 
 export type Fact = readonly [kind: FactKind, name: string, value: string | null];
 
@@ -32,7 +33,7 @@ export function parseMounts(records: Records, paths: readonly string[]): readonl
   );
   const longestFirst = [...mounts.keys()].sort((a, b) => b.length - a.length);
   const space = [...records.all('space')].flatMap(([directory, counts]): Fact[] => {
-    const point = longestFirst.find((one) => one === directory || isBelow(directory, one));
+    const point = longestFirst.find((one) => isWithin(directory, one));
     return point && counts !== '' ? [['space', point, describeSpace(counts)]] : [];
   });
   return [...['/', ...paths].map((path): Fact => ['mount', path, mounts.get(path) ?? null]), ...space];
@@ -113,10 +114,8 @@ export function parseListeners(
     const holder = describeHolder(records, runner, isMain ? ownPid : pids[0], line);
     return port > 0 ? [{ port, holder, isOwn: isMain || holder === own }] : [];
   });
-  const ports = [...new Set([...expected, ...sockets.filter(({ isOwn }) => isOwn).map(({ port }) => port)])].slice(
-    0,
-    32,
-  );
+  const ownPorts = sockets.filter(({ isOwn }) => isOwn).map(({ port }) => port);
+  const ports = [...new Set([...expected, ...ownPorts])].slice(0, 32);
   const facts = ports.flatMap((port): Fact[] => {
     const here = sockets.filter((socket) => socket.port === port);
     const holder = (here.find(({ isOwn }) => isOwn) ?? here[0])?.holder ?? null;

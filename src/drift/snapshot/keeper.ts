@@ -23,24 +23,28 @@ export interface KeeperDeps {
 /** When this Medic process last saw a node healthy, and when the node last recovered. */
 export type HealthHistory = Pick<NodeProgress, 'lastHealthyAtMs' | 'recovery'>;
 
-interface NodeProgress {
-  node: NodeDescription;
-  isHealthy: boolean;
+class NodeProgress {
+  isHealthy = false;
   /** Increases whenever the node fails or restarts, which invalidates a snapshot in progress. */
-  generation: number;
-  lastHealthyAtMs: number | null;
+  generation = 0;
+  lastHealthyAtMs: number | null = null;
   /**
    * The time of the first snapshot after the node's latest failure or restart, and the sizes of its log files then.
    * Used to skip errors that were logged before the node recovered.
    */
-  recovery: LogMark | null;
-  recoveredGeneration: number;
-  dueAtMs: number;
-  failedAttempts: number;
-  isBusy: boolean;
+  recovery: LogMark | null = null;
+  recoveredGeneration = 0;
+  dueAtMs = 0;
+  failedAttempts = 0;
+  isBusy = false;
   /** A snapshot that becomes the baseline at `settlesAtMs`, if the node stays healthy until then. */
-  candidate: Snapshot | null;
-  settlesAtMs: number;
+  candidate: Snapshot | null = null;
+  settlesAtMs = 0;
+  node: NodeDescription;
+
+  constructor(node: NodeDescription) {
+    this.node = node;
+  }
 }
 
 const FIRST_RETRY_MS = 5_000;
@@ -79,7 +83,7 @@ export class SnapshotKeeper {
    */
   onSample(nodes: readonly NodeDescription[], failing: ReadonlySet<Target | null>): void {
     const nowMs = this.#deps.now();
-    this.#nodes = new Map(nodes.map((node) => [node.name, this.#nodes.get(node.name) ?? createProgress(node)]));
+    this.#nodes = new Map(nodes.map((node) => [node.name, this.#nodes.get(node.name) ?? new NodeProgress(node)]));
     // On a new cluster-wide failure, discard every snapshot that is still waiting to be accepted as healthy. Any of
     // them could contain the change that caused the failure.
     const hasNewSharedFailure = [...failing].some((one) => !this.#failing.has(one) && !this.#nodes.has(one ?? ''));
@@ -174,17 +178,3 @@ export class SnapshotKeeper {
     progress.settlesAtMs = now() + settleMs;
   }
 }
-
-const createProgress = (node: NodeDescription): NodeProgress => ({
-  node,
-  isHealthy: false,
-  generation: 0,
-  lastHealthyAtMs: null,
-  recovery: null,
-  recoveredGeneration: 0,
-  dueAtMs: 0,
-  failedAttempts: 0,
-  isBusy: false,
-  candidate: null,
-  settlesAtMs: 0,
-});

@@ -1,4 +1,5 @@
 import type { NetworkTable } from '../../domain/changes/change.js';
+import type { Fact } from './host-facts.js';
 import type { Records } from './records.js';
 
 /** Devices that come and go with containers. */
@@ -49,14 +50,14 @@ export const parseNetworkTables = (records: Records): readonly (readonly [Networ
     ]);
 
 /** Returns the MTU and the administrative state of each interface. */
-export const parseInterfaces = (records: Records): readonly (readonly [string, string])[] =>
-  records.outputLines('interface').flatMap((line) => {
+export const parseInterfaces = (records: Records): readonly Fact[] =>
+  records.outputLines('interface').flatMap((line): Fact[] => {
     const [, device, flags = '', mtu = ''] = /^\d+: ([^\s@]+?)(?:@\S+)?: <(\S*)> mtu (\d+)/.exec(line) ?? [];
     if (!device || TRANSIENT_DEVICE.test(device)) return [];
     return [
-      [`${device} mtu`, mtu],
-      [`${device} state`, flags.split(',').includes('UP') ? 'up' : 'down'],
-    ] as const;
+      ['interface', `${device} mtu`, mtu],
+      ['interface', `${device} state`, flags.split(',').includes('UP') ? 'up' : 'down'],
+    ];
   });
 
 function parseIptables(lines: readonly string[]): readonly string[] {

@@ -74,17 +74,8 @@ export const describeLines = (lines: readonly string[]): string =>
 export const describeSecretFile = ({ sizeBytes, modifiedAtMs }: Inode): string =>
   `${SECRET_FILE}, ${sizeBytes} bytes, modified ${instant(modifiedAtMs)}`;
 
-interface ContentOptions {
-  readonly inodes: Readonly<Record<string, Inode>>;
-  readonly secrets: readonly string[];
-  readonly nowMs: number;
-}
-
 /** Returns the redacted text of files, and descriptions of programs, certificates and secret files. */
-export function parseContents(
-  records: Records,
-  { inodes, secrets, nowMs }: ContentOptions,
-): { readonly facts: Fact[]; readonly lines: Record<string, readonly string[]> } {
+export function parseContents(records: Records, inodes: Snapshot['inodes'], secrets: readonly string[], nowMs: number) {
   const facts: Fact[] = [];
   const lines: Record<string, readonly string[]> = {};
   const secretFiles = new Set(records.names('secret'));

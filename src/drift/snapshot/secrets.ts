@@ -22,6 +22,8 @@ export const withDigest = (redacted: string, original: string): string =>
 export const isRedactionOf = (stored: string, original: string): boolean =>
   stored === withoutDigest(stored) ? stored === original : getDigest(stored) === getDigest(original);
 
+export const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
+
 /** Checks whether a stored line is exactly the line on the host. */
 export const isVerbatim = (line: string): boolean => !line.includes(DIGEST_SEPARATOR) && !line.includes('\uFFFD');
 

@@ -1,7 +1,7 @@
 import { getDifferenceKey } from '../../domain/drift/comparison.js';
 import { MASK, redact } from '../../domain/text/redact.js';
 import { describeLines, describeSecretFile } from './path-facts.js';
-import { getDigest, isRedactionOf, redactLines, redactValue, withDigest, withoutDigest } from './secrets.js';
+import { getDigest, isRedactionOf, joinLines, redactLines, redactValue, withDigest, withoutDigest } from './secrets.js';
 import { parseFactKey, type Snapshot } from './snapshot.js';
 
 /*
@@ -18,14 +18,8 @@ export function redactStored(snapshot: Snapshot): Snapshot {
     if (value === 'present') return [getDifferenceKey({ kind, name: redact(name, { known: [] }).text }), value];
     return [key, value !== null && hasRedactedValue(key) ? redactValue(name, value, []) : value];
   });
-  return mapFiles({ ...snapshot, facts: Object.fromEntries(facts) }, (lines) =>
-    redactLines(
-      maskContinuations(lines)
-        .map((line) => `${line}\n`)
-        .join(''),
-      [],
-    ),
-  );
+  const redactFile = (lines: readonly string[]) => redactLines(joinLines(maskContinuations(lines)), []);
+  return mapFiles({ ...snapshot, facts: Object.fromEntries(facts) }, redactFile);
 }
 
 /**

@@ -21,8 +21,8 @@ describe('a node and its own snapshots', () => {
     const context = buildContext({ current: withFacts({ 'mode /b': '0600' }), baseline: buildBaseline(healthy) });
 
     expect(listDifferences(context)).toEqual([]);
-    expect(compareFact({ kind: 'mode', name: '/a' }, context)).toBe('unread');
-    expect(compareFact({ kind: 'mode', name: '/b' }, context)).toBe('no-reference');
+    expect(compareFact({ kind: 'mode', name: '/a' }, context)).toEqual({ outcome: 'unread' });
+    expect(compareFact({ kind: 'mode', name: '/b' }, context)).toEqual({ outcome: 'no-reference' });
   });
 
   it('reports a renumbered account, and not the files that lost their owner', () => {

@@ -1,4 +1,4 @@
-import type { CompareContext } from '../../../src/drift/compare/compare.js';
+import type { CompareContext } from '../../../src/drift/compare/healthy-value.js';
 import { describeLines } from '../../../src/drift/snapshot/path-facts.js';
 import { redactLines } from '../../../src/drift/snapshot/secrets.js';
 import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
