@@ -13,6 +13,7 @@ import { until } from '../support/until.js';
 jest.setTimeout(600_000);
 
 const MAIN = compiledFile('app/cli/main.ts');
+const ENDED_BY_SIGTERM = { exitCode: 128 + 15 };
 const WAIT_OPTIONS = { deadlineMs: 120_000, everyMs: 500 };
 
 const cleanUps: (() => Promise<unknown>)[] = [];
@@ -105,7 +106,7 @@ describe('starting with a broken cluster', () => {
     cleanUps.push(() => medic.run('lab', 'down', '--force'));
     const first = await medic.start('observe', '--pd', pd, '--profile', 'fast');
     expect(first.result).toBe('up');
-    await first.stop();
+    expect(await first.stop()).toMatchObject(ENDED_BY_SIGTERM);
     await medic.run('lab', 'down');
 
     const mistyped = `http://127.0.0.1:${await findFreePort()}`;
@@ -125,7 +126,7 @@ describe('starting after `lab up`', () => {
     const started = await medic.start('up');
     expect(started.result).toBe('up');
     expect(readInstance({ home: medic.home }).processes).not.toHaveProperty('lab');
-    await started.stop();
+    expect(await started.stop()).toMatchObject(ENDED_BY_SIGTERM);
     expect(await medic.run('lab', 'status')).toMatchObject({ exitCode: 0 });
   });
 });

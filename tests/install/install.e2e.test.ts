@@ -61,24 +61,14 @@ describe('Medic installed by npm', () => {
     expect(await there.medic(['schema', 'medic', '--config', join(folder, 'medic.yaml')])).toContain('"runsOn"');
   });
 
-  it('runs every command', async () => {
+  it('runs every command, for a user without write access to the package', async () => {
+    const listFiles = () => listFilesRecursively(join(there.folder, 'project', 'node_modules', 'medic'));
+    const before = listFiles();
+    expect(await there.medic(['--version'])).toBe(version);
     const ran = await runEveryCommand(there);
     expect(listCommands().filter((command) => !ran.has(command))).toEqual([]);
+    expect(listFiles()).toEqual(before);
   }, 1_200_000);
-
-  it('runs for a user without write access to the package', async () => {
-    const before = listFilesRecursively(join(there.folder, 'project', 'node_modules', 'medic'));
-    expect(await there.medic(['--version'])).toBe(version);
-    // 128 + 15: a clean exit on SIGTERM.
-    expect(await (await there.start(['up', '--home', 'kept'])).stop()).toBe(143);
-    const [, pd = ''] = /^PD (\S+)/m.exec(await there.medic(['lab', 'up', '--home', 'theirs'])) ?? [];
-    try {
-      expect(await (await there.start(['observe', '--pd', pd, '--home', 'observing'])).stop()).toBe(143);
-    } finally {
-      await there.medic(['lab', 'down', '--home', 'theirs']);
-    }
-    expect(listFilesRecursively(join(there.folder, 'project', 'node_modules', 'medic'))).toEqual(before);
-  });
 
   it('is built by npm when installed from a git URL', async () => {
     const repository = join(there.folder, 'repository');

@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { openHosts } from '../../../app/config/hosts.js';
 import { resolveRedisProgram } from '../../../lab/redis/program.js';
 import { buildDiffCall, type Comparison } from '../../../src/domain/drift/comparison.js';
@@ -14,8 +14,6 @@ import { createCommandRunner } from '../../app/cli/command-runner.js';
 import { type ComparedNodes, openComparedNodes } from '../../support/compared-nodes.js';
 import { findFreePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
-
-jest.setTimeout(90_000);
 
 const PASSWORD = 'correct-horse';
 const runCommand = createCommandRunner(['diff']);
