@@ -39,7 +39,9 @@ export interface Problem {
 }
 
 /** Derives a failure mode's health check, its diagnosis and the proof of its repair from one `find` function. */
-export function defineDetectedMode<P>(definition: DetectedMode<P>): FailureMode<P> {
+export function defineDetectedMode<P>(
+  definition: DetectedMode<P>,
+): FailureMode<P> & { readonly check: HealthCheck<P> } {
   const { reads, find, ...mode } = definition;
   const check: HealthCheck<P> = {
     use: 'files',
@@ -51,7 +53,8 @@ export function defineDetectedMode<P>(definition: DetectedMode<P>): FailureMode<
     ...mode,
     check,
     diagnose: (inquiry) => diagnose(definition, inquiry),
-    isGone: (state, target) => verifyCheck(check, state, target, target === 'cluster' || target in reads(state)),
+    isGone: (state, target) =>
+      verifyCheck(check, state, target, target === 'cluster' || Object.hasOwn(reads(state), target)),
   };
 }
 

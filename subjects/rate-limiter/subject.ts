@@ -50,7 +50,7 @@ const DEPLOYMENT: Contribution<LimiterState> = {
   checks: [nodeRespondsCheck, ...CLIENT_CHECKS],
   symptoms: [defineSymptom('limiter-silent', ['node-answers'])],
   // The counters are short-lived, so checks such as the one for lost data would only raise false alarms.
-  tuneCheck: (check) => (DETECTED_MODES.some((mode) => mode.checkName === check.name) ? null : check),
+  tuneCheck: (check) => (DETECTED_MODES.some((mode) => mode.check.name === check.name) ? null : check),
 };
 
 const seenByClients: Symptom<LimiterState> = {

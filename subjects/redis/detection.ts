@@ -1,7 +1,6 @@
-import type { Target } from '../../src/domain/ids.js';
-import { getTargetNode } from '../../src/subject/action.js';
 import type { DetectedMode, Problem } from '../../src/subject/detected-mode.js';
 import { defineDetectedMode } from '../../src/subject/detected-mode.js';
+import { whenPassing } from './diagnosis.js';
 import { getDurationMs, predatesMedic } from './state/durations.js';
 import { getSampleMs } from './state/lookup.js';
 import type { RedisState } from './state.js';
@@ -38,9 +37,8 @@ export function defineRedisMode({ reads, find, ...definition }: Definition) {
   });
   return {
     ...mode,
-    checkName: definition.check.name,
     find,
-    isGone: (state: RedisState, target: Target) => mode.isGone(state, getTargetNode(target)),
+    isGone: whenPassing(mode.check),
     listConditions: (state: RedisState) => find(state).map(getKey),
   };
 }

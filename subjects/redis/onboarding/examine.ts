@@ -52,7 +52,7 @@ const listCurrentProblems = (name: string, state: RedisState): readonly Finding[
     mode
       .find(state)
       .slice(0, 1)
-      .map(({ message, advice }) => fix(`${name} ${mode.checkName}`, `${message}. ${advice}`)),
+      .map(({ message, advice }) => fix(`${name} ${mode.check.name}`, `${message}. ${advice}`)),
   );
 
 function checkServers(name: string, state: RedisState): Finding {
