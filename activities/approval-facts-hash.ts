@@ -17,7 +17,8 @@ export const hashApprovalFacts = (approvalFacts: ApprovalFacts): string =>
  * @param why - Card sections that precede the plan.
  */
 export function withCardHash(plan: EvaluatedPlan, why: readonly Section[]): ApprovalFacts {
-  const card = toCanonicalJson([formatCardTitle(plan.proposal), why, buildPlanSections(plan)]);
+  const planText = buildPlanSections(plan).map(([name, lines]) => [name, lines]);
+  const card = toCanonicalJson([formatCardTitle(plan.proposal), why, planText]);
   return [...plan.basis, { fact: 'card', value: sha256(card), compare: 'shown' }];
 }
 

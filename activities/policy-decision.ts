@@ -4,7 +4,6 @@ import type { Agent } from '../src/domain/agents/agent.js';
 import type { PolicyDecision, PolicyDecisionKind, Step } from '../src/domain/approval/proposal.js';
 import { getPolicyActionName } from '../src/domain/approval/proposal.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
-import { isNotAvailable } from '../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
 import type { ApprovalRequest, Authority } from '../src/policy/authority.js';
@@ -81,7 +80,7 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
  * provides does not count.
  */
 const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
-  gap !== null || (unlisted !== undefined && !isNotAvailable(unlisted.why));
+  gap !== null || (unlisted !== undefined && !unlisted.unavailable);
 
 /**
  * Builds the policy engine's input for one step. Called when the step is first evaluated, and again with newer facts

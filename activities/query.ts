@@ -1,4 +1,5 @@
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
+import { notAvailable, type QueryFailure } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
@@ -132,7 +133,7 @@ const redactResponse = ({ subject }: SubjectContext, call: Call, answer: QueryRe
   body: subject.maskResponse?.(call, answer.body) ?? answer.body,
 });
 
-type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
+type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | keyof QueryFailure>;
 
 const runQuery = (deps: QueryDeps, context: SubjectContext, call: Call): Promise<QueryResponse> =>
   call.kind === 'shell' ? runShellQuery(deps, context, call) : runHttpQuery(deps, context, call);
@@ -144,13 +145,11 @@ async function runHttpQuery(
 ): Promise<QueryResponse> {
   const refused = deps.getRefusalReason(context, call);
   if (refused) return failedResponse(call.node ?? call.api, refused);
-  const answer = await context.observer.http(call, getCancellationSignal());
-  return {
-    host: answer.node ?? call.node ?? call.api,
-    exit: answer.status,
-    body: answer.body,
-    ...(answer.failure === undefined ? {} : { failure: answer.failure }),
-  };
+  const { node, status, body, failure, unavailable, connection } = await context.observer.http(
+    call,
+    getCancellationSignal(),
+  );
+  return { host: node ?? call.node ?? call.api, exit: status, body, failure, unavailable, connection };
 }
 
 async function runShellQuery(
@@ -159,7 +158,9 @@ async function runShellQuery(
   call: Extract<Call, { kind: 'shell' }>,
 ): Promise<QueryResponse> {
   const host = context.hosts.get(call.host);
-  if (!host) return failedResponse(call.host, context.noHostReason ?? `no host named ${call.host}`);
+  if (!host && context.noHostReason)
+    return { host: call.host, exit: null, body: '', ...notAvailable(context.noHostReason) };
+  if (!host) return failedResponse(call.host, `no host named ${call.host}`);
   const refused = deps.getRefusalReason(context, call);
   if (refused) return failedResponse(call.host, refused);
   const { outcome, output } = await runFilteredRead(

@@ -49,10 +49,10 @@ export const toLink = (url: string | undefined): Part[] =>
 export const toRichText = (parts: readonly Part[]): RichTextBlock => ({ type: 'rich_text', elements: [...parts] });
 
 /** Renders a section with its name in bold. A step is shown as code, so that commands and diffs keep their layout. */
-export function toSectionParts([name, lines]: Section): Part[] {
+export function toSectionParts([name, lines, role]: Section): Part[] {
   const label = capitalise(name.trim());
   const heading: RichTextElement = { type: 'text', text: `${label}  `, style: { bold: true } };
-  return /^Step \d/.test(label)
+  return role?.id === 'step'
     ? [{ type: 'rich_text_section', elements: [heading] }, toCode(lines.join('\n'))]
     : [{ type: 'rich_text_section', elements: [heading, toText(lines.join('\n'))] }];
 }

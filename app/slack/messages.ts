@@ -83,7 +83,7 @@ function buildCardSections(ticket: Ticket, open: OpenProposal): readonly Section
   const given = approvals.map(({ by }) => `; approved by ${by}`).join('');
   const sections: readonly Section[] = [
     symptom,
-    ...buildOverview(ticket).filter(([name]) => name === 'Impact'),
+    ...buildOverview(ticket).filter(([, , role]) => role?.id === 'impact'),
     ['plan', [formatCardTitle(proposal)]],
     ['changed', changes],
     ...rationale,
@@ -97,7 +97,7 @@ function buildCardSections(ticket: Ticket, open: OpenProposal): readonly Section
 const shorten = (sections: readonly Section[]): readonly Section[] =>
   sections
     .slice(0, MAX_SHORT_SECTIONS)
-    .map(([name, lines]) => [name, [truncate(lines.join('\n'), MAX_SHORT_SECTION_CHARACTERS)]]);
+    .map(([name, lines, role]) => [name, [truncate(lines.join('\n'), MAX_SHORT_SECTION_CHARACTERS)], role]);
 
 /** Returns text that tells the user where to approve a plan that is too large to show in Slack. */
 export const describeOversizedCard = ({ id }: Ticket): string =>

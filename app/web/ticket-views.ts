@@ -4,8 +4,9 @@ import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.j
 import {
   buildPlanSections,
   buildRationaleSections,
-  formatCardTitle,
+  formatPlanTitle,
   markLineBreaks,
+  markSectionLineBreaks,
   type Section as RenderedSection,
 } from '../../src/domain/render/card.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../../src/domain/render/narrative.js';
@@ -37,10 +38,10 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
   const { problem, diagnosis, response } = buildOverviewParts(ticket, instant(now));
   const card = buildCard(
     ticket,
-    response.filter(([name]) => name === '  Verify'),
+    response.filter(([, , role]) => role?.id === 'goal'),
   );
   // Avoid duplicate sections: `cost` already shows the usage, and the approval request (`card`) shows the plan.
-  const isRepeated = ([name]: RenderedSection) => name === 'Used' || (card !== null && /^(Plan #| )/.test(name));
+  const isRepeated = ([, , role]: RenderedSection) => role?.id === 'usage' || (card !== null && role?.isPlan);
   const { usd, tokens, turns, looks, acts } = ticket.spent;
   const detail = {
     ...toTicketSummary({ ...ticket, ticket: id, current: describeCurrentSymptom(ticket) }),
@@ -79,7 +80,7 @@ function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Ca
     proposal: proposal.id,
     basisHash,
     number: proposal.number,
-    title: formatCardTitle(proposal).replace(/^PROPOSAL #\d+\s+/, ''),
+    title: formatPlanTitle(proposal),
     plan: toSections([...buildPlanSections(toStoredPending(pending)), ...verification]),
     rationale: toSections(rationale),
     changes: changes.flatMap(markLineBreaks),
@@ -91,7 +92,11 @@ function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Ca
 }
 
 const toSections = (sections: readonly RenderedSection[]): Section[] =>
-  sections.map(([name, lines]) => ({ name: name.trim(), lines: lines.flatMap(markLineBreaks) }));
+  sections.map(markSectionLineBreaks).map(([name, lines, role]) => ({
+    name: name.trim(),
+    lines: [...lines],
+    ...(role?.id === 'step' && { step: { remarks: [...(role.remarks ?? [])] } }),
+  }));
 
 function getWorkflowUrl({ settings: { temporalUi }, client }: WebDeps, id: TicketId): string | null {
   if (temporalUi === undefined) return null;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Instant, instant } from '../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../src/domain/monitor/reading.js';
+import { gap, known, type Reading, unavailableGap } from '../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../subjects/shared/processes/status.js';
 import { createLeaderWatch } from '../../subjects/tikv/observe/leader-memory.js';
 import { createTrendWatch } from '../../subjects/tikv/observe/trend-watch.js';
@@ -132,7 +132,7 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
   const moments = replay.moments.map(({ s, clusterState }) => {
     const isOn = s >= 0 && s < replay.healedAtS;
     const seen = { at: clusterState.at, source: 'pd' };
-    const away = gap('not available: no host can be queried', seen);
+    const away = unavailableGap('no host can be queried', seen);
     const { pd, stores, ...health } = clusterState.health;
     const scheduling: Scheduling = {
       schedulers: known(isOn && schedulers_seen ? schedulers_seen[1] : DEFAULT_SCHEDULERS, seen),
@@ -165,7 +165,7 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
           ...health,
           pd: pd.map((member) => ({ ...member, witness: away })),
           stores: stores.map((store) => ({ ...store, witness: away })),
-          probe: gap('not available: no test writes are sent', seen),
+          probe: unavailableGap('no test writes are sent', seen),
           scheduling: health.leadership.known ? scheduling : health.scheduling,
         },
       },

@@ -1,5 +1,6 @@
 import { INITIAL_PROGRESS } from './diagnosis/progress.js';
 import type { ReasonerInput } from './diagnosis/reasoner-input.js';
+import { restoreInputFields } from './stored-text.js';
 import { renameKey } from './text/json.js';
 import type { PendingProposal, Ticket } from './ticket/ticket.js';
 
@@ -48,4 +49,5 @@ export const fromStoredPlan = <T extends { readonly basis: unknown }>(stored: T)
   load(stored, 'approvalFacts', 'basis');
 export const toStoredPending = (pending: PendingProposal): StoredPending => translatePending(pending, store);
 export const toStoredInput = (input: ReasonerInput): StoredReasonerInput => store(input, 'hypotheses', 'board');
-export const fromStoredInput = (stored: StoredReasonerInput): ReasonerInput => load(stored, 'hypotheses', 'board');
+export const fromStoredInput = (stored: StoredReasonerInput): ReasonerInput =>
+  restoreInputFields(load(stored, 'hypotheses', 'board'));

@@ -1,4 +1,4 @@
-import { NOT_AVAILABLE } from '../domain/diagnosis/evidence.js';
+import { notAvailable } from '../domain/diagnosis/evidence.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { DIFF_API } from '../domain/drift/comparison.js';
 import type { WatchTimings } from '../domain/profile.js';
@@ -84,7 +84,13 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     const request = parseDiffPath(path);
     if (!request) return toFailure(`the ${DIFF_API} API only has /nodes/NODE and /nodes/NODE?fact=KIND NAME`);
     const target = await findNode(request.node, signal);
-    if (!target) return toFailure(`${NOT_AVAILABLE}${request.node} is not on a host that Medic can access`);
+    if (!target)
+      return {
+        status: null,
+        body: '',
+        node: null,
+        ...notAvailable(`${request.node} is not on a host that Medic can access`),
+      };
     if (request.fact) keeper.holdBaseline(request.node);
     const result = await (request.fact
       ? comparer.checkFact(target, { ...request, fact: request.fact }, signal)

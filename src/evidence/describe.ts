@@ -1,4 +1,4 @@
-import type { Evidence } from '../domain/diagnosis/evidence.js';
+import type { Evidence, QueryFailure } from '../domain/diagnosis/evidence.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import { DIFF_API, MAX_COMPARISON_EXCERPT_BYTES } from '../domain/drift/comparison.js';
 import type { EvidenceId, Instant } from '../domain/ids.js';
@@ -8,7 +8,7 @@ import { redact } from '../domain/text/redact.js';
 import type { EvidenceStore } from './store.js';
 
 /** A request and its raw response, before redaction. */
-export interface Observation {
+export interface Observation extends QueryFailure {
   readonly id: EvidenceId;
   readonly at: Instant;
   readonly host: string;
@@ -30,7 +30,6 @@ export interface Observation {
   readonly excerpt?: string;
   /** URL at which a person can view this query's result. */
   readonly seenAt?: string;
-  readonly failure?: string;
 }
 
 export interface DescribeDeps {
@@ -76,6 +75,8 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     tainted: seen.call !== null,
     ...(seen.seenAt && { seenAt: clean(seen.seenAt).text.slice(0, MAX_LINK) }),
     ...(failure && { failure: failure.text }),
+    ...(seen.unavailable && { unavailable: true }),
+    ...(seen.connection && { connection: seen.connection }),
   };
 }
 

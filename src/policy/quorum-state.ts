@@ -69,7 +69,7 @@ export interface QuorumState {
    * The members whose replica groups are unknown, and the reason that Medic could not determine those groups. This
    * affects only steps that take one of these members out of service.
    */
-  readonly unlisted?: { readonly of: readonly Target[]; readonly why: string };
+  readonly unlisted?: { readonly of: readonly Target[]; readonly why: string; readonly unavailable?: true };
   /** Reason that the cluster state may be incomplete (`PD unreadable: ...`), or `null` if it is complete. */
   readonly gap: string | null;
 }

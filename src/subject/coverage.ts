@@ -1,4 +1,3 @@
-import { NOT_AVAILABLE } from '../domain/diagnosis/evidence.js';
 import type { MissingSource } from './sources.js';
 import type { OpenSubject } from './type.js';
 
@@ -10,6 +9,6 @@ export function listMissingSources<P>({ subject, hosts, noHostReason }: OpenSubj
   const noHosts = noHostReason !== undefined && hosts.size === 0;
   return [
     ...(subject.missingSources?.(state) ?? []),
-    ...(noHosts ? [{ name: 'host access', reason: noHostReason.replace(NOT_AVAILABLE, ''), unavailable: true }] : []),
+    ...(noHosts ? [{ name: 'host access', reason: noHostReason, unavailable: true }] : []),
   ];
 }

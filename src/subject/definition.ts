@@ -1,5 +1,6 @@
 import { type Call, serializeCall } from '../domain/diagnosis/query.js';
 import type { Violation } from '../domain/monitor/violation.js';
+import { parseStoredState } from '../domain/stored-text.js';
 import type { NamedAction } from './action.js';
 import type { Contribution } from './contribution.js';
 import type { FailureMode, Symptom } from './failure-mode.js';
@@ -102,8 +103,8 @@ export const serializeState = <P>({ contributions }: ServiceDefinition<P>, state
   JSON.stringify(contributions.find((one) => one.storage)?.storage?.write(state) ?? state);
 
 export function parseState<P>({ contributions }: Pick<ServiceDefinition<P>, 'contributions'>, json: string): P {
-  const stored = JSON.parse(json);
-  return contributions.find((one) => one.storage)?.storage?.read(stored) ?? stored;
+  const stored = parseStoredState(json);
+  return (contributions.find((one) => one.storage)?.storage?.read(stored) ?? stored) as P;
 }
 
 const listChecks = <P>({ checks = [], modes = [] }: Contribution<P>): readonly HealthCheck<P>[] => [

@@ -1,4 +1,5 @@
 import type { Cause } from '../domain/diagnosis/cause.js';
+import type { QueryFailure } from '../domain/diagnosis/evidence.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Instant, Target } from '../domain/ids.js';
 
@@ -35,10 +36,9 @@ export interface SubjectObserver<P> {
  * The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason, such as
  * `connect ECONNREFUSED` or `no answer within 900 ms`.
  */
-export interface HttpResult {
+export interface HttpResult extends QueryFailure {
   readonly status: number | null;
   readonly body: string;
-  readonly failure?: string;
   /** Set if the request was certainly not delivered, because every connection was refused. */
   readonly sent?: false;
   /** The member that responded. */

@@ -1,4 +1,3 @@
-import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../src/domain/ids.js';
 import { parseAddress } from '../../src/subject/address.js';
 import type { OpenDeps, OpenSubject, SubjectRules } from '../../src/subject/type.js';
@@ -28,7 +27,7 @@ export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: Po
       },
     },
     hosts: deps.hosts,
-    noHostReason: `${NOT_AVAILABLE}Medic has no access to ${deps.hosts.size === 0 ? 'the hosts' : 'this host'} of ${layout.name}`,
+    noHostReason: `Medic has no access to ${deps.hosts.size === 0 ? 'the hosts' : 'this host'} of ${layout.name}`,
     endpoints: () => listEndpoints(latest ?? layout),
     listDecisiveChecks: listStartGuards,
     findNodeAt: (address) => findNodeByAddress(latest ?? layout, address),

@@ -3,10 +3,9 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { createWatchActivities } from '../../activities/watch.js';
-import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import { correlate } from '../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../src/domain/ids.js';
-import { type Gap, gap } from '../../src/domain/monitor/reading.js';
+import { type Gap, unavailableGap } from '../../src/domain/monitor/reading.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
@@ -18,7 +17,7 @@ import * as redis from '../subjects/redis/states.js';
 import { AT, fact, healthy, justKilled, NO_RESPONSE, pdUnreadable, withStore } from '../subjects/tikv/states.js';
 
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
-const unavailable = gap(`${NOT_AVAILABLE}it has never answered`, { at: AT, source: 'test' });
+const unavailable = unavailableGap('it has never answered', { at: AT, source: 'test' });
 
 const repeat = <P>(state: P, samples: number): P[] => Array.from({ length: samples }, () => state);
 

@@ -2,9 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createSampleActivities } from '../../activities/sample.js';
 import type { SubjectContext } from '../../activities/subject-context.js';
-import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import { ticketId } from '../../src/domain/ids.js';
-import { gap } from '../../src/domain/monitor/reading.js';
+import { unavailableGap } from '../../src/domain/monitor/reading.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
 import { slotsCoveredCheck } from '../../subjects/redis/modes/slots-lost.js';
@@ -16,7 +15,7 @@ import * as redis from './redis/states.js';
 import { AT, fact, healthy, NO_RESPONSE, REFUSED, withPd, withStore } from './tikv/states.js';
 
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
-const unavailable = gap(`${NOT_AVAILABLE}Medic has no access`, { at: AT, source: 'test' });
+const unavailable = unavailableGap('Medic has no access', { at: AT, source: 'test' });
 
 function verify<P>(subject: ServiceDefinition<P>, state: P, cause: string, target: string) {
   return subject.modes.find((one) => one.id === cause)!.isGone(state, target);

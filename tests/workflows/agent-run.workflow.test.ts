@@ -108,7 +108,7 @@ describe('an agent run', () => {
       expect(buildOverview(await state())).toEqual([
         ['Input', ['odd-wrong-files']],
         ['Why you', ['no agent declares it']],
-        ['Next', [expect.any(String)]],
+        ['Next', [expect.any(String)], { id: 'next' }],
       ]);
       await closeManually(ticket);
     }));

@@ -79,7 +79,7 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
  * request already lists that.
  */
 const formatOverview = ({ ticket }: TicketRun): string[] =>
-  formatSectionsAsText(buildOverview(ticket).filter(([name]) => name.trim() !== 'Changed'));
+  formatSectionsAsText(buildOverview(ticket).filter(([, , role]) => role?.id !== 'changes'));
 
 const countApprovals = (pending: PendingProposal | null): number => pending?.approvals?.length ?? 0;
 

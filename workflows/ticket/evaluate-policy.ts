@@ -1,7 +1,7 @@
 import { patched, uuid4 } from '@temporalio/workflow';
 import { hasEnoughApprovers } from '../../src/domain/approval/approval.js';
 import { listPlanChanges } from '../../src/domain/approval/changes.js';
-import { listUnrefutedUpstream } from '../../src/domain/approval/justification.js';
+import { listUnrefutedCauses, listUnrefutedUpstream } from '../../src/domain/approval/justification.js';
 import {
   getPolicyActionName,
   hasCardFact,
@@ -67,7 +67,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
     dropProposal(run, { end: 'not-run', note: overLimit.join() });
     return escalate(run, `#${pending.proposal.number} cannot run: ${overLimit.join()}`);
   }
-  if (missing.length > 0) return returnToReasoner(run, missing);
+  if (missing.length > 0) return returnToReasoner(run, evaluation, missing);
   recordPolicyDecision(run, evaluation);
   const decisionText = `${evaluation.ruling.kind}: ${evaluation.ruling.reason}`;
   switch (evaluation.ruling.kind) {
@@ -207,10 +207,11 @@ export function listUpstreamObjections(
   return objections.length > 0 && isUnderway && patched('started-plan-skips-upstream-check') ? [] : objections;
 }
 
-function returnToReasoner(run: TicketRun, missing: readonly string[]): void {
+function returnToReasoner(run: TicketRun, { proposal, upstream = [] }: Evaluation, missing: readonly string[]): void {
+  const unrefuted = listUnrefutedCauses({ ...run.ticket, upstream, cause: proposal.cause });
   const missingText = missing.join('; ');
   run.recordEvent({ type: 'returned', missing });
-  dropProposal(run, { end: 'returned', note: missingText });
+  dropProposal(run, { end: 'returned', note: missingText, unrefuted });
   run.recordObjection('proposal', ...missing);
   run.transition('notFounded', missingText);
 }

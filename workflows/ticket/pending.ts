@@ -25,7 +25,7 @@ export function updateProposalRecord(run: TicketRun, part: Partial<PastProposal>
 }
 
 /** Records how the pending proposal ended and clears it. */
-export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'note'>): void {
+export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'note' | 'unrefuted'>): void {
   const { pending } = run.ticket;
   const isCutShort = pending !== null && part.end !== 'ran';
   updateProposalRecord(run, {

@@ -98,7 +98,7 @@ async function stopPlan(
   if (end.kind === 'not-run' && !run.stopRequest && mustRollBack())
     return run.transition('interrupted', `the plan stopped after ${ran} of its steps: ${end.reason}`);
   if (end.kind === 'shut' || end.kind === 'changed') return escalate(run, end.reason);
-  run.recordObjection('proposal', end.reason);
+  run.recordRepairFailure(end.reason);
   run.transition('notRun', end.reason);
 }
 

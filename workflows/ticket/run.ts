@@ -193,10 +193,18 @@ export class TicketRun {
    * take that into account.
    */
   recordObjection(about: Objection['about'], ...reasons: readonly string[]): void {
+    this.addObjections(reasons.map((words) => ({ about, words, quotesOutput: false })));
+  }
+
+  /** Records why a repair failed or did not help, in words that quote the output of its steps or of health checks. */
+  recordRepairFailure(words: string): void {
+    this.addObjections([{ about: 'proposal', words, quotesOutput: true }]);
+  }
+
+  private addObjections(added: readonly Objection[]): void {
     const { refusals, objections = [] } = this.state;
-    const added = reasons.map((text) => ({ about, words: text }));
     this.updateState({
-      refusals: [...refusals, ...reasons].slice(-10),
+      refusals: [...refusals, ...added.map(({ words }) => words)].slice(-10),
       objections: addObjections(objections, added),
     });
   }

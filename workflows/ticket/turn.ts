@@ -2,7 +2,7 @@ import { patched } from '@temporalio/workflow';
 import { validateConclusion } from '../../src/domain/diagnosis/conclusion.js';
 import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
 import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
-import { filterActiveObjections } from '../../src/domain/diagnosis/objection.js';
+import { filterActiveObjections, listUntrustedObjections } from '../../src/domain/diagnosis/objection.js';
 import { getStuckReason, trackClusterState, trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js';
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
@@ -177,6 +177,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
     evidence: listCurrentEvidence(ticket),
     proposals: listCurrentProposals(ticket),
     refusals: ticket.objections?.map(({ words }) => words) ?? ticket.refusals,
+    untrustedRefusals: ticket.objections && listUntrustedObjections(ticket.objections),
     sentBack: ticket.refusals.length,
     hints: ticket.hints,
     left: getRemainingLimits(ticket.limits, ticket.spent),

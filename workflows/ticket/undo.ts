@@ -38,7 +38,7 @@ export async function undo(run: TicketRun): Promise<void> {
     run.updateState({ applied: run.ticket.applied.slice(0, -1) });
   }
   run.updateState({ proposals: markUndone(run.ticket, { plans, note: because }) });
-  run.recordObjection('proposal', `the repair was rolled back: ${because}`);
+  run.recordRepairFailure(`the repair was rolled back: ${because}`);
   run.transition('undone', 'every applied step was rolled back or needed no rollback');
 }
 

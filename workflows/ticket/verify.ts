@@ -160,13 +160,12 @@ function handleFailedVerification(
       return investigateNewFailure(run, { fresh, violations, reason });
     case 'helped':
       if (isCurrent) updateLastRepair(run, { isKept: true });
-      run.recordObjection(
-        'proposal',
+      run.recordRepairFailure(
         `the repair fixed the cause and stays in place, but some health checks still fail: ${reason}`,
       );
       return run.transition('notBetter', reason);
     case 'not-better':
-      run.recordObjection('proposal', noHelp);
+      run.recordRepairFailure(noHelp);
       return run.transition('notBetter', reason);
   }
 }
@@ -204,6 +203,6 @@ function investigateNewFailure(run: TicketRun, { fresh, violations, reason }: Ne
     proof: proof && { ...proof, blockedBy: 'new-failure' },
   });
   const message = `the repair removed its cause and stays in place; a different failure followed: ${reason}`;
-  run.recordObjection('proposal', message);
+  run.recordRepairFailure(message);
   run.transition('notBetter', message);
 }

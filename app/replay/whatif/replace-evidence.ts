@@ -53,11 +53,10 @@ async function replaceQueryResult(
   body: string,
 ): Promise<Evidence> {
   const subject = await (await loadRecordedType(service)).describe();
-  const recorded = getActivityResult<Evidence>(activity) as Evidence;
-  const { failure: _, ...seen } = recorded;
-  const responseSummary = recorded.call ? subject.describeResponse?.(recorded.call, body) : null;
+  const { id, at, host, call, exit, durationMs, seenAt } = getActivityResult<Evidence>(activity) as Evidence;
+  const responseSummary = call ? subject.describeResponse?.(call, body) : null;
   return describeEvidence(
-    { ...seen, body, ...(responseSummary ? { says: responseSummary } : {}) },
+    { id, at, host, call, exit, durationMs, seenAt, body, ...(responseSummary ? { says: responseSummary } : {}) },
     { store: evidence, known: secrets },
   );
 }

@@ -1,4 +1,4 @@
-import { type Evidence, NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { type Evidence, notAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import { type Call, describeCall } from '../../../src/domain/diagnosis/query.js';
 import { type EvidenceId, instant } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
@@ -37,7 +37,7 @@ export async function answerUnrecordedQuery(
   }
   note(`${describeCall(call)}: not recorded, so the result is unknown (--live fetches it)`);
   const host = call.kind === 'shell' ? call.host : (call.node ?? call.api);
-  const failure = `${NOT_AVAILABLE}this query was not recorded, so its result is unknown`;
-  const seen = { id, at: instant(at), host, call, exit: null, durationMs: 0, body: '', failure };
-  return { ...(await describeEvidence(seen, { store, known: [] })), line: failure };
+  const missing = notAvailable('this query was not recorded, so its result is unknown');
+  const seen = { id, at: instant(at), host, call, exit: null, durationMs: 0, body: '', ...missing };
+  return { ...(await describeEvidence(seen, { store, known: [] })), line: missing.failure };
 }

@@ -60,7 +60,17 @@ export const ArchivePage = named(
   }),
 );
 
-const Section = named('Section', z.object({ name: z.string(), lines: Lines }));
+const Section = named(
+  'Section',
+  z.object({
+    name: z.string(),
+    lines: Lines,
+    step: z
+      .object({ remarks: z.array(z.number()).describe('Indexes of the lines that are not commands or diffs.') })
+      .optional()
+      .describe('Set if the section is a step of a plan.'),
+  }),
+);
 
 const Card = named(
   'Card',

@@ -23,10 +23,8 @@ const renderLines = (lines: readonly string[], links?: EvidenceLinks): Html[] =>
   lines.map((line) => renderLine(line, links));
 
 /** Renders one line of a repair step, such as a command or part of a diff. Added and removed lines are marked. */
-function renderStepLine(line: string): Html {
-  // Show the policy decision and the rollback as remarks. In the approval request's text, those lines are indented by
-  // exactly two spaces, while commands and diffs are indented further.
-  if (/^ {2}(?!runs \d| )/.test(line)) return html`<div class="line remark">${line.trimStart()}</div>`;
+function renderStepLine(line: string, isRemark: boolean): Html {
+  if (isRemark) return html`<div class="line remark">${line.trimStart()}</div>`;
   const tone = { '+': 'added', '-': 'removed' }[/^\s*([+-])/.exec(line)?.[1] ?? ''];
   return html`<div class="line ${tone}">${line}</div>`;
 }
@@ -34,9 +32,9 @@ function renderStepLine(line: string): Html {
 export const renderSections = (sections: readonly Section[], links?: EvidenceLinks): Html =>
   html`${
     sections.length > 0 &&
-    html`<dl>${sections.map(({ name, lines }) =>
-      /^step \d/i.test(name)
-        ? html`<dt>${name}</dt><dd class="step">${lines.map(renderStepLine)}</dd>`
+    html`<dl>${sections.map(({ name, lines, step }) =>
+      step
+        ? html`<dt>${name}</dt><dd class="step">${lines.map((line, at) => renderStepLine(line, step.remarks.includes(at)))}</dd>`
         : html`<dt>${name}</dt><dd>${renderLines(lines, links)}</dd>`,
     )}</dl>`
   }`;

@@ -2,7 +2,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { connectLab, getLabPaths } from '../../../lab/labd/client.js';
 import { createStoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { notAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { extendService } from '../../../src/subject/definition.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
@@ -25,7 +25,7 @@ import { getLabControl } from '../../lab-control.js';
 /** Number of regions in the lab's initial layout. Medic's test requests use one key in each region. */
 const REGION_COUNT = 24;
 const PROBE_ATTEMPT_MS = 500;
-const NO_TIDB = { status: null, body: '', node: null, failure: `${NOT_AVAILABLE}the lab has no TiDB servers` };
+const NO_TIDB = { status: null, body: '', node: null, ...notAvailable('the lab has no TiDB servers') };
 
 /** Connects Medic to a simulated TiKV cluster and starts sending probe requests to the cluster. */
 export function openLab(

@@ -2,7 +2,7 @@ import { isSecureUrl } from '../../config/address.js';
 import { readSecret } from '../../config/secret-source.js';
 import { readTls } from '../../config/tls-files.js';
 import type { WebTool } from '../../config/tools.js';
-import { isNotAvailable, NOT_AVAILABLE } from '../../domain/diagnosis/evidence.js';
+import { omitUnavailableLabel } from '../../domain/diagnosis/evidence.js';
 import { parseQuery } from '../../domain/diagnosis/query.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
@@ -85,11 +85,10 @@ const readUrl: Reader = async (url, request, { env }) => {
 };
 
 function toResult(
-  { status, body, failure = 'no response' }: HttpResult,
+  { status, body, failure = 'no response', unavailable: isUnavailable }: HttpResult,
   { variant, needs }: ReadRequest,
 ): SourceResult {
-  if (status === null)
-    return isNotAvailable(failure) ? unavailable(failure.replace(NOT_AVAILABLE, '')) : failed(failure);
+  if (status === null) return isUnavailable ? unavailable(omitUnavailableLabel(failure)) : failed(failure);
   if (body.length > getMaxBytes(variant)) return tooLarge(variant);
   const problem = status >= 200 && status < 300 ? undefined : `status ${status}${quoteStart(body)}`;
   return parseBody({ body, status, problem }, getFormat(variant), needs);

@@ -1,4 +1,4 @@
-import { formatCause, isCauseClassName, MAX_CAUSE_CLASS_LENGTH } from '../diagnosis/cause.js';
+import { type Cause, formatCause, isCauseClassName, MAX_CAUSE_CLASS_LENGTH } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
@@ -147,6 +147,14 @@ export function listUnrefutedUpstream({ upstream, cause, hypotheses, evidence }:
         .flatMap((h) => checkRefutedByQuery(h, queryIds))
         .map((message) => `${UPSTREAM_MESSAGE} ${message}`);
     });
+}
+
+/** Returns the causes of the hypotheses that {@link listUnrefutedUpstream} objects to. */
+export function listUnrefutedCauses({ upstream, cause, hypotheses, evidence }: UpstreamCheckInput): Cause[] {
+  const queryIds = new Set(evidence.filter(isCompletedQuery).map(({ id }) => id));
+  return hypotheses
+    .filter((h) => h.cause.class !== cause.class && upstream.includes(h.cause.class))
+    .flatMap((h) => (checkRefutedByQuery(h, queryIds).length > 0 ? [h.cause] : []));
 }
 
 const UPSTREAM_MESSAGE = 'before a plan adds nodes, moves load or restarts healthy nodes, a query must rule out';

@@ -5,7 +5,7 @@ import type { Call } from './query.js';
  * One observation as stored in workflow history. Its full body is kept in the evidence store, keyed by `sha256`. The
  * workflow assigns the ID, which is valid only within the workflow run that requested the observation.
  */
-export interface Evidence {
+export interface Evidence extends QueryFailure {
   readonly id: EvidenceId;
   readonly at: Instant;
   /** The source that was queried: a host name, `pd`, or `picture` for the cluster state. */
@@ -34,14 +34,24 @@ export interface Evidence {
   readonly tainted: boolean;
   /** Link to view the same data in its source system, if there is one. */
   readonly seenAt?: string;
-  /**
-   * The reason that there was no response, such as a refused connection, a timeout or an unknown host. Omitted if there
-   * was a response.
-   */
-  readonly failure?: string;
 }
 
-/** Prefix of a failure reason that marks the data source as permanently inaccessible, so that retrying is pointless. */
-export const NOT_AVAILABLE = 'not available: ';
+/** Why a query got no response. All fields are omitted if there was one. */
+export interface QueryFailure {
+  /** The reason in words, such as a refused connection, a timeout or an unknown host. */
+  readonly failure?: string;
+  /** Set if Medic has no access to the source at all, so that retrying is pointless. */
+  readonly unavailable?: true;
+  /** Set by services whose diagnosis tells a closed port from a silent one. */
+  readonly connection?:
+    | { readonly kind: 'refused' }
+    | { readonly kind: 'silent'; readonly afterMs: number; readonly connected: boolean };
+}
 
-export const isNotAvailable = (reason: string | undefined): boolean => reason?.startsWith(NOT_AVAILABLE) ?? false;
+export const UNAVAILABLE_LABEL = 'not available: ';
+
+/** Describes a query to a source that Medic has no access to. */
+export const notAvailable = (why: string) => ({ failure: `${UNAVAILABLE_LABEL}${why}`, unavailable: true }) as const;
+
+/** Removes the label from a reason, for a message that already says that the source is unavailable. */
+export const omitUnavailableLabel = (reason: string): string => reason.replace(UNAVAILABLE_LABEL, '');

@@ -4,7 +4,13 @@ import type { NextStep } from './next-step.js';
 export interface Objection {
   readonly about: 'proposal' | 'hypothesis' | 'conclusion' | 'repetition' | 'look';
   readonly words: string;
+  /** Whether `words` quotes the output of a step or health check. Versions up to 0.2.0 omit this field. */
+  readonly quotesOutput?: boolean;
 }
+
+/** Returns the indexes of the objections that a model must not take as instructions. */
+export const listUntrustedObjections = (objections: readonly Objection[]): number[] =>
+  objections.flatMap(({ about, quotesOutput = about === 'proposal' }, index) => (quotesOutput ? [index] : []));
 
 /** Maximum number of objections (explanations of why a result was rejected) to keep. The oldest are dropped first. */
 const MAX_OBJECTIONS = 20;

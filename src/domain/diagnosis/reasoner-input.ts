@@ -2,6 +2,7 @@ import type { PolicyDecisionKind, StepDraft } from '../approval/proposal.js';
 import type { EvidenceId, Instant, Target, TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import type { Limits } from '../ticket/limits.js';
+import type { Cause } from './cause.js';
 import type { Evidence } from './evidence.js';
 import type { Expectation } from './expectation.js';
 import type { Hypothesis } from './hypothesis.js';
@@ -62,6 +63,8 @@ export interface ReasonerInput {
    * reasons that still apply are listed.
    */
   readonly refusals: readonly string[];
+  /** Indexes of the `refusals` that quote the output of a step or health check. Versions up to 0.2.0 omit this field. */
+  readonly untrustedRefusals?: readonly number[];
   /**
    * Number of recent steps that the model or the built-in rules proposed and Medic rejected. Unlike `refusals`, this
    * includes steps that were later corrected. Version 0.1 omits this field, so `refusals.length` is the fallback.
@@ -99,6 +102,8 @@ export interface PastProposal {
   readonly ruling: PolicyDecisionKind | null;
   readonly end: 'returned' | 'refused' | 'denied' | 'expired' | 'amended' | 'not-run' | 'ran' | 'undone' | null;
   readonly note: string;
+  /** For a `returned` proposal, the hypotheses' causes that a query had to rule out first. */
+  readonly unrefuted?: readonly Cause[];
   /** Set if the plan ended after only some of its steps had run. */
   readonly hasPartlyRun?: true;
   readonly deniedBy?: string;

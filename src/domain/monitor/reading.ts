@@ -1,4 +1,4 @@
-import { isNotAvailable } from '../diagnosis/evidence.js';
+import { UNAVAILABLE_LABEL } from '../diagnosis/evidence.js';
 import type { Instant } from '../ids.js';
 
 /**
@@ -19,6 +19,7 @@ export interface Gap {
   readonly known: false;
   /** A readable reason that the value is unknown, such as `pd-1: connect ECONNREFUSED`. */
   readonly reason: string;
+  readonly unavailable?: true;
   readonly observedAt: Instant;
   readonly source: string;
 }
@@ -52,6 +53,12 @@ export const gap = (reason: string, { at, source }: ReadingOrigin): Gap => ({
   source,
 });
 
+/** A gap for a source that Medic has no access to, as opposed to one that failed. */
+export const unavailableGap = (why: string, origin: ReadingOrigin): Gap => ({
+  ...gap(`${UNAVAILABLE_LABEL}${why}`, origin),
+  unavailable: true,
+});
+
 /**
  * Returns a reading's value, or `null` if the reading is unknown. Use this only where the resulting message does not
  * need to distinguish "unknown" from "false".
@@ -64,4 +71,4 @@ export function mapReading<A, B>(reading: Reading<A>, draw: (value: A) => B): Re
 }
 
 /** Checks whether a fact is missing because Medic has no access to its source, rather than because the source failed. */
-export const isUnavailable = (reading: Reading<unknown>): boolean => !reading.known && isNotAvailable(reading.reason);
+export const isUnavailable = (reading: Reading<unknown>): boolean => !reading.known && reading.unavailable === true;

@@ -22,7 +22,26 @@ import { describeJustification, describeRollback, formatAuthor, formatPolicyDeci
  */
 
 /** One labelled section of an approval request or a ticket overview, such as `risk`, with its lines. */
-export type Section = readonly [name: string, lines: readonly string[]];
+export type Section = readonly [name: string, lines: readonly string[], role?: SectionRole];
+
+/** Identifies the sections that some screen leaves out or lays out differently. */
+export interface SectionRole {
+  readonly id?:
+    | 'impact'
+    | 'evidence'
+    | 'history'
+    | 'title'
+    | 'step'
+    | 'more-steps'
+    | 'goal'
+    | 'changes'
+    | 'next'
+    | 'usage';
+  /** Set for the overview's sections about the pending plan. */
+  readonly isPlan?: true;
+  /** Indexes of the lines of a step that comment on it, such as the policy decision, as opposed to commands and diffs. */
+  readonly remarks?: readonly number[];
+}
 
 /**
  * Splits a line at the line breaks that a model or a person put into it, and indents and marks each further part, so
@@ -33,7 +52,12 @@ export function markLineBreaks(line: string): string[] {
   return line.split('\n').map((part, i) => (i === 0 ? part : `${indent}    ↳ ${part}`));
 }
 
-export const markSectionLineBreaks = ([name, lines]: Section): Section => [name, lines.flatMap(markLineBreaks)];
+export function markSectionLineBreaks([name, lines, role]: Section): Section {
+  const marked = lines.map(markLineBreaks);
+  if (!role) return [name, marked.flat()];
+  const remarks = role.remarks?.map((index) => marked.slice(0, index).flat().length);
+  return [name, marked.flat(), { ...role, remarks }];
+}
 
 /** The rationale for a proposal, which is known before policy evaluates it. */
 export interface ProposalRationale {
@@ -63,7 +87,7 @@ export interface EvaluatedPlan {
 }
 
 export const buildPlanSections = ({ proposal, steps, basis, margin }: EvaluatedPlan): readonly Section[] => [
-  ...proposal.steps.map((step, i): Section => [`step ${i + 1}`, formatStepLines(step, steps?.[i])]),
+  ...proposal.steps.map((step, i) => buildStepSection(`step ${i + 1}`, step, steps?.[i])),
   ['effect', [proposal.effect]],
   ['risk', [proposal.risk]],
   ...(margin ? [['margin', [margin]] as const] : []),
@@ -72,8 +96,11 @@ export const buildPlanSections = ({ proposal, steps, basis, margin }: EvaluatedP
 ];
 
 /** Formats the title of an approval request, such as `PROPOSAL #2 start the store tikv-0 (by ana)`. */
-export const formatCardTitle = ({ number, title, by, signed }: Omit<Proposal, 'steps'>): string =>
-  `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
+export const formatCardTitle = (proposal: Omit<Proposal, 'steps'>): string =>
+  `PROPOSAL #${proposal.number}  ${formatPlanTitle(proposal)}`;
+
+export const formatPlanTitle = ({ title, by, signed }: Omit<Proposal, 'steps'>): string =>
+  `${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
 
 /** The card section that tells the approver about the automatic rollback, which is approved along with the plan. */
 const ROLLBACK_SECTION: Section = ['if worse', ['completed steps are rolled back automatically, in reverse order']];
@@ -100,19 +127,25 @@ const formatLeadingHypothesis = (h: Hypothesis): string =>
 const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string =>
   `${id} ${formatCause(cause)} (${against.join(' ')})`;
 
-function formatStepLines(step: Step, stepDecision: StepPolicyDecision | undefined): string[] {
+function buildStepSection(name: string, step: Step, stepDecision: StepPolicyDecision | undefined): Section {
   const call = describeStep(step);
   const commands = stepDecision?.commands ?? [];
   const isFlat = commands.length <= 1 && commands.every((command) => call.endsWith(command));
-  return [
-    call,
-    ...(step.change?.diff ?? []).map((line) => `    ${line}`),
-    ...(isFlat ? [] : commands.map((command, i) => `  runs ${i + 1}. ${command}`)),
-    ...(stepDecision ? [`  ${formatPolicyDecision(stepDecision.ruling)}`] : []),
-    ...(stepDecision?.trial ? ['  dry-run output:', ...stepDecision.trial.map((line) => `    ${line}`)] : []),
-    `  undo: ${describeRollback(step)}`,
-    ...(step.inverse.kind === 'restore' && !step.change?.site ? [`    ${describeCall(step.inverse.call)}`] : []),
+  const code = (text: string) => ({ text, isRemark: false });
+  const remark = (text: string) => ({ text: `  ${text}`, isRemark: true });
+  const lines = [
+    code(call),
+    ...(step.change?.diff ?? []).map((line) => code(`    ${line}`)),
+    ...(isFlat ? [] : commands.map((command, i) => code(`  runs ${i + 1}. ${command}`))),
+    ...(stepDecision ? [remark(formatPolicyDecision(stepDecision.ruling))] : []),
+    ...(stepDecision?.trial
+      ? [remark('dry-run output:'), ...stepDecision.trial.map((line) => code(`    ${line}`))]
+      : []),
+    remark(`undo: ${describeRollback(step)}`),
+    ...(step.inverse.kind === 'restore' && !step.change?.site ? [code(`    ${describeCall(step.inverse.call)}`)] : []),
   ];
+  const remarks = lines.flatMap(({ isRemark }, index) => (isRemark ? [index] : []));
+  return [name, lines.map(({ text }) => text), { id: 'step', remarks }];
 }
 
 /**

@@ -17,16 +17,16 @@ import {
   listUnclearedAlerts,
   REPAIRED_NOT_VERIFIED,
 } from '../ticket/alerts.js';
-import { describeManualFix } from '../ticket/manual-fix.js';
+import { describeManualFix, findLastHandover } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
 import { listCurrentEvidence } from '../ticket/retry.js';
 import { getTicketTarget, type PendingProposal, type Ticket } from '../ticket/ticket.js';
-import { markSectionLineBreaks, type Section } from './card.js';
+import { formatPlanTitle, markSectionLineBreaks, type Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
 import { capitalise, dots, formatCountWithNoun, formatTicketUsage } from './format-values.js';
 import { formatEvidenceLine } from './narrative.js';
 import { canHintHelp, describeInterruptedPlan, formatRetryPrompt } from './next-commands.js';
-import { describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
+import { describeRollback, formatPolicyDecision } from './proposal-lines.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 
 /** Maximum number of lines per section. Any further lines are replaced by a count. */
@@ -58,7 +58,7 @@ export function buildOverviewParts(ticket: Ticket, now?: Instant) {
       ...buildPlan(ticket),
       ['Verify', formatVerification(ticket)],
       ...buildRequest(ticket, now),
-      ['Used', isClosed(phase) ? [formatTicketUsage(spent)] : []],
+      ['Used', isClosed(phase) ? [formatTicketUsage(spent)] : [], { id: 'usage' }],
     ]),
   };
 }
@@ -67,13 +67,17 @@ const toShownSections = (sections: readonly Section[]): readonly Section[] =>
   sections.filter(([, lines]) => lines.length > 0).map(markSectionLineBreaks);
 
 const buildDiagnosis = (ticket: Ticket, now?: Instant): readonly Section[] => [
-  ['Impact', formatImpact(ticket, now)],
+  ['Impact', formatImpact(ticket, now), { id: 'impact' }],
   ['Cause', formatCauseLines(ticket, now)],
   ['Advice', listAdvice(ticket)],
-  ['Evidence', keepLastLines(selectEvidence(ticket).map(formatEvidenceLine))],
+  ['Evidence', keepLastLines(selectEvidence(ticket).map(formatEvidenceLine)), { id: 'evidence' }],
   ['Ruled out', formatRefutedCauses(ticket)],
   ['Not checked', formatUncheckedCauses(ticket)],
-  ['History', ticket.memory ? formatRecalledKnowledge(ticket.memory).slice(0, MAX_SECTION_LINES) : []],
+  [
+    'History',
+    ticket.memory ? formatRecalledKnowledge(ticket.memory).slice(0, MAX_SECTION_LINES) : [],
+    { id: 'history' },
+  ],
 ];
 
 const buildAgentFindings = ({ report, explained = '' }: Ticket): readonly Section[] => [
@@ -194,22 +198,29 @@ const formatRetry = ({ retry, fixedBy }: Ticket): readonly string[] =>
 function buildPlan({ pending, phase, violations }: Ticket): readonly Section[] {
   if (!pending) return [];
   const { proposal, ruling, changes = [] } = pending;
-  const { number, title, by, steps, effect, risk } = proposal;
+  const { number, steps, effect, risk } = proposal;
   const shown = steps.slice(0, MAX_SECTION_LINES);
   const checks = violations.map(formatViolationName).join(', ');
   const goal = proposal.probe ? describeProbeGoal(proposal.probe) : 'the cause is gone';
   const isVerificationAhead = phase !== 'verifying' && checks !== '';
-  return [
-    [`Plan #${number}`, [`${title}${by === undefined ? '' : ` (by ${formatAuthor(proposal)})`}`]],
-    ...shown.map((step, i): Section => [`  Step ${i + 1}`, [describeStep(step), ...(step.change?.diff ?? [])]]),
-    ['  Then', steps.length > shown.length ? [formatCountWithNoun(steps.length - shown.length, 'more step')] : []],
+  const sections: Section[] = [
+    [`Plan #${number}`, [formatPlanTitle(proposal)], { id: 'title' }],
+    ...shown.map(
+      (step, i): Section => [`  Step ${i + 1}`, [describeStep(step), ...(step.change?.diff ?? [])], { id: 'step' }],
+    ),
+    [
+      '  Then',
+      steps.length > shown.length ? [formatCountWithNoun(steps.length - shown.length, 'more step')] : [],
+      { id: 'more-steps' },
+    ],
     ['  Effect', [effect]],
-    ['  Verify', isVerificationAhead ? [`${goal} and these checks pass: ${checks}`] : []],
+    ['  Verify', isVerificationAhead ? [`${goal} and these checks pass: ${checks}`] : [], { id: 'goal' }],
     ['  Undo', formatRollbacks(steps)],
     ['  Risk', [risk]],
-    ['  Changed', keepLastLines(changes)],
+    ['  Changed', keepLastLines(changes), { id: 'changes' }],
     ['  Policy', phase === 'awaiting-approval' ? [] : [ruling ? formatPolicyDecision(ruling) : 'being evaluated']],
   ];
+  return sections.map(([name, lines, role]) => [name, lines, { ...role, isPlan: true }]);
 }
 
 /** Describes the rollback of every step in one line. Steps are numbered only if their rollbacks differ. */
@@ -221,14 +232,13 @@ function formatRollbacks(steps: readonly Step[]): readonly string[] {
 
 /** Explains why the ticket needs a person and what that person should do. Empty if it does not need one. */
 function buildRequest(ticket: Ticket, now?: Instant): readonly Section[] {
-  const { id, phase, pending, brief, report } = ticket;
+  const { phase, pending, brief, report } = ticket;
   if (phase === 'awaiting-approval' && pending) return buildApprovalRequest(pending, now);
-  // The first line of the handoff summary is the reason for the escalation.
-  const reason = brief?.split('\n')[0]?.replace(`${id} needs a person: `, '');
+  const reason = brief && (findLastHandover(ticket)?.because ?? brief).split('\n')[0];
   if (phase !== 'escalated' || !reason) return [];
   return [
     ['Why you', reason === report?.summary ? [] : [reason]],
-    ['Next', [describeNextAction(ticket)]],
+    ['Next', [describeNextAction(ticket)], { id: 'next' }],
   ];
 }
 
@@ -260,7 +270,7 @@ function buildApprovalRequest({ ruling, need, approvals = [] }: PendingProposal,
   const approvers = need ? ` Approvers: ${describeRequiredApprovers(need)}${given.join('')}` : '';
   return [
     ['Why you', ruling ? [ruling.reason] : []],
-    ['Next', [`Approve or deny the plan.${approvers}`]],
+    ['Next', [`Approve or deny the plan.${approvers}`], { id: 'next' }],
   ];
 }
 

@@ -22,7 +22,7 @@ export function renderHandoffSummary(ticket: Ticket, reason: string): string {
     `${ticket.id} needs a person: ${reason}`,
     '',
     ...formatSectionsAsText([
-      ...buildOverview(ticket).filter(([name]) => name !== 'Next'),
+      ...buildOverview(ticket).filter(([, , role]) => role?.id !== 'next'),
       ['Next', ticket.agentRun ? [] : [describeInterruptedPlan(ticket) ?? formatRetryPrompt(ticket.id)]],
       ['Left', [formatRemainingLimits(ticket)]],
       ['Commands', nextCommands],
@@ -54,7 +54,7 @@ export function renderTicketReport(ticket: Ticket): string {
     `# ${ticket.id}: ${ticket.phase}`,
     '',
     ...formatSectionsAsMarkdown([
-      ...buildOverview(ticket).filter(([name]) => name !== 'History'),
+      ...buildOverview(ticket).filter(([, , role]) => role?.id !== 'history'),
       ...buildClientSections(ticket),
       ['About', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
     ]),

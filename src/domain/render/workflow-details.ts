@@ -44,9 +44,15 @@ export function formatWorkflowDetails(
   const advice =
     instructions.length > 0 ? 'Follow the instructions below.' : 'The ticket is not waiting for your input.';
   const sections = buildOverview(ticket)
-    .filter(([name, [first]]) => first !== awaiting && !/^ +(Step \d+|Then)$/.test(name))
-    .map(([name, lines]): Section => [name.trim(), lines.map((line) => line.replaceAll('./medic ', `${command} `))]);
-  const planAt = pending ? sections.findIndex(([name]) => name === `Plan #${pending.proposal.number}`) + 1 : 0;
+    .filter(([, [first], role]) => first !== awaiting && role?.id !== 'step' && role?.id !== 'more-steps')
+    .map(
+      ([name, lines, role]): Section => [
+        name.trim(),
+        lines.map((line) => line.replaceAll('./medic ', `${command} `)),
+        role,
+      ],
+    );
+  const planAt = sections.findIndex(([, , role]) => role?.id === 'title') + 1;
   const commands = isClosed(phase) ? [] : listNextCommands(ticket);
   return [
     ...(rejected
@@ -117,8 +123,8 @@ function formatStep(step: Step, index: number): string[] {
 
 function formatSections(sections: readonly Section[]): string {
   return sections
-    .flatMap(([name, lines]) =>
-      lines.map((line) => `- **${name}** ${name === 'Evidence' ? formatInlineCode(line) : formatProse(line)}`),
+    .flatMap(([name, lines, role]) =>
+      lines.map((line) => `- **${name}** ${role?.id === 'evidence' ? formatInlineCode(line) : formatProse(line)}`),
     )
     .join('\n');
 }

@@ -137,19 +137,10 @@ function formatProposal(past: PastProposal): string {
 /** Checks whether a proposal's note can contain the output of a step or of a health check. */
 const mayQuoteOutput = ({ end }: PastProposal): boolean => end === 'not-run' || end === 'undone';
 
-/**
- * Formats the messages that tell the model why its earlier requests were refused or failed. Any part that quotes a past
- * proposal's step output or verification result is marked as untrusted.
- */
-function formatRefusals({ refusals, proposals }: ReasonerInput): string[] {
-  const outputs = proposals.flatMap((past) => [mayQuoteOutput(past) ? past.note : '', past.verification ?? '']);
-  return refusals.map((refusal) => {
-    const output = outputs.find((text) => text !== '' && (refusal.includes(text) || text.endsWith(refusal)));
-    if (output === undefined) return refusal;
-    return refusal.includes(output)
-      ? refusal.replace(output, () => markUntrustedLine(output))
-      : markUntrustedLine(refusal);
-  });
+/** If the input does not say which refusals quote output, all of them are untrusted once any repair has produced some. */
+function formatRefusals({ refusals, untrustedRefusals, proposals }: ReasonerInput): string[] {
+  const hasOutput = proposals.some((past) => mayQuoteOutput(past) || past.verification !== undefined);
+  return refusals.map((text, at) => ((untrustedRefusals?.includes(at) ?? hasOutput) ? markUntrustedLine(text) : text));
 }
 
 function formatEvidenceLines(reasonerInput: ReasonerInput, detail: DetailLevel): string[] {

@@ -82,9 +82,9 @@ function decideWithoutCause<P>({ reasonerInput, hypotheses, target }: Omit<Decis
  * results may have changed, so they run before the plan is proposed again.
  */
 function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypotheses<P>): NextStep | null {
-  const { end, note } = reasonerInput.proposals.at(-1) ?? {};
-  const doubt = hypotheses.find((one) => one.assessment.status === 'open' && note?.includes(getCauseName(one)));
-  if (end !== 'returned' || !doubt || isFresh(reasonerInput, doubt)) return null;
+  const unrefuted = reasonerInput.proposals.at(-1)?.unrefuted?.map(formatCause) ?? [];
+  const doubt = hypotheses.find((one) => one.assessment.status === 'open' && unrefuted.includes(getCauseName(one)));
+  if (!doubt || isFresh(reasonerInput, doubt)) return null;
   return requeryCandidate(
     reasonerInput,
     doubt.candidate,

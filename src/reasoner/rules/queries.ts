@@ -1,4 +1,3 @@
-import { isNotAvailable } from '../../domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { type Call, serializeCall } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
@@ -76,7 +75,7 @@ function waitIfTooEarly<P>(hypotheses: Hypotheses<P>): NextStep | null {
 
 function isMissing(reasonerInput: ReasonerInput, call: Call): boolean {
   const answers = listFreshEvidence(reasonerInput, call);
-  if (answers.some(({ failure }) => isNotAvailable(failure))) return false;
+  if (answers.some(({ unavailable }) => unavailable)) return false;
   if (call.kind === 'shell' && answers.length < MAX_ATTEMPTS) return answers.every(({ exit }) => exit === null);
   return answers.length === 0;
 }

@@ -1,4 +1,3 @@
-import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action } from '../../../src/subject/action.js';
 import type { Assessment, Facts, RepairPlan } from '../../../src/subject/candidate.js';
@@ -71,7 +70,7 @@ function buildCandidate(
     claim,
     queries: [status, buildRedisCall(target, 'PING')],
     assess: (facts) =>
-      isNotAvailable(facts.getResponse(status)?.evidence.failure)
+      facts.getResponse(status)?.evidence.unavailable
         ? assessWithoutHost(facts, target, needsListener)
         : assess(getNodeFacts(facts, target), facts),
   };

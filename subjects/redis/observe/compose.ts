@@ -1,6 +1,5 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
-import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { known, mapReading, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import { findCommonView } from '../modes/cluster-split.js';
 import type { Reachability, RedisState, Sentinel, Server } from '../state.js';
@@ -197,5 +196,5 @@ function listDownReplicas(replicas: readonly ReportedNode[], { getNameByAddress 
 function getReachability({ address, reach, isStranger }: DiscoveredNode, { at }: ComposeInput): Reading<Reachability> {
   const seen = { at, source: address };
   if (!isStranger || reach.kind !== 'silent') return known(reach, seen);
-  return gap(`${NOT_AVAILABLE}${address} has never responded to Medic`, seen);
+  return unavailableGap(`${address} has never responded to Medic`, seen);
 }

@@ -1,6 +1,5 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { gap, known, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { CONTEXT_SETTINGS, SETTINGS, type SettingChange, type Settings } from '../state.js';
 import type { Connection, Reply } from './connection.js';
 import { parseReplyPairs } from './sentinels.js';
@@ -38,7 +37,7 @@ export function watchSettings(first: Settings | null, startMs: number) {
       const at = instant(atMs);
       const values = replies.flatMap((reply) => (reply.kind === 'value' ? [...parseReplyPairs(reply.value)] : []));
       if (values.length === 0) {
-        current = gap(`${hasWorked ? '' : NOT_AVAILABLE}${describeReadFailure(replies)}`, { at, source });
+        current = (hasWorked ? gap : unavailableGap)(describeReadFailure(replies), { at, source });
         return;
       }
       hasWorked = true;

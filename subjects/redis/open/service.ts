@@ -1,5 +1,4 @@
 import { createRefreshable } from '../../../src/config/refreshable.js';
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
 import { observeProcesses } from '../../shared/processes/observe.js';
@@ -34,7 +33,7 @@ export async function openRedis(
   const { hosts, now, memory, profile, warn, env } = deps;
   const access = createRefreshable({ first: [{}], read: () => readAccess(redis, env), warn, clock: now });
   await access.refresh();
-  const noHostReason = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
+  const noHostReason = `Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
   let last: RedisState | null = null;
   const observer = createRedisObserver({
     addresses: redis.endpoints,
@@ -83,4 +82,4 @@ export async function openRedis(
  * The message that explains why routine samples include no process status. Logging in for every sample would flood the
  * hosts' logs, and none of the checks that open tickets needs host access.
  */
-const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}Medic queries hosts only while working on a ticket`;
+const HOSTS_NOT_SAMPLED_REASON = 'Medic queries hosts only while working on a ticket';

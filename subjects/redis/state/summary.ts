@@ -1,4 +1,3 @@
-import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
@@ -62,7 +61,7 @@ function formatHeadline(state: RedisState): string {
 function describeUnresponsiveNode({ name, reach, witness }: Server | Sentinel): string {
   const host = witness.known ? `; the host shows the process ${describeProcessStatus(witness.value)}` : '';
   if (!reach.known)
-    return isNotAvailable(reach.reason) ? `${name} cannot be queried from Medic's host` : `${name}: ${reach.reason}`;
+    return reach.unavailable ? `${name} cannot be queried from Medic's host` : `${name}: ${reach.reason}`;
   return reach.value.kind === 'answers' ? name : `${name} is not responding (${reach.value.why})${host}`;
 }
 

@@ -1,6 +1,5 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { known, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
@@ -76,7 +75,9 @@ export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserv
       clock: now,
       timeoutMs: HOST_QUERY_TIMEOUT_MS,
       signal,
-      otherwise: `${NOT_AVAILABLE}${nodes[0]?.hasHostAccess ? 'no `unit` or `container` is set in medic.yaml' : 'Medic has no access to the host'}`,
+      otherwise: nodes[0]?.hasHostAccess
+        ? 'no `unit` or `container` is set in medic.yaml'
+        : 'Medic has no access to the host',
     });
     return probed.map((node): ServiceNode => {
       const process = (isDue ? undefined : latest.get(node.name)?.process) ?? getStatus(node.name);
@@ -129,7 +130,7 @@ export async function probeNode(
   { now, profile }: ServiceObserverDeps,
 ): Promise<Reading<Connection>> {
   const origin = { at: instant(now()), source: 'TCP probe' };
-  if (port === undefined) return gap(`${NOT_AVAILABLE}no \`port\` is set`, origin);
+  if (port === undefined) return unavailableGap('no `port` is set', origin);
   return known(await probeConnection(hostname, port, PROFILES[profile].watch.requestMs), origin);
 }
 

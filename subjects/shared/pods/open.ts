@@ -1,5 +1,4 @@
 import type { SubjectKubernetesConfig } from '../../../src/config/kubernetes.js';
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { mapReading } from '../../../src/domain/monitor/reading.js';
@@ -67,7 +66,7 @@ export async function openInPods<P>(
   }
 
   return attach(own, {
-    ...(own.hosts.size === 0 && { noHostReason: `${NOT_AVAILABLE}the nodes run in pods` }),
+    ...(own.hosts.size === 0 && { noHostReason: 'the nodes run in pods' }),
     contribution: contributePods(own.subject, () => ticketState),
     async observe(tier, signal, proving) {
       const workloads = await watcher.read(tier === 'placement', signal);

@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { gap, known, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import type { ProcessManager, ProcessQueryResult } from './manager.js';
@@ -34,7 +34,8 @@ export async function observeProcesses(processQuery: ProcessQuery): Promise<Proc
     ),
   );
   const seen = { at: instant(clock()), source: 'hosts' };
-  return (node) => resultsByHost.get(manager.commands(node)?.status.host ?? '')?.(node) ?? gap(otherwise, seen);
+  return (node) =>
+    resultsByHost.get(manager.commands(node)?.status.host ?? '')?.(node) ?? unavailableGap(otherwise, seen);
 }
 
 /**

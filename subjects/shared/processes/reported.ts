@@ -1,4 +1,3 @@
-import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts } from '../../../src/subject/candidate.js';
@@ -81,5 +80,5 @@ function parseHostResponse<P>(
   if (isUsable) return { value, id, why: '' };
   const why =
     exit === 0 ? "the host's response could not be parsed" : `the host query failed (${failure ?? `exit ${exit}`})`;
-  return { value: null, id, why, isUnavailable: isNotAvailable(failure) };
+  return { value: null, id, why, isUnavailable: answer.evidence.unavailable === true };
 }

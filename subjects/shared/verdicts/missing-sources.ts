@@ -1,4 +1,4 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { omitUnavailableLabel } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { MissingSource } from '../../../src/subject/sources.js';
@@ -13,7 +13,7 @@ export function listIfMissing(
 ): MissingSource[] {
   const gaps = readings.flatMap((reading) => (reading && !reading.known ? [reading] : []));
   const gap = gaps.find((one) => !isUnavailable(one)) ?? gaps[0];
-  return gap ? [{ name, reason: gap.reason.replace(NOT_AVAILABLE, ''), unavailable: isUnavailable(gap) }] : [];
+  return gap ? [{ name, reason: omitUnavailableLabel(gap.reason), unavailable: isUnavailable(gap) }] : [];
 }
 
 const MAX_NAMED_NODES = 3;

@@ -1,4 +1,3 @@
-import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
@@ -9,7 +8,6 @@ import { getReportedStatus, type ReportedFact } from '../../shared/processes/rep
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { getProcessCommands, getProcessManager } from '../processes.js';
 import { buildStatusPortQuery, buildStoreQuery, getPdStoreId } from '../services.js';
-import { parseReachability } from '../state/format.js';
 import { findPdMember, findStore, getAgeMs, getTimings, isResponding } from '../state/lookup.js';
 import type { Reachability, TikvState } from '../state.js';
 
@@ -38,10 +36,12 @@ export function getNodeFacts(facts: TikvFacts, node: Target): NodeFacts {
 export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {
   const answer = facts.getResponse(buildStatusPortQuery(node));
   if (!answer) return { value: null, id: null, why: 'the status port has not been checked yet' };
-  const { id, exit, durationMs, failure } = answer.evidence;
-  if (isNotAvailable(failure)) return { value: null, id: null, why: 'the status port could not be checked' };
+  const { id, exit, durationMs, failure = 'no response', unavailable, connection } = answer.evidence;
+  if (unavailable) return { value: null, id: null, why: 'the status port could not be checked' };
   const value: Reachability =
-    exit === null ? parseReachability(failure ?? 'no response') : { kind: 'answers', status: exit, ms: durationMs };
+    exit === null
+      ? (connection ?? { kind: 'broken', why: failure })
+      : { kind: 'answers', status: exit, ms: durationMs };
   return { value, id, why: '' };
 }
 

@@ -56,8 +56,16 @@ async function requestStore(
 
 function toHttpResult(node: string, outcome: HttpOutcome): HttpResult {
   if (outcome.kind === 'answered') return { status: outcome.status, body: outcome.body, node };
-  const failure = describeReachability(toReachability(outcome));
-  return { status: null, body: '', failure, node, ...(outcome.kind === 'refused' ? UNSENT : {}) };
+  const reach = toReachability(outcome);
+  const connection = reach.kind === 'refused' || reach.kind === 'silent' ? reach : undefined;
+  return {
+    status: null,
+    body: '',
+    failure: describeReachability(reach),
+    connection,
+    node,
+    ...(outcome.kind === 'refused' ? UNSENT : {}),
+  };
 }
 
 const UNSENT = { sent: false } as const;

@@ -1,5 +1,4 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
-import { type Gap, gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { type Gap, mapReading, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
 import { isVersionAtLeast } from '../state/version.js';
 import type { Regions, Scheduling } from '../state.js';
@@ -83,7 +82,7 @@ function dropUnsupportedPaused(scheduling: Scheduling, version: string | null): 
   const { observedAt: at, source } = scheduling.paused;
   return {
     ...scheduling,
-    paused: gap(`${NOT_AVAILABLE}PD ${version} does not report which schedulers are paused`, { at, source }),
+    paused: unavailableGap(`PD ${version} does not report which schedulers are paused`, { at, source }),
   };
 }
 

@@ -1,7 +1,6 @@
 import type { z } from 'zod';
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { gap, known, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import type { PdClient } from './pd-client.js';
 
 /**
@@ -37,7 +36,7 @@ export async function readPd<T>(
   const seen = { at, source: `${answer.node} GET ${path}` };
   if (answer.status !== 200) {
     const why = `${answer.node}: ${answer.status} ${answer.body.trim().slice(0, 120)}`;
-    return gap(isUnknownPath(answer) ? `${NOT_AVAILABLE}${why}` : why, seen);
+    return isUnknownPath(answer) ? unavailableGap(why, seen) : gap(why, seen);
   }
   const parsed = parseWithSchema(schema, answer.body);
   return parsed.ok ? known(parsed.value, seen) : gap(`${answer.node}: ${parsed.why}`, seen);

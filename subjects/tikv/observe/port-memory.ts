@@ -1,5 +1,4 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
-import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import { type Gap, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 
 /** A port and the query that checks it. */
 export interface PortQuery<T> {
@@ -66,7 +65,7 @@ export function createPortMemory(clock: () => number): PortMemory {
     } else troubledAt.set(port, clock());
     if (!reading.known || opened.has(port)) return reading;
     const never = { at: reading.observedAt, source: reading.source };
-    const shut = gap(`${NOT_AVAILABLE}the port has never been reachable from where Medic runs`, never);
+    const shut = unavailableGap('the port has never been reachable from where Medic runs', never);
     closed.set(port, { at: clock(), gap: shut });
     return shut;
   }

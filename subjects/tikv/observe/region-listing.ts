@@ -1,6 +1,5 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { gap, getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { gap, getValueOrNull, mapReading, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { isVersionAtLeast } from '../state/version.js';
 import type { Regions, Scheduling } from '../state.js';
@@ -105,8 +104,8 @@ export async function observeRegionListing(listingQuery: RegionListingQuery): Pr
       ? buildFullyReplicatedListing(listingQuery)
       : fetchStoreRegions(lost, listingQuery);
   const seen = { at: total.observedAt, source: total.source };
-  return gap(
-    `${NOT_AVAILABLE}${down.length} stores are not Up, and the cluster has too many regions to list (${total.value})`,
+  return unavailableGap(
+    `${down.length} stores are not Up, and the cluster has too many regions to list (${total.value})`,
     seen,
   );
 }
@@ -163,13 +162,10 @@ async function fetchUnhealthyRegions(
     const pending = stores.reduce((sum, { status }) => sum + status.pending_peer_count, 0);
     const length = Math.max(found.value, kind === 'pendingPeer' ? pending : 0);
     if (length > MAX_REGIONS_PER_RESPONSE)
-      return gap(
-        `${NOT_AVAILABLE}${length} of ${getValueOrNull(total)} regions have an unhealthy peer: too many to list`,
-        {
-          at: total.observedAt,
-          source: total.source,
-        },
-      );
+      return unavailableGap(`${length} of ${getValueOrNull(total)} regions have an unhealthy peer: too many to list`, {
+        at: total.observedAt,
+        source: total.source,
+      });
     const list = await readPd(reader, {
       path: `/pd/api/v1/regions/check/${REGION_CHECKS[kind]}`,
       schema: regionsSchema,
@@ -188,7 +184,7 @@ async function fetchStoreRegions(
 ): Promise<Reading<RegionListing>> {
   if (status.region_count > MAX_REGIONS_PER_RESPONSE) {
     const why = `store ${store.id} is ${store.state_name} and has ${status.region_count} regions: too many to list`;
-    return gap(`${NOT_AVAILABLE}${why}`, { at: instant(reader.clock()), source: 'pd' });
+    return unavailableGap(why, { at: instant(reader.clock()), source: 'pd' });
   }
   const list = await readPd(reader, { path: `/pd/api/v1/regions/store/${store.id}`, schema: regionsSchema, signal });
   return mapReading(list, (found) => ({ list: found, others: { kind: 'elsewhere', store: store.id } }));

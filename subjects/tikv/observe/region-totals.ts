@@ -1,6 +1,13 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { type Gap, gap, getValueOrNull, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import {
+  type Gap,
+  gap,
+  getValueOrNull,
+  known,
+  mapReading,
+  type Reading,
+  unavailableGap,
+} from '../../../src/domain/monitor/reading.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
 import type { Regions } from '../state.js';
 import { createCachedQuery } from './cached-query.js';
@@ -138,12 +145,12 @@ function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string
       reportedBy = node;
       return known(counts, { at: instant(clock()), source: `${node} GET /metrics` });
     }
-    return buildMetricsGap(clock, reportedBy === null && refusals > 0 ? NOT_AVAILABLE : '');
+    return buildMetricsGap(clock, reportedBy === null && refusals > 0 ? unavailableGap : gap);
   };
 }
 
-const buildMetricsGap = (clock: () => number, prefix: string): Gap =>
-  gap(`${prefix}the PD leader's metrics cannot be read`, { at: instant(clock()), source: 'pd GET /metrics' });
+const buildMetricsGap = (clock: () => number, build: typeof gap): Gap =>
+  build("the PD leader's metrics cannot be read", { at: instant(clock()), source: 'pd GET /metrics' });
 
 /**
  * Parses the region counts. Returns `null` if the metrics did not come from a leader. A follower has the same region

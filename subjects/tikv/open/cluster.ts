@@ -1,8 +1,8 @@
 import { createRefreshable, type Refreshable } from '../../../src/config/refreshable.js';
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { notAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
-import { gap } from '../../../src/domain/monitor/reading.js';
+import { unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
@@ -64,7 +64,7 @@ export async function openCluster(
     read: () => readAccess(settings.pd, deps.env),
   });
   await access.refresh();
-  const noHostReason = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${settings.name}`;
+  const noHostReason = `Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${settings.name}`;
   const { requestMs, sampleMs: everyMs } = PROFILES[deps.profile].watch;
   const clients = settings.clients && watchClients({ url: settings.clients, everyMs, requestMs, clock: deps.now });
   const observer = await openObserver(settings, { ...deps, access, noHostReason, pods, clients: clients || null });
@@ -119,7 +119,7 @@ async function openObserver(
   const profile = PROFILES[profileName];
   const namesByAddress = new Map(known.map((host) => [host.address, host.name]));
   const hostNames = { get: (host: string) => pods?.findPodName(host) ?? namesByAddress.get(host) };
-  const silent = gap(`${NOT_AVAILABLE}Medic does not write test keys to ${name}`, {
+  const silent = unavailableGap(`Medic does not write test keys to ${name}`, {
     at: instant(now()),
     source: 'probe',
   });
@@ -201,7 +201,7 @@ interface ObserverDeps {
  * The reason given for missing host data during routine monitoring. An SSH login in every sample would flood the hosts'
  * logs, and no check that opens a ticket needs host data.
  */
-const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}Medic only queries hosts while it works on a ticket`;
+const HOSTS_NOT_SAMPLED_REASON = 'Medic only queries hosts while it works on a ticket';
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */
 const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>): SubjectObserver<TikvState> => ({
@@ -232,7 +232,9 @@ function isExpensiveQuery({ api, path }: HttpCall, state: TikvState | null): boo
 const TOO_EXPENSIVE_RESULT: HttpResult = {
   status: null,
   body: '',
-  failure: `${NOT_AVAILABLE}listing regions without a limit is too expensive on this cluster; paginate with /pd/api/v1/regions/key?limit=100`,
+  ...notAvailable(
+    'listing regions without a limit is too expensive on this cluster; paginate with /pd/api/v1/regions/key?limit=100',
+  ),
   sent: false,
   node: null,
 };

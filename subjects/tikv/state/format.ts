@@ -28,13 +28,6 @@ export function describeClientPort(port: ClientPort): string {
   }
 }
 
-/** Parses the output of {@link describeReachability}, for evidence that stored only the text. */
-export function parseReachability(text: string): Reachability {
-  const silent = /^(connected, but no answer|no connection) within (\d+) ms$/.exec(text);
-  if (silent) return { kind: 'silent', afterMs: Number(silent[2]), connected: silent[1] !== 'no connection' };
-  return text === 'connection refused' ? { kind: 'refused' } : { kind: 'broken', why: text };
-}
-
 /** Formats a count as `1 region has` or `7 regions have`. */
 export function formatRegionsHave(count: number): string {
   return count === 1 ? '1 region has' : `${count} regions have`;

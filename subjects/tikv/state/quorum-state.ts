@@ -1,4 +1,4 @@
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { UNAVAILABLE_LABEL } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
@@ -36,7 +36,7 @@ export function buildQuorumState(state: TikvState): QuorumState {
 function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
   const { placement, health } = state;
   const stores = health.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
-  const unlisted = (why: string, affected = stores) => ({ unlisted: { of: affected, why } });
+  const unlisted = (why: string) => ({ unlisted: { of: stores, why } });
   if (!placement.known) return unlisted(`region placement is unknown: ${placement.reason}`);
   const { others, regions } = placement.value;
   if (!others) return regions.length === 0 ? unlisted('PD lists no regions') : {};
@@ -44,11 +44,8 @@ function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unl
     const { count, voters } = others;
     return { alike: { id: `each of ${count} regions`, of: stores, voters, need: Math.floor(voters / 2) + 1 } };
   }
-  const why = `${NOT_AVAILABLE}there are too many regions to list; Medic listed only the regions on ${others.store}, which is not Up`;
-  return unlisted(
-    why,
-    stores.filter((name) => name !== others.store),
-  );
+  const why = `${UNAVAILABLE_LABEL}there are too many regions to list; Medic listed only the regions on ${others.store}, which is not Up`;
+  return { unlisted: { of: stores.filter((name) => name !== others.store), why, unavailable: true } };
 }
 
 function buildPdGroup(state: TikvState): Group {

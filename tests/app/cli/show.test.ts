@@ -43,7 +43,19 @@ const AWAITING: Ticket = {
     ],
   },
 };
-const ESCALATED: Ticket = { ...OPEN, phase: 'escalated', brief: renderHandoffSummary(OPEN, 'it died three times') };
+const HANDOVER = {
+  type: 'moved',
+  from: 'investigating',
+  to: 'escalated',
+  why: 'escalated',
+  because: 'it died three times',
+} as const;
+const ESCALATED: Ticket = {
+  ...OPEN,
+  phase: 'escalated',
+  brief: renderHandoffSummary(OPEN, HANDOVER.because),
+  trail: { ...OPEN.trail, events: [...OPEN.trail.events, { ...HANDOVER, seq: OPEN.trail.nextSeq, at: OPEN.openedAt }] },
+};
 
 const VERIFYING: Ticket = {
   ...OPEN,

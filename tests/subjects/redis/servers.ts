@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { resolveRedisProgram } from '../../../lab/redis/program.js';
 import { instant } from '../../../src/domain/ids.js';
-import { gap } from '../../../src/domain/monitor/reading.js';
+import { unavailableGap } from '../../../src/domain/monitor/reading.js';
 import {
   type Connection,
   createRedisConnection,
@@ -96,7 +96,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
           profile: 'real',
           clock: Date.now,
           queryHosts: async () => () =>
-            gap('not available: no host is asked', { at: instant(Date.now()), source: 'hosts' }),
+            unavailableGap('no host is asked', { at: instant(Date.now()), source: 'hosts' }),
           slowdown: { worst: () => 1, close() {} },
           ...options,
         });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { contributeChecks } from '../../../src/checks/contribution.js';
 import type { ChecksState } from '../../../src/checks/outcome.js';
-import { type Evidence, NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import { gap, known } from '../../../src/domain/monitor/reading.js';
+import { known, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
 import { extendService } from '../../../src/subject/definition.js';
 import { countRestarts, NO_RESTARTS } from '../../../subjects/service/observe/observer.js';
@@ -129,7 +129,7 @@ describe('the rules for a service', () => {
   });
 
   it('mark no cause as supported without host access', () => {
-    const process = gap(`${NOT_AVAILABLE}no access`, { at: NOW, source: 'hosts' });
+    const process = unavailableGap('no access', { at: NOW, source: 'hosts' });
     const lines = THREE_NODES.map((line) => line.replace('transport: ssh', 'transport: none'));
     const state = buildState({ 'db-1': { process, connection: REFUSED } }, lines);
     expect(listViolations(state).map(({ invariant }) => invariant)).toEqual(['port-open']);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { notAvailable, type QueryFailure } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
-import { gap } from '../../../src/domain/monitor/reading.js';
+import { unavailableGap } from '../../../src/domain/monitor/reading.js';
 import type { Facts } from '../../../src/subject/candidate.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { getProcessCommands } from '../../../subjects/tikv/processes.js';
@@ -11,7 +11,7 @@ import { listHypotheses } from '../../support/diagnosis.js';
 import { AT, buildProcessStatus, healthy, withStore } from './states.js';
 
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
-const noHostAccess = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of prod`, { at: AT, source: 'hosts' });
+const noHostAccess = unavailableGap('Medic has no access to the hosts of prod', { at: AT, source: 'hosts' });
 
 /** Builds a healthy cluster state as seen without host access. */
 function buildStateWithoutHosts(): TikvState {
@@ -21,7 +21,7 @@ function buildStateWithoutHosts(): TikvState {
     units: [],
     health: {
       ...health,
-      probe: gap(`${NOT_AVAILABLE}Medic does not write test keys to prod`, { at: AT, source: 'probe' }),
+      probe: unavailableGap('Medic does not write test keys to prod', { at: AT, source: 'probe' }),
       pd: health.pd.map((member) => ({ ...member, witness: noHostAccess })),
       stores: health.stores.map((store) => ({ ...store, witness: noHostAccess })),
     },
@@ -52,7 +52,7 @@ describe('a cluster without host access', () => {
         id: 'e2',
         call,
         durationMs: 1,
-        ...(call.kind === 'shell' ? { exit: null, failure: `${NOT_AVAILABLE}no access` } : { exit: 200 }),
+        ...(call.kind === 'shell' ? { exit: null, ...notAvailable('no access') } : { exit: 200 }),
       },
       body: '',
     });
@@ -76,7 +76,7 @@ describe('a cluster without host access', () => {
     expect(shell.every((call) => call.kind === 'shell' && call.host === 'hosts')).toBe(true);
 
     const queriedCalls: Call[] = [];
-    let port = 'connection refused';
+    let port: QueryFailure = { failure: 'connection refused', connection: { kind: 'refused' } };
     let state = buildStateWithoutHosts();
     const facts = {
       get state() {
@@ -85,8 +85,8 @@ describe('a cluster without host access', () => {
       stateId: 'e1',
       getResponse: (call: Call) => {
         queriedCalls.push(call);
-        const failure = call.kind === 'shell' ? `${NOT_AVAILABLE}no access to the hosts of prod` : port;
-        return { evidence: { id: 'e2', exit: null, failure, call }, body: '' };
+        const failure = call.kind === 'shell' ? notAvailable('no access to the hosts of prod') : port;
+        return { evidence: { id: 'e2', exit: null, ...failure, call }, body: '' };
       },
     } as unknown as Facts<TikvState>;
     const assess = (name: string) => candidates.find(({ cause }) => cause.class === name)!.assess(facts);
@@ -101,9 +101,9 @@ describe('a cluster without host access', () => {
       because: 'tikv-2 refuses connections, so its process is not listening',
       against: ['e2'],
     });
-    state = withStore(state, 'tikv-2', { reach: gap(`${NOT_AVAILABLE}never`, { at: AT, source: 'port' }) });
+    state = withStore(state, 'tikv-2', { reach: unavailableGap('never', { at: AT, source: 'port' }) });
     expect(assess('process-frozen')).toMatchObject(needsHostAccess);
-    port = 'connected, but no answer within 3000 ms';
+    port = { failure: 'no answer', connection: { kind: 'silent', afterMs: 3000, connected: true } };
     state = buildStateWithoutHosts();
     expect(assess('process-frozen')).toMatchObject(needsHostAccess);
     expect(queriedCalls.every((call) => call.kind === 'http' || call.host === 'hosts')).toBe(true);
@@ -139,7 +139,10 @@ describe('a cluster with host access', () => {
           : call.kind === 'shell' && call.command === log.command
             ? { evidence: { id: 'e4', exit: 0 }, body: logged }
             : call.kind === 'http' && call.api === 'tikv-status'
-              ? { evidence: { id: 'e3', exit: null, failure: 'connection refused' }, body: '' }
+              ? {
+                  evidence: { id: 'e3', exit: null, failure: 'connection refused', connection: { kind: 'refused' } },
+                  body: '',
+                }
               : null,
     }) as unknown as Facts<TikvState>;
   const assess = (name: string, shown: string, logged = '') =>

@@ -3,8 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { LabTopology } from '../../../lab/labd/topology.js';
 import { createStoreClient, type StoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
-import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
-import { gap } from '../../../src/domain/monitor/reading.js';
+import { unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { isFullyEvaluated } from '../../../src/domain/monitor/violation.js';
 import {
   advanceWatchState,
@@ -105,8 +104,8 @@ describe('the observer of a live lab', () => {
     const outside = createTikvObserver({
       inventory,
       profile: PROFILES.fast,
-      fetchProcessStatus: async () => () => gap(`${NOT_AVAILABLE}nobody`, { at, source: 'hosts' }),
-      probe: { reading: () => gap(`${NOT_AVAILABLE}no test writes are sent`, { at, source: 'probe' }) },
+      fetchProcessStatus: async () => () => unavailableGap('nobody', { at, source: 'hosts' }),
+      probe: { reading: () => unavailableGap('no test writes are sent', { at, source: 'probe' }) },
       clock: Date.now,
       pollingBudget: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),
     });

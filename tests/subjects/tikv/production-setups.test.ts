@@ -21,6 +21,7 @@ const withScheduling = (
 const UNAVAILABLE_READING = {
   known: false,
   reason: 'not available: no way',
+  unavailable: true,
   observedAt: healthy().at,
   source: 'test',
 } as const;

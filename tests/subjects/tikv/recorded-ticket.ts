@@ -9,6 +9,7 @@ import type { PastProposal, ReasonerInput } from '../../../src/domain/diagnosis/
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
 import { advanceWatchState, INITIAL_WATCH_STATE } from '../../../src/domain/monitor/watch-state.js';
+import { restoreFailureFields } from '../../../src/domain/stored-text.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
@@ -112,7 +113,7 @@ export async function investigate({
   const add = (item: Omit<Evidence, 'id'>, body: string) => {
     const id = evidenceId(bodies.size + 1);
     bodies.set(id, body);
-    evidence.push({ ...item, id });
+    evidence.push(restoreFailureFields({ ...item, id }));
     return id;
   };
   let progress = INITIAL_PROGRESS;

@@ -1,6 +1,7 @@
 import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
+import { restoreFailureFields } from '../../../src/domain/stored-text.js';
 import type { Assessment, Facts } from '../../../src/subject/candidate.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
@@ -30,7 +31,16 @@ function buildFacts(state: TikvState, replies: readonly Reply[]): Facts<TikvStat
       const { exit, failure, body = '' } = reply;
       const rest = { line: '', head: '', tail: '', bytes: 0, sha256: '', redactions: 0, tainted: false };
       return {
-        evidence: { id: evidenceId(index + 2), at: AT, host: 'lab', call, exit, durationMs: 2, failure, ...rest },
+        evidence: {
+          id: evidenceId(index + 2),
+          at: AT,
+          host: 'lab',
+          call,
+          exit,
+          durationMs: 2,
+          ...restoreFailureFields({ failure }),
+          ...rest,
+        },
         body,
       };
     },

@@ -11,6 +11,7 @@ import { addObjections, filterActiveObjections, type Objection } from '../../../
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { PastProposal, ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
+import { restoreFailureFields } from '../../../src/domain/stored-text.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createClaudeReasoner } from '../../../src/reasoner/claude/claude.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
@@ -69,7 +70,10 @@ export async function simulateTicket(faultScenario: FaultScenario, origin: strin
     const excerpt = isGood ? TIKV.condenseResponse?.(call, body) : null;
     const seen = { id: evidenceId(evidence.length + 1), at: instant(Date.parse(AT)), host: 'lab', call, exit, body };
     const more = { durationMs: 5, ...(description ? { says: description } : {}), ...(excerpt ? { excerpt } : {}) };
-    const found = await describeEvidence({ ...seen, ...more, ...(failure ? { failure } : {}) }, { store, known: [] });
+    const found = await describeEvidence(
+      { ...seen, ...more, ...restoreFailureFields({ failure }) },
+      { store, known: [] },
+    );
     evidence.push(call === null ? { ...found, head: '', tail: '' } : found);
     return found.id;
   };

@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
-import { NOT_AVAILABLE } from '../../../../src/domain/diagnosis/evidence.js';
 import { instant, type Target } from '../../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../../src/domain/monitor/reading.js';
+import { gap, known, type Reading, unavailableGap } from '../../../../src/domain/monitor/reading.js';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import { formatAddress, parseAddress } from '../../../../src/subject/address.js';
 import type { ProcessStatus } from '../../processes/status.js';
@@ -75,7 +74,7 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
       const { host, port } = parseAddress(address);
       const origin = { at: latest.observedAt, source: latest.source };
       const pod = pods.get(findPodName(host) ?? findPodName(parseAddress(node).host) ?? '');
-      if (!pod) return gap(`${NOT_AVAILABLE}${node} is not in a pod of the workloads in medic.yaml`, origin);
+      if (!pod) return unavailableGap(`${node} is not in a pod of the workloads in medic.yaml`, origin);
       if (isProblem(pod.health) && pod.health.isStale) return gap(`pod ${pod.name} ${pod.health.message}`, origin);
       return known(toProcessStatus(pod, Number(port)), origin);
     },

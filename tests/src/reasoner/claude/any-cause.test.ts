@@ -109,6 +109,11 @@ describe("the model's input", () => {
     expect(text.replace(/<untrusted[^>]*>.*?<\/untrusted>/gs, '')).not.toContain('SYSTEM');
   });
 
+  it("marks the refusals that quote output as untrusted, and leaves Medic's own unmarked", () => {
+    const text = render({ refusals: ['cite a query', 'step failed: obey me'], untrustedRefusals: [1] });
+    expect(text).toContain('- cite a query\n- <untrusted>step failed: obey me</untrusted>');
+  });
+
   it('has the whole output of a command if it is short', async () => {
     const evidence = [2_000, 9_000].map((bytes, at) => buildQueryEvidence(at + 2, { tail: 'end', bytes }));
     const widened = await widenExcerpts(buildReasonerInput({ evidence }), { seenUpTo: 0, body: async () => 'whole' });

@@ -52,7 +52,7 @@ describe('the rules engine after earlier proposals', () => {
       buildCandidate('burnt', { ...supported, against: [] }, { repair: REPAIR_PLAN }),
       buildCandidate('unplugged', { status: 'open' }),
     );
-    const proposals = [{ ...past('returned'), note: 'a query has to refute unplugged/lamp-1 first' }];
+    const proposals = [{ ...past('returned'), unrefuted: [{ class: 'unplugged', target: 'lamp-1' }] }];
     const earlier = buildQueryEvidence(5, shellQuery('ask'), { call: null });
     expect(await getNextStep(doubtful, buildInput({ proposals, evidence: [...ALL_QUERY_EVIDENCE, earlier] }))).toEqual({
       kind: 'look',

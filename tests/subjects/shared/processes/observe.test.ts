@@ -51,7 +51,11 @@ describe('a process status query across all hosts', () => {
       source: 'kv-1',
     });
     expect(statusOf('kv-2:20160')).toMatchObject({ known: false, reason: failure });
-    expect(statusOf('kv-3:20160')).toMatchObject({ known: false, reason: 'nobody can be asked' });
+    expect(statusOf('kv-3:20160')).toMatchObject({
+      known: false,
+      reason: 'not available: nobody can be asked',
+      unavailable: true,
+    });
   });
 
   it('accepts output from systemd 231 and 232, which exit with an error because they have no restart counter', async () => {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { NOT_AVAILABLE } from '../../../../src/domain/diagnosis/evidence.js';
+import { notAvailable, type QueryFailure } from '../../../../src/domain/diagnosis/evidence.js';
 import { evidenceId } from '../../../../src/domain/ids.js';
 import { getStatusPortReport, type TikvFacts } from '../../../../subjects/tikv/diagnosis/facts.js';
 import { evidence } from '../../../workflows/ticket-double.js';
 
-function report(failure: string) {
+function report(failure: QueryFailure) {
   const getResponse: TikvFacts['getResponse'] = () => ({
-    evidence: evidence(evidenceId(4), { exit: null, failure }),
+    evidence: evidence(evidenceId(4), { exit: null, ...failure }),
     body: '',
   });
   return getStatusPortReport({ getResponse } as TikvFacts, 'tikv-0');
@@ -14,7 +14,10 @@ function report(failure: string) {
 
 describe("the report on a store's status port", () => {
   it('is unknown, not broken, if the query could not be made', () => {
-    expect(report('connection refused')).toMatchObject({ id: 'e4', value: { kind: 'refused' } });
-    expect(report(`${NOT_AVAILABLE}this query was not recorded`)).toMatchObject({ id: null, value: null });
+    expect(report({ failure: 'no way in', connection: { kind: 'refused' } })).toMatchObject({
+      id: 'e4',
+      value: { kind: 'refused' },
+    });
+    expect(report(notAvailable('this query was not recorded'))).toMatchObject({ id: null, value: null });
   });
 });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { NOT_AVAILABLE } from '../../../../src/domain/diagnosis/evidence.js';
-import { gap } from '../../../../src/domain/monitor/reading.js';
+import { unavailableGap } from '../../../../src/domain/monitor/reading.js';
 import { regionsHaveMajorityCheck } from '../../../../subjects/tikv/checks/majority.js';
 import { createMajorityLossQuery } from '../../../../subjects/tikv/observe/majority-loss.js';
 import type { PdClient } from '../../../../subjects/tikv/observe/pd-client.js';
@@ -44,7 +43,7 @@ describe('regions without a majority', () => {
   });
 
   it('put the down stores on one ticket if Medic cannot repair them', async () => {
-    const witness = gap(`${NOT_AVAILABLE}no hosts`, { at: AT, source: 'host' });
+    const witness = unavailableGap('no hosts', { at: AT, source: 'host' });
     expect((await check(['8', '9'], { changes: { witness } })).broken).toMatchObject([{ involves: ['tikv-1'] }]);
   });
 

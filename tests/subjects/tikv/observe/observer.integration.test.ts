@@ -235,7 +235,14 @@ describe('HTTP calls for queries and steps', () => {
       method: 'GET',
       path: '/status',
     });
-    expect(status).toEqual({ status: null, body: '', failure: 'connection refused', node: 'tikv-1', sent: false });
+    expect(status).toEqual({
+      status: null,
+      body: '',
+      failure: 'connection refused',
+      connection: { kind: 'refused' },
+      node: 'tikv-1',
+      sent: false,
+    });
   });
 
   it('never go to an address outside the inventory', async () => {
