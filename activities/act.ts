@@ -13,7 +13,7 @@ import { evaluateStepPolicy } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
 import { joinOutput, MAX_OUTPUT_CHARS, toHttpOutcome, toShellOutcome } from './act-outcome.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
-import { findSettingConflict, withConfirmation } from './change-step.js';
+import { checkSetting, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
 import { getRefusalReason } from './permission.js';
 import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from './policy-decision.js';
@@ -83,8 +83,8 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
     if (changes.length > 0) return refused('the conditions under which this step was approved have changed', changes);
   }
 
-  const conflict = await findSettingConflict(subjectContext, input.plan);
-  if (conflict) return refused(conflict);
+  const setting = await checkSetting(subjectContext, input.plan, 'start');
+  if (setting && setting.verdict !== 'yes') return refused(`Medic did not change the setting: ${setting.reason}`);
 
   const outcome = await command.value();
   await stopIfCancelled();

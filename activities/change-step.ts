@@ -1,30 +1,34 @@
-import { checkHostEffect, checkSetting, confirmChange } from '../src/changes/effect.js';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { HostChangeInput } from '../src/changes/commands.js';
+import { type Effect, readEffect } from '../src/changes/inspect.js';
+import { isSameValue, readSetting } from '../src/changes/service-changes.js';
 import { getHostInput } from '../src/changes/step.js';
 import type { Step } from '../src/domain/approval/proposal.js';
-import type { PreparedChange } from '../src/domain/changes/prepared.js';
+import type { Host } from '../src/host/host.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { ActionOutcome } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import type { SubjectContext } from './subject-context.js';
 
-async function checkServiceSetting(
+/**
+ * Checks that a service setting has the value that is expected before (`start`) or after (`end`) a step or its
+ * rollback. Returns `null` if the step does not change a service setting.
+ */
+export async function checkSetting(
   context: SubjectContext,
-  { change, target }: Step,
+  step: Step,
   moment: 'start' | 'end',
 ): Promise<CheckVerdict | null> {
-  if (change?.change.kind !== 'set-service-setting') return null;
+  const { change, before, isRollback, node = step.target } = step.change ?? {};
+  if (change?.kind !== 'set-service-setting') return null;
   const signal = getCancellationSignal();
   const state = await context.observer.observe('vitals', signal);
-  return checkSetting(change, moment, { ...context, state, target: change.node ?? target }, signal);
-}
-
-/**
- * Checks that a setting still has the value that the step expects. If it does not, returns the reason why the setting
- * must not be written.
- */
-export async function findSettingConflict(context: SubjectContext, step: Step): Promise<string | null> {
-  const found = await checkServiceSetting(context, step, 'start');
-  return found && found.verdict !== 'yes' ? `Medic did not change the setting: ${found.reason}` : null;
+  const expected = (moment === 'start') === (isRollback === true) ? change.value : (before ?? '');
+  const current = await readSetting(change, { ...context, state, target: node }, signal);
+  if ('code' in current) return { verdict: 'unknown', reason: current.reason };
+  return isSameValue(current.value, expected)
+    ? { verdict: 'yes', reason: `${change.name} is ${current.value}` }
+    : { verdict: 'no', reason: `${change.name} is ${current.value}, not ${expected}` };
 }
 
 /**
@@ -45,23 +49,67 @@ export async function withConfirmation(
     .then(getOutcome)
     .catch(() => null);
   if (outcome && outcome.outcome !== 'ok') return outcome;
-  const { verdict, reason } = await confirmChange(host, input, getCancellationSignal());
+  const { verdict, reason } = await confirmChange(host, input);
   if (verdict === 'unknown') throw new Error(`${journal}: ${reason}`);
   return { outcome: verdict === 'yes' ? 'ok' : 'failed', exit: outcome?.exit ?? null, journal, reason, tail: '' };
 }
 
+/** Extra time, after the rollback timer expires, for the host to roll the change back and accept logins again. */
+const ROLLBACK_GRACE_MS = 15_000;
+const RETRY_MS = 1_000;
+
 /**
- * Checks whether a typed change (a structured change, such as a file edit) or its rollback took effect. Returns `null`
- * if the effect cannot be queried. In that case, the only evidence is the response that the step received when it ran.
+ * Cancels a change's rollback timer over a new connection. If the host cannot be reached, this function retries until
+ * the timer has expired and the host has had time to roll back. The verdict is `yes` if the change stays in effect, and
+ * `unknown` if the host never responded.
  */
-export async function checkChangeEffect(
-  context: SubjectContext,
-  step: Step,
-  change: PreparedChange,
-): Promise<CheckVerdict | null> {
-  const input = getHostInput(change);
-  if (!input) return checkServiceSetting(context, step, 'end');
+async function confirmChange(host: Host, input: HostChangeInput): Promise<CheckVerdict> {
+  const signal = getCancellationSignal();
+  const deadline = performance.now() + (input.site.confirmSeconds ?? 0) * 1_000 + ROLLBACK_GRACE_MS;
+  for (;;) {
+    const { effect, problem } = await readEffect(host, input, signal);
+    if (effect === 'applied') return { verdict: 'yes', reason: 'Medic can still log in after the change' };
+    if (effect === 'absent')
+      return { verdict: 'no', reason: 'Medic could not log in again after the change, so the host rolled it back' };
+    if (effect === 'stuck') return { verdict: 'no', reason: describeEffect(effect, input) };
+    if (performance.now() >= deadline || signal?.aborted)
+      return { verdict: 'unknown', reason: `the change could not be confirmed: ${problem ?? effect}` };
+    await pause(RETRY_MS);
+  }
+}
+
+/**
+ * Checks whether a typed change or its rollback took effect. Returns `null` if the effect cannot be queried. In that
+ * case, the only evidence is the response that the step received when it ran.
+ */
+export async function checkChangeEffect(context: SubjectContext, step: Step): Promise<CheckVerdict | null> {
+  const input = step.change && getHostInput(step.change);
+  if (!input) return checkSetting(context, step, 'end');
   const host = context.hosts.get(input.site.host);
   if (!host) return { verdict: 'unknown', reason: `there is no host named ${input.site.host}` };
-  return checkHostEffect(host, { input, isRollback: change.isRollback === true }, getCancellationSignal());
+  const isRollback = step.change?.isRollback;
+  // The change may have blocked new SSH logins, so check its rollback over the connection that is already open.
+  const { effect, problem } = await readEffect(
+    isRollback ? { ...host, unshared: undefined } : host,
+    input,
+    getCancellationSignal(),
+  );
+  if (effect === 'unknown') return { verdict: 'unknown', reason: `the host could not be queried: ${problem}` };
+  // Report `unknown` if the change is neither fully applied nor entirely absent. The caller would take the verdict `no`
+  // to mean that the change's command never ran.
+  if (!isRollback && effect !== 'applied' && effect !== 'absent')
+    return { verdict: 'unknown', reason: describeEffect(effect, input) };
+  return {
+    verdict: effect === (isRollback ? 'absent' : 'applied') ? 'yes' : 'no',
+    reason: describeEffect(effect, input),
+  };
 }
+
+const describeEffect = (effect: Exclude<Effect, 'unknown'>, { site }: HostChangeInput): string =>
+  ({
+    applied: 'the change is in effect',
+    absent: 'the change is not in effect',
+    partial: `the change was interrupted: roll it back on ${site.host} with \`bash ${site.folder}/run undo\``,
+    pending: 'Medic has not confirmed the change by logging in again, so the host is about to roll it back',
+    stuck: `the change was not confirmed, and the host failed to roll it back: see ${site.folder}/timer.log`,
+  })[effect];

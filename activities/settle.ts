@@ -111,7 +111,7 @@ async function checkStepEffect(
 ): Promise<CheckVerdict> {
   if (plan.change) {
     if (found.entry === 'running') return verdictFromExit(found);
-    const effect = await checkChangeEffect(context, plan, plan.change);
+    const effect = await checkChangeEffect(context, plan);
     if (effect) return effect;
     return found.isAccepted
       ? ACCEPTED

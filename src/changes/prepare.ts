@@ -67,7 +67,11 @@ export async function prepareChanges(
     );
     if (issues) return reject(`step ${index + 1} is not a valid change: ${issues.join('; ')}`);
     const node = action ? getTargetNode(draft.target) : draft.target;
-    const built = await prepareChange(change, { ...plan, target: node, index, earlier: [...steps.values()] }, options);
+    const built = await prepareChange(
+      change,
+      { ...plan, target: node, index, earlier: [...steps.values()], rulesOutData: action?.rulesOutData },
+      options,
+    );
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
     if ('code' in result)
       return { ...result, reason: `step ${index + 1} (${describeChange(change, node)}): ${result.reason}` };
@@ -102,6 +106,7 @@ function cacheResponses(observer: Responder): Responder {
 interface PlanProgress {
   readonly comparisons: Responder;
   readonly target: Target;
+  readonly rulesOutData?: true;
   readonly index: number;
   readonly earlier: readonly Step[];
   readonly state: unknown;
@@ -111,7 +116,7 @@ interface PlanProgress {
 
 async function prepareChange(
   change: Change,
-  { target, index, earlier, state, dataByHost, comparisons }: PlanProgress,
+  { target, index, earlier, state, dataByHost, comparisons, rulesOutData }: PlanProgress,
   { open, planId, journalDir, applied = [], appliedBefore = [], self, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
   if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target }, signal);
@@ -124,6 +129,7 @@ async function prepareChange(
   const here = placements.filter((placement) => placement.host === host);
   if (isPathChange(change) && !dataByHost.has(host.name))
     dataByHost.set(host.name, await findDataDirs({ observer: comparisons }, here, signal));
+  const data = isPathChange(change) ? dataByHost.get(host.name) : undefined;
   const id = createHash('sha256').update(`${planId} ${index}`).digest('hex').slice(0, 12);
   const listOnHost = (changes: readonly (PreparedChange | undefined)[]) =>
     changes.flatMap((one) => (one && getHostInput(one)) ?? []).filter(({ site }) => site.host === host.name);
@@ -134,7 +140,7 @@ async function prepareChange(
       host,
       self,
       units: new Map(here.flatMap(({ node, unit }) => (unit === undefined ? [] : [[node, unit]]))),
-      data: (isPathChange(change) && dataByHost.get(host.name)) || { dataDirs: [], hasUnknownData: false },
+      data: { dataDirs: data?.dataDirs ?? [], hasUnknownData: data?.hasUnknownData === true && !rulesOutData },
       folder: `${host.journalDir ?? journalDir}/changes/${id}`,
       earlier: listOnHost(earlier.map((step) => step.change)),
       applied: listOnHost(applied),

@@ -52,6 +52,11 @@ export interface Action<P> {
 export interface ChangeAction<P> extends Omit<Action<P>, 'describe' | 'call' | 'inverse' | 'isDone' | 'timeoutMs'> {
   /** Each returns `null` if the state lacks a value that it needs. The precondition must then say which. */
   readonly changes: readonly ChangeBuilder<P>['build'][];
+  /**
+   * Set if the precondition itself establishes that the path holds no service data. The change may then run even if
+   * Medic could not discover every data directory. Those that it did discover stay protected.
+   */
+  readonly rulesOutData?: true;
   /** Replaces the change's own timeout, if it is longer. */
   readonly timeoutMs?: number;
 }

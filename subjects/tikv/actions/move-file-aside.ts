@@ -11,6 +11,7 @@ export const moveFileAside: ChangeAction<TikvState> = {
   cures: ['disk-full'],
   precondition: checkStrayFilePresent,
   changes: [(target) => ({ kind: 'move', path: getTargetItem(target) })],
+  rulesOutData: true,
   timeoutMs: 300_000,
 };
 

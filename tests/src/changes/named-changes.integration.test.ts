@@ -51,8 +51,8 @@ const allow = (action: string, sha256?: string) => ({
 const draft = (action: string, on = target) => ({ kind: 'action', action, target: on });
 const getMode = () => statSync(at('db.conf')).mode & 0o777;
 
-function createRunner(subject = {}, { quorum = {}, ...options } = {}) {
-  const control = { sudo: false, manager: 'systemd', dataDirs: [at('data')] };
+function createRunner(subject = {}, { quorum = {}, knowsData = true, ...options } = {}) {
+  const control = { sudo: false, manager: 'systemd', dataDirs: knowsData ? [at('data')] : undefined };
   const context = createHostContext(
     { ...createLocalHost({ name: 'h', path: '/usr/bin:/bin' }), control },
     () => quorum,
@@ -97,6 +97,14 @@ describe('an action that is made of typed changes', () => {
   ])('is forbidden if %s', async (_, file, code) => {
     const { ruling } = await createRunner().judgeDrafts([draft('set-aside', `db-1 ${at(file)}`)]);
     expect(ruling).toMatchObject({ kind: 'forbidden', code });
+  });
+
+  it.each([
+    [undefined, 'forbidden'],
+    [true, 'pre-approved'],
+  ])('with rulesOutData %s is %s while the data directories are unknown', async (rulesOutData, kind) => {
+    const runner = createRunner({ actions: [{ ...setAside, rulesOutData }] }, { knowsData: false });
+    expect((await runner.judgeDrafts([draft('set-aside')])).ruling.kind).toBe(kind);
   });
 
   it('does not run once its pre-approval has been withdrawn', async () => {
