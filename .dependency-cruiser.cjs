@@ -26,11 +26,11 @@ const PURE_SUBJECT = [
   '^src/subject/(members|observer|operations|queries|released|settings|sources)\\.ts$',
   '^src/util/(group-by|statistics)\\.ts$',
   '^src/checks/(outcome|health-checks)\\.ts$',
-  '^subjects/shared/(verdicts/|(processes|host-diagnostics)/(?!observe))',
+  '^subjects/shared/(verdicts/|node-view|(processes|host-diagnostics)/(?!observe))',
   '^subjects/[^/]+/(state|checks|causes|changes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
   '^subjects/[^/]+/(commands|classifiers|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',
   '^subjects/[^/]+/(state|checks|causes|actions|rules|modes|diagnosis)/',
-  '^subjects/[^/]+/(symptoms|diagnosis|detection|responses|describe-response|condense-response)\\.ts$',
+  '^subjects/[^/]+/(symptoms|modes|diagnosis|detection|responses|describe-response|condense-response)\\.ts$',
 ];
 
 const LAB_CLIENTS = [

@@ -94,6 +94,11 @@ export interface Assessment {
    * supported, the escalation lists every such candidate with this text.
    */
   readonly decidedBy?: string;
+  /**
+   * The classes of cause that look the same from outside, and whose symptoms this finding would explain. They are
+   * refuted if this cause is supported, and cannot be supported while it is open.
+   */
+  readonly outranks?: readonly string[];
   /** Set if the hypothesis is open because Medic has no access to the node's host. */
   readonly lacksHostAccess?: true;
 }

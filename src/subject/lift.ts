@@ -7,10 +7,7 @@ import type { FailureMode, Inquiry, ModeCandidate, Symptom } from './failure-mod
 import type { HealthCheck } from './health-check.js';
 
 /** What a service knows about its failures. Its members, sources and queries are for the outer service to describe. */
-export type Knowledge<P> = Pick<
-  Contribution<P>,
-  'name' | 'rulesVersion' | 'checks' | 'symptoms' | 'modes' | 'actions' | 'expectations'
->;
+export type Knowledge<P> = Pick<Contribution<P>, 'name' | 'rulesVersion' | 'checks' | 'symptoms' | 'modes' | 'actions'>;
 
 /** A service that is part of another, such as the data store behind a rate limiter. */
 export interface InnerService<Whole, Part> {
@@ -20,7 +17,7 @@ export interface InnerService<Whole, Part> {
 
 /** Adapts a contribution of an inner service to the cluster state of the outer service. */
 export function liftContribution<Whole, Part>(
-  { checks, symptoms, modes, actions, expectations, ...names }: Knowledge<Part>,
+  { checks, symptoms, modes, actions, ...names }: Knowledge<Part>,
   { service, select }: InnerService<Whole, Part>,
 ): Knowledge<Whole> {
   const lift =
@@ -67,7 +64,6 @@ export function liftContribution<Whole, Part>(
     symptoms: symptoms?.map(liftSymptom),
     modes: modes?.map(liftMode),
     actions: actions?.map(liftAction),
-    expectations: expectations && lift(expectations),
   };
 }
 

@@ -8,6 +8,7 @@ import { listMissingRedisSources } from '../redis/state/summary.js';
 import { STORAGE } from '../redis/state.js';
 import { AVAILABILITY, DATA, DETECTED_MODES, REDIS, SERVERS } from '../redis/subject.js';
 import { LABCTL } from '../shared/processes/labctl.js';
+import { listPlannedStop } from '../shared/processes/modes/stopped.js';
 import { listIfMissing, listIfMissingOnNodes } from '../shared/verdicts/missing-sources.js';
 import { CLIENT_CHECKS, nodeRespondsCheck } from './checks.js';
 import { COMMAND_CLASSIFIERS, HTTP_CLASSIFIERS } from './classifiers.js';
@@ -29,6 +30,8 @@ const DEPLOYMENT: Contribution<LimiterState> = {
   rulesVersion: 'limiter-rules-5',
   identity: getIdentityFacts,
   quorum: buildQuorumState,
+  expectations: ({ nodes, redis }) =>
+    [...nodes, ...redis.servers, ...redis.sentinels].flatMap(({ name, witness }) => listPlannedStop(name, witness)),
   summary: summarizeLimiterState,
   clients: summarizeClients,
   missingSources: ({ nodes, clients, redis }) => [

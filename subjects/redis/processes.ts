@@ -1,19 +1,12 @@
 import type { Target } from '../../src/domain/ids.js';
-import { createContainerManager } from '../shared/processes/containers.js';
+import { createHostManager } from '../shared/processes/host-manager.js';
 import { LABCTL } from '../shared/processes/labctl.js';
-import {
-  buildPlaceholderCommands,
-  combineManagers,
-  type ProcessCommands,
-  type ProcessManager,
-  type Service,
-} from '../shared/processes/manager.js';
-import { createSystemdManager } from '../shared/processes/systemd.js';
+import { getCommands, type ProcessCommands, type ProcessManager, type Service } from '../shared/processes/manager.js';
 import type { RedisState } from './state.js';
 
 /** Returns the shell commands for a server's process, or placeholders if its host is not accessible. */
 export const getProcessCommands = (state: RedisState, node: Target): ProcessCommands =>
-  getProcessManager(state).commands(node) ?? buildPlaceholderCommands(node);
+  getCommands(getProcessManager(state), node);
 
 /** Returns the process manager for the servers in this cluster state. */
 export const getProcessManager = ({ units }: RedisState): ProcessManager =>
@@ -21,14 +14,7 @@ export const getProcessManager = ({ units }: RedisState): ProcessManager =>
 
 /** Creates the process manager for Redis nodes that run outside the test lab, for example as systemd units. */
 export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
-  combineManagers([
-    createSystemdManager({
-      services: () => services().filter(({ engine }) => !engine),
-      getPrograms: () => PROGRAMS,
-      logFileOf: () => null,
-    }),
-    createContainerManager({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),
-  ]);
+  createHostManager(services, PROGRAMS);
 
 const PROGRAMS = ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'] as const;
 

@@ -2,22 +2,20 @@ import type { Instant, Target } from '../../src/domain/ids.js';
 import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { renameKey } from '../../src/domain/text/json.js';
-import type { Service } from '../shared/processes/manager.js';
+import type { HostsState } from '../shared/host-diagnostics/view.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
 /**
  * The state of a Redis or Valkey deployment at one moment. It may be a single server, a primary with replicas and
  * optional Sentinels, or a cluster.
  */
-export interface RedisState {
+export interface RedisState extends HostsState {
   readonly at: Instant;
   readonly profile: ProfileName;
   readonly servers: readonly Server[];
   readonly sentinels: readonly Sentinel[];
   /** `null` if this is not a Redis Cluster. */
   readonly cluster: Reading<ClusterState> | null;
-  /** The systemd units or containers that run the servers, on hosts that Medic can access. Omitted for a lab. */
-  readonly units?: readonly Service[];
   /**
    * Describes the load on Medic's own machine. Set only if the machine was too busy for Medic to measure the servers'
    * latency reliably.
@@ -227,6 +225,7 @@ export const CONTEXT_SETTINGS = [
   'cluster-replica-no-failover',
   'cluster-node-timeout',
   'masterauth',
+  'dir',
 ] as const;
 type ContextSettingName = (typeof CONTEXT_SETTINGS)[number];
 

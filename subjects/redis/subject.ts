@@ -3,8 +3,11 @@ import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { defineService, defineSymptom } from '../../src/subject/definition.js';
 import { listSymptomQueries } from '../../src/subject/diagnosis.js';
 import type { Knowledge } from '../../src/subject/lift.js';
+import { contributeHosts } from '../shared/host-diagnostics/contribution.js';
+import { contributeProcesses } from '../shared/processes/contribution.js';
 import { LABCTL } from '../shared/processes/labctl.js';
-import type { ProcessManager } from '../shared/processes/manager.js';
+import type { ProcessManager, Service } from '../shared/processes/manager.js';
+import { listPlannedStop } from '../shared/processes/modes/stopped.js';
 import { REDIS_CHANGES } from './changes.js';
 import { acceptsWritesCheck, replicationCheck, respondsCheck } from './checks.js';
 import { REDIS_HTTP_CLASSIFIERS, TOOL_CLASSIFIERS } from './classifiers.js';
@@ -13,11 +16,12 @@ import { acceptsClientsCheck, clientsFull } from './modes/clients-full.js';
 import { clusterSplit } from './modes/cluster-split.js';
 import { dataLoss } from './modes/data-loss.js';
 import { diskRefuses, persistenceCheck } from './modes/disk-refuses.js';
+import { HOST_VIEW, suspectNetwork } from './modes/hosts.js';
 import { evictionCheck, memoryFull } from './modes/memory-full.js';
 import { accessRefused, stillLoading } from './modes/not-serving.js';
 import { openSlots } from './modes/open-slots.js';
 import { hasPrimaryCheck, primaryLost } from './modes/primary-lost.js';
-import { REDIS_PROCESSES } from './modes/processes.js';
+import { defineRedisRole } from './modes/processes.js';
 import { repeatedFailovers } from './modes/repeated-failovers.js';
 import { replicaAuth, replicaCutOff, syncStuck } from './modes/replica-link.js';
 import { replicasMissing } from './modes/replicas-missing.js';
@@ -28,7 +32,7 @@ import { settingChanged } from './modes/setting-changed.js';
 import { slotsCoveredCheck, slotsLost } from './modes/slots-lost.js';
 import { latencyCheck, slowCommands } from './modes/slow-commands.js';
 import { splitBrain } from './modes/split-brain.js';
-import { getPlaybookParameters } from './processes.js';
+import { createServicesManager, getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { describeResponse, maskResponse } from './responses.js';
 import { CLUSTER, getProcessStatus } from './state/lookup.js';
@@ -55,7 +59,7 @@ export const AVAILABILITY: Knowledge<RedisState> = {
     latencyCheck,
   ],
   symptoms: [
-    defineSymptom('node-silent', ['answers', 'has-primary']),
+    { ...defineSymptom<RedisState>('node-silent', ['answers', 'has-primary']), leadsTo: suspectNetwork },
     {
       ...defineSymptom<RedisState>('slots-uncovered', ['slots-covered']),
       // Usually, the primary that owned the slots and all of its replicas are down.
@@ -104,12 +108,24 @@ export const DATA: Knowledge<RedisState> = {
   ],
 };
 
-/** Defines Redis or Valkey: a single server, replicas, Sentinels or a cluster. `manager` controls its processes. */
-export const defineRedis = (name: string, manager: ProcessManager): ServiceDefinition<RedisState> =>
-  defineService(name, [describeDeployment(manager), AVAILABILITY, REDIS_PROCESSES, SERVERS, DATA]);
+/**
+ * Defines Redis or Valkey: a single server, replicas, Sentinels or a cluster.
+ *
+ * @param listUnits - Returns the units or containers that Medic can control. Omitted for a lab.
+ */
+export const defineRedis = (name: string, listUnits?: () => readonly Service[]): ServiceDefinition<RedisState> =>
+  defineService(name, [
+    describeDeployment(listUnits ? createServicesManager(listUnits) : LABCTL),
+    // `primary-lost` comes first, so that it wins its tie with `stopped-by-request`.
+    AVAILABILITY,
+    contributeProcesses(defineRedisRole((state: RedisState) => state)),
+    SERVERS,
+    DATA,
+    contributeHosts(HOST_VIEW, listUnits),
+  ]);
 
 /** Redis in Medic's test lab, where `labctl` runs the servers. */
-export const REDIS = defineRedis('redis', LABCTL);
+export const REDIS = defineRedis('redis');
 
 function describeDeployment(manager: ProcessManager): Contribution<RedisState> {
   return {
@@ -120,6 +136,8 @@ function describeDeployment(manager: ProcessManager): Contribution<RedisState> {
     getParameters: getPlaybookParameters,
     identity: getIdentityFacts,
     quorum: buildQuorumState,
+    expectations: ({ servers, sentinels }) =>
+      [...servers, ...sentinels].flatMap(({ name, witness }) => listPlannedStop(name, witness)),
     summary: summarizeRedisState,
     missingSources: listMissingRedisSources,
     storage: STORAGE,

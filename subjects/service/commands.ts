@@ -5,28 +5,28 @@ import type { NodeLayout } from './state.js';
 /** Quotes a path only if it needs quotes, because people read these commands. */
 export const formatPath = (path: string): string => (/^[\w@+./-]+$/.test(path) ? path : quote(path));
 
-const buildQueries = ({ host, hasHostAccess }: NodeLayout, commands: readonly string[]): readonly ShellCall[] =>
-  hasHostAccess ? commands.map((command) => ({ kind: 'shell', host, command })) : [];
+const buildQueries = (node: NodeLayout | undefined, commands: readonly string[] = []): readonly ShellCall[] =>
+  node?.hasHostAccess ? commands.map((command) => ({ kind: 'shell', host: node.host, command })) : [];
 
-export const listLogQueries = (node: NodeLayout): readonly ShellCall[] =>
+export const listLogQueries = (node?: NodeLayout): readonly ShellCall[] =>
   buildQueries(
     node,
-    node.logFiles.map((file) => `tail -n 50 ${formatPath(file)}`),
+    node?.logFiles.map((file) => `tail -n 50 ${formatPath(file)}`),
   );
 
-/**
- * Builds the queries that read a node's configuration files. They leave out comments and empty lines, which make up
- * most of a packaged configuration file.
- */
-export const listConfigQueries = (node: NodeLayout): readonly ShellCall[] =>
+/** Comments and empty lines are left out, because they make up most of a packaged configuration file. */
+const listConfigQueries = (node: NodeLayout): readonly ShellCall[] =>
   buildQueries(
     node,
     node.configFiles.map((file) => `grep -nEv '^[[:space:]]*(#|$)' ${formatPath(file)}`),
   );
 
-/**
- * Builds the disk usage query for a node that has data directories. It lists every file system, because `df` fails on a
- * data directory that the login user cannot enter.
- */
-export const listDiskQueries = (node: NodeLayout): readonly ShellCall[] =>
-  buildQueries(node, node.dataDirs.length > 0 ? ['df -Pk'] : []);
+/** Every file system is listed, because `df` fails on a data directory that the login user cannot enter. */
+export const listDiskQueries = (node?: NodeLayout): readonly ShellCall[] =>
+  buildQueries(node, node?.dataDirs.length ? ['df -Pk'] : []);
+
+/** Medic runs only the first few queries, so one of each kind comes before a second of any kind. */
+export function listFileQueries(node: NodeLayout): readonly ShellCall[] {
+  const kinds = [listLogQueries(node), listConfigQueries(node), listDiskQueries(node)];
+  return [...kinds.flatMap((queries) => queries.slice(0, 1)), ...kinds.flatMap((queries) => queries.slice(1))];
+}

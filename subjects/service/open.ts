@@ -1,11 +1,16 @@
 import type { Target } from '../../src/domain/ids.js';
 import { parseAddress } from '../../src/subject/address.js';
 import type { OpenDeps, OpenSubject, SubjectRules } from '../../src/subject/type.js';
+import { inspectHosts } from '../shared/host-diagnostics/observe-for-tickets.js';
+import { openRecording } from '../shared/open-subject.js';
 import type { PodDirectory } from '../shared/pods/observe/directory.js';
 import { SERVICE_API } from './command-classifiers.js';
 import { buildLayout } from './layout.js';
+import { HOST_VIEW } from './modes.js';
 import { createServiceObserver } from './observe/observer.js';
 import { observePods } from './observe/pod-observer.js';
+import { listMembers } from './processes.js';
+import { PROFILES } from './profiles.js';
 import type { ServiceSettings } from './settings.js';
 import { listStartGuards } from './state/unsafe-start.js';
 import type { ServiceLayout, ServiceState } from './state.js';
@@ -15,7 +20,10 @@ import { createServiceSubject } from './subject.js';
 export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: PodDirectory): OpenSubject<ServiceState> {
   const layout = buildLayout(settings);
   const observer = createServiceObserver(layout, deps);
-  const observe = pods ? observePods(settings, pods, deps) : observer.observe;
+  const { sampleMs } = PROFILES[deps.profile].watch;
+  const observe = pods
+    ? observePods(settings, pods, deps)
+    : inspectHosts<ServiceState>(observer.observe, HOST_VIEW, { ...deps, sampleMs, listMembers });
   let latest: ServiceState | null = null;
   return {
     subject: createServiceSubject(layout, () => latest),
@@ -34,16 +42,12 @@ export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: Po
   };
 }
 
-/** Opens a recorded cluster state as if it were a live service, for `medic whatif`. */
-export function openRecorded(state: ServiceState): OpenSubject<ServiceState> {
-  const refusal = { status: null, body: '', failure: 'live queries are disabled in a what-if run', node: null };
-  return {
-    subject: createServiceSubject(state, () => state),
-    observer: { observe: async () => state, http: async () => refusal, close: async () => {} },
-    hosts: new Map(),
-    endpoints: () => listEndpoints(state),
-  };
-}
+export const openRecorded = (state: ServiceState): OpenSubject<ServiceState> =>
+  openRecording(
+    createServiceSubject(state, () => state),
+    state,
+    listEndpoints(state),
+  );
 
 /**
  * Builds the rules that tell the policy whether a command or request is read-only or changes the service. Uses only

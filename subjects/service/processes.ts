@@ -1,38 +1,31 @@
 import type { Target } from '../../src/domain/ids.js';
 import type { SubjectNode } from '../../src/subject/members.js';
-import { createContainerManager } from '../shared/processes/containers.js';
-import {
-  buildPlaceholderCommands,
-  combineManagers,
-  type ProcessCommands,
-  type ProcessManager,
-} from '../shared/processes/manager.js';
-import { createSystemdManager } from '../shared/processes/systemd.js';
+import type { Member } from '../shared/host-diagnostics/traffic.js';
+import { createHostManager } from '../shared/processes/host-manager.js';
+import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { findNode, getNodeHealth } from './state/nodes.js';
 import type { NodeLayout, ServiceLayout, ServiceState } from './state.js';
 
-/**
- * Creates the process manager for these nodes' systemd units and containers. The lists of programs are empty, because
- * Medic does not know which executables a generic service runs.
- */
-export function createProcessManager({ nodes }: Pick<ServiceLayout, 'nodes'>): ProcessManager {
-  const services = nodes.flatMap(({ service }) => service ?? []);
-  const units = services.filter(({ engine }) => !engine);
-  const containers = services.filter(({ engine }) => engine);
-  return combineManagers([
-    createSystemdManager({
-      services: () => units,
-      getPrograms: () => [],
-      logFileOf: () => null,
-      detectsFailedStarts: true,
-    }),
-    createContainerManager({ services: () => containers, programs: [] }),
-  ]);
-}
+export const listUnits = ({ nodes }: Pick<ServiceLayout, 'nodes'>): readonly Service[] =>
+  nodes.flatMap(({ service }) => service ?? []);
 
-/** Returns the shell commands for a node's process, or placeholders if Medic cannot query it. */
-export const getProcessCommands = (layout: ServiceLayout, node: Target): ProcessCommands =>
-  createProcessManager(layout).commands(node) ?? buildPlaceholderCommands(node);
+/** No program is named, because Medic does not know which ones a generic service runs. */
+export const createProcessManager = (layout: Pick<ServiceLayout, 'nodes'>): ProcessManager =>
+  createHostManager(() => listUnits(layout), [], { detectsFailedStarts: true });
+
+/** Each node's port is tested from the hosts of all the others. */
+export function listMembers({ nodes }: ServiceLayout): readonly Member[] {
+  const peers = nodes.map(({ name }) => name);
+  return nodes.map(({ name, host, hostname, hasHostAccess, port = 0, dataDirs }) => ({
+    node: name,
+    host: hasHostAccess ? host : null,
+    address: hostname,
+    port,
+    otherPorts: [],
+    peers,
+    dataDirs,
+  }));
+}
 
 const getParameters = ({ host, hostname, port, address, service }: NodeLayout): Readonly<Record<string, string>> => ({
   host,

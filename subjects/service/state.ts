@@ -1,5 +1,6 @@
 import type { Instant, Target } from '../../src/domain/ids.js';
 import type { Reading } from '../../src/domain/monitor/reading.js';
+import type { HostsState } from '../shared/host-diagnostics/view.js';
 import type { Service } from '../shared/processes/manager.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
@@ -39,7 +40,7 @@ export interface NodeLayout {
 }
 
 /** The cluster state of a service. It includes the layout, so that a recorded ticket can be replayed without medic.yaml. */
-export interface ServiceState extends ServiceLayout<ServiceNode> {
+export interface ServiceState extends ServiceLayout<ServiceNode>, HostsState {
   readonly at: Instant;
 }
 

@@ -1,63 +1,79 @@
-import type { ServiceDefinition } from '../../src/subject/definition.js';
-import { adaptSubject } from '../../src/subject/released.js';
-import { listPlannedStop } from '../shared/processes/actions.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
+import type { TicketFacts } from '../../src/subject/contribution.js';
+import { defineService, type ServiceDefinition } from '../../src/subject/definition.js';
+import type { Symptom } from '../../src/subject/failure-mode.js';
+import { contributeHosts } from '../shared/host-diagnostics/contribution.js';
+import { contributeProcesses } from '../shared/processes/contribution.js';
 import { describeProcessResponse } from '../shared/processes/describe-response.js';
-import { ACTIONS } from './actions.js';
-import { CAUSES } from './causes.js';
+import { listPlannedStop } from '../shared/processes/modes/stopped.js';
 import { SERVICE_HEALTH_CHECKS } from './checks.js';
 import { buildCommandClassifiers, HTTP_CLASSIFIERS } from './command-classifiers.js';
-import { listConfigQueries, listDiskQueries, listLogQueries } from './commands.js';
-import { createProcessManager, getPlaybookParameters, listNodes } from './processes.js';
+import { listFileQueries } from './commands.js';
+import { HOST_VIEW, PROCESS_ROLE } from './modes.js';
+import { createProcessManager, getPlaybookParameters, listNodes, listUnits } from './processes.js';
 import { buildPromptContext } from './prompt-context.js';
-import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
 import { describeServiceNodes } from './state/node-descriptions.js';
-import { getProcessStatus } from './state/nodes.js';
+import { findNode, getProcessStatus } from './state/nodes.js';
 import { buildQuorumState, getIdentityFacts } from './state/quorum-state.js';
 import { listMissingServiceSources, summarizeServiceState } from './state/summary.js';
 import type { ServiceLayout, ServiceState } from './state.js';
 
-/**
- * Assembles the checks, diagnosis rules and repairs for a generic service. `getState` returns the latest cluster state,
- * if there is one.
- */
+const MAX_FILE_COMMANDS = 12;
+
+/** Lists everything that Medic knows about a generic service. `getState` returns the latest cluster state, if any. */
 export function createServiceSubject(
   layout: ServiceLayout,
   getState: () => ServiceState | null = () => null,
 ): ServiceDefinition<ServiceState> {
   const manager = createProcessManager(layout);
-  return adaptSubject<ServiceState>({
-    name: layout.name,
-    checks: SERVICE_HEALTH_CHECKS,
-    causes: CAUSES,
-    actions: ACTIONS,
-    commandClassifiers: buildCommandClassifiers(layout, getState),
-    httpClassifiers: HTTP_CLASSIFIERS,
-    rules: RULES,
-    rulesVersion: RULES_VERSION,
-    quorum: buildQuorumState,
-    identity: getIdentityFacts,
-    summary: summarizeServiceState,
-    promptContext: buildPromptContext(layout),
-    nodes: listNodes,
-    processStatus: getProcessStatus,
-    describeNodes: describeServiceNodes,
-    getParameters: getPlaybookParameters,
-    checkAliases: () => [{ check: 'process-running' }],
-    initialQueries: getInitialQueries,
-    expectations: ({ nodes }) => nodes.flatMap(({ name, process }) => listPlannedStop(name, process)),
-    missingSources: listMissingServiceSources,
-    describeResponse: (call, body) => (call.kind === 'shell' ? describeProcessResponse(manager, call, body) : null),
-    exampleHostCommands: () => [...manager.listExampleQueries(), ...listFileCommands(layout)],
-  });
+  const fileCommands = new Set(layout.nodes.flatMap(listFileQueries).map(({ command }) => command));
+  return defineService<ServiceState>(layout.name, [
+    {
+      name: 'members',
+      quorum: buildQuorumState,
+      identity: getIdentityFacts,
+      nodes: listNodes,
+      processStatus: getProcessStatus,
+      describeNodes: describeServiceNodes,
+      getParameters: getPlaybookParameters,
+      expectations: ({ nodes }) => nodes.flatMap(({ name, process }) => listPlannedStop(name, process)),
+    },
+    { name: 'sources', summary: summarizeServiceState, missingSources: listMissingServiceSources },
+    {
+      name: 'queries',
+      httpClassifiers: HTTP_CLASSIFIERS,
+      promptContext: buildPromptContext(layout),
+      checkAliases: () => [{ check: 'process-running' }],
+      initialQueries: listInitialQueries,
+      describeResponse: (call, body) => (call.kind === 'shell' ? describeProcessResponse(manager, call, body) : null),
+      exampleHostCommands: () => [...manager.listExampleQueries(), ...[...fileCommands].slice(0, MAX_FILE_COMMANDS)],
+    },
+    { name: 'symptoms', rulesVersion: 'service-rules-7', checks: SERVICE_HEALTH_CHECKS, symptoms: [NODE_DOWN] },
+    contributeProcesses(PROCESS_ROLE),
+    contributeHosts(HOST_VIEW, () => listUnits(layout)),
+    // Last, so that the guard of the data directories has the first say on every command.
+    { name: 'commands', commandClassifiers: buildCommandClassifiers(layout, getState) },
+  ]);
 }
 
-const MAX_FILE_COMMANDS = 12;
+const NODE_DOWN: Symptom<ServiceState> = {
+  name: 'node-down',
+  matches: (violations) =>
+    violations.find(({ invariant, target }) => target && SERVICE_HEALTH_CHECKS.some(({ name }) => name === invariant))
+      ?.target ?? null,
+  leadsTo({ state, target }) {
+    // A refused connection usually means that nothing listens on the port, whatever the firewall does to others.
+    const isSilent = HOST_VIEW.find(state, target)?.contact === 'silent';
+    return isSilent ? [{ symptom: 'port-unreachable', target }] : [];
+  },
+};
 
-function listFileCommands({ nodes }: ServiceLayout): readonly string[] {
-  const queries = nodes.flatMap((node) => [
-    ...listLogQueries(node),
-    ...listConfigQueries(node),
-    ...listDiskQueries(node),
-  ]);
-  return [...new Set(queries.map(({ command }) => command))].slice(0, MAX_FILE_COMMANDS);
+/** Inspects the affected node, or the first accessible one if the whole service is affected. */
+function listInitialQueries({ violations, state }: TicketFacts<ServiceState>): readonly Call[] {
+  const [node = state.nodes.find(({ hasHostAccess }) => hasHostAccess)] = violations.flatMap(
+    ({ target }) => findNode(state, target ?? '') ?? [],
+  );
+  if (!node) return [];
+  const commands = createProcessManager(state).commands(node.name);
+  return [...(commands ? [commands.status, commands.log] : []), ...listFileQueries(node)];
 }

@@ -1,9 +1,6 @@
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
-import { parseIptables } from '../shared/host-diagnostics/firewall/iptables.js';
-import { LIST_NFT, parseNftables } from '../shared/host-diagnostics/firewall/nftables.js';
-import { isDropRule, listRules, type Ruleset } from '../shared/host-diagnostics/firewall/ruleset.js';
 import type { ProcessManager } from '../shared/processes/manager.js';
 import { describeProcessStatus, type ProcessStatus } from '../shared/processes/status.js';
 
@@ -17,10 +14,6 @@ export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
     if (call.kind === 'http') return call.method === 'GET' ? describeHttp(call.api, call.path, body) : null;
-    const iptables = call.command.includes('iptables-save') ? parseIptables(body) : null;
-    if (iptables) return describeDropRules('iptables', iptables);
-    const nftables = call.command.endsWith(LIST_NFT) ? parseNftables(body) : null;
-    if (nftables?.size) return describeDropRules('nftables', nftables);
     const answer = manager.parseOutput(call, body);
     switch (answer?.kind) {
       case 'status':
@@ -39,23 +32,6 @@ function describeHttp(api: string, path: string, body: string): string | null {
   if (path === '/pd/api/v1/members') return describeMembers(tryParseJson(body));
   if (path === '/pd/api/v1/stores') return describeStores(tryParseJson(body));
   return path.startsWith('/pd/api/v1/store/') ? describeStore(tryParseJson(body)) : null;
-}
-
-const MAX_RULES_SHOWN = 3;
-
-/**
- * Summarizes drop rules, with the highest packet counts first. For example, `iptables has 1 drop rule: INPUT -s
- * 10.0.1.4/32 -j DROP (312 packets)`.
- */
-function describeDropRules(firewall: string, ruleset: Ruleset): string {
-  const rules = listRules(ruleset)
-    .filter(isDropRule)
-    .sort((a, b) => (b.packets ?? 0) - (a.packets ?? 0));
-  if (rules.length === 0) return `${firewall} has no drop rules`;
-  const shown = rules
-    .slice(0, MAX_RULES_SHOWN)
-    .map(({ name, packets }) => name + (packets === null ? '' : ` (${packets} packets)`));
-  return `${firewall} has ${formatCountWithNoun(rules.length, 'drop rule')}: ${shown.join('; ')}${rules.length > shown.length ? '; ...' : ''}`;
 }
 
 /** Describes one node's process status, for example `tikv-2 exited with code 137, no stop was requested`. */

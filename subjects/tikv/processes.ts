@@ -1,24 +1,14 @@
 import type { Target } from '../../src/domain/ids.js';
-import { createContainerManager } from '../shared/processes/containers.js';
+import { findFullVolume } from '../shared/host-diagnostics/state.js';
+import { getHostState } from '../shared/host-diagnostics/view.js';
+import { createHostManager } from '../shared/processes/host-manager.js';
 import { LABCTL } from '../shared/processes/labctl.js';
-import {
-  buildPlaceholderCommands,
-  combineManagers,
-  type ProcessCommands,
-  type ProcessManager,
-  type Service,
-} from '../shared/processes/manager.js';
-import { createSystemdManager } from '../shared/processes/systemd.js';
+import { getCommands, type ProcessCommands, type ProcessManager, type Service } from '../shared/processes/manager.js';
 import { getProcessStatus } from './state/lookup.js';
-import { findHostWithFullVolume } from './state/volumes.js';
 import type { TikvState } from './state.js';
 
-/**
- * Returns the shell commands that inspect, start, resume and stop a node's process. If Medic cannot access the node's
- * host, returns placeholders that show an operator what to run there.
- */
 export const getProcessCommands = (state: TikvState, node: Target): ProcessCommands =>
-  getProcessManager(state).commands(node) ?? buildPlaceholderCommands(node);
+  getCommands(getProcessManager(state), node);
 
 /** Returns the process manager for the nodes in this cluster state. */
 export function getProcessManager(state: TikvState): ProcessManager {
@@ -28,14 +18,7 @@ export function getProcessManager(state: TikvState): ProcessManager {
 
 /** Creates the process manager for a real cluster. Lab clusters use `labctl` instead. */
 export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
-  combineManagers([
-    createSystemdManager({
-      services: () => services().filter(({ engine }) => !engine),
-      getPrograms: listPrograms,
-      logFileOf: resolveLogFile,
-    }),
-    createContainerManager({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),
-  ]);
+  createHostManager(services, PROGRAMS, { getPrograms: listPrograms, logFileOf: resolveLogFile });
 
 export const PROGRAMS = ['tikv-server', 'pd-server'] as const;
 /** TiFlash process names. Newer TiFlash versions use `TiFlashMain`. */
@@ -65,6 +48,9 @@ function resolveLogFile({ command, folder }: { readonly command: string; readonl
   return deployment ? `${deployment}/log/${program}.log` : null;
 }
 
+/** By default, PD stops placing regions on a store whose disk has less free space than this. */
+export const MIN_FREE_VOLUME_RATIO = 0.2;
+
 /**
  * Returns the playbook parameters for a node: its host, unit and address, and its data volume if that is nearly full.
  * A cluster-wide target gets the PD leader's parameters. An unknown node gets none.
@@ -76,7 +62,7 @@ export function getPlaybookParameters(state: TikvState, target: Target): Readonl
   const node = (isClusterWide && leadership.known && leadership.value.leader) || target;
   const unit = state.units?.find((one) => one.node === node);
   const address = getNodeAddress(state, node);
-  const volume = findHostWithFullVolume(state, node)?.volume.mount;
+  const volume = findFullVolume(getHostState(state, node), MIN_FREE_VOLUME_RATIO)?.mount;
   return { ...(unit && { host: unit.host, unit: unit.name }), ...(address && { address }), ...(volume && { volume }) };
 }
 

@@ -1,15 +1,14 @@
 import type { Instant } from '../../src/domain/ids.js';
 import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { HostState } from '../shared/host-diagnostics/state.js';
-import type { Service } from '../shared/processes/manager.js';
+import type { HostsState } from '../shared/host-diagnostics/view.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
 /**
  * Everything known about a TiKV cluster at one moment. It is plain JSON, because it is stored with a ticket as
  * evidence.
  */
-export interface TikvState {
+export interface TikvState extends HostsState {
   /** Start time of the observation. Ages are measured relative to it. */
   readonly at: Instant;
   /** Which set of timing thresholds applies: `real` for TiKV's defaults, or `fast` for the sped-up simulator. */
@@ -22,13 +21,6 @@ export interface TikvState {
   readonly placement: Reading<Placement>;
   /** The regions that have lost most of their voters. Omitted unless enough stores are down for that to be possible. */
   readonly majorityLoss?: Reading<MajorityLoss>;
-  /** The systemd units or containers that run the nodes, on hosts that Medic can access. Omitted for a lab cluster. */
-  readonly units?: readonly Service[];
-  /**
-   * Results of inspecting the nodes' hosts for faults, by host name. Collected only for tickets, and omitted if the
-   * hosts were not queried.
-   */
-  readonly hosts?: Readonly<Record<string, Reading<HostState>>>;
   /**
    * A message saying that Medic's machine is overloaded. Set only if the cluster also runs on that machine and no node
    * is down. The overload can delay heartbeats, so timing-based health checks then report unknown instead of failing.

@@ -1,8 +1,8 @@
-import type { CommandClassifier } from '../../src/policy/classifier.js';
 import { defineService, type ServiceDefinition } from '../../src/subject/definition.js';
 import { listSymptomQueries } from '../../src/subject/diagnosis.js';
-import { buildHostFaultClassifiers } from '../shared/host-diagnostics/classifiers.js';
+import { contributeHosts } from '../shared/host-diagnostics/contribution.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
+import { disableSystemdOverride } from './actions/disable-systemd-override.js';
 import { enableCompaction } from './actions/enable-compaction.js';
 import { TIKV_CHANGES } from './changes.js';
 import { buildHealthChecks, type ClientData } from './checks.js';
@@ -10,14 +10,12 @@ import { TOOL_CLASSIFIERS } from './command-classifiers.js';
 import { condenseResponse } from './condense-response.js';
 import { createResponseDescriber } from './describe-response.js';
 import { weighHostMeasurements } from './diagnosis/host-measurements.js';
-import { findStatusPortFallback } from './diagnosis/without-host.js';
 import { HTTP_CLASSIFIERS } from './http-classifiers.js';
 import { cpuStarved } from './modes/cpu-starved.js';
-import { diskFull } from './modes/disk-full.js';
 import { diskSlow } from './modes/disk-slow.js';
 import { foreignScheduler } from './modes/foreign-scheduler.js';
 import { grpcPaused } from './modes/grpc-paused.js';
-import { HOSTS } from './modes/hosts.js';
+import { HOST_VIEW } from './modes/hosts.js';
 import { linkLoss } from './modes/link-loss.js';
 import { linkSlow } from './modes/link-slow.js';
 import { pdDataLost } from './modes/pd-data-lost.js';
@@ -69,7 +67,7 @@ export function createFleetTikv({
     name,
     manager: createServicesManager(units),
     clientData: hasClients ? 'metrics' : 'none',
-    hostClassifiers: buildHostFaultClassifiers(units),
+    units,
     hostPrompt: describeHostAccess(hosts),
   });
 }
@@ -79,15 +77,15 @@ export interface TikvDeployment {
   readonly name: string;
   readonly manager: ProcessManager;
   readonly clientData: ClientData;
-  /** Classifiers for the commands that diagnose and repair the hosts themselves. */
-  readonly hostClassifiers?: readonly CommandClassifier[];
+  /** Omitted for a lab. */
+  readonly units?: () => readonly Service[];
   /** Tells the model how the hosts can be queried. */
   readonly hostPrompt?: string;
 }
 
 /** Lists everything that Medic knows about a TiKV cluster, including PD. */
 export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition<TikvState> {
-  const { name, manager, clientData, hostClassifiers = [], hostPrompt } = deployment;
+  const { name, manager, clientData, units, hostPrompt } = deployment;
   return defineService<TikvState>(name, [
     {
       name: 'members',
@@ -111,7 +109,7 @@ export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition
     },
     {
       name: 'queries',
-      commandClassifiers: [...hostClassifiers, ...manager.rows, ...TOOL_CLASSIFIERS],
+      commandClassifiers: [...manager.rows, ...TOOL_CLASSIFIERS],
       httpClassifiers: HTTP_CLASSIFIERS,
       describeResponse: createResponseDescriber(manager),
       condenseResponse,
@@ -122,7 +120,7 @@ export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition
           : [{ check: 'store-reachable' }, { check: 'store-has-space', keywords: ['space', 'full'] }],
       promptContext: hostPrompt ? `${PROMPT_CONTEXT}\n${hostPrompt}` : PROMPT_CONTEXT,
     },
-    { name: 'operations', ...TIKV_CHANGES, actions: [enableCompaction] },
+    { name: 'operations', ...TIKV_CHANGES, actions: [enableCompaction, disableSystemdOverride] },
     {
       name: 'symptoms',
       rulesVersion: 'tikv-rules-27',
@@ -133,9 +131,8 @@ export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition
         return queries.length > 0 ? [...queries, buildPdMembersQuery(), buildSchedulersQuery()] : [];
       },
       refineCandidate: weighHostMeasurements,
-      findFallback: findStatusPortFallback,
     },
-    HOSTS,
+    contributeHosts(HOST_VIEW, units),
     PROCESSES,
     {
       name: 'modes',
@@ -148,7 +145,6 @@ export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition
         diskSlow,
         linkSlow,
         peerLinkLoss,
-        diskFull,
         foreignScheduler,
         schedulingStopped,
         pdQuorumLost,

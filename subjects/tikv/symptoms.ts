@@ -3,9 +3,9 @@ import { getValueOrNull, isUnavailable } from '../../src/domain/monitor/reading.
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { defineSymptom } from '../../src/subject/definition.js';
 import type { Lead, Symptom } from '../../src/subject/failure-mode.js';
+import { listObstacles } from '../shared/host-diagnostics/contribution.js';
 import { listUpstreamCandidates } from './diagnosis/upstream.js';
 import { NEW_PD_LEADER } from './modes/pd-stale.js';
-import { checkHostFaults, HOST_FAULT_KINDS } from './state/host-faults.js';
 import { findStore, getTimings, isExitedOrPaused, isResponding } from './state/lookup.js';
 import { getPdMajority, listMembersInQuorum, listRecoverableMembers } from './state/pd-quorum.js';
 import { getPdStoreView } from './state/pd-store-view.js';
@@ -157,7 +157,7 @@ function findOutlierStore(state: TikvState): Target | null {
     first((name) => isExitedOrPaused(state, name)) ??
     first((name) => getUnresponsiveMs(state, name) > getTimings(state).storeHeartbeatMs / 2) ??
     first((name) => isClientPortRefusing(state, name)) ??
-    first((name) => HOST_FAULT_KINDS.some((kind) => checkHostFaults(state, name, kind).obstacles.length > 0)) ??
+    first((name) => listObstacles(state, name).length > 0) ??
     first((name) => getValueOrNull(getSlowScoreRise(state, name)) !== null) ??
     findMostBlamedStore(state) ??
     first((name) => getStoreLatency(state, name)?.isSlow ?? false) ??

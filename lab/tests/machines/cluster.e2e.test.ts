@@ -15,7 +15,7 @@ import { takeTikvSnapshot } from '../../../chaos/tikv/snapshot.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost } from '../../../src/host/ssh.js';
 import { observeHostStates } from '../../../subjects/shared/host-diagnostics/observe.js';
-import { listConnections } from '../../../subjects/tikv/open/cluster.js';
+import { listMembers } from '../../../subjects/tikv/open/cluster.js';
 import { buildCommonFirewalls } from '../../../tests/support/firewalls.js';
 import { until } from '../../../tests/support/until.js';
 import type { ClientsReport } from '../../clients/tally.js';
@@ -147,7 +147,8 @@ describeMachines('a cluster on machines', () => {
       names.map((name) => [name, createSshHost({ name, address: name, config: getSshConfigPath(dir), from })]),
     );
     const options = {
-      ...listConnections({ subject: 'tikv', pd, stores }, services),
+      minFreeRatio: 0.2,
+      members: listMembers({ subject: 'tikv', pd, stores }, services),
       services,
       hosts,
       programs: ['tikv-server'],

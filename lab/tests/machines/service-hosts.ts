@@ -1,12 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { getSharingSshConfigPath } from '../../machines/access.js';
 import { runInMachine } from '../../machines/machine-exec.js';
 import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
+import { resolveRedisProgram } from '../../redis/program.js';
 
-/** Three machines with Debian's etcd on all of them, and PostgreSQL and nginx on the first two. */
+/** Three machines with Debian's etcd on all of them, and PostgreSQL, nginx and Redis on the first two. */
 export interface ServiceHosts {
   /** The machines' addresses are this prefix followed by `.11`, `.12` and `.13`. */
   readonly prefix: string;
@@ -34,6 +35,8 @@ const ETCD_QUOTA_BYTES = 4 * 1024 * 1024;
 export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHostsOptions): Promise<ServiceHosts> {
   const network = planNetwork(dir);
   const { prefix } = network;
+  // A Redis from a Debian package would need libraries that the machines lack, so PATH is not searched.
+  const { server } = await resolveRedisProgram({ env: { ...process.env, PATH: '' } });
   const stop = await startMachines({
     dir,
     network,
@@ -41,7 +44,9 @@ export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHo
     machines: MACHINES.map((machine) => ({
       name: `m${machine}`,
       address: `${prefix}.1${machine}`,
+      mounts: [{ source: dirname(dirname(server)), target: '/opt/redis' }],
       files: [
+        { path: '/etc/systemd/system/redis-server.service', text: buildRedisUnit(prefix, machine) },
         { path: '/etc/default/etcd', text: buildEtcdSettings(prefix, machine) },
         { path: '/etc/sudoers.d/medic', text: `${sudoers.join('\n')}\n`, mode: 0o440 },
       ],
@@ -53,7 +58,7 @@ export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHo
     await Promise.all(MACHINES.map((machine) => run(machine, 'usermod -aG adm medic; systemctl enable --now etcd')));
     await run(1, buildPrimaryScript(prefix, sql));
     await run(2, buildReplicaScript(prefix));
-    await Promise.all([1, 2].map((machine) => run(machine, 'systemctl enable --now nginx')));
+    await Promise.all([1, 2].map((machine) => run(machine, 'systemctl enable --now nginx redis-server')));
     return { prefix, path: `${writeSshWrapper(dir)}:${process.env.PATH}`, run, stop };
   } catch (error) {
     await stop();
@@ -73,6 +78,15 @@ ETCD_INITIAL_CLUSTER=${MACHINES.map((one) => `m${one}=http://${prefix}.1${one}:2
 ETCD_QUOTA_BACKEND_BYTES=${ETCD_QUOTA_BYTES}
 ETCD_HEARTBEAT_INTERVAL=250
 ETCD_ELECTION_TIMEOUT=2500
+`;
+
+/** Machine 1 is the primary. The short timeout makes a replica notice a blocked link within seconds. */
+const buildRedisUnit = (prefix: string, machine: number): string => `[Service]
+StateDirectory=redis
+ExecStart=/opt/redis/bin/redis-server --dir /var/lib/redis --protected-mode no --repl-ping-replica-period 1 --repl-timeout 15 \\
+  --repl-diskless-sync-delay 0 ${machine === 1 ? '' : `--replicaof ${prefix}.11 6379`}
+[Install]
+WantedBy=multi-user.target
 `;
 
 const START_POSTGRESQL = `echo "listen_addresses = '*'" > /etc/postgresql/15/main/conf.d/listen.conf

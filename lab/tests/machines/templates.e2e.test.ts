@@ -19,7 +19,21 @@ const POSTGRESQL_UNIT = 'postgresql@15-main';
 const FILL_ETCD = `until etcdctl alarm list | grep -q NOSPACE; do head -c 500000 /dev/zero | tr '\\0' x | etcdctl put big || true; done
 etcdctl compact --physical "$(etcdctl get big --keys-only -w fields | sed -n 's/^"Revision" : //p')"`;
 
-describeMachines('the service templates, with the real programs', () => {
+const FIREWALL_SUDOERS =
+  'medic ALL=(root) NOPASSWD: /usr/sbin/iptables-save -c, /usr/sbin/nft -a list ruleset, /usr/sbin/iptables';
+
+const buildRedisSubject = (prefix: string): string => `
+  - name: cache
+    type: redis
+    environment: test
+    autonomy: ask
+    redis: { endpoints: ["redis://${prefix}.11:6379"] }
+    hosts:
+      - { name: cache-1, address: ${prefix}.11, transport: ssh, services: [redis-server], sudo: true }
+      - { name: cache-2, address: ${prefix}.12, transport: ssh, services: [redis-server], sudo: true }
+`;
+
+describeMachines('the service templates and Redis, with the real programs', () => {
   const root = mkdtempSync(join(tmpdir(), 'medic-templates-'));
   const folder = join(root, 'work');
   let hosts: ServiceHosts;
@@ -34,11 +48,14 @@ describeMachines('the service templates, with the real programs', () => {
     // Grant only the sudo and SQL permissions listed in the setup comments of the service templates under test.
     const instructions = texts.flatMap((text) => [...text.matchAll(/^# {3}(.*)$/gm)].map(([, line = '']) => line));
     hosts = await startServiceHosts(join(root, 'lab'), {
-      sudoers: instructions.filter((line) => line.includes('NOPASSWD')),
+      sudoers: [...instructions.filter((line) => line.includes('NOPASSWD')), FIREWALL_SUDOERS],
       sql: instructions.filter((line) => line.endsWith(';')),
     });
     const subjects = texts.map((text) => text.split('\nsubjects:\n')[1]?.replaceAll('192.0.2', hosts.prefix));
-    writeFileSync(join(folder, 'medic.yaml'), `version: 1\nsubjects:\n${subjects.join('')}`);
+    writeFileSync(
+      join(folder, 'medic.yaml'),
+      `version: 1\nsubjects:\n${subjects.join('')}${buildRedisSubject(hosts.prefix)}`,
+    );
     medic = await startServicesMedic(folder, { env: { PATH: hosts.path } });
   }, 2 * START_TIMEOUT_MS);
 
@@ -152,6 +169,14 @@ describeMachines('the service templates, with the real programs', () => {
     expect(brief).toContain('unknown directive "bogus"');
   }
 
+  async function repairRedis() {
+    const rule = `INPUT -s ${hosts.prefix}.12/32 -p tcp -m tcp --dport 6379 -j DROP`;
+    await hosts.run(1, `iptables -A ${rule}`);
+    await expectRepair('cache', { class: 'packet-filter', target: 'cache-1:6379' }, [`-D ${rule}`]);
+    expect(await hosts.run(1, 'iptables -S INPUT')).toBe('-P INPUT ACCEPT');
+    expect(await hosts.run(2, '/opt/redis/bin/redis-cli info replication')).toContain('master_link_status:up');
+  }
+
   let beforeFaults: readonly { stdout: string }[];
   beforeAll(async () => {
     beforeFaults = await Promise.all([medic.cli('doctor'), medic.cli('check', 'run')]);
@@ -162,7 +187,7 @@ describeMachines('the service templates, with the real programs', () => {
     expect(doctor.stdout).toMatch(/^etcd host etcd-3\tok/m);
     expect(doctor.stdout).not.toMatch(/^(etcd|postgresql|nginx) .*\tfix\t/m);
     // Ignore failing latency checks, because they mostly measure the speed of the machine that runs this test.
-    const rows = checks.stdout.split('\n').filter((row) => !/\tslow-\w+\t.*\tfailing\t/.test(row));
+    const rows = checks.stdout.split('\n').filter((row) => !/^cache\t|\tslow-\w+\t.*\tfailing\t/.test(row));
     expect(new Set(rows.map((row) => row.split('\t')[3]))).toEqual(new Set(['passing']));
   });
 
@@ -172,6 +197,7 @@ describeMachines('the service templates, with the real programs', () => {
       'start a killed PostgreSQL primary, resume WAL replay, and leave a stopped replica and a replaced primary down':
         repairPostgresql,
       'start a killed nginx, reload one that returns errors, and escalate one that cannot start': repairNginx,
+      'delete a firewall rule that blocks a Redis replica': repairRedis,
     };
     let results: readonly PromiseSettledResult<void>[];
 

@@ -16,12 +16,31 @@ export type Hypotheses<P> = readonly ScoredCause<P>[];
 const MAX_SYMPTOM_CONFIDENCE = 0.5;
 
 export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {
-  const all = candidates.map((candidate) => ({ candidate, assessment: candidate.assess(facts) }));
+  const all = candidates.map((candidate) => ({ candidate, assessment: candidate.assess(facts) })).map(applyOutranking);
   if (!all.some(({ candidate, assessment }) => !candidate.isSymptom && assessment.status === 'supported')) return all;
   return all.map(({ candidate, assessment }) => {
     const confidence = Math.min(assessment.confidence, candidate.isSymptom ? MAX_SYMPTOM_CONFIDENCE : 1);
     return { candidate, assessment: { ...assessment, confidence } };
   });
+}
+
+function applyOutranking<P>(own: ScoredCause<P>, _: number, all: Hypotheses<P>): ScoredCause<P> {
+  const { candidate } = own;
+  const above = all.filter(({ assessment }) => assessment.outranks?.includes(candidate.cause.class));
+  const winner = above.find(({ assessment }) => assessment.status === 'supported') ?? above[0];
+  if (!winner || own.assessment.status === 'refuted') return own;
+  const { claim } = winner.candidate;
+  const assessment: Assessment =
+    winner.assessment.status === 'supported'
+      ? {
+          status: 'refuted',
+          confidence: 0.02,
+          for: [],
+          against: winner.assessment.for,
+          because: `${claim}, which explains the symptoms`,
+        }
+      : { status: 'open', confidence: 0.3, for: [], against: [], because: `it is still possible that ${claim}` };
+  return { candidate, assessment };
 }
 
 /** Converts the assessed causes into hypothesis updates for the ticket, dropping citations of unknown evidence IDs. */

@@ -4,6 +4,9 @@ import type { Assessment } from '../../../src/subject/candidate.js';
 import { verifyCheck } from '../../../src/subject/health-check.js';
 import { cite } from '../../redis/diagnosis.js';
 import { CLUSTER } from '../../redis/state/lookup.js';
+import { LABCTL } from '../../shared/processes/labctl.js';
+import { getCommands } from '../../shared/processes/manager.js';
+import { checkStatus } from '../../shared/processes/status.js';
 import { refuted, undecided } from '../../shared/verdicts/assessment.js';
 import { allOf, no } from '../../shared/verdicts/verdict.js';
 import { callsDecidedCheck, decisionLatencyCheck } from '../checks.js';
@@ -11,19 +14,27 @@ import type { LimiterMode } from '../diagnosis.js';
 import { describeRedisLoad, listStatusQueries } from '../diagnosis.js';
 import { findNode, listFullCaches } from '../state/lookup.js';
 import type { LimiterState } from '../state.js';
-import { checkProcessRunning, checkProcessStatus, getProcessCommands } from './processes.js';
 
 const addNode: Action<LimiterState> = {
   name: 'add-node',
   describe: (target) => `add the node ${target}`,
   cures: ['too-few-nodes'],
-  precondition: (clusterState, target) =>
-    findNode(clusterState, target)?.isSpare
-      ? checkProcessStatus(clusterState, target, ({ state }) => state === 'exited')
-      : no(`${target} is not a spare node`),
-  call: (target) => getProcessCommands(target).start,
-  inverse: (_, target) => ({ kind: 'restore', describe: 'stop the added node', call: getProcessCommands(target).stop }),
-  isDone: checkProcessRunning,
+  precondition(state, target) {
+    const node = findNode(state, target);
+    return node?.isSpare
+      ? checkStatus(target, node.witness, (status) => status.state === 'exited')
+      : no(`${target} is not a spare node`);
+  },
+  call: (target) => getCommands(LABCTL, target).start,
+  inverse: (_, target) => ({
+    kind: 'restore',
+    describe: 'stop the added node',
+    call: getCommands(LABCTL, target).stop,
+  }),
+  isDone(state, target) {
+    const node = findNode(state, target);
+    return node ? checkStatus(target, node.witness) : no(`${target} is not a rate limiter node`);
+  },
   timeoutMs: 30_000,
   capacity: 'always',
 };

@@ -1,6 +1,5 @@
 import type { OpenSubject, SubjectRules, SubjectStateStore } from '../../../src/subject/type.js';
 import { openRecording } from '../../shared/open-subject.js';
-import { createServicesManager, getProcessManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
 import type { RedisState } from '../state.js';
 import { defineRedis } from '../subject.js';
@@ -13,11 +12,12 @@ export async function loadOfflineRules(settings: RedisSettings, memory: SubjectS
   const getNodeName = createNodeNamer(hosts);
   const nodes = kept.map(({ address, kind }) => ({ name: getNodeName(address), address, kind: kind ?? 'server' }));
   const units = mapNodesToUnits(nodes, hosts);
-  const manager = createServicesManager(() => units);
-  const { commandClassifiers, httpClassifiers } = defineRedis(name, manager);
+  const { commandClassifiers, httpClassifiers } = defineRedis(name, () => units);
   const addresses = [...redis.endpoints, ...kept.map(({ address }) => address)];
   return { commandClassifiers, httpClassifiers, endpoints: buildEndpointMap(addresses) };
 }
 
-export const openRecorded = (state: RedisState): OpenSubject<RedisState> =>
-  openRecording(defineRedis('redis', getProcessManager(state)), state, buildEndpointMap(listNodeAddresses(state)));
+export function openRecorded(state: RedisState): OpenSubject<RedisState> {
+  const { units } = state;
+  return openRecording(defineRedis('redis', units && (() => units)), state, buildEndpointMap(listNodeAddresses(state)));
+}

@@ -1,7 +1,10 @@
 import { createRefreshable } from '../../../src/config/refreshable.js';
+import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import { inspectHosts } from '../../shared/host-diagnostics/observe-for-tickets.js';
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
-import { observeProcesses } from '../../shared/processes/observe.js';
+import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/observe.js';
+import { HOST_VIEW, listMembers } from '../modes/hosts.js';
 import { createRedisObserver } from '../observe/observer.js';
 import { createServicesManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
@@ -16,9 +19,6 @@ import {
   listNodeAddresses,
   mapNodesToUnits,
 } from './names.js';
-
-/** Timeout for a host query, which has to allow for an SSH login. */
-const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 /**
  * Opens a Redis deployment that is configured in medic.yaml. Medic observes it through Redis commands, and by querying
@@ -58,16 +58,15 @@ export async function openRedis(
             otherwise: tier === 'placement' || hosts.size === 0 ? noHostReason : HOSTS_NOT_SAMPLED_REASON,
           }),
   });
+  const { sampleMs } = DEFAULT_WATCH[profile];
+  const observe = inspectHosts(observer.observe, HOST_VIEW, { ...deps, sampleMs, listMembers });
   return {
-    subject: defineRedis(
-      name,
-      createServicesManager(() => last?.units ?? []),
-    ),
+    subject: defineRedis(name, () => last?.units ?? []),
     observer: {
       ...observer,
-      async observe(tier, signal) {
+      async observe(tier, signal, proving) {
         await access.refresh();
-        last = await observer.observe(tier, signal);
+        last = await observe(tier, signal, proving);
         return last;
       },
     },

@@ -4,11 +4,10 @@ import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
 import type { OpenDeps } from '../../../src/subject/type.js';
-import { hasDied } from '../../shared/processes/actions.js';
-import { observeProcesses } from '../../shared/processes/observe.js';
-import type { ProcessStatus } from '../../shared/processes/status.js';
+import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/observe.js';
+import { hasDied, type ProcessStatus } from '../../shared/processes/status.js';
 import { formatPath } from '../commands.js';
-import { createProcessManager } from '../processes.js';
+import { createProcessManager, listUnits } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import { describeOutage } from '../state/nodes.js';
 import type { Connection, NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
@@ -45,9 +44,6 @@ export function countRestarts(
 }
 
 export type ServiceObserverDeps = Pick<OpenDeps, 'hosts' | 'profile' | 'now'>;
-
-/** Timeout for a host query, which has to allow for an SSH login. */
-export const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 /**
  * Creates the observer of a service. Ports are probed in every sample. Hosts are also polled for process status,
@@ -108,11 +104,9 @@ export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserv
       });
       const observed = new Map((await Promise.all(byHost)).flat().map((node) => [node.name, node]));
       const nodes = layout.nodes.flatMap(({ name }) => observed.get(name) ?? []);
-      return {
-        ...layout,
-        at,
-        nodes: tier === 'placement' ? await Promise.all(nodes.map((node) => withDataDirs(node, signal))) : nodes,
-      };
+      if (tier !== 'placement') return { ...layout, at, nodes };
+      const inspected = await Promise.all(nodes.map((node) => withDataDirs(node, signal)));
+      return { ...layout, at, nodes: inspected, units: listUnits(layout) };
     },
     http: async () => ({
       status: null,

@@ -27,7 +27,7 @@ export const observePods =
       });
     const minUp = settings.minUp ?? Math.max(0, replicas - 1);
     const { name, unsafeStart } = settings;
-    return { name, minUp, at, nodes: await Promise.all(nodes), ...(unsafeStart && { unsafeStart }) };
+    return { name, minUp, at, nodes: await Promise.all(nodes), units: [], ...(unsafeStart && { unsafeStart }) };
   };
 
 const toNodeLayout = ({ name, ip }: Pod, port: number | undefined): NodeLayout => ({

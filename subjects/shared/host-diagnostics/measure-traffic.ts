@@ -1,3 +1,4 @@
+import type { Target } from '../../../src/domain/ids.js';
 import { buildProbeCommand, MAX_ATTEMPTS_PER_HOST, type ProbeResult, parseProbeResults } from './connection-probe.js';
 import { type ConnectionHit, mayBlockOutsiders, type Readings, traceConnection } from './firewall/connection.js';
 import { evaluateRules, type Trial } from './firewall/findings.js';
@@ -41,8 +42,11 @@ export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyM
     const reading = readings.get(hit.host);
     return reading ? getScope(hit, members, reading) : 'other';
   };
-  const rules = evaluateRules({ trials, growth, scope });
+  const rules = evaluateRules({ trials, growth, scope }).map((rule) =>
+    endsAllowlist(rule, options) ? { ...rule, scope: 'other' as const } : rule,
+  );
   const skipped = connections.slice(MAX_CONNECTIONS);
+  const unreadPeers = findUnreadPeers(options);
   return new Map(
     [...readings].map(([host, reading]) => {
       const own = members.filter((member) => member.host === host);
@@ -52,6 +56,7 @@ export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyM
         growth,
       );
       const traffic: HostTraffic = {
+        unreadPeer: unreadPeers.get(host),
         rules: rules.flatMap(({ host: where, ...finding }) => (where === host ? [finding] : [])),
         rulesGap: reading.rulesetGap ?? describeGap(own, reading, skipped),
         mayBlockOutsiders: own.some((member) => mayBlockOutsiders(member, reading)),
@@ -60,6 +65,17 @@ export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyM
       return [host, traffic];
     }),
   );
+}
+
+/** Finds, for each host, a member at the other end of one of its connections whose firewall was not read in full. */
+function findUnreadPeers({ connections, readings }: MeasureOptions): ReadonlyMap<string | null, Target> {
+  const isRead = ({ host }: Member) => host !== null && readings.get(host)?.rulesetGap === null;
+  const found = new Map<string | null, Target>();
+  for (const { from, to } of connections) {
+    if (!isRead(to)) found.set(from.host, to.node);
+    if (!isRead(from)) found.set(to.host, from.node);
+  }
+  return found;
 }
 
 async function runTrials(trials: readonly Trial[], run: MeasureOptions['run']): Promise<readonly Trial[]> {
@@ -184,6 +200,20 @@ function getScope(
     members.flatMap(({ port, otherPorts: others }) => [port, ...others]),
   );
   return otherPorts.every((range) => rule.matches({ ...packet, [service]: range }) === false) ? 'ports' : 'other';
+}
+
+/** A rule that closes one host's port is taken to end an allowlist if a member on another host still gets past it. */
+function endsAllowlist(
+  { scope, connections: blocked }: RuleFinding,
+  { members, connections }: MeasureOptions,
+): boolean {
+  if (scope !== 'ports') return false;
+  const hosts = new Map(members.map(({ node, host }) => [node, host]));
+  const targets = new Set(blocked.map(({ to }) => hosts.get(to)));
+  const sources = new Set(blocked.map(({ from }) => hosts.get(from)));
+  const getsPast = ({ from, to }: Connection) =>
+    from.host !== null && targets.has(to.host) && !targets.has(from.host) && !sources.has(from.host);
+  return targets.size === 1 && connections.some(getsPast);
 }
 
 /** Returns the parts of a range that remain after the values are removed. */

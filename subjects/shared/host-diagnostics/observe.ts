@@ -22,11 +22,11 @@ import { parseStrayFiles } from './volume.js';
 
 export interface HostStateQuery {
   readonly services: readonly Service[];
-  /** The programs that the services run, as `ps` names them. */
-  readonly programs: readonly string[];
+  /** See `HostView`. */
+  readonly programs?: readonly string[];
+  /** Files are searched for on a data volume with less free space than this. */
+  readonly minFreeRatio: number;
   readonly members: readonly Member[];
-  /** The connections that the cluster needs. */
-  readonly connections: readonly Connection[];
   /**
    * The hosts on which `sudo` has refused a command. If it refused `nft`, the entry is `HOST nft`. The caller
    * keeps this set between calls so that Medic does not try again, because the host logs every refusal.
@@ -61,7 +61,7 @@ export async function observeHostStates(
   );
   const traffic = await measureTraffic({
     members: hostQuery.members,
-    connections: orderByTrouble(hostQuery.connections, read),
+    connections: orderByTrouble(listConnections(hostQuery.members), read),
     readings: new Map(read.flatMap(([host, reading]) => (reading.known ? [[host, reading.value.network]] : []))),
     run: async (host, command) => {
       const answer = await runOnHost(hostQuery, host, command);
@@ -89,8 +89,9 @@ async function readHost(hostQuery: HostStateQuery, service: Service): Promise<Re
   if (!answer.ok) return gap(answer.failure, seen);
   if (SUDO_REFUSAL.test(answer.output)) hostQuery.refused.add(host);
   const { network } = answer;
-  const parsed = parseHostState(answer.output);
-  const full = findFullVolume(parsed);
+  const dataDirs = hostQuery.members.flatMap((member) => (member.host === host && member.dataDirs) || []);
+  const parsed = parseHostState(answer.output, dataDirs);
+  const full = findFullVolume(parsed, hostQuery.minFreeRatio);
   const found = full && (await runOnHost(hostQuery, host, buildStrayFilesQuery(host, full).command));
   return known(
     { state: { ...parsed, ...(found?.ok && full && { strays: parseStrayFiles(found.output, full) }) }, network },
@@ -144,6 +145,16 @@ async function runOnHost(
   const { outcome, output } = await runAndCollect(host, request, signal);
   const failure = explainMissingExitCode(outcome);
   return failure === null ? { ok: true, output } : { ok: false, output, failure };
+}
+
+function listConnections(members: readonly Member[]): readonly Connection[] {
+  const byName = new Map(members.map((member) => [member.node, member]));
+  return members.flatMap((from) =>
+    from.peers.flatMap((peer) => {
+      const to = byName.get(peer);
+      return to && to !== from && to.port > 0 ? { from, to } : [];
+    }),
+  );
 }
 
 /**

@@ -31,5 +31,3 @@ export const parseChangedSettings = (output: string): readonly ChangedSetting[] 
     const own = output.split('\n').filter((line) => line.startsWith(`${path}:`));
     return { unit, path, lines: own.slice(0, MAX_LINES).map((line) => line.slice(path.length + 1).trim()) };
   });
-
-export const DAEMON_RELOAD_COMMAND = 'systemctl daemon-reload';

@@ -1,7 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Service } from '../processes/manager.js';
 import { LIST_NFT, NFT } from './firewall/nftables.js';
-import { FIND_RESETS_COMMAND, LINK_STATUS_COMMAND, parseUnstableLinks, type UnstableLink } from './link.js';
+import { LINK_STATUS_COMMAND, parseUnstableLinks, type UnstableLink } from './link.js';
 import { parseRoundTrips, ROUND_TRIPS_COMMAND, type RoundTrips } from './round-trips.js';
 import { type ChangedSetting, DROP_IN_SETTINGS_COMMAND, parseChangedSettings } from './setting.js';
 import type { HostTraffic } from './traffic.js';
@@ -51,11 +51,11 @@ export interface HostState {
  */
 export const buildHostStateQuery = (
   { host, sudo }: Pick<Service, 'host' | 'sudo'>,
-  programs: readonly string[],
+  programs: readonly string[] = [],
 ): ShellCall => ({
   kind: 'shell',
   host,
-  command: `ps -ww -o args= -C ${programs.join()}; ${buildIptablesSaveCommand({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ROUND_TRIPS_COMMAND}; ${CPU_PRESSURE_COMMAND}; ${LINK_STATUS_COMMAND}; ${DROP_IN_SETTINGS_COMMAND}; df -Pk`,
+  command: `${programs.length > 0 ? `ps -ww -o args= -C ${programs.join()}; ` : ''}${buildIptablesSaveCommand({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ROUND_TRIPS_COMMAND}; ${CPU_PRESSURE_COMMAND}; ${LINK_STATUS_COMMAND}; ${DROP_IN_SETTINGS_COMMAND}; df -Pk`,
 });
 
 /**
@@ -79,37 +79,18 @@ export const buildStrayFilesQuery = (host: string, volume: Volume): ShellCall =>
   command: buildFindStraysCommand(volume),
 });
 
-/**
- * Builds the query for systemd units and cron jobs that change the firewall. Such a job may restore a rule after it has
- * been deleted.
- */
-export const buildFirewallJobsQuery = (host: string): ShellCall => ({
-  kind: 'shell',
-  host,
-  command: 'grep -rls -e iptables -e "nft " /etc/systemd/system /etc/cron.d',
-});
-
-/** Builds the query that looks for the reason why a network interface keeps going down. */
-export const buildLinkResetsQuery = (host: string): ShellCall => ({
-  kind: 'shell',
-  host,
-  command: FIND_RESETS_COMMAND,
-});
-
-const MIN_FREE_RATIO = 0.2;
-
-/** Returns a data volume that is nearly full, or `undefined` if there is none. */
-export const findFullVolume = ({ volumes }: HostState): Volume | undefined =>
-  volumes.find(({ data, size, free }) => data.length > 0 && free < MIN_FREE_RATIO * size);
+/** Returns a data volume of which less than `minFreeRatio` is free. */
+export const findFullVolume = (host: HostState | null, minFreeRatio: number): Volume | undefined =>
+  host?.volumes.find(({ data, size, free }) => data.length > 0 && free < minFreeRatio * size);
 
 /** Parses the output of `buildHostStateQuery`. */
-export function parseHostState(output: string): HostState {
+export function parseHostState(output: string, dataDirs: readonly string[] = []): HostState {
   const roundTrips = parseRoundTrips(output);
   const waiting = parseCpuPressure(output);
   const settings = parseChangedSettings(output);
   return {
     links: parseUnstableLinks(output),
-    volumes: parseVolumes(output).filter(isRelevantVolume),
+    volumes: parseVolumes(output, dataDirs).filter(isRelevantVolume),
     ...(roundTrips && { roundTrips }),
     ...(waiting && { waiting }),
     ...(settings.length > 0 && { settings }),

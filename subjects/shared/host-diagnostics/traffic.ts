@@ -1,4 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { Removal, Ruleset } from './firewall/ruleset.js';
 import type { Shaper } from './queue.js';
 import type { Route } from './routes.js';
@@ -13,6 +14,15 @@ export interface Member {
   readonly port: number;
   /** The member's ports that only clients and monitoring use. */
   readonly otherPorts: readonly number[];
+  /** The members to which this one must be able to connect. Its own name is ignored. */
+  readonly peers: readonly Target[];
+  readonly dataDirs?: readonly string[];
+}
+
+/** Describes a member that listens at a `host:port`, and that needs no connection of its own. */
+export function locateMember(node: Target, host: string | undefined, endpoint: string): Member {
+  const { host: address, port } = parseAddress(endpoint);
+  return { node, host: host ?? null, address, port: Number(port), otherPorts: [], peers: [] };
 }
 
 /** A connection that the cluster needs in order to work. */
@@ -51,7 +61,7 @@ export interface RuleFinding {
    * The traffic that deleting the rule would allow.
    * - `members`: only traffic between members.
    * - `ports`: traffic from any address, but only on the cluster's ports.
-   * - `other`: other traffic too. Such a rule is access control, and Medic never deletes it.
+   * - `other`: other traffic too, or the rule ends an allowlist. Such a rule is access control, and Medic never deletes it.
    */
   readonly scope: 'members' | 'ports' | 'other';
   readonly removal: Removal | null;
@@ -73,6 +83,8 @@ export interface HostTraffic {
   readonly rules: readonly RuleFinding[];
   /** The reason `rules` may be incomplete, or `null` if every rule was evaluated for every connection. */
   readonly rulesGap: string | null;
+  /** A member that talks to this host, and whose own firewall was not read in full. */
+  readonly unreadPeer?: Target;
   /** Whether a rule may drop connections from outside the cluster, such as those of clients or of Medic. */
   readonly mayBlockOutsiders: boolean;
   /**

@@ -49,7 +49,7 @@ const LARGE_FILE_RATIO = 0.1;
 
 /** Matches files written by a database, in any directory. */
 const DATA_FILE_PATTERN =
-  /\.(sst|log|raftlog|blob|rewrite|wal|snap|db)$|\/(CURRENT|LOCK|IDENTITY|MANIFEST|OPTIONS)[^/]*$/;
+  /\.(sst|log|raftlog|blob|rewrite|wal|snap|db|rdb|aof)$|\/(CURRENT|LOCK|IDENTITY|MANIFEST|OPTIONS)[^/]*$/;
 /** Matches paths that are safe to put into a command unquoted. */
 const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+$/;
 

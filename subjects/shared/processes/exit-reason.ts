@@ -1,14 +1,9 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { citeFatalError, getComparison, quoteError, type Responses } from '../../../src/domain/drift/recorded.js';
-import type { EvidenceId, Target } from '../../../src/domain/ids.js';
+import type { Target } from '../../../src/domain/ids.js';
+import type { Clue } from '../verdicts/assessment.js';
 import { findErrorLine, findLastLine } from './log-errors.js';
 import { splitNonEmptyLines } from './manager.js';
-
-/** A fact to add to a diagnosis, and the evidence that it comes from. */
-export interface Clue {
-  readonly text: string;
-  readonly id: EvidenceId | null;
-}
 
 /**
  * Quotes the log line that best explains why a node's process exited.

@@ -74,26 +74,6 @@ export interface Service {
   readonly logFile?: string;
 }
 
-/** Combines several managers into one. Each handles the nodes that it runs. */
-export const combineManagers = (managers: readonly ProcessManager[]): ProcessManager => ({
-  commands: (node) => findFirstResult(managers, (manager) => manager.commands(node)),
-  listStatusQueries: () => managers.flatMap((manager) => manager.listStatusQueries()),
-  listExampleQueries: () => managers.flatMap((manager) => manager.listExampleQueries()),
-  parseOutput: (question, output) => findFirstResult(managers, (manager) => manager.parseOutput(question, output)),
-  rows: managers.flatMap(({ rows }) => rows),
-});
-
-function findFirstResult<T>(
-  managers: readonly ProcessManager[],
-  callback: (manager: ProcessManager) => T | null,
-): T | null {
-  for (const manager of managers) {
-    const answer = callback(manager);
-    if (answer !== null) return answer;
-  }
-  return null;
-}
-
 export const splitNonEmptyLines = (output: string): readonly string[] =>
   output.split('\n').filter((line) => line.trim() !== '');
 
@@ -121,14 +101,16 @@ export interface HostAccess {
   readonly advice: string | null;
 }
 
-/** Returns placeholder commands for a node whose host is not accessible. They use a dummy host name and cannot run. */
-export function buildPlaceholderCommands(node: Target): ProcessCommands {
+/** If the manager does not run the node, returns placeholders that show an operator what to run. They cannot run. */
+export function getCommands(manager: ProcessManager | undefined, node: Target): ProcessCommands {
   const on = (command: string): ShellCall => ({ kind: 'shell', host: 'hosts', command });
-  return {
-    status: on(`inspect ${node}`),
-    log: on(`logs ${node} --tail 20`),
-    start: on(`start ${node}`),
-    resume: on(`unpause ${node}`),
-    stop: on(`stop ${node}`),
-  };
+  return (
+    manager?.commands(node) ?? {
+      status: on(`inspect ${node}`),
+      log: on(`logs ${node} --tail 20`),
+      start: on(`start ${node}`),
+      resume: on(`unpause ${node}`),
+      stop: on(`stop ${node}`),
+    }
+  );
 }

@@ -20,6 +20,9 @@ export interface ProcessQuery {
   readonly signal?: AbortSignal;
 }
 
+/** The least time to allow for a host query, which includes an SSH login. */
+export const HOST_QUERY_TIMEOUT_MS = 8_000;
+
 /** Maximum output size. Status output is small and never comes close to 512 KiB. */
 const MAX_BYTES = 512 * 1024;
 

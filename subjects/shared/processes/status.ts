@@ -1,5 +1,7 @@
-import type { Instant } from '../../../src/domain/ids.js';
+import type { Instant, Target } from '../../../src/domain/ids.js';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
+import { no, unknown, yes } from '../verdicts/verdict.js';
 
 /**
  * A process's status as reported by its host's process manager. Plain data, because it is stored in the cluster state.
@@ -48,3 +50,15 @@ export function describeProcessStatus(status: ProcessStatus): string {
  */
 export const getDownFlag = (status: Reading<ProcessStatus>): { readonly isDown?: true } =>
   status.known && status.value.state !== 'running' ? { isDown: true } : {};
+
+export const isRunning = ({ state }: ProcessStatus): boolean => state === 'running';
+
+/** Checks whether a process exited without being asked to. A node that an operator stopped must stay down. */
+export const hasDied = ({ state, stoppedByRequest }: ProcessStatus): boolean => state === 'exited' && !stoppedByRequest;
+
+/** Tests the process status that a node's host reports. The verdict is unknown if there is no status. */
+export function checkStatus(node: Target, status: Reading<ProcessStatus>, isExpected = isRunning): CheckVerdict {
+  if (!status.known) return unknown(`no process status for ${node}: ${status.reason}`);
+  const description = `${node} ${describeProcessStatus(status.value)}`;
+  return isExpected(status.value) ? yes(description) : no(description);
+}

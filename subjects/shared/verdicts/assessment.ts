@@ -38,6 +38,22 @@ export const undecided = (
   decidedBy: checkNext,
 });
 
+/** A fact to add to a diagnosis, and the evidence that it comes from. */
+export interface Clue {
+  readonly text: string;
+  readonly id: EvidenceId | null;
+}
+
+/** Adds to the explanation of a cause that the evidence supports. Any other assessment is returned as it is. */
+export const addClues = (assessment: Assessment, clues: readonly Clue[]): Assessment =>
+  assessment.status === 'supported'
+    ? {
+        ...assessment,
+        because: [assessment.because, ...clues.map(({ text }) => text)].join('; '),
+        for: getUniqueIds([...assessment.for, ...clues.map(({ id }) => id)]),
+      }
+    : assessment;
+
 const UNDECIDED_CONFIDENCE = 0.45;
 
 /** Confidence given to a cause that was ruled out. It is above zero because Medic's own queries can be wrong. */

@@ -2,13 +2,13 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { defineAction } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
+import { checkStatus } from '../../shared/processes/status.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildPdMutation, getPdStoreId } from '../services.js';
-import { findStore } from '../state/lookup.js';
+import { findStore, getProcessStatus } from '../state/lookup.js';
 import { getPdStoreView } from '../state/pd-store-view.js';
 import { hasRecentHeartbeat } from '../state/removal.js';
 import type { StoreState, TikvState } from '../state.js';
-import { checkProcessRunning } from './process-status.js';
 
 /**
  * Cancels the removal of a store. PD allows this until the last region has left and the store is a Tombstone. After
@@ -20,8 +20,8 @@ export const cancelRemoval = defineAction<TikvState>({
   cures: ['store-offline'],
   precondition: (state, target) => {
     const isLeaving = checkStoreState(state, target, 'Offline');
-    if (isLeaving.verdict !== 'yes') return allOf(isLeaving, checkProcessRunning(state, target));
-    return allOf(isLeaving, checkHeartbeats(state, target), checkProcessRunning(state, target));
+    if (isLeaving.verdict !== 'yes') return allOf(isLeaving, checkStatus(target, getProcessStatus(state, target)));
+    return allOf(isLeaving, checkHeartbeats(state, target), checkStatus(target, getProcessStatus(state, target)));
   },
   call: (target, state) => buildSetStateCall(state, target, 'Up'),
   inverse: (state, target) => ({

@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { type ChangeAction, getTargetItem, getTargetNode } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
+import { getHostState } from '../../shared/host-diagnostics/view.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
-import { getHostState } from '../state/volumes.js';
 import type { TikvState } from '../state.js';
 
 /**

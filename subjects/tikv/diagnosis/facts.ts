@@ -1,14 +1,12 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
-import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Facts } from '../../../src/subject/candidate.js';
-import { gatherNodeFacts, type NodeFacts } from '../../shared/processes/assess.js';
 import { getReportedStatus, type ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { getProcessCommands, getProcessManager } from '../processes.js';
 import { buildStatusPortQuery, buildStoreQuery, getPdStoreId } from '../services.js';
-import { findPdMember, findStore, getAgeMs, getTimings, isResponding } from '../state/lookup.js';
+import { getAgeMs, getTimings } from '../state/lookup.js';
 import type { Reachability, TikvState } from '../state.js';
 
 export type TikvFacts = Facts<TikvState>;
@@ -16,21 +14,6 @@ export type TikvFacts = Facts<TikvState>;
 /** Returns one node's process status as reported by its host. */
 export const getHostReport = (facts: TikvFacts, node: Target): ReportedFact<ProcessStatus> =>
   getReportedStatus(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).status);
-
-/** Collects what the host and the cluster state show about a store or a PD member. */
-export function getNodeFacts(facts: TikvFacts, node: Target): NodeFacts {
-  const { state } = facts;
-  const member = findPdMember(state, node);
-  const port = member ? { value: getValueOrNull(member.reach), id: null } : getStatusPortReport(facts, node);
-  return gatherNodeFacts(facts, {
-    node,
-    manager: getProcessManager(state),
-    commands: getProcessCommands(state, node),
-    sampled: (member ?? findStore(state, node))?.witness,
-    doesAnswer: port.value !== null && isResponding(port.value),
-    answerId: port.id,
-  });
-}
 
 /** Returns the result of the query to a node's status port. */
 export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {

@@ -1,19 +1,23 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import type { TicketFacts } from '../../../src/subject/contribution.js';
+import { describeNetworkQuality, getNetworkQuality } from '../../shared/host-diagnostics/network-quality.js';
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import { findStore, getProcessStatus } from '../state/lookup.js';
-import {
-  type CpuPressure,
-  describeCpuPressure,
-  describeNetworkQuality,
-  getCpuPressure,
-  getNetworkQuality,
-  listBrokenLinks,
-} from '../state/round-trips.js';
+import { type CpuPressure, describeCpuPressure, getCpuPressure, listBrokenLinks } from '../state/round-trips.js';
 import type { TikvState } from '../state.js';
 import type { TikvFacts } from './facts.js';
-import { CAUSES_WHILE_LISTENING } from './without-host.js';
+
+/** Causes that are possible only while the node's process is listening on its ports. */
+export const CAUSES_WHILE_LISTENING: readonly string[] = [
+  'process-frozen',
+  'link-loss',
+  'link-slow',
+  'peer-link-loss',
+  'cpu-starved',
+  'disk-slow',
+  'grpc-paused',
+];
 
 type TikvCandidate = CandidateCause<TikvState>;
 

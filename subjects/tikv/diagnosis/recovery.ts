@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
-import { describeProcessStatus } from '../../shared/processes/status.js';
+import { checkStatus } from '../../shared/processes/status.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { describeClusterIdChange } from '../state/cluster-id.js';
 import { describeReachability } from '../state/format.js';
@@ -20,10 +20,6 @@ export function checkStoreServing(state: TikvState, store: Target): CheckVerdict
 
 export function checkPdMemberServing(state: TikvState, member: Target): CheckVerdict {
   return allOf(...checkRunningAndResponding(state, member), checkMemberInQuorum(state, member));
-}
-
-export function checkNodeServing(state: TikvState, node: Target): CheckVerdict {
-  return findPdMember(state, node) ? checkPdMemberServing(state, node) : checkStoreServing(state, node);
 }
 
 export function checkStoreNotSlow(state: TikvState, store: Target): CheckVerdict {
@@ -45,13 +41,8 @@ export const checkPdHealthy = (state: TikvState): CheckVerdict =>
     ? checkPdServing(state)
     : allOf(checkPdServing(state), checkPdMajorityRunning(state));
 
-/** Checks that the host reports the process as running, not exited or frozen. */
-export function checkHostReportsRunning(state: TikvState, node: Target): CheckVerdict {
-  const processStatus = getProcessStatus(state, node);
-  if (!processStatus.known) return unknown(`no process status for ${node}: ${processStatus.reason}`);
-  const message = `the host shows ${node} ${describeProcessStatus(processStatus.value)}`;
-  return processStatus.value.state === 'running' ? yes(message) : no(message);
-}
+export const checkHostReportsRunning = (state: TikvState, node: Target): CheckVerdict =>
+  checkStatus(node, getProcessStatus(state, node));
 
 /** Checks that the node's port responds to Medic's own client. */
 function checkPortResponds(state: TikvState, node: Target): CheckVerdict {

@@ -4,18 +4,19 @@ import type { Assessment } from '../../../src/subject/candidate.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import { isFailingToStart } from '../../shared/processes/condition.js';
 import { type ReportedFact, unanswered } from '../../shared/processes/reported.js';
+import { gatherNodeFacts } from '../../shared/processes/role.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import {
   citeResponses,
   describeHostStatus,
   describeStartupGrace,
   getEvidenceId,
-  getNodeFacts,
   getStatusPortReport,
   isInStartupGrace,
   listStoreQueries,
   type TikvFacts,
 } from '../diagnosis/facts.js';
+import { STORES } from '../diagnosis/nodes.js';
 import { checkStoreServing } from '../diagnosis/recovery.js';
 import { HOST_NETWORK_HINT } from '../diagnosis/slowness.js';
 import { buildStoreQuery, buildStoresQuery, getPdStoreId } from '../services.js';
@@ -55,7 +56,7 @@ export const linkLoss: FailureMode<TikvState> = {
 };
 
 function assessLink(facts: TikvFacts, store: Target): Assessment {
-  const { host, condition } = getNodeFacts(facts, store);
+  const { host, condition } = gatherNodeFacts(STORES, facts, store);
   if (!host.value || !condition) return unanswered(0.3, host);
   const hostStatusText = describeHostStatus(store, host.value);
   if (host.value.state !== 'running' || isFailingToStart(condition))

@@ -2,9 +2,11 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, RepairPlan } from '../../../src/subject/candidate.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import { isFailingToStart } from '../../shared/processes/condition.js';
+import { gatherNodeFacts } from '../../shared/processes/role.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { getHostReport, getNodeFacts } from '../diagnosis/facts.js';
+import { getHostReport } from '../diagnosis/facts.js';
+import { PD_MEMBERS } from '../diagnosis/nodes.js';
 import { checkPdHealthy } from '../diagnosis/recovery.js';
 import { getProcessCommands } from '../processes.js';
 import { buildEtcdHealthQuery } from '../services.js';
@@ -56,7 +58,7 @@ function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Asse
 }
 
 function describeLostMember(facts: Facts<TikvState>, member: Target, processStatus: ProcessStatus | null): string {
-  const { condition, quoteExit } = getNodeFacts(facts, member);
+  const { condition, quoteExit } = gatherNodeFacts(PD_MEMBERS, facts, member);
   if (condition && isFailingToStart(condition)) return `${member} ${condition.description} (${quoteExit().text})`;
   return `${member} ${processStatus ? describeProcessStatus(processStatus) : ''}`;
 }

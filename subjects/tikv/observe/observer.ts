@@ -35,37 +35,6 @@ import { buildStores, observeStorePorts, recheckOverdueStores } from './store-qu
 import { createTrendWatch } from './trend-watch.js';
 import { selectVerificationUnits } from './verification-units.js';
 
-interface InspectionOptions {
-  /** Reads the cluster state, without inspecting the hosts for faults. */
-  readonly readCluster: () => Promise<TikvState>;
-  readonly inspectHosts: () => Promise<TikvState['hosts']>;
-  /** How old the cluster state may be when the inspection ends. */
-  readonly maxAgeMs: number;
-  readonly clock: () => number;
-}
-
-/**
- * The cluster state is read while the hosts are inspected. It is read again only if the inspection ends at least this
- * fraction of `maxAgeMs` after the first read ended. Otherwise, a second read would not be much fresher.
- */
-const MIN_WAITING_SHARE = 0.25;
-
-/**
- * Reads the cluster while its hosts are inspected. An inspection can take several rounds of commands, especially during
- * a network fault. Medic allows no repair on the basis of an old cluster state, so the cluster is read again after a
- * slow inspection.
- */
-export async function readWithInspection(options: InspectionOptions): Promise<TikvState> {
-  const { readCluster, inspectHosts, maxAgeMs, clock } = options;
-  const startedMs = clock();
-  const [first, hosts] = await Promise.all([
-    readCluster().then((state) => ({ state, endedMs: clock() })),
-    inspectHosts(),
-  ]);
-  const hasAged = clock() - startedMs > maxAgeMs && clock() - first.endedMs >= MIN_WAITING_SHARE * maxAgeMs;
-  return { ...(hasAged ? await readCluster() : first.state), ...(hosts && { hosts }) };
-}
-
 export interface TikvObserverOptions {
   readonly inventory: TikvInventory;
   /** The cluster ID that PD is expected to report. If omitted, any ID is accepted. */
@@ -80,10 +49,6 @@ export interface TikvObserverOptions {
     signal?: AbortSignal,
     units?: readonly Service[],
   ) => Promise<ProcessStatusLookup>;
-  /**
-   * Inspects the hosts for faults, for use in tickets. See `TikvState.hosts`. If omitted, hosts are not inspected.
-   */
-  readonly inspectHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvState['hosts']>;
   /** The services that run the nodes. See `TikvState.units`. */
   readonly units?: readonly Service[];
   /** Probe that writes and reads test keys in the background. The caller starts and closes it. */
@@ -124,7 +89,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     pollingBudget,
     ports = EVERY_PORT_IS_OPEN,
   } = options;
-  const { isColocated, isOnDemand, inspectHosts, slowdown = startSlowdownWatch() } = options;
+  const { isColocated, isOnDemand, slowdown = startSlowdownWatch() } = options;
   const { requestMs } = profile.watch;
   const given = pollingBudget?.endpoints ?? [];
   const endpoints = pollingBudget ? listPdEndpoints(inventory.pd, given) : inventory.pd;
@@ -159,24 +124,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   let answering: ReadonlySet<string> = new Set();
 
   async function observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<TikvState> {
-    const few = proving && units && selectVerificationUnits(proving, { units, inventory, answering });
-    const readCluster = () => readState(tier, few?.processes ?? units, signal);
-    if (tier !== 'placement' || !inspectHosts) return readCluster();
-    return readWithInspection({
-      readCluster,
-      inspectHosts: () => inspectHosts(few?.hosts ?? units ?? [], signal),
-      // The safety policy rejects a cluster state that is more than three sample intervals old, so allow two. Samples
-      // that verify a repair need no age limit, because the policy does not use them.
-      maxAgeMs: proving ? Number.POSITIVE_INFINITY : 2 * profile.watch.sampleMs,
-      clock,
-    });
-  }
-
-  async function readState(
-    tier: ObservationTier,
-    processes?: readonly Service[],
-    signal?: AbortSignal,
-  ): Promise<TikvState> {
+    const processes = proving && units ? selectVerificationUnits(proving, { units, inventory, answering }) : units;
     const at = instant(clock());
     const stalledBeforeMs = totalStallMs();
     const goodForMs = tier === 'vitals' ? pollingBudget?.portsMs : 0;

@@ -6,11 +6,11 @@ import { unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
-import { observeHostStates } from '../../shared/host-diagnostics/observe.js';
-import type { Connection, Member } from '../../shared/host-diagnostics/traffic.js';
+import { inspectHosts } from '../../shared/host-diagnostics/observe-for-tickets.js';
+import { locateMember, type Member } from '../../shared/host-diagnostics/traffic.js';
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
 import type { Service } from '../../shared/processes/manager.js';
-import { observeProcesses } from '../../shared/processes/observe.js';
+import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/observe.js';
 import { resolveAlertTarget } from '../checks/alerts.js';
 import {
   buildEndpointMap,
@@ -19,6 +19,7 @@ import {
   findStatusAddress,
   type TikvInventory,
 } from '../inventory.js';
+import { HOST_VIEW } from '../modes/hosts.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
 import { buildInitialInventory, discover } from '../observe/discover.js';
 import {
@@ -32,16 +33,13 @@ import { withMemberData } from '../observe/member-data.js';
 import { createTikvObserver } from '../observe/observer.js';
 import { computePollingBudget } from '../observe/polling-budget.js';
 import { createTidbServers } from '../observe/tidb-servers.js';
-import { createServicesManager, PROGRAMS } from '../processes.js';
+import { createServicesManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
 import type { TikvState } from '../state.js';
 import { createFleetTikv } from '../subject.js';
 import { readAccess } from './access.js';
 import { mapNodesToUnits } from './units.js';
-
-/** Minimum timeout for host commands. An SSH login takes time, however short the sample interval is. */
-const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 /** Minimum time between membership discoveries. */
 const DISCOVERY_INTERVAL_MS = 60_000;
@@ -84,7 +82,11 @@ export async function openCluster(
       hasClients: settings.clients !== undefined,
     }),
     observer: {
-      ...guarded,
+      observe: inspectHosts(guarded.observe, HOST_VIEW, {
+        ...deps,
+        sampleMs: everyMs,
+        listMembers: ({ units = [] }) => listMembers(observer.inventory(), units),
+      }),
       http: (call, signal) => (call.api === 'tidb' ? listTidbServers(signal) : guarded.http(call, signal)),
       async close() {
         if (clients) clients.close();
@@ -124,7 +126,6 @@ async function openObserver(
     source: 'probe',
   });
   const { requestMs, sampleMs } = profile.watch;
-  const refused = new Set<string>();
   const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, HOST_QUERY_TIMEOUT_MS) };
   const openOn: FleetObserverOptions['openObserver'] = (inventory, ports, clusterId) => {
     const readClients = () =>
@@ -150,19 +151,6 @@ async function openObserver(
             }).then((lookupStatus) => withMemberData(lookupStatus, members, { ...reached, signal })),
       probe: { reading: () => readClients()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => readClients()?.clients ?? silent } }),
-      // Return early if there is no host to inspect, because `listConnections` builds tens of thousands of entries for
-      // a large cluster.
-      inspectHosts: async (services, signal) =>
-        services.length === 0
-          ? {}
-          : observeHostStates({
-              ...reached,
-              ...listConnections(inventory, units),
-              services,
-              programs: PROGRAMS,
-              refused,
-              signal,
-            }),
       ...(sharesMachine && { isColocated: true }),
       isOnDemand,
       clock: now,
@@ -239,22 +227,17 @@ const TOO_EXPENSIVE_RESULT: HttpResult = {
   node: null,
 };
 
-/** Lists the cluster's members and the connections that stores need: to each other store, and to each PD member. */
-export function listConnections(
-  inventory: TikvInventory,
-  units: readonly Service[],
-): { readonly members: readonly Member[]; readonly connections: readonly Connection[] } {
+/** Each store needs a connection to every other store and to every PD member. */
+export function listMembers(inventory: TikvInventory, units: readonly Service[]): readonly Member[] {
   const hosts = new Map(units.map(({ node, host }) => [node, host]));
-  const toMember = (node: string, endpoint: string, others: readonly string[] = []): Member => ({
-    node,
-    host: hosts.get(node) ?? null,
-    address: parseAddress(endpoint).host,
-    port: Number(parseAddress(endpoint).port),
-    otherPorts: others.map((other) => Number(parseAddress(other).port)),
-  });
-  const stores = inventory.stores.map(({ name, address, statusAddress }) => toMember(name, address, [statusAddress]));
-  const pd = inventory.pd.map(({ name, clientUrl }) => toMember(name, new URL(clientUrl).host));
-  const members = [...stores, ...pd].filter(({ port }) => port > 0);
-  const connections = stores.flatMap((from) => members.flatMap((to) => (to === from ? [] : [{ from, to }])));
-  return { members, connections };
+  const everyone = [...inventory.stores, ...inventory.pd].map(({ name }) => name);
+  const locate = (node: string, endpoint: string) => locateMember(node, hosts.get(node), endpoint);
+  return [
+    ...inventory.stores.map(({ name, address, statusAddress }) => ({
+      ...locate(name, address),
+      otherPorts: [Number(parseAddress(statusAddress).port)],
+      peers: everyone,
+    })),
+    ...inventory.pd.map(({ name, clientUrl }) => locate(name, new URL(clientUrl).host)),
+  ].filter(({ port }) => port > 0);
 }

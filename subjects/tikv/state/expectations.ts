@@ -1,6 +1,6 @@
 import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
-import { describeProcessStatus } from '../../shared/processes/status.js';
+import { listPlannedStop } from '../../shared/processes/modes/stopped.js';
 import { PROFILES } from '../profiles.js';
 import type { PdStore, TikvState } from '../state.js';
 import { isTiFlashStore } from './engine.js';
@@ -9,19 +9,10 @@ import { getPdStoreView } from './pd-store-view.js';
 
 /** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
 export const listExpectations = (state: TikvState): readonly Expectation[] => [
-  ...listPlannedStops(state),
+  ...[...state.health.stores, ...state.health.pd].flatMap(({ name, witness }) => listPlannedStop(name, witness)),
   ...listColdStartExpectations(state),
   ...listEqualScoreExpectations(state),
 ];
-
-/** Finds processes that the host reports as stopped on request. */
-function listPlannedStops({ health }: TikvState): Expectation[] {
-  return [...health.stores, ...health.pd].flatMap(({ name, witness }) =>
-    witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
-      ? [{ kind: 'planned-stop', target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
-      : [],
-  );
-}
 
 /**
  * Reports that PD is not expected to schedule yet, if it has just started. PD waits for up to five minutes, until 80%

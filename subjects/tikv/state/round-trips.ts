@@ -1,54 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import { lowerMedian } from '../../../src/util/statistics.js';
-import { isMuchSlower } from '../../shared/host-diagnostics/round-trips.js';
+import { getHostState } from '../../shared/host-diagnostics/view.js';
 import type { TikvState } from '../state.js';
-import { getHostState } from './volumes.js';
-
-/**
- * Round-trip time from a node's host to the other hosts, compared with the round-trip times that those hosts measure.
- */
-export interface NetworkQuality {
-  readonly ms: number;
-  readonly othersMs: number;
-  /**
-   * True if round trips are far slower than on other hosts. Something is delaying this host's traffic, regardless of
-   * what runs on it.
-   */
-  readonly isSlow: boolean;
-  /** True if much of this host's traffic is retransmitted, unlike on other hosts. */
-  readonly isLossy: boolean;
-}
-
-const LOSSY_RATIO = 0.4;
-const SLOW_FACTOR = 3;
-
-/**
- * Compares the network round-trip time on a node's host with that on the other hosts. The times come from the kernel,
- * so a busy process does not affect them. Returns `null` if too few hosts report them.
- */
-export function getNetworkQuality(clusterState: TikvState, node: Target): NetworkQuality | null {
-  const host = clusterState.units?.find((unit) => unit.node === node)?.host;
-  const own = getHostState(clusterState, node)?.roundTrips;
-  const others = Object.entries(clusterState.hosts ?? {}).flatMap(([name, state]) =>
-    name !== host && state.known && state.value.roundTrips ? [state.value.roundTrips] : [],
-  );
-  if (!own || others.length < 2) return null;
-  const othersMs = lowerMedian(others.map(({ medianMs }) => medianMs)) ?? 0;
-  const othersResend = lowerMedian(others.map(({ resending }) => resending)) ?? 0;
-  return {
-    ms: own.medianMs,
-    othersMs,
-    isSlow: isMuchSlower(own.medianMs, othersMs),
-    isLossy: own.resending >= LOSSY_RATIO && own.resending >= SLOW_FACTOR * othersResend,
-  };
-}
-
-/** Describes a host's round-trip time next to that of the other hosts. */
-export const describeNetworkQuality = (node: Target, { ms, othersMs, isLossy }: NetworkQuality): string =>
-  `round-trip time is ${formatMs(ms)} ms on the host of ${node} and ${formatMs(othersMs)} ms on other hosts${isLossy ? ', with heavy packet loss' : ''}`;
-
-const formatMs = (ms: number): string => (ms < 10 ? ms.toFixed(1) : ms.toFixed(0));
 
 /** Traffic loss between a node and one other node. */
 export interface BrokenLink {

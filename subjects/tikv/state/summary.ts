@@ -4,7 +4,6 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { ScoreRise, Store, TikvState } from '../state.js';
 import { summarizeClients } from './clients.js';
 import { describeReachability, formatRegionsHave } from './format.js';
-import { summarizeHostFaults } from './host-faults.js';
 import { isResponding } from './lookup.js';
 import { describeMixedVersions } from './maintenance.js';
 import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from './pd-quorum.js';
@@ -31,7 +30,6 @@ export function summarizeTikvState(state: TikvState): readonly string[] {
     formatProbeLine(state),
     ...formatSignalsLine(state),
     ...formatUnavailableLine(state),
-    ...summarizeHostFaults(state),
   ];
 }
 

@@ -3,7 +3,6 @@ import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../src/domain/ids.js';
 import { known } from '../../../src/domain/monitor/reading.js';
 import { buildRedisCall } from '../../../subjects/redis/commands.js';
-import { startServer } from '../../../subjects/redis/modes/processes.js';
 import { restoreSetting } from '../../../subjects/redis/modes/setting-changed.js';
 import { examineRedis } from '../../../subjects/redis/onboarding/examine.js';
 import { REDIS_SETTINGS } from '../../../subjects/redis/settings.js';
@@ -88,7 +87,7 @@ describe('the observer of a real Redis', () => {
           WAIT_OPTIONS,
         );
         expect(isKnown(lost, 'has-primary')).toBe(false);
-        expect(startServer.precondition(lost, primary.address)).toEqual({
+        expect(REDIS.actions.find(({ name }) => name === 'start-server').precondition(lost, primary.address)).toEqual({
           verdict: 'no',
           reason: `${primary.address} would come back empty, because it has no persistence, and ${replica.address} would replicate from it and lose data: fail over first`,
         });
@@ -102,7 +101,9 @@ describe('the observer of a real Redis', () => {
           WAIT_OPTIONS,
         );
         expect(listFailures(after)).toContain(unresponsiveViolation(primary));
-        expect(startServer.precondition(after, primary.address).verdict).toBe('yes');
+        expect(
+          REDIS.actions.find(({ name }) => name === 'start-server').precondition(after, primary.address).verdict,
+        ).toBe('yes');
         expect(await replica.send('GET', 'a')).toBe('1');
       }),
     MINUTE,
@@ -186,9 +187,9 @@ describe('the observer of a real Redis', () => {
           WAIT_OPTIONS,
         );
         expect(listFailures(lost)).toContain(`has-primary ${primary.address}`);
-        expect(startServer.precondition(lost, primary.address).reason).toContain(
-          'its persistence settings are unknown',
-        );
+        expect(
+          REDIS.actions.find(({ name }) => name === 'start-server').precondition(lost, primary.address).reason,
+        ).toContain('its persistence settings are unknown');
       }),
     MINUTE,
   );

@@ -172,7 +172,7 @@ describe('start-pd-member', () => {
   it('is refused for a store', () => {
     expect(action.precondition(justKilled(), 'tikv-2')).toEqual({
       verdict: 'no',
-      reason: 'tikv-2 is not a PD member of this cluster',
+      reason: 'tikv-2 is not a node that start-pd-member can start',
     });
   });
 

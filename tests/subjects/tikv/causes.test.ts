@@ -34,7 +34,7 @@ describe('the process-dead cause', () => {
       {
         verdict: 'yes',
         reason:
-          'the host shows tikv-2 running (pid 4711); tikv-2 responds to Medic; PD reports tikv-2 as Up, last heartbeat 2 s ago; ' +
+          'tikv-2 running (pid 4711); tikv-2 responds to Medic; PD reports tikv-2 as Up, last heartbeat 2 s ago; ' +
           'PD has received a heartbeat from the process that started at 2026-11-30T13:59:55.000Z',
       },
     );

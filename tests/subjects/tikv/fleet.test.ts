@@ -92,8 +92,8 @@ describe('a cluster without host access', () => {
     const assess = (name: string) => candidates.find(({ cause }) => cause.class === name)!.assess(facts);
     const needsHostAccess = {
       status: 'open',
-      because: 'this cause can only be checked on the host',
-      decidedBy: 'the process and log on the host of tikv-2',
+      because: "this cause can only be checked on the node's host",
+      decidedBy: 'the process and log of tikv-2 on its host',
     };
     expect(assess('process-dead')).toMatchObject(needsHostAccess);
     expect(assess('process-frozen')).toMatchObject({

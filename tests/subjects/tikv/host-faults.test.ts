@@ -1,14 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { hasIntermittentCause } from '../../../src/domain/diagnosis/hypotheses.js';
-import {
-  buildHostStateQuery,
-  buildLinkResetsQuery,
-  parseHostState,
-} from '../../../subjects/shared/host-diagnostics/state.js';
+import { buildLinkResetsQuery } from '../../../subjects/shared/host-diagnostics/modes/link-flapping.js';
+import { packetFilter } from '../../../subjects/shared/host-diagnostics/modes/packet-filter.js';
+import { buildHostStateQuery, parseHostState } from '../../../subjects/shared/host-diagnostics/state.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
-import { checkNoHostFault } from '../../../subjects/tikv/modes/hosts.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
-import { summarizeTikvState } from '../../../subjects/tikv/state/summary.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { listHypotheses } from '../../support/diagnosis.js';
 import { assessCandidates } from './rule-hypotheses.js';
@@ -56,7 +52,7 @@ describe('a firewall rule', () => {
     assessCandidates(clusterState, [{ call: hostQuery(node), exit: 0 }]);
   const action = getAction('delete-filter-rule');
   const target = `tikv-2 ${BLOCKING_RULE.name}`;
-  const isGone = (clusterState: TikvState) => checkNoHostFault(clusterState, 'tikv-2', 'packet-filter').verdict;
+  const isGone = (clusterState: TikvState) => packetFilter.isGone(clusterState, 'tikv-2').verdict;
 
   it('is the cause when it is shown to block a connection, and rules out causes with similar symptoms', () => {
     const found = assessNode(buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] })));
@@ -90,7 +86,7 @@ describe('a firewall rule', () => {
   });
 
   it('is listed in the cluster state under the target name that a model must use', () => {
-    expect(summarizeTikvState(buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }))).at(-1)).toContain(
+    expect(TIKV.summary(buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }))).at(-1)).toContain(
       `\`${target}\` disrupts traffic`,
     );
   });
@@ -212,9 +208,9 @@ describe('a flapping link', () => {
       assessCandidates(withLinks([{ ...once, steadyS }]), hostReplies)['link-loss/tikv-2'];
     expect(found(6)).toMatchObject({
       status: 'open',
-      because: 'the host of tikv-2 may have briefly lost its link',
+      because: expect.stringContaining('flapping'),
     });
-    expect(found(200)).not.toMatchObject({ because: 'the host of tikv-2 may have briefly lost its link' });
+    expect(found(200)).not.toMatchObject({ because: expect.stringContaining('flapping') });
   });
 
   it('is resolved once it has stayed up longer than the longest interval between drops', () => {

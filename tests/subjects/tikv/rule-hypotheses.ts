@@ -2,6 +2,7 @@ import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { restoreFailureFields } from '../../../src/domain/stored-text.js';
+import { assessCandidates as assessAll } from '../../../src/reasoner/rules/hypotheses.js';
 import type { Assessment, Facts } from '../../../src/subject/candidate.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
@@ -71,9 +72,10 @@ export function assessCandidates(
   [ruleName, target]: readonly [string, string] = ['store-trouble', 'tikv-2'],
   service = TIKV,
 ) {
-  const entries = listHypotheses(service, ruleName, target, state).map(({ cause, assess }): [string, Assessment] => [
-    formatCause(cause),
-    assess(buildFacts(state, replies)),
+  const hypotheses = assessAll(listHypotheses(service, ruleName, target, state), buildFacts(state, replies));
+  const entries = hypotheses.map(({ candidate, assessment }): [string, Assessment] => [
+    formatCause(candidate.cause),
+    assessment,
   ]);
   return Object.fromEntries(entries);
 }

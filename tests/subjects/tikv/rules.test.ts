@@ -91,9 +91,9 @@ describe('rule selection', () => {
   it('skips the scheduler configuration when the host shows a dead store', () => {
     expect(listCandidateCauses(justKilled())).toEqual([
       'process-dead/tikv-2',
-      'crash-loop/tikv-2',
       'stopped-by-request/tikv-2',
       'process-frozen/tikv-2',
+      'crash-loop/tikv-2',
       'link-loss/tikv-2',
       'pd-stale/pd',
     ]);

@@ -1,5 +1,5 @@
 import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/observe.js';
-import { listConnections } from '../../../../subjects/tikv/open/cluster.js';
+import { listMembers } from '../../../../subjects/tikv/open/cluster.js';
 import { PORT } from '../../../support/namespaces.js';
 
 /** Collects host diagnostics from hosts in network namespaces. Each host has one store with the host's name. */
@@ -11,7 +11,8 @@ export function observe(network) {
     statusAddress: `${network.addressOf(name)}:20180`,
   }));
   return observeHostStates({
-    ...listConnections({ subject: 'tikv', pd: [], stores }, services),
+    minFreeRatio: 0.2,
+    members: listMembers({ subject: 'tikv', pd: [], stores }, services),
     services,
     programs: ['tikv-server'],
     refused: new Set(),

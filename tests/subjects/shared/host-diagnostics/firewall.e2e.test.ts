@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { classify } from '../../../../src/policy/classify.js';
+import { assessCandidates } from '../../../../src/reasoner/rules/hypotheses.js';
 import { TIKV } from '../../../../subjects/tikv/lab.js';
-import { HOSTS } from '../../../../subjects/tikv/modes/hosts.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
 import { listHypotheses } from '../../../support/diagnosis.js';
 import { EMPTY_SELF_SCOPE } from '../../../support/empty-self-scope.js';
@@ -43,10 +43,12 @@ describeNamespaces('real firewalls and shapers', () => {
       stateId: 'e1',
       getResponse: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }),
     };
-    const own = listHypotheses({ ...TIKV, modes: HOSTS.modes }, 'store-failing', 'kv-1', clusterState);
-    const assessments = [...own, HOSTS.refineCandidate(rival, { state: clusterState })].map((candidate) => [
+    const hostModes = TIKV.contributions.filter(({ name }) => name === 'hosts');
+    const service = { ...TIKV, contributions: hostModes, modes: hostModes[0].modes };
+    const own = listHypotheses(service, 'store-failing', 'kv-1', clusterState);
+    const assessments = assessCandidates([...own, rival], facts).map(({ candidate, assessment }) => [
       candidate.cause.class,
-      { ...candidate.assess(facts), cure: candidate.repair },
+      { ...assessment, cure: candidate.repair },
     ]);
     return { clusterState, ...Object.fromEntries(assessments) };
   }

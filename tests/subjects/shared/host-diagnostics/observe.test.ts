@@ -3,7 +3,7 @@ import { EMPTY_OUTCOME } from '../../../../src/host/host.js';
 import { LIST_NFT, NFT } from '../../../../subjects/shared/host-diagnostics/firewall/nftables.js';
 import { END_OF_READING, NFT_FOLLOWS } from '../../../../subjects/shared/host-diagnostics/network-reading.js';
 import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/observe.js';
-import { listConnections } from '../../../../subjects/tikv/open/cluster.js';
+import { listMembers } from '../../../../subjects/tikv/open/cluster.js';
 
 const LOCAL = 'local 10.0.1.1 dev lo src 10.0.1.1 uid 0';
 const REFUSAL = 'sudo: a password is required';
@@ -22,7 +22,8 @@ function mockHost({ state, nft = '', address = '10.0.1.1:20160', stores = 1, tim
     return { name: `tikv-${at}`, address: own, statusAddress: own };
   });
   const options = {
-    ...listConnections({ subject: 'tikv', pd: [], stores: list }, services),
+    minFreeRatio: 0.2,
+    members: listMembers({ subject: 'tikv', pd: [], stores: list }, services),
     services,
     programs: ['tikv-server'],
     refused: new Set<string>(),
@@ -40,6 +41,11 @@ describe('the firewall of a host', () => {
     const { look, commands } = mockHost({ state: buildCompleteOutput('COMMIT', LOCAL) });
     expect(await look()).toMatchObject({ rules: [], rulesGap: null });
     expect(commands).toHaveLength(1);
+  });
+
+  it('names a peer whose firewall was not read', async () => {
+    const look = (stores: number) => mockHost({ state: buildCompleteOutput('COMMIT', LOCAL), stores }).look();
+    expect([(await look(1)).unreadPeer, (await look(2)).unreadPeer]).toEqual([undefined, 'tikv-1']);
   });
 
   it('is fully read with one login when the host has nft', async () => {

@@ -6,7 +6,7 @@ const NODES = [...PD, ...Array.from({ length: 300 }, (_, at) => `tikv-${at}`)];
 
 function listSelectedUnits(cause: string, silent: readonly string[] = []) {
   const [kind = '', target = ''] = cause.split('/');
-  const { processes, hosts } = selectVerificationUnits(
+  const processes = selectVerificationUnits(
     { class: kind, target },
     {
       units: NODES.map((node) => ({ node, host: node, name: 'unit', sudo: true })),
@@ -14,24 +14,19 @@ function listSelectedUnits(cause: string, silent: readonly string[] = []) {
       answering: new Set(NODES.filter((node) => !silent.includes(node))),
     },
   );
-  return [processes, hosts].map((units) => units.map(({ node }) => node));
+  return processes.map(({ node }) => node);
 }
 
 describe('verification in a cluster of 300 stores', () => {
   it.each([
-    ['process-dead/tikv-7', ['tikv-7'], []],
-    ['pd-quorum-lost/pd', PD, []],
-    ['foreign-scheduler/tikv-7', [...PD, 'tikv-7'], []],
-    ['link-flapping/tikv-7', ['tikv-7'], ['tikv-7']],
-    ['slow-queue/tikv-7', ['tikv-7'], ['tikv-7', ...PD]],
-  ])('checks %s by querying the processes of %j and the hosts of %j', (cause, ...both) => {
-    expect(listSelectedUnits(cause)).toEqual(both);
+    ['process-dead/tikv-7', ['tikv-7']],
+    ['pd-quorum-lost/pd', PD],
+    ['foreign-scheduler/tikv-7', [...PD, 'tikv-7']],
+  ])('checks %s by querying the processes of %j', (cause, nodes) => {
+    expect(listSelectedUnits(cause)).toEqual(nodes);
   });
 
-  it('queries an unresponsive process, and compares round-trip times with other nodes', () => {
-    expect(listSelectedUnits('packet-filter/tikv-7', ['pd-0'])).toEqual([
-      ['pd-0', 'tikv-7'],
-      ['tikv-7', 'pd-1', 'pd-2', 'tikv-0'],
-    ]);
+  it('also queries an unresponsive process', () => {
+    expect(listSelectedUnits('packet-filter/tikv-7', ['pd-0'])).toEqual(['pd-0', 'tikv-7']);
   });
 });

@@ -1,0 +1,28 @@
+import { refuted, supported, tooEarly } from '../../verdicts/assessment.js';
+import { isFailingToStart } from '../condition.js';
+import type { ProcessMode } from './mode.js';
+
+export const crashLoop: ProcessMode = {
+  key: 'crashLoop',
+  id: 'crash-loop',
+  title: 'a process fails to start, or crashes soon after every start',
+  advice: 'Read the last fatal error in the log and in stderr, and fix that error before the next start.',
+  claim: (node) => `${node} fails to start, or crashes soon after every start`,
+  reads: ['logs'],
+  prior: 0.2,
+  assess({ node, host, condition, quoteExit }, shown) {
+    const { state, starts, finishedAt, startsAgain } = host.value ?? {};
+    if (isFailingToStart(condition)) {
+      const exitReason = quoteExit();
+      return {
+        ...supported(0.95, `${shown}; ${exitReason.text}`, { for: [host.id, exitReason.id] }),
+        ...(state === 'exited' && finishedAt && !startsAgain && { downSince: finishedAt }),
+      };
+    }
+    if (condition.kind !== 'starting' || starts === 1) return refuted(shown, { against: [host.id] });
+    return {
+      ...tooEarly(0.3, `${shown}, so it may crash again`, { for: [host.id] }),
+      decidedBy: `whether ${node} stays up (${quoteExit().text})`,
+    };
+  },
+};

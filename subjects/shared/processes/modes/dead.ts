@@ -1,0 +1,35 @@
+import type { Target } from '../../../../src/domain/ids.js';
+import { open, refuted, supported, tooEarly } from '../../verdicts/assessment.js';
+import { isFailingToStart } from '../condition.js';
+import type { ProcessRole } from '../role.js';
+import type { ProcessMode } from './mode.js';
+
+export const dead: ProcessMode = {
+  key: 'dead',
+  id: 'process-dead',
+  title: 'a process exited unexpectedly',
+  advice: "Check the end of the node's log, and `dmesg` for an out-of-memory kill. Then start the node.",
+  claim: (node) => `the ${node} process died`,
+  reads: ['logs', 'contact'],
+  prior: 0.4,
+  assess({ host, condition, doesAnswer, answerId }, shown) {
+    if (isFailingToStart(condition)) return refuted(`restarting will not help: ${shown}`, { against: [host.id] });
+    if (condition.kind === 'restarting') return tooEarly(0.6, shown, { for: [host.id] });
+    if (condition.kind !== 'dead') return refuted(shown, { against: [host.id] });
+    if (doesAnswer)
+      return open(0.4, `${shown}, but the node is responding to Medic`, { for: [host.id], against: [answerId] });
+    return supported(0.95, shown, { for: [host.id, answerId] });
+  },
+  plan: ({ start }, state, node) => ({
+    repair: {
+      title: describeStart(start, node),
+      wouldHaveRefuted: `a ${node} process that is running, or that was stopped by request`,
+      effect: `${node} ${start.effect}`,
+      risk: start.risk(state, node),
+      steps: [{ kind: 'action', action: start.action, target: node }],
+    },
+  }),
+};
+
+export const describeStart = <P>({ noun }: ProcessRole<P>['start'], node: Target): string =>
+  noun ? `start ${noun} ${node}` : `start ${node}`;

@@ -1,0 +1,31 @@
+import type { Expectation } from '../../../../src/domain/diagnosis/expectation.js';
+import type { Target } from '../../../../src/domain/ids.js';
+import type { Reading } from '../../../../src/domain/monitor/reading.js';
+import { refuted, supported } from '../../verdicts/assessment.js';
+import { describeProcessStatus, type ProcessStatus } from '../status.js';
+import type { ProcessMode } from './mode.js';
+
+export const stopped: ProcessMode = {
+  key: 'stopped',
+  id: 'stopped-by-request',
+  title: 'the process was stopped on purpose',
+  advice: 'Ask the operator who stopped the node to start it, or open a maintenance window.',
+  claim: (node) => `${node} was stopped on purpose`,
+  reads: [],
+  prior: 0.2,
+  assess: ({ host, condition }, shown) =>
+    condition.kind === 'stopped' ? supported(0.97, shown, { for: [host.id] }) : refuted(shown, { against: [host.id] }),
+  plan: (_role, _state, node) => ({
+    outcome: {
+      conclusion: 'expected',
+      expectation: 'planned-stop',
+      why: `${node} was stopped by request; the operator who stopped it should restart it`,
+    },
+  }),
+};
+
+/** Marks a node's downtime as expected if its host reports that it was stopped on purpose. */
+export const listPlannedStop = (node: Target, status: Reading<ProcessStatus>): readonly Expectation[] =>
+  status.known && status.value.state === 'exited' && status.value.stoppedByRequest
+    ? [{ kind: 'planned-stop', target: node, reason: `${node} ${describeProcessStatus(status.value)}` }]
+    : [];
