@@ -1,22 +1,58 @@
-import type { HttpCall } from '../../src/domain/diagnosis/query.js';
+import { getCheckOutcomes } from '../../src/checks/outcome.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { Operations, SettingAccess } from '../../src/subject/operations.js';
-import { buildPdMutation } from './services.js';
+import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
+import { type ChangeAction, defineAction, getTargetItem, getTargetNode } from '../../src/subject/action.js';
+import type { Contribution } from '../../src/subject/contribution.js';
+import type { CheckVerdict } from '../../src/subject/health-check.js';
+import type { SettingAccess } from '../../src/subject/operations.js';
+import { getHostState } from '../shared/host-diagnostics/view.js';
+import { no, unknown, yes } from '../shared/verdicts/verdict.js';
+import { buildPdMutation, buildPdQuery, buildStoreCall } from './services.js';
 import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
 
-const buildStoreCall = (node: Target, method: HttpCall['method'], path: string): HttpCall => ({
-  kind: 'http',
-  api: 'tikv-status',
-  node,
-  method,
-  path,
+/**
+ * ID of the health check, defined in YAML, that reads a store's compaction setting. This action relies on that check,
+ * because Medic's regular polling of the cluster does not read a store's configuration.
+ */
+const CHECK = 'compaction-disabled';
+
+const SETTINGS = ['defaultcf', 'writecf', 'lockcf'].map((cf) => [`rocksdb.${cf}.disable-auto-compactions`, false]);
+
+/** Turns automatic compaction on again in a running store. TiKV also writes the change to its configuration file. */
+const enableCompaction = defineAction<TikvState>({
+  name: 'enable-compaction',
+  describe: (target) => `turn on automatic compaction on ${target}`,
+  cures: [CHECK],
+  precondition: (state, target) => checkCompaction(state, target, 'off'),
+  call: (node) => ({ ...buildStoreCall(node, 'POST', '/config'), body: JSON.stringify(Object.fromEntries(SETTINGS)) }),
+  needsNoRollback: "automatic compaction is TiKV's default, and turning it off again would repair nothing",
+  isDone: (state, target) => checkCompaction(state, target, 'on'),
+  timeoutMs: 30_000,
 });
 
 /**
- * The TiKV and PD API requests with which a repair plan can change a runtime setting or make an administrative call.
+ * Reverts a systemd override by moving its file aside, so that the unit's previous settings apply. The file is kept.
+ * The target is the node name followed by the path.
  */
-export const TIKV_CHANGES: Pick<Operations<TikvState>, 'getSettingAccess' | 'adminCalls'> = {
+const disableSystemdOverride: ChangeAction<TikvState> = {
+  name: 'put-back-setting',
+  cures: ['crash-loop'],
+  precondition: checkSettingPresent,
+  changes: [
+    (target) => ({ kind: 'move', path: getTargetItem(target) }),
+    () => ({ kind: 'control-unit', operation: 'start' }),
+  ],
+  findEquivalentTarget: ([move, restart, ...more], node) =>
+    move?.kind === 'move' && move.to === undefined && restart?.kind === 'control-unit' && more.length === 0
+      ? `${node} ${move.path}`
+      : null,
+};
+
+/** The repairs that no TiKV mode declares, and the requests with which a plan can change a running node. */
+export const TIKV_CHANGES: Contribution<TikvState> = {
+  name: 'operations',
+  actions: [enableCompaction, disableSystemdOverride],
   getSettingAccess(state, target, name) {
     if (/^(security|cluster-version|pd-server\.key-type)/.test(name))
       return { refusal: `a change of ${name} cannot be rolled back safely` };
@@ -44,7 +80,7 @@ const buildStoreAccess = (node: Target, name: string): SettingAccess => ({
  * JSON numbers, and all other values as strings.
  */
 const buildPdAccess = (name: string): SettingAccess => ({
-  read: { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/config' },
+  read: buildPdQuery('/config'),
   parse: (body) => findSetting(body, name),
   write(value, prior) {
     const isNumber = [value, prior].every((text) => /^-?\d+(\.\d+)?$/.test(text));
@@ -54,13 +90,26 @@ const buildPdAccess = (name: string): SettingAccess => ({
 
 /** Finds the value of a scalar setting by its dotted name. */
 function findSetting(body: string, name: string): string | null {
-  let value: unknown;
-  try {
-    value = JSON.parse(body);
-  } catch {
-    return null;
-  }
+  let value = parseJsonOrUndefined(body);
   for (const part of name.split('.'))
     value = typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[part] : undefined;
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? String(value) : null;
+}
+
+function checkCompaction(state: TikvState, target: Target, wanted: 'on' | 'off'): CheckVerdict {
+  const { verdict = 'unknown' } = getCheckOutcomes(state, target).find(({ id }) => id === CHECK) ?? {};
+  if (verdict === 'unknown') return unknown(`the check ${CHECK} has no result for ${target}`);
+  const actual = verdict === 'passing' ? 'on' : 'off';
+  return (actual === wanted ? yes : no)(`automatic compaction of ${target} is ${actual}`);
+}
+
+function checkSettingPresent(state: TikvState, target: Target): CheckVerdict {
+  const node = getTargetNode(target);
+  const host = getHostState(state, node);
+  if (host === null) return unknown(`the systemd settings of ${node} are not known`);
+  const name = state.units?.find((unit) => unit.node === node)?.name;
+  const found = host.settings?.find(({ unit, path }) => unit === name && path === getTargetItem(target));
+  return found
+    ? yes(`${found.path} sets ${found.lines.join(', ') || 'nothing'}`)
+    : no(`the targeted file is not a recently changed systemd override of ${node}`);
 }

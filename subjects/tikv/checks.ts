@@ -1,11 +1,13 @@
-import type { HealthCheck } from '../../src/subject/health-check.js';
-import { leadersBalancedCheck, storeHasSpaceCheck } from './checks/balance.js';
-import { leadersSpreadCheck } from './checks/concentration.js';
-import { regionsHaveMajorityCheck } from './checks/majority.js';
-import { ignoreWhenOverloaded } from './checks/overload.js';
-import { pdClusterIdCheck, pdLeaderCheck, pdMembersCheck, pdQuorumCheck } from './checks/pd.js';
-import { noDownPeerCheck, noMissingPeerCheck, noPendingPeerCheck, regionsHaveLeaderCheck } from './checks/regions.js';
-import { defaultSchedulingCheck } from './checks/scheduler-config.js';
+import { ignoreWhenOverloaded, type TikvCheck } from './checks/define.js';
+import { pdLeaderCheck, pdMembersCheck, pdQuorumCheck } from './checks/pd.js';
+import {
+  noDownPeerCheck,
+  noMissingPeerCheck,
+  noPendingPeerCheck,
+  regionsHaveLeaderCheck,
+  regionsHaveMajorityCheck,
+} from './checks/regions.js';
+import { defaultSchedulingCheck, leadersBalancedCheck, leadersSpreadCheck } from './checks/scheduling.js';
 import { clientsServedCheck, probeLatencyCheck, probeOkCheck } from './checks/service.js';
 import {
   leaderLatencyCheck,
@@ -14,10 +16,8 @@ import {
   responseLatencyCheck,
   storeNotSlowCheck,
 } from './checks/slowness.js';
-import { storeReachableCheck, storeServesCheck, storeUpCheck } from './checks/stores.js';
-import type { TikvState } from './state.js';
-
-type TikvCheck = HealthCheck<TikvState>;
+import { storeHasSpaceCheck, storeReachableCheck, storeServesCheck, storeUpCheck } from './checks/stores.js';
+import { pdClusterIdCheck } from './modes/pd-data-lost.js';
 
 /**
  * How Medic learns what clients experience: from their `metrics`, from its own `probes`, or not at all. Medic sends

@@ -1,7 +1,6 @@
 import type { ClusterStateVariant } from '../../src/checks/definition.js';
 import { gap, getValueOrNull, known, mapReading, type Reading } from '../../src/domain/monitor/reading.js';
-import { isTiFlash } from './state/engine.js';
-import { getTimings } from './state/lookup.js';
+import { isTiFlash } from './state/lookup.js';
 import { explainNewPdLeader } from './state/pd-store-view.js';
 import { describeUnmetRules } from './state/placement-rules.js';
 import type { PdStore, TikvState } from './state.js';
@@ -42,7 +41,7 @@ function readPdGroup(state: TikvState): Reading<unknown> {
 function readRegions(state: TikvState): Reading<unknown> {
   // A new PD leader reports zero regions with missing peers until it has received their heartbeats, so treat that zero
   // as unknown.
-  const newLeader = explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
+  const newLeader = explainNewPdLeader(state);
   const { total, missingPeer, pendingPeer, downPeer } = state.health.regions;
   if (newLeader !== null && getValueOrNull(missingPeer) === 0) return gap(newLeader, getOrigin(state));
   return mapReading(missingPeer, (count) => ({

@@ -1,4 +1,5 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
+import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import type { CommandClass, HttpClassifier, Influence } from '../../src/policy/classifier.js';
 
 /*
@@ -6,7 +7,8 @@ import type { CommandClass, HttpClassifier, Influence } from '../../src/policy/c
  * mutation of unknown scope. Paths are not normalized, so ambiguous paths are refused first.
  */
 
-const PD_API_PREFIX = '^/pd/api/v1';
+type Mutation = Extract<CommandClass, { kind: 'mutate' }>;
+
 const READ: CommandClass = { kind: 'read' };
 
 /**
@@ -21,249 +23,104 @@ const CLUSTER_INFLUENCE: Influence = { touches: ['cluster'], takesAway: [] };
  */
 const getStoreTarget = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/.exec(path)?.[1] ?? 'unknown'}`;
 
+const mutate = (influence: Influence, more: Partial<Mutation> = {}): Mutation => ({
+  kind: 'mutate',
+  influence,
+  reversible: true,
+  restorative: false,
+  ...more,
+});
+
+const touch = (target: string): Influence => ({ touches: [target], takesAway: [] });
+const takeAway = (target: string): Influence => ({ touches: [target], takesAway: [target] });
+
+/**
+ * Describes a request that makes PD start or stop moving leaders or replicas. The `capacity` flag requires Medic to rule
+ * out other causes before it makes the change.
+ */
+const moveData = (influence: Influence, reversible = true): Mutation =>
+  mutate(influence, { reversible, capacity: 'always' });
+
+const forbid = (why: string): CommandClass => ({
+  kind: 'forbidden',
+  reason: `${why}, so an operator must send this request manually`,
+});
+
+const VERSION_CHANGE = forbid('a change of cluster version cannot be rolled back');
+
+const classifyOn = (
+  api: string,
+  method: HttpCall['method'],
+  path: RegExp,
+  answer: CommandClass | HttpClassifier['classify'],
+): HttpClassifier => ({ api, method, path, classify: typeof answer === 'function' ? answer : () => answer });
+
+const pd = (method: HttpCall['method'], path: string, answer: CommandClass | HttpClassifier['classify']) =>
+  classifyOn('pd', method, new RegExp(`^/pd/api/v1${path}`), answer);
+
+const store = (method: HttpCall['method'], path: RegExp, classify: (node: string) => CommandClass) =>
+  classifyOn('tikv-status', method, path, ({ node = 'cluster' }) => classify(node));
+
 export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   ...(['GET', 'POST', 'PUT', 'DELETE'] as const).flatMap((method) => [
     ...['pd', 'tikv-status'].map((api) =>
-      forbidRequest(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, 'the path could resolve to another endpoint'),
+      classifyOn(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, forbid('the path could resolve to another endpoint')),
     ),
-    forbidRequest('pd', method, /^\/v3(alpha|beta)?(\/|$)/, "the request writes directly to PD's storage"),
-    forbidRequest('pd', method, /debug\/pprof/, 'profiling puts load on PD for several seconds'),
-    forbidRequest(
-      'tikv-status',
-      method,
-      /^\/debug\/(?!pprof\/cmdline)/,
-      'profiling puts load on the store for several seconds',
-    ),
-    forbidRequest('tikv-status', method, /^\/fail(\/|$)/, 'the request injects failures'),
+    classifyOn('pd', method, /^\/v3(alpha|beta)?(\/|$)/, forbid("the request writes directly to PD's storage")),
+    classifyOn('pd', method, /debug\/pprof/, forbid('profiling puts load on PD for several seconds')),
+    store(method, /^\/debug\/(?!pprof\/cmdline)/, () => forbid('profiling puts load on the store for several seconds')),
+    store(method, /^\/fail(\/|$)/, () => forbid('the request injects failures')),
   ]),
-  {
-    api: 'pd',
-    method: 'GET',
-    path: /^\/(pd|health|metrics|version|livez|readyz|ready|ping)?(\/|$)/,
-    classify: () => READ,
-  },
-  { api: 'tikv-status', method: 'GET', path: /^\//, classify: () => READ },
-  { api: 'tidb', method: 'GET', path: /^\/servers$/, classify: () => READ },
+  classifyOn('pd', 'GET', /^\/(pd|health|metrics|version|livez|readyz|ready|ping)?(\/|$)/, READ),
+  classifyOn('tikv-status', 'GET', /^\//, READ),
+  classifyOn('tidb', 'GET', /^\/servers$/, READ),
 
   // Last-resort operations. A wrong call loses data or the PD group's identity.
-  forbidRequest(
-    'pd',
-    'POST',
-    buildPdPathPattern('/admin/'),
-    "the request changes PD's region metadata, IDs or timestamps",
+  pd('POST', '/admin/', forbid("the request changes PD's region metadata, IDs or timestamps")),
+  pd('DELETE', '/admin/', forbid("the request deletes PD's region metadata")),
+  pd('DELETE', '/members/', forbid('a removed PD member cannot rejoin with its existing data')),
+  pd('DELETE', '/gc/safepoint/', forbid('removing a GC safepoint can delete data that a reader still needs')),
+  pd('DELETE', '/stores/remove-tombstone$', forbid('the request deletes the records of removed stores')),
+  pd('POST', '/config/cluster-version$', VERSION_CHANGE),
+  pd('DELETE', '/store/\\d+$', (call) =>
+    call.path.includes('?') ? forbid('a forced store removal is permanent') : removeStore(call),
   ),
-  forbidRequest('pd', 'DELETE', buildPdPathPattern('/admin/'), "the request deletes PD's region metadata"),
-  forbidRequest(
-    'pd',
-    'DELETE',
-    buildPdPathPattern('/members/'),
-    'a removed PD member cannot rejoin with its existing data',
-  ),
-  forbidRequest(
-    'pd',
-    'DELETE',
-    buildPdPathPattern('/gc/safepoint/'),
-    'removing a GC safepoint can delete data that a reader still needs',
-  ),
-  forbidRequest(
-    'pd',
-    'DELETE',
-    buildPdPathPattern('/stores/remove-tombstone$'),
-    'the request deletes the records of removed stores',
-  ),
-  forbidRequest(
-    'pd',
-    'POST',
-    buildPdPathPattern('/config/cluster-version$'),
-    'a change of cluster version cannot be rolled back',
-  ),
-  { api: 'pd', method: 'DELETE', path: buildPdPathPattern('/store/\\d+$'), classify: classifyRemoveStore },
 
-  markAsMovingData(
-    defineMutation('POST', '/leader/(transfer/[^/]+|resign)$', 'reversible', { touches: ['pd'], takesAway: [] }),
+  pd('POST', '/leader/(transfer/[^/]+|resign)$', moveData(touch('pd'))),
+  pd('POST', '/members/name/[^/]+$', moveData(touch('pd'))),
+  // `Up` cancels a removal, and any other state starts one.
+  pd('POST', '/store/\\d+/state$', (call) =>
+    call.path.endsWith('?state=Up') ? mutate(touch(getStoreTarget(call)), { restorative: true }) : removeStore(call),
   ),
-  markAsMovingData(defineMutation('POST', '/members/name/[^/]+$', 'reversible', { touches: ['pd'], takesAway: [] })),
-  { api: 'pd', method: 'POST', path: buildPdPathPattern('/store/\\d+/state$'), classify: classifySetState },
-  {
-    api: 'pd',
-    method: 'POST',
-    path: buildPdPathPattern('/store/\\d+/(label|weight|limit)$'),
-    classify: classifyChangeStore,
-  },
-  { api: 'pd', method: 'DELETE', path: buildPdPathPattern('/store/\\d+/label$'), classify: classifyChangeStore },
-  defineMutation('DELETE', '/operators(/\\d+)?$', 'irreversible', CLUSTER_INFLUENCE),
-  markAsMovingData(
-    defineMutation('POST', '/config/(rule|rules|placement-rule)(/.*)?$', 'irreversible', CLUSTER_INFLUENCE),
+  pd('POST', '/store/\\d+/(label|weight|limit)$', (call) => moveData(touch(getStoreTarget(call)))),
+  pd('DELETE', '/store/\\d+/label$', (call) => moveData(touch(getStoreTarget(call)))),
+  pd('DELETE', '/operators(/\\d+)?$', mutate(CLUSTER_INFLUENCE, { reversible: false })),
+  pd('POST', '/config/(rule|rules|placement-rule)(/.*)?$', moveData(CLUSTER_INFLUENCE, false)),
+  pd('DELETE', '/config/(rule|rules|placement-rule)(/.*)?$', moveData(CLUSTER_INFLUENCE, false)),
+  pd('POST', '/config$', classifySetConfig),
+  pd('POST', '/(config/schedule|config/replicate|schedulers|schedulers/[^/]+)$', moveData(CLUSTER_INFLUENCE)),
+  pd('POST', '/scheduler-config/[^/]+/config$', moveData(CLUSTER_INFLUENCE)),
+  pd('DELETE', '/scheduler-config/[^/]+/delete/\\d+$', moveData(CLUSTER_INFLUENCE)),
+  // A delay of 0 resumes a checker. That only lets PD repair replicas again, which is desirable even while a store is down.
+  pd('POST', '/checker/[^/]+$', ({ body = '' }) =>
+    /^\s*\{\s*"delay"\s*:\s*0\s*\}\s*$/.test(body) ? mutate(CLUSTER_INFLUENCE) : moveData(CLUSTER_INFLUENCE),
   ),
-  markAsMovingData(
-    defineMutation('DELETE', '/config/(rule|rules|placement-rule)(/.*)?$', 'irreversible', CLUSTER_INFLUENCE),
-  ),
-  { api: 'pd', method: 'POST', path: buildPdPathPattern('/config$'), classify: classifySetConfig },
-  markAsMovingData(
-    defineMutation(
-      'POST',
-      '/(config/schedule|config/replicate|schedulers|schedulers/[^/]+)$',
-      'reversible',
-      CLUSTER_INFLUENCE,
-    ),
-  ),
-  markAsMovingData(defineMutation('POST', '/scheduler-config/[^/]+/config$', 'reversible', CLUSTER_INFLUENCE)),
-  markAsMovingData(defineMutation('DELETE', '/scheduler-config/[^/]+/delete/\\d+$', 'reversible', CLUSTER_INFLUENCE)),
-  { api: 'pd', method: 'POST', path: buildPdPathPattern('/checker/[^/]+$'), classify: classifyPauseChecker },
-  markAsMovingData(defineMutation('POST', '/(stores/limit|operators)$', 'reversible', CLUSTER_INFLUENCE)),
-  markAsMovingData(defineMutation('DELETE', '/schedulers/[^/]+$', 'reversible', CLUSTER_INFLUENCE)),
+  pd('POST', '/(stores/limit|operators)$', moveData(CLUSTER_INFLUENCE)),
+  pd('DELETE', '/schedulers/[^/]+$', moveData(CLUSTER_INFLUENCE)),
 
-  { api: 'tikv-status', method: 'PUT', path: /^\/pause_grpc$/, classify: classifyPauseStore },
-  {
-    api: 'tikv-status',
-    method: 'PUT',
-    path: /^\/resume_grpc$/,
-    classify: (call) => classifyStoreRequest(call, 'restorative'),
-  },
-  { api: 'tikv-status', method: 'POST', path: /^\/config$/, classify: (call) => classifyStoreRequest(call, 'plain') },
-  { api: 'tikv-status', method: 'PUT', path: /^\/log-level$/, classify: (call) => classifyStoreRequest(call, 'plain') },
+  // While gRPC is paused, `/status` keeps responding, but the store is unavailable to its clients.
+  store('PUT', /^\/pause_grpc$/, (node) => mutate(takeAway(node), { capacity: 'when-healthy' })),
+  store('PUT', /^\/resume_grpc$/, (node) => mutate(touch(node), { restorative: true })),
+  store('POST', /^\/config$/, (node) => mutate(touch(node))),
+  store('PUT', /^\/log-level$/, (node) => mutate(touch(node))),
 ];
 
-function buildPdPathPattern(rest: string): RegExp {
-  return new RegExp(PD_API_PREFIX + rest);
-}
+/** A removal counts as irreversible. It can be cancelled only until the data has moved, which can take seconds. */
+const removeStore = (call: HttpCall): CommandClass => moveData(takeAway(getStoreTarget(call)), false);
 
-function forbidRequest(api: string, method: HttpCall['method'], path: RegExp, why: string): HttpClassifier {
-  return {
-    api,
-    method,
-    path,
-    classify: () => ({ kind: 'forbidden', reason: `${why}, so an operator must send this request manually` }),
-  };
-}
-
-function defineMutation(
-  method: HttpCall['method'],
-  path: string,
-  back: 'reversible' | 'irreversible',
-  influence: Influence,
-): HttpClassifier {
-  const answer: CommandClass = { kind: 'mutate', influence, reversible: back === 'reversible', restorative: false };
-  return { api: 'pd', method, path: buildPdPathPattern(path), classify: () => answer };
-}
-
-/**
- * Wraps the classifier for a request that makes PD start or stop moving leaders or replicas. Sets the `capacity` flag,
- * which requires Medic to rule out other causes before it makes the change.
- */
-function markAsMovingData(row: HttpClassifier): HttpClassifier {
-  const classify: HttpClassifier['classify'] = (call) => {
-    const verdict = row.classify(call);
-    return verdict.kind === 'mutate' ? { ...verdict, capacity: 'always' } : verdict;
-  };
-  return { ...row, classify };
-}
-
-/**
- * Classifies a store removal as irreversible. It can be cancelled only until the data has moved, which takes seconds on
- * a small store.
- */
-function classifyRemoveStore(call: HttpCall): CommandClass {
-  if (call.path.includes('?'))
-    return {
-      kind: 'forbidden',
-      reason: 'a forced store removal is permanent, so an operator must send this request manually',
-    };
-  const store = getStoreTarget(call);
-  return {
-    kind: 'mutate',
-    influence: { touches: [store], takesAway: [store] },
-    reversible: false,
-    restorative: false,
-    capacity: 'always',
-  };
-}
-
-/**
- * Classifies a store state change. `Up` cancels a removal and takes nothing out of service. Any other state starts a
- * removal.
- */
-function classifySetState(call: HttpCall): CommandClass {
-  const store = getStoreTarget(call);
-  const cancels = call.path.endsWith('?state=Up');
-  const influence = { touches: [store], takesAway: cancels ? [] : [store] };
-  return {
-    kind: 'mutate',
-    influence,
-    reversible: cancels,
-    restorative: cancels,
-    ...(cancels ? {} : { capacity: 'always' }),
-  };
-}
-
-/**
- * Classifies a request that changes PD settings by name. Setting the cluster version is forbidden because it cannot be
- * rolled back. A body that cannot be parsed might set the version, so such a request counts as irreversible.
- */
-function classifySetConfig({ body }: HttpCall): CommandClass {
-  const names = parseSettingNames(body);
-  if (names?.includes('cluster-version')) {
-    return {
-      kind: 'forbidden',
-      reason: 'a change of cluster version cannot be rolled back, so an operator must send this request manually',
-    };
-  }
-  return {
-    kind: 'mutate',
-    influence: CLUSTER_INFLUENCE,
-    reversible: names !== null,
-    restorative: false,
-    capacity: 'always',
-  };
-}
-
-function parseSettingNames(body: string | undefined): readonly string[] | null {
-  try {
-    const settings: unknown = JSON.parse(body ?? '');
-    return typeof settings === 'object' && settings !== null ? Object.keys(settings) : null;
-  } catch {
-    return null;
-  }
-}
-
-/**
- * Classifies a request that pauses a PD checker, or resumes one by setting the delay to 0. Resuming only lets PD repair
- * replicas again, which is desirable even while a store is down. Medic can therefore resume a checker without ruling
- * out other causes first.
- */
-function classifyPauseChecker({ body = '' }: HttpCall): CommandClass {
-  const isResume = /^\s*\{\s*"delay"\s*:\s*0\s*\}\s*$/.test(body);
-  return {
-    kind: 'mutate',
-    influence: CLUSTER_INFLUENCE,
-    reversible: true,
-    restorative: false,
-    ...(isResume ? {} : { capacity: 'always' }),
-  };
-}
-
-function classifyChangeStore(call: HttpCall): CommandClass {
-  return {
-    kind: 'mutate',
-    influence: { touches: [getStoreTarget(call)], takesAway: [] },
-    reversible: true,
-    restorative: false,
-    capacity: 'always',
-  };
-}
-
-/** Classifies a gRPC pause. `/status` keeps responding, but the store is unavailable to its clients. */
-function classifyPauseStore({ node = 'cluster' }: HttpCall): CommandClass {
-  return {
-    kind: 'mutate',
-    influence: { touches: [node], takesAway: [node] },
-    reversible: true,
-    restorative: false,
-    capacity: 'when-healthy',
-  };
-}
-
-function classifyStoreRequest({ node = 'cluster' }: HttpCall, kind: 'restorative' | 'plain'): CommandClass {
-  const influence = { touches: [node], takesAway: [] };
-  return { kind: 'mutate', influence, reversible: true, restorative: kind === 'restorative' };
+/** A body that cannot be parsed might set the cluster version, so such a request counts as irreversible. */
+function classifySetConfig({ body = '' }: HttpCall): CommandClass {
+  const settings = parseJsonOrUndefined(body);
+  if (typeof settings !== 'object' || settings === null) return moveData(CLUSTER_INFLUENCE, false);
+  return 'cluster-version' in settings ? VERSION_CHANGE : moveData(CLUSTER_INFLUENCE);
 }

@@ -9,13 +9,11 @@ import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { ClusterSpec, DiscoveryDeps, DiscoveryFlags, Onboarding } from '../../src/subject/onboarding.js';
 import { findClosestMatch } from '../../src/util/closest.js';
 import type { Env } from '../../src/util/env.js';
-import { type DiscoveredCluster, discover } from './observe/discover.js';
-import type { HttpAccess } from './observe/http.js';
-import { createPdClient } from './observe/pd-client.js';
-import { listPdEndpoints } from './observe/pd-endpoints.js';
+import type { DiscoveredCluster } from './observe/discover.js';
+import { createPdClient, listPdEndpoints } from './observe/pd-client.js';
 import { readPd } from './observe/pd-readings.js';
 import { draftFromPd, draftFromTiup, type PemFiles } from './onboarding/draft.js';
-import { examineCluster } from './onboarding/examine.js';
+import { discoverOnce, examineCluster } from './onboarding/examine.js';
 import { loadTiup } from './onboarding/tiup.js';
 import { readAccess } from './open/access.js';
 import { PROFILES } from './profiles.js';
@@ -26,7 +24,6 @@ const { requestMs } = PROFILES.real.watch;
 /** Maximum lab size, since a lab runs on one machine. */
 const MAX_LAB_SIZE = { pds: 5, stores: 8 };
 
-const ScalarSchema = z.union([z.string(), z.number()]);
 const configSchema = z.object({
   schedule: z.record(z.string(), z.unknown()),
   replication: z.object({ 'max-replicas': z.number() }),
@@ -38,18 +35,14 @@ const configSchema = z.object({
  *
  * @throws MedicError `MEDIC_PD_UNREADABLE`.
  */
-async function fetchClusterSpec(
-  { pd: { endpoints } }: TikvSettings,
-  { access, now: clock }: { readonly access: HttpAccess; readonly now: () => number },
+async function readClusterSpec(
+  { pd: settings }: TikvSettings,
+  { env, now: clock }: DiscoveryDeps,
 ): Promise<ClusterSpec> {
-  const present = () => access;
-  const { inventory, versions } = requireKnown<DiscoveredCluster>(
-    await discover({ endpoints, access: present, requestMs, clock, hostNames: new Map() }),
-  );
-  const pd = createPdClient({ endpoints: listPdEndpoints(inventory.pd, endpoints), requestMs, access: present });
-  const { schedule, replication } = requireKnown(
-    await readPd({ pd, clock }, { path: '/pd/api/v1/config', schema: configSchema }),
-  );
+  const [{ endpoints }, access] = [settings, await readAccess(settings, env)];
+  const { inventory, versions } = requireKnown(await discoverOnce(endpoints, { access, now: clock }));
+  const pd = createPdClient({ endpoints: listPdEndpoints(inventory.pd, endpoints), requestMs, access: () => access });
+  const { schedule, replication } = requireKnown(await readPd({ pd, clock }, '/config', configSchema));
   const stores = inventory.stores.filter(({ engine }) => engine === undefined);
   return {
     shape: {
@@ -64,13 +57,13 @@ async function fetchClusterSpec(
 const DURATION = /^(\d+(\.\d+)?(h|m|s|ms|µs))+$/;
 
 function pickLabSettings(schedule: Readonly<Record<string, unknown>>): ClusterSpec['settings'] {
-  const isWanted = ([name, value]: readonly [string, unknown]) =>
+  const isWanted = (name: string, value: unknown) =>
     name !== 'halt-scheduling' && !(name.endsWith('-limit') && value === 0) && !DURATION.test(String(value));
-  const plain = Object.entries(schedule).flatMap(([name, value]) => {
-    const { data } = ScalarSchema.safeParse(value);
-    return data === undefined ? [] : [[name, data] as const];
-  });
-  return Object.fromEntries(plain.filter(isWanted));
+  return Object.fromEntries(
+    Object.entries(schedule).flatMap(([name, value]) =>
+      (typeof value === 'string' || typeof value === 'number') && isWanted(name, value) ? [[name, value]] : [],
+    ),
+  );
 }
 
 function requireKnown<T>(reading: Reading<T>): T {
@@ -107,16 +100,12 @@ function getClustersFolder({ TIUP_COMPONENT_DATA_DIR, TIUP_HOME }: Env): string 
 export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   unreadable: 'MEDIC_PD_UNREADABLE',
   fromCommandLine: (flags) => ({ pd: buildPdSettings(flags) }),
-  async probe(settings, deps) {
-    return mapReading(await discoverCluster(settings, deps), describeCluster);
-  },
+  probe: async (settings, deps) => mapReading(await discoverCluster(settings, deps), describeCluster),
   async draftConfig(flags, deps) {
     const pem = getPemFiles(flags);
     if (flags.flag === 'pd') {
       const given = TIKV_SETTINGS.pd.parse(buildPdSettings(flags));
-      const found = await discoverCluster({ pd: given, hosts: [] }, deps);
-      if (!found.known) throw new MedicError('MEDIC_PD_UNREADABLE', found.reason);
-      return draftFromPd(found.value, { given, pem });
+      return draftFromPd(requireKnown(await discoverCluster({ pd: given, hosts: [] }, deps)), { given, pem });
     }
     await readTls(getTlsSources(flags), deps.env);
     if (flags.flag === 'tiup') return draftFromTiup(await loadTiup(flags.value), { from: basename(flags.value), pem });
@@ -124,8 +113,7 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
     return { name: flags.value, ...draftFromTiup(kept, { from: `the TiUP cluster ${flags.value}`, pem }) };
   },
   checkCredentials: async ({ pd }, { env }) => void (await readAccess(pd, env)),
-  readClusterSpec: async (settings, { env, now }) =>
-    fetchClusterSpec(settings, { access: await readAccess(settings.pd, env), now }),
+  readClusterSpec,
   diagnose: (settings, { env, now }) => examineCluster(settings, { access: ({ pd }) => readAccess(pd, env), now }),
 };
 
@@ -138,14 +126,7 @@ async function discoverCluster(
   { pd, hosts }: Pick<TikvSettings, 'pd' | 'hosts'>,
   { env, now }: DiscoveryDeps,
 ): Promise<Reading<DiscoveredCluster>> {
-  const access = await readAccess(pd, env);
-  return discover({
-    endpoints: pd.endpoints,
-    access: () => access,
-    requestMs: PROFILES.real.watch.requestMs,
-    clock: now,
-    hostNames: new Map(hosts.map(({ name, address }) => [address, name])),
-  });
+  return discoverOnce(pd.endpoints, { access: await readAccess(pd, env), now }, hosts);
 }
 
 function describeCluster({ clusterId, inventory, versions }: DiscoveredCluster): string {

@@ -4,7 +4,7 @@ import { getHostState } from '../shared/host-diagnostics/view.js';
 import { createHostManager } from '../shared/processes/host-manager.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import { getCommands, type ProcessCommands, type ProcessManager, type Service } from '../shared/processes/manager.js';
-import { getProcessStatus } from './state/lookup.js';
+import { findPdMember, findPdStore, getProcessStatus } from './state/lookup.js';
 import type { TikvState } from './state.js';
 
 export const getProcessCommands = (state: TikvState, node: Target): ProcessCommands =>
@@ -66,9 +66,7 @@ export function getPlaybookParameters(state: TikvState, target: Target): Readonl
   return { ...(unit && { host: unit.host, unit: unit.name }), ...(address && { address }), ...(volume && { volume }) };
 }
 
-function getNodeAddress({ health: { pd, stores } }: TikvState, node: Target): string | undefined {
-  const member = pd.find(({ name }) => name === node);
-  if (member) return new URL(member.clientUrl).host;
-  const pdReading = stores.find(({ name }) => name === node)?.pd;
-  return pdReading?.known ? pdReading.value?.address : undefined;
+function getNodeAddress(state: TikvState, node: Target): string | undefined {
+  const member = findPdMember(state, node);
+  return member ? new URL(member.clientUrl).host : findPdStore(state, node)?.address;
 }

@@ -1,44 +1,15 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { PdStore, TikvState } from './state.js';
+import { findPdStore } from './state/lookup.js';
+import type { TikvState } from './state.js';
 
-/**
- * Queries a store's status port. TiKV responds with 200 and an empty body as soon as its process is serving, which says
- * nothing about Raft or the disk.
- */
-export const buildStatusPortQuery = (node: Target): HttpCall =>
-  buildGetCall({ api: 'tikv-status', node, path: '/status' });
-
-/** Queries PD's view of one store, or of all stores if the ID is unknown. */
-export const buildStoreQuery = (id: string | null): HttpCall =>
-  buildGetCall({ api: 'pd', path: id === null ? '/pd/api/v1/stores' : `/pd/api/v1/store/${id}` });
-
-/** Queries etcd for whether this member sees a quorum. */
-export const buildEtcdHealthQuery = (node: Target): HttpCall => buildGetCall({ api: 'pd', node, path: '/health' });
-
-export const buildPdMembersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/members' });
-
-/** Queries the existing schedulers, including paused ones. */
-export const buildSchedulersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers' });
-export const buildPausedSchedulersQuery = (): HttpCall =>
-  buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
-/** Queries the stores that an evict-leader or grant-leader scheduler applies to. */
-export const buildSchedulerStoresQuery = (scheduler: string): HttpCall =>
-  buildGetCall({ api: 'pd', path: `/pd/api/v1/scheduler-config/${scheduler}/list` });
-/** Queries the scheduling limits and flags. */
-export const buildScheduleConfigQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/config/schedule' });
-
-/** Queries PD's view of all stores. */
-export const buildStoresQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/stores' });
-
-/** Returns a store's ID in PD's API, or `null` if PD did not report it. */
-export const getPdStoreId = (state: TikvState, store: Target): string | null => findPdStore(state, store)?.id ?? null;
-
-/** Returns PD's entry for a store, or `null` if PD does not list it or could not be read. */
-export function findPdStore({ health }: TikvState, store: Target): PdStore | null {
-  const pd = health.stores.find(({ name }) => name === store)?.pd;
-  return pd?.known ? pd.value : null;
-}
+/** `path` is relative to `/pd/api/v1`. Any PD member can serve the request. */
+export const buildPdQuery = (path: string): HttpCall => ({
+  kind: 'http',
+  method: 'GET',
+  api: 'pd',
+  path: `/pd/api/v1${path}`,
+});
 
 /** Builds a POST or DELETE request that any PD member can serve. `path` is relative to `/pd/api/v1`. */
 export const buildPdMutation = (method: 'POST' | 'DELETE', path: string, body?: string): HttpCall => ({
@@ -49,6 +20,27 @@ export const buildPdMutation = (method: 'POST' | 'DELETE', path: string, body?: 
   ...(body === undefined ? {} : { body }),
 });
 
-function buildGetCall(call: Pick<HttpCall, 'api' | 'node' | 'path'>): HttpCall {
-  return { kind: 'http', method: 'GET', ...call };
-}
+export const buildStoreCall = (node: Target, method: HttpCall['method'], path: string): HttpCall => ({
+  kind: 'http',
+  api: 'tikv-status',
+  node,
+  method,
+  path,
+});
+
+/** TiKV responds with 200 as soon as its process is serving, which says nothing about Raft or the disk. */
+export const buildStatusPortQuery = (node: Target): HttpCall => buildStoreCall(node, 'GET', '/status');
+
+/** Asks etcd whether this member sees a quorum. */
+export const buildEtcdHealthQuery = (node: Target): HttpCall => ({ ...buildPdQuery(''), node, path: '/health' });
+
+/** Queries all stores if the ID is unknown. */
+export const buildStoreQuery = (id: string | null): HttpCall => buildPdQuery(id === null ? '/stores' : `/store/${id}`);
+export const buildStoresQuery = (): HttpCall => buildPdQuery('/stores');
+export const buildPdMembersQuery = (): HttpCall => buildPdQuery('/members');
+/** The list includes paused schedulers. */
+export const buildSchedulersQuery = (): HttpCall => buildPdQuery('/schedulers');
+export const buildPausedSchedulersQuery = (): HttpCall => buildPdQuery('/schedulers?status=paused');
+export const buildScheduleConfigQuery = (): HttpCall => buildPdQuery('/config/schedule');
+
+export const getPdStoreId = (state: TikvState, store: Target): string | null => findPdStore(state, store)?.id ?? null;

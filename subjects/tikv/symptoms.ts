@@ -6,12 +6,12 @@ import type { Lead, Symptom } from '../../src/subject/failure-mode.js';
 import { listObstacles } from '../shared/host-diagnostics/contribution.js';
 import { listUpstreamCandidates } from './diagnosis/upstream.js';
 import { NEW_PD_LEADER } from './modes/pd-stale.js';
-import { findStore, getTimings, isExitedOrPaused, isResponding } from './state/lookup.js';
+import { findPdStore, findStore, getTimings, isExitedOrPaused, isUnresponsive } from './state/lookup.js';
 import { getPdMajority, listMembersInQuorum, listRecoverableMembers } from './state/pd-quorum.js';
-import { getPdStoreView } from './state/pd-store-view.js';
-import { hasRecentHeartbeat, isAbandonedStore } from './state/removal.js';
+import { getPdStoreView, hasRecentHeartbeat, isAbandonedStore } from './state/pd-store-view.js';
 import {
   findMostBlamedStore,
+  findStoreWithMost,
   getSlowScoreRise,
   getStoreLatency,
   getUnresponsiveMs,
@@ -57,12 +57,11 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
     matches: (violations) =>
       findTarget(violations, 'store-not-slow', 'peers-fast', 'answers-quick', 'leaders-fast') ??
       findFailingStoreWithSpace(violations),
-    // A faulty store also reports its healthy peers as slow, so the store that is reported most often comes first.
-    leadsTo: ({ state, target }) =>
-      suspectStore(
-        state,
-        findMostBlamedStore(state) ?? (target === 'cluster' ? findSlowestStore(state) : null) ?? target,
-      ),
+    leadsTo({ state, target }) {
+      // Stores that are slow together are assumed to be slow for the same reason.
+      const slowest = findStoreWithMost(state, 1, (name) => getValueOrNull(getSlowScoreRise(state, name))?.to ?? 0);
+      return suspectStore(state, findMostBlamedStore(state) ?? (target === 'cluster' ? slowest : null) ?? target);
+    },
   },
   {
     ...defineSymptom('moved-leaders', ['leaders-spread', 'leaders-stay', 'orders-as-shipped']),
@@ -110,7 +109,7 @@ function suspectStore(state: TikvState, target: Target): readonly Lead[] {
 /** If the quorum is lost, dead members are part of that cause rather than competing causes. */
 function suspectPdGroup(state: TikvState): readonly Lead[] {
   if (state.health.clusterIdChange) return [{ symptom: 'pd-cluster-id', target: 'pd' }];
-  const unresponsive = state.health.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  const unresponsive = state.health.pd.filter(isUnresponsive);
   const members =
     listMembersInQuorum(state).length >= getPdMajority(state).need
       ? unresponsive.map(({ name }) => ({ symptom: 'pd-member-failing', target: name }))
@@ -138,15 +137,6 @@ function findFailingStoreWithSpace(violations: readonly Violation[]): Target | n
 }
 
 /**
- * Returns the store with the highest `slow_score` when several are slow together. The others are assumed to be slow for
- * the same reason.
- */
-function findSlowestStore(state: TikvState): Target | null {
-  const scoreRises = state.health.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
-  return scoreRises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
-}
-
-/**
  * Picks the most suspicious store. The strongest signals come first: a stopped process, an unresponsive port, a
  * measured network fault, reports of slowness, then pending peers.
  */
@@ -161,7 +151,7 @@ function findOutlierStore(state: TikvState): Target | null {
     first((name) => getValueOrNull(getSlowScoreRise(state, name)) !== null) ??
     findMostBlamedStore(state) ??
     first((name) => getStoreLatency(state, name)?.isSlow ?? false) ??
-    findStoreWithMostPending(state) ??
+    findStoreWithMost(state, 1, (name) => findPdStore(state, name)?.pendingPeers ?? 0) ??
     first((name) => isDrained(state, name))
   );
 }
@@ -169,10 +159,4 @@ function findOutlierStore(state: TikvState): Target | null {
 function isClientPortRefusing(state: TikvState, name: Target): boolean {
   const endpoint = findStore(state, name)?.clientPort;
   return endpoint?.known === true && endpoint.value.kind === 'refused';
-}
-
-function findStoreWithMostPending({ health }: TikvState): Target | null {
-  const missed = health.stores.map(({ name, pd }) => ({ name, peers: (pd.known && pd.value?.pendingPeers) || 0 }));
-  const worstStore = missed.reduce((a, b) => (b.peers > a.peers ? b : a), { name: '', peers: 0 });
-  return worstStore.peers > 0 ? worstStore.name : null;
 }

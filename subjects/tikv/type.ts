@@ -25,5 +25,5 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
   checkSupport: async (settings?: TikvSettings) => (await import('./check-support.js')).getCheckSupport(settings),
   open: async (settings, deps) => openSubject(settings, deps, (await import('./open/cluster.js')).openCluster),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
-  openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as TikvState),
+  openRecorded: async (state) => (await import('./open/offline.js')).openRecorded(state as TikvState),
 };

@@ -18,7 +18,7 @@ import { TIKV } from '../../../subjects/tikv/lab.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/observer.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
-import { listClusterNodes } from '../../../subjects/tikv/state/node-descriptions.js';
+import { listClusterNodes } from '../../../subjects/tikv/state/nodes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { getLabControl } from '../../lab-control.js';
 

@@ -1,15 +1,13 @@
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { HealthCheck } from '../../../src/subject/health-check.js';
-import { broken, buildCheck, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
-import { describeClusterIdChange } from '../state/cluster-id.js';
+import { broken, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { describeReachability } from '../state/format.js';
-import { getAgeMs, getTimings, isResponding } from '../state/lookup.js';
+import { getAgeMs, getTimings, isResponding, isUnresponsive } from '../state/lookup.js';
 import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from '../state/pd-quorum.js';
 import type { PdMember, TikvState } from '../state.js';
-import { gapToFinding } from './overload.js';
+import { defineCheck, gapToFinding, type TikvCheck } from './define.js';
 
 /** Checks that each PD member responds. A lost member reduces fault tolerance even though clients do not notice. */
-export const pdMembersCheck: HealthCheck<TikvState> = {
+export const pdMembersCheck: TikvCheck = {
   name: 'pd-members',
   title: 'every PD member responds',
   use: 'files',
@@ -22,40 +20,52 @@ export const pdMembersCheck: HealthCheck<TikvState> = {
  * Checks that PD has a quorum and responds to Medic's queries. If PD does not respond, this check fails. Other checks
  * that need PD's data then report unknown, so any failures that they reported earlier stay open.
  */
-export const pdQuorumCheck: HealthCheck<TikvState> = {
-  name: 'pd-quorum',
-  title: 'PD has a quorum and responds to queries',
-  use: 'files',
-  check: (state) => buildCheck('pd-quorum', 'pd', checkPdQuorum(state)),
-};
+export const pdQuorumCheck = defineCheck(
+  { name: 'pd-quorum', title: 'PD has a quorum and responds to queries', use: 'files', target: 'pd' },
+  (state) => {
+    const { leadership, pd } = state.health;
+    const { voters, need } = getPdMajority(state);
+    const inQuorum = listMembersInQuorum(state).length;
+    if (inQuorum >= need && leadership.known) return PASSED;
+    // A member that Medic could not check counts neither for nor against the quorum.
+    const unasked = pd.filter(isUnchecked);
+    const isUnobservable = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
+    if (unasked.length > 0 && inQuorum + unasked.length >= need)
+      return isUnobservable
+        ? broken(
+            'critical',
+            `Medic cannot read from PD, so the state of this cluster is unknown (${leadership.reason})`,
+          )
+        : UNKNOWN;
+    // After the leader dies, the other members report no quorum until they elect a new leader, which can take several
+    // rounds. In the meantime, Medic reports the dead member rather than a lost quorum.
+    const hasLostMinority = pd.some(isUnresponsive) && !isGroupDown(state);
+    if (isElecting(state) && (inQuorum >= need || hasLostMinority)) return UNKNOWN;
+    if (!leadership.known && inQuorum >= need)
+      return broken('critical', `PD has a quorum, but Medic cannot read from PD (${leadership.reason})`);
+    return broken(
+      'critical',
+      `PD has no quorum: ${inQuorum} of ${voters.length} members report being in a quorum, but ${need} are needed (${pd.map(describePdMember).join(', ')})`,
+    );
+  },
+);
 
 /**
  * Checks that PD has a leader and that the same member is the etcd leader. PD needs both to serve requests, even when
  * it has a quorum.
  */
-export const pdLeaderCheck: HealthCheck<TikvState> = {
-  name: 'pd-leader',
-  title: 'PD has one leader',
-  use: 'files',
-  check: (state) => buildCheck('pd-leader', 'pd', checkPdLeader(state)),
-};
-
-/**
- * Checks that PD's cluster ID has not changed. A PD that restarts on empty data directories has a quorum and a leader,
- * but no store can join it.
- */
-export const pdClusterIdCheck: HealthCheck<TikvState> = {
-  name: 'pd-cluster-id',
-  title: 'PD keeps its cluster ID',
-  use: 'files',
-  check: (state) => buildCheck('pd-cluster-id', 'pd', checkClusterId(state)),
-};
-
-function checkClusterId(state: TikvState): Finding {
-  if (!state.health.leadership.known) return UNKNOWN;
-  const changed = describeClusterIdChange(state);
-  return changed === null ? PASSED : broken('critical', changed);
-}
+export const pdLeaderCheck = defineCheck(
+  { name: 'pd-leader', title: 'PD has one leader', use: 'files', target: 'pd' },
+  (state) => {
+    const { leadership } = state.health;
+    if (!leadership.known) return UNKNOWN;
+    const { leader, etcdLeader } = leadership.value;
+    if (leader === null && isElecting(state)) return UNKNOWN;
+    if (leader === null) return broken('critical', 'PD has no leader');
+    if (leader === etcdLeader) return PASSED;
+    return broken('critical', `the PD leader is ${leader}, but the etcd leader is ${etcdLeader ?? 'none'}`);
+  },
+);
 
 /**
  * Checks whether too few members respond to form a quorum. In that case the quorum violation names the members, and
@@ -63,11 +73,8 @@ function checkClusterId(state: TikvState): Finding {
  */
 function isGroupDown(state: TikvState): boolean {
   const { voters, need } = getPdMajority(state);
-  return voters.length - countUnresponsive(state) < need;
+  return voters.length - state.health.pd.filter(isUnresponsive).length < need;
 }
-
-const countUnresponsive = ({ health }: TikvState): number =>
-  health.pd.filter(({ reach }) => reach.known && !isResponding(reach.value)).length;
 
 function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Finding {
   if (isUnavailable(reach) && quorum.known)
@@ -77,42 +84,8 @@ function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Findi
   return broken('high', `${name} is not responding (${describeReachability(reach.value)})`);
 }
 
-function checkPdQuorum(state: TikvState): Finding {
-  const { leadership, pd } = state.health;
-  const { voters, need } = getPdMajority(state);
-  const inQuorum = listMembersInQuorum(state).length;
-  if (inQuorum >= need && leadership.known) return PASSED;
-  // A member that Medic could not check counts neither for nor against the quorum.
-  const unasked = pd.filter(isUnchecked);
-  const isUnobservable = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
-  if (unasked.length > 0 && inQuorum + unasked.length >= need)
-    return isUnobservable
-      ? broken('critical', `Medic cannot read from PD, so the state of this cluster is unknown (${leadership.reason})`)
-      : UNKNOWN;
-  // After the leader dies, the other members report no quorum until they elect a new leader, which can take several
-  // rounds. In the meantime, Medic reports the dead member rather than a lost quorum.
-  const hasLostMinority = countUnresponsive(state) > 0 && !isGroupDown(state);
-  if (isElecting(state) && (inQuorum >= need || hasLostMinority)) return UNKNOWN;
-  if (!leadership.known && inQuorum >= need)
-    return broken('critical', `PD has a quorum, but Medic cannot read from PD (${leadership.reason})`);
-  return broken(
-    'critical',
-    `PD has no quorum: ${inQuorum} of ${voters.length} members report being in a quorum, but ${need} are needed (${pd.map(describePdMember).join(', ')})`,
-  );
-}
-
 /** Checks whether a leader election may still be in progress. PD cannot be read until the new leader takes over. */
 function isElecting(state: TikvState): boolean {
   const { leaderlessSince } = state.health.trends;
   return leaderlessSince !== undefined && getAgeMs(state, leaderlessSince) <= getTimings(state).pdTakeoverMs;
-}
-
-function checkPdLeader(state: TikvState): Finding {
-  const { leadership } = state.health;
-  if (!leadership.known) return UNKNOWN;
-  const { leader, etcdLeader } = leadership.value;
-  if (leader === null && isElecting(state)) return UNKNOWN;
-  if (leader === null) return broken('critical', 'PD has no leader');
-  if (leader === etcdLeader) return PASSED;
-  return broken('critical', `the PD leader is ${leader}, but the etcd leader is ${etcdLeader ?? 'none'}`);
 }

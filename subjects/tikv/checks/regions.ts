@@ -1,6 +1,5 @@
-import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
-import type { HealthCheck } from '../../../src/subject/health-check.js';
+import { getValueOrNull, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { CheckFailure, CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
 import {
   broken,
   buildCheck,
@@ -11,10 +10,11 @@ import {
   withOldestReadingTime,
 } from '../../shared/verdicts/check.js';
 import { formatRegionsHave } from '../state/format.js';
-import { findPdMember, getAgeMs, getTimings } from '../state/lookup.js';
+import { findPdMember, getAgeMs, getProcessStatus, getTimings } from '../state/lookup.js';
 import { explainNewPdLeader, isStoreLost } from '../state/pd-store-view.js';
-import { hasManyPendingPeers, MANY_RATIO, MANY_REGIONS } from '../state/pending-peers.js';
-import type { TikvState } from '../state.js';
+import { hasManyPendingPeers, MANY_RATIO, MANY_REGIONS } from '../state/trends.js';
+import type { MajorityLoss, TikvState } from '../state.js';
+import type { TikvCheck } from './define.js';
 
 /*
  * Region symptoms are consequences of store problems. A symptom that a lost store causes has that store as its target,
@@ -26,7 +26,7 @@ import type { TikvState } from '../state.js';
  */
 
 /** Fails if there are regions whose leader PD does not know. */
-export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
+export const regionsHaveLeaderCheck: TikvCheck = {
   name: 'regions-have-leader',
   title: 'every region has a leader',
   use: 'files',
@@ -48,7 +48,7 @@ const PENDING_HEARTBEATS = 2;
  * cannot reach. This is the earliest sign of a lost replica. The check ignores learners (non-voting replicas) that PD
  * is adding, and followers that are only briefly behind.
  */
-export const noPendingPeerCheck: HealthCheck<TikvState> = {
+export const noPendingPeerCheck: TikvCheck = {
   name: 'regions-no-pending-peer',
   title: `at most ${MANY_REGIONS} regions, and at most ${MANY_RATIO * 100}% of all regions, have a peer that stays pending for ${PENDING_HEARTBEATS} region heartbeats; no pending peer is on an unavailable store`,
   use: 'files',
@@ -74,7 +74,7 @@ function ignoreBriefPendingPeers(state: TikvState, result: CheckResult): CheckRe
 /**
  * Fails if a region has a down peer. Region leaders report a peer as down only after it has been silent for minutes.
  */
-export const noDownPeerCheck: HealthCheck<TikvState> = {
+export const noDownPeerCheck: TikvCheck = {
   name: 'regions-no-down-peer',
   title: 'no region has a down peer',
   use: 'files',
@@ -89,7 +89,7 @@ export const noDownPeerCheck: HealthCheck<TikvState> = {
  * Detects regions with fewer peers than the placement rules require. The check opens no tickets and serves only as
  * evidence, because PD adds the missing peers itself.
  */
-export const noMissingPeerCheck: HealthCheck<TikvState> = {
+export const noMissingPeerCheck: TikvCheck = {
   name: 'regions-no-missing-peer',
   title: 'no region is missing a peer',
   use: 'evidence',
@@ -106,7 +106,7 @@ function checkPeerCount(state: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS
   const count: Reading<number> = state.health.regions[kind];
   if (!count.known) return unknownWithout(count);
   if (count.value > 0) return broken(severity, `${formatRegionsHave(count.value)} ${PEER_PROBLEM_LABELS[kind]}`);
-  return explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) === null ? PASSED : UNKNOWN;
+  return explainNewPdLeader(state) === null ? PASSED : UNKNOWN;
 }
 
 /**
@@ -123,13 +123,8 @@ function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pend
     // In a large cluster, `onStore` is an estimate: the number of regions on the store. PD may not have marked all of
     // those peers as pending or down yet, so cap the estimate at PD's cluster-wide count.
     const count = Math.min(onStore, getValueOrNull(state.health.regions[kind]) ?? onStore);
-    return [
-      {
-        ...found,
-        target: store.name,
-        message: `${formatRegionsHave(count)} ${PEER_PROBLEM_LABELS[kind]} on ${store.name}`,
-      },
-    ];
+    const message = `${formatRegionsHave(count)} ${PEER_PROBLEM_LABELS[kind]} on ${store.name}`;
+    return { ...found, target: store.name, message };
   });
   return { ...whole, broken: lost.length === Object.keys(on.value).length ? lost : [...lost, found] };
 }
@@ -140,8 +135,7 @@ function checkRegionLeaders(state: TikvState): Finding {
   const without = total.value - withLeader.value;
   if (without <= 0) return PASSED;
   // After a cold start, PD counts a region as leaderless until its first heartbeat, even though it has a leader.
-  if (explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null || mayHaveJustStarted(state))
-    return UNKNOWN;
+  if (explainNewPdLeader(state) !== null || mayHaveJustStarted(state)) return UNKNOWN;
   return broken('critical', `${formatRegionsHave(without)} no leader`);
 }
 
@@ -155,4 +149,43 @@ function mayHaveJustStarted(state: TikvState): boolean {
   const startedAt = findPdMember(state, leadership.value.leader)?.startedAt;
   const since = startedAt?.known ? startedAt.value : leadership.value.seenSince;
   return getAgeMs(state, since) <= getTimings(state).regionHeartbeatMs;
+}
+
+const MAJORITY = 'regions-have-majority';
+const MAX_NAMED_STORES = 5;
+
+/** Fails if regions no longer have a majority of their voters, and so can serve neither reads nor writes. */
+export const regionsHaveMajorityCheck: TikvCheck = {
+  name: MAJORITY,
+  title: 'every region has a majority of its voting replicas available',
+  use: 'files',
+  optional: true,
+  check(state) {
+    const { majorityLoss: loss, health } = state;
+    // This check has no result if PD cannot be read or the regions of the down stores cannot all be counted. Other
+    // checks already report the unreadable PD and the down stores.
+    if (!health.leadership.known || loss?.known === false || (loss?.value.isPartial && loss.value.regions === 0))
+      return { invariant: MAJORITY, known: false, broken: [], explained: true, unavailable: true };
+    const isLost = loss !== undefined && loss.value.regions > 0;
+    return { invariant: MAJORITY, known: true, broken: isLost ? [describeLoss(state, loss.value)] : [] };
+  },
+};
+
+/**
+ * Reports regions that have lost their majority. This becomes the main symptom on the ticket for the first down store.
+ * Each other down store keeps its own ticket so that the stores can be repaired in parallel, unless Medic cannot access
+ * its host. In that case, it is added to the first store's ticket.
+ */
+function describeLoss(state: TikvState, { regions, isPartial, stores }: MajorityLoss): CheckFailure {
+  const [target = null, ...others] = stores;
+  const count = `${isPartial ? 'at least ' : ''}${regions === 1 ? '1 region has lost its' : `${regions} regions have lost their`}`;
+  const names = stores.length > MAX_NAMED_STORES ? `${stores.length} stores` : stores.join(' and ');
+  return {
+    target,
+    severity: 'critical',
+    message: `${count} majority and cannot serve reads or writes: ${names} ${others.length > 0 ? 'are' : 'is'} down`,
+    advice:
+      'Start the stores that are down, with their data, and do not delete them from PD. Use `pd-ctl unsafe remove-failed-stores` only if their data is gone for good, because it can lose acknowledged writes.',
+    involves: others.filter((name) => isUnavailable(getProcessStatus(state, name))),
+  };
 }

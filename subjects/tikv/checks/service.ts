@@ -1,35 +1,43 @@
-import type { HealthCheck } from '../../../src/subject/health-check.js';
-import { broken, buildCheck, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
-import { PROFILES } from '../profiles.js';
+import { broken, buildCheck, checkEach, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { THRESHOLDS } from '../profiles.js';
 import { describeClientProblem, isFailing } from '../state/clients.js';
-import type { TikvState } from '../state.js';
-import { gapToFinding } from './overload.js';
+import { defineCheck, gapToFinding, type TikvCheck } from './define.js';
 
 /**
  * Checks that a key in every region can be written and read. This shows what a client experiences, which PD's status
  * cannot.
  */
-export const probeOkCheck: HealthCheck<TikvState> = {
-  name: 'probe-ok',
-  title: 'a key in every region can be written and read',
-  use: 'files',
-  optional: true,
-  check: (state) => buildCheck('probe-ok', null, checkProbe(state)),
-};
+export const probeOkCheck = defineCheck(
+  { name: 'probe-ok', title: 'a key in every region can be written and read', use: 'files', optional: true },
+  (state) => {
+    const { probe } = state.health;
+    if (!probe.known) return gapToFinding(probe, state);
+    const { regionsOk, regionsFailed, errors } = probe.value;
+    if (regionsFailed === 0) return PASSED;
+    const kinds = Object.entries(errors).map(([kind, count]) => `${count} ${kind}`);
+    return broken(
+      'high',
+      `Medic's test reads and writes are failing on ${regionsFailed} of ${regionsOk + regionsFailed} regions (${kinds.join(', ')})`,
+    );
+  },
+);
 
 /**
  * Checks the latency of Medic's test reads and writes. It opens no tickets and serves only as evidence, because on a
  * loaded machine latency says little about the cluster.
  */
-export const probeLatencyCheck: HealthCheck<TikvState> = {
-  name: 'probe-fast',
-  title: "Medic's test reads and writes have low latency",
-  use: 'evidence',
-  check: (state) => buildCheck('probe-fast', null, checkProbeLatency(state)),
-};
+export const probeLatencyCheck = defineCheck(
+  { name: 'probe-fast', title: "Medic's test reads and writes have low latency", use: 'evidence' },
+  ({ health: { probe } }) => {
+    if (!probe.known || probe.value.p99Ms === null) return UNKNOWN;
+    const { p99Ms } = probe.value;
+    if (p99Ms <= THRESHOLDS.probeP99Ms) return PASSED;
+    return broken('info', `the slowest region took ${p99Ms} ms to write and read a key`);
+  },
+);
 
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
-export const clientsServedCheck: HealthCheck<TikvState> = {
+export const clientsServedCheck: TikvCheck = {
   name: 'clients-served',
   title: 'every store serves client requests normally',
   use: 'files',
@@ -47,34 +55,12 @@ export const clientsServedCheck: HealthCheck<TikvState> = {
         broken('high', `clients of ${failing.length} stores are getting errors`),
       );
     // If most stores are slow at once, the cause may be on the client side.
-    const slowEverywhere = isMajority(stores.filter(({ served }) => (describeClientProblem(served) ?? 'ok') !== 'ok'));
+    const slowEverywhere = isMajority(stores.filter(({ served }) => describeClientProblem(served)));
     return checkEach('clients-served', stores, ({ name, served }) => {
       if (slowEverywhere && !isFailing(served.now)) return PASSED;
       const problemText = describeClientProblem(served);
-      // `null` can mean that the store served no requests. That is normal for a store without leaders, so the check
-      // passes.
-      return problemText === null || problemText === 'ok'
-        ? PASSED
-        : broken('high', `clients of ${name}: ${problemText}`);
+      // A store without leaders serves no requests, which is normal.
+      return problemText ? broken('high', `clients of ${name}: ${problemText}`) : PASSED;
     });
   },
 };
-
-function checkProbe(state: TikvState): Finding {
-  const { probe } = state.health;
-  if (!probe.known) return gapToFinding(probe, state);
-  const { regionsOk, regionsFailed, errors } = probe.value;
-  if (regionsFailed === 0) return PASSED;
-  const kinds = Object.entries(errors).map(([kind, count]) => `${count} ${kind}`);
-  return broken(
-    'high',
-    `Medic's test reads and writes are failing on ${regionsFailed} of ${regionsOk + regionsFailed} regions (${kinds.join(', ')})`,
-  );
-}
-
-function checkProbeLatency({ profile, health: { probe } }: TikvState): Finding {
-  if (!probe.known || probe.value.p99Ms === null) return UNKNOWN;
-  const { p99Ms } = probe.value;
-  if (p99Ms <= PROFILES[profile].thresholds.probeP99Ms) return PASSED;
-  return broken('info', `the slowest region took ${p99Ms} ms to write and read a key`);
-}

@@ -1,9 +1,11 @@
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
-import type { HealthCheck } from '../../../src/subject/health-check.js';
-import { broken, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
-import { PROFILES } from '../profiles.js';
+import { broken, checkEach, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { THRESHOLDS } from '../profiles.js';
 import { getPdStoreView } from '../state/pd-store-view.js';
 import {
+  describeResponseTimes,
+  describeSlowScoreRise,
+  describeStoreLatency,
   getLeaderLoss,
   getSlowResponseTimes,
   getSlowScoreRise,
@@ -11,16 +13,14 @@ import {
   isDrained,
   listSlowLinks,
 } from '../state/trends.js';
-import type { Store, TikvState } from '../state.js';
-import { mergeWidespreadFailures } from './merge-failures.js';
-import { LAGGING_STORE_EFFECTS } from './region-effects.js';
+import { defineStoreCheck, LAGGING_STORE_EFFECTS, type TikvCheck } from './define.js';
 
 /*
  * Checks the stores' network slow scores, which show that a store is degrading before requests start failing. A score
  * counts only while it is rising or steady, because scores stay high for minutes after the fault has ended.
  */
 
-export const peerNetworkCheck: HealthCheck<TikvState> = {
+export const peerNetworkCheck: TikvCheck = {
   name: 'peers-fast',
   explains: LAGGING_STORE_EFFECTS,
   title: 'no store reports a slow network link to another store',
@@ -31,7 +31,7 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
     return checkEach('peers-fast', state.health.stores, ({ name }) => {
       if (!slow.known) return UNKNOWN;
       const links = slow.value.find(({ store }) => store === name);
-      if (!links || links.worst < PROFILES[state.profile].thresholds.filedScore) return PASSED;
+      if (!links || links.worst < THRESHOLDS.filedScore) return PASSED;
       const only =
         links.to.length === 1 && state.health.stores.length > 2 ? `, but the other links of ${name} are not slow` : '';
       return broken(
@@ -46,77 +46,61 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
  * Checks that no store responds much more slowly than usual. The check is needed because TiKV's slow scores miss
  * network delays of under one second if no packets are lost.
  */
-export const responseLatencyCheck: HealthCheck<TikvState> = {
-  name: 'answers-quick',
-  explains: LAGGING_STORE_EFFECTS,
-  title: 'no store responds much more slowly than usual',
-  use: 'evidence',
-  check: (state) =>
-    checkEach('answers-quick', state.health.stores, ({ name }) => {
-      const slow = getSlowResponseTimes(state, name);
-      if (!slow) return PASSED;
-      const { quickestMs, usualMs } = slow;
-      return broken(
-        'medium',
-        `${name} takes at least ${formatMs(quickestMs)} to respond, up from ${formatMs(usualMs)}`,
-      );
-    }),
-};
-
-export const storeNotSlowCheck: HealthCheck<TikvState> = {
-  name: 'store-not-slow',
-  explains: LAGGING_STORE_EFFECTS,
-  title: 'no store reports itself as slow',
-  use: 'evidence',
-  optional: true,
-  check: (state) => {
-    const { stores } = state.health;
-    const check = checkEach('store-not-slow', stores, ({ name }) => {
-      const scoreRise = getSlowScoreRise(state, name);
-      if (!scoreRise.known) return UNKNOWN;
-      return scoreRise.value && scoreRise.value.to >= PROFILES[state.profile].thresholds.filedScore
-        ? broken('medium', `slow_score of ${name} rose from ${scoreRise.value.from} to ${scoreRise.value.to}`)
-        : PASSED;
-    });
-    const isAffected = ({ name }: Store) => getValueOrNull(getSlowScoreRise(state, name)) !== null;
-    const formatMessage = (count: number) =>
-      `${count} of ${stores.length} stores have an elevated slow_score at the same time`;
-    return check.broken.length === 0
-      ? check
-      : mergeWidespreadFailures(check, stores, { isAffected, formatMessage, severity: 'high' });
+export const responseLatencyCheck = defineStoreCheck(
+  {
+    name: 'answers-quick',
+    explains: LAGGING_STORE_EFFECTS,
+    title: 'no store responds much more slowly than usual',
+    use: 'evidence',
   },
-};
+  (state, { name }) => {
+    const slow = getSlowResponseTimes(state, name);
+    return slow ? broken('medium', describeResponseTimes(name, slow)) : PASSED;
+  },
+);
 
-export const leaderLatencyCheck: HealthCheck<TikvState> = {
-  name: 'leaders-fast',
-  title: 'no store is much slower than the others',
-  use: 'evidence',
-  check: (state) =>
-    checkEach('leaders-fast', state.health.stores, ({ name }) => {
-      const service = getStoreLatency(state, name);
-      if (!service) return UNKNOWN;
-      if (!service.isSlow) return PASSED;
-      return broken(
-        'medium',
-        `${name} serves requests in ${formatMs(service.p50Ms)}, the other stores in ${formatMs(service.othersMs)}`,
-      );
-    }),
-};
+export const storeNotSlowCheck = defineStoreCheck(
+  {
+    name: 'store-not-slow',
+    explains: LAGGING_STORE_EFFECTS,
+    title: 'no store reports itself as slow',
+    use: 'evidence',
+    optional: true,
+    widespread: {
+      isAffected: (state, { name }) => getValueOrNull(getSlowScoreRise(state, name)) !== null,
+      describe: ({ health }, count) =>
+        `${count} of ${health.stores.length} stores have an elevated slow_score at the same time`,
+      severity: 'high',
+      needsFailure: true,
+    },
+  },
+  (state, { name }) => {
+    const rise = getSlowScoreRise(state, name);
+    if (!rise.known) return UNKNOWN;
+    return rise.value && rise.value.to >= THRESHOLDS.filedScore
+      ? broken('medium', describeSlowScoreRise(rise.value))
+      : PASSED;
+  },
+);
 
-export const leaderRetentionCheck: HealthCheck<TikvState> = {
-  name: 'leaders-stay',
-  title: 'no running store is losing its leaders',
-  use: 'evidence',
-  check: (state) =>
-    checkEach('leaders-stay', state.health.stores, (store): Finding => {
-      const loss = getLeaderLoss(state, store.name);
-      if (!loss?.known || getPdStoreView(state, store).kind !== 'listed') return UNKNOWN;
-      if (!isDrained(state, store.name)) return PASSED;
-      return broken(
-        'medium',
-        `${store.name} is running, but its region leader count fell from ${loss.value.most} to ${loss.value.now}`,
-      );
-    }),
-};
+export const leaderLatencyCheck = defineStoreCheck(
+  { name: 'leaders-fast', title: 'no store is much slower than the others', use: 'evidence' },
+  (state, { name }) => {
+    const latency = getStoreLatency(state, name);
+    if (!latency) return UNKNOWN;
+    return latency.isSlow ? broken('medium', describeStoreLatency(name, latency)) : PASSED;
+  },
+);
 
-const formatMs = (value: number): string => `${Math.round(value)} ms`;
+export const leaderRetentionCheck = defineStoreCheck(
+  { name: 'leaders-stay', title: 'no running store is losing its leaders', use: 'evidence' },
+  (state, store) => {
+    const loss = getLeaderLoss(state, store.name);
+    if (!loss || getPdStoreView(state, store).kind !== 'listed') return UNKNOWN;
+    if (!isDrained(state, store.name)) return PASSED;
+    return broken(
+      'medium',
+      `${store.name} is running, but its region leader count fell from ${loss.most} to ${loss.now}`,
+    );
+  },
+);

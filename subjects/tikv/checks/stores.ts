@@ -1,139 +1,175 @@
-import type { Severity } from '../../../src/domain/monitor/violation.js';
-import { formatPreciseAge } from '../../../src/domain/text/age.js';
-import type { HealthCheck } from '../../../src/subject/health-check.js';
-import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
-import { isTiFlashStore, TIFLASH_LOSS } from '../state/engine.js';
-import { describeClientPort, describeReachability } from '../state/format.js';
-import { isResponding } from '../state/lookup.js';
-import { findStoreBeingRestarted } from '../state/maintenance.js';
-import { getPdStoreView } from '../state/pd-store-view.js';
-import { formatStoreDeleteCommand, hasRecentHeartbeat, isAbandonedStore } from '../state/removal.js';
+import type { Target } from '../../../src/domain/ids.js';
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
+import { broken, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { describeClientPort, describeReachability, formatStoreDeleteCommand } from '../state/format.js';
+import { getFreeRatio, getMinFreeRatio } from '../state/free-space.js';
+import { findPdStore, isResponding, isTiFlashStore, isUnresponsive } from '../state/lookup.js';
+import {
+  countDisconnectedStores,
+  describeLastHeartbeat,
+  getPdStoreView,
+  hasRecentHeartbeat,
+  isAbandonedStore,
+  isMissingHeartbeats,
+} from '../state/pd-store-view.js';
+import { findStoreBeingRestarted } from '../state/scheduler-config.js';
 import type { Store, TikvState } from '../state.js';
-import { mergeWidespreadFailures } from './merge-failures.js';
-import { gapToFinding } from './overload.js';
-import { LOST_STORE_EFFECTS } from './region-effects.js';
+import { defineStoreCheck, gapToFinding, LOST_STORE_EFFECTS } from './define.js';
 
 /**
  * Checks each store's status port. A dead process refuses the connection at once and a frozen one does not respond, so
  * this detects both long before PD does.
  */
-export const storeReachableCheck: HealthCheck<TikvState> = {
-  name: 'store-reachable',
-  explains: LOST_STORE_EFFECTS,
-  title: 'every store responds on its status port',
-  use: 'files',
-  optional: true,
-  check: (state) => {
-    const isUnresponsive = ({ reach }: Store) => reach.known && !isResponding(reach.value);
-    const formatMessage = (count: number) =>
-      `${count} of ${state.health.stores.length} stores are not responding on their status ports`;
-    return mergeWidespreadFailures(
-      checkEach('store-reachable', state.health.stores, (store) => checkReachable(state, store)),
-      state.health.stores,
-      { isAffected: isUnresponsive, formatMessage },
+export const storeReachableCheck = defineStoreCheck(
+  {
+    name: 'store-reachable',
+    explains: LOST_STORE_EFFECTS,
+    title: 'every store responds on its status port',
+    use: 'files',
+    optional: true,
+    widespread: {
+      isAffected: (_, store) => isUnresponsive(store),
+      describe: ({ health }, count) =>
+        `${count} of ${health.stores.length} stores are not responding on their status ports`,
+      severity: 'critical',
+    },
+    isDefinite: (state, target) =>
+      state.health.stores.some(({ name, reach }) => name === target && getValueOrNull(reach)?.kind === 'refused'),
+  },
+  (state, store) => {
+    const { name, reach } = store;
+    if (!reach.known) return gapToFinding(reach, state);
+    if (isResponding(reach.value)) return PASSED;
+    // Pass during a planned restart. If the store does not come back, its heartbeats go missing and the check fails.
+    if (findStoreBeingRestarted(state) === name && !isMissingHeartbeats(state, store)) return PASSED;
+    return buildStoreLossFinding(
+      store,
+      `${name} is not responding on its status port (${describeReachability(reach.value)})`,
     );
   },
-  isDefinite: ({ health }, target) =>
-    health.stores.some(({ name, reach }) => name === target && reach.known && reach.value.kind === 'refused'),
-};
+);
 
 /**
  * Checks the port that clients and other stores use, which is separate from the status port. PD keeps reporting a store
  * as Up while this port is closed.
  */
-export const storeServesCheck: HealthCheck<TikvState> = {
-  name: 'store-serves',
-  explains: LOST_STORE_EFFECTS,
-  title: 'every store accepts client connections',
-  use: 'evidence',
-  optional: true,
-  check: (state) =>
-    checkEach('store-serves', state.health.stores, (store): Finding => {
-      const { name, clientPort, reach } = store;
-      if (!clientPort.known) return unknownWithout(clientPort);
-      // A store that is not responding at all is reported by `store-reachable`.
-      if (clientPort.value.kind === 'open' || (reach.known && !isResponding(reach.value))) return PASSED;
-      if (findStoreBeingRestarted(state) === name) return PASSED;
-      const message = `${name} accepts no connections from clients or other stores (${describeClientPort(clientPort.value)})`;
-      return buildStoreLossFinding(store, 'high', message);
-    }),
-};
+export const storeServesCheck = defineStoreCheck(
+  {
+    name: 'store-serves',
+    explains: LOST_STORE_EFFECTS,
+    title: 'every store accepts client connections',
+    use: 'evidence',
+    optional: true,
+  },
+  (state, store) => {
+    const { name, clientPort } = store;
+    if (!clientPort.known) return unknownWithout(clientPort);
+    // A store that is not responding at all is reported by `store-reachable`.
+    if (clientPort.value.kind === 'open' || isUnresponsive(store)) return PASSED;
+    if (findStoreBeingRestarted(state) === name) return PASSED;
+    const message = `${name} accepts no connections from clients or other stores (${describeClientPort(clientPort.value)})`;
+    return buildStoreLossFinding(store, message);
+  },
+);
 
 /** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
-export const storeUpCheck: HealthCheck<TikvState> = {
-  name: 'store-up',
-  explains: LOST_STORE_EFFECTS,
-  title: 'PD reports every store as Up',
-  use: 'files',
-  check: (state) =>
-    mergeWidespreadFailures(
-      checkEach('store-up', state.health.stores, (store) => checkStoreUp(state, store)),
-      state.health.stores,
-      {
-        isAffected: (store) => isMissingHeartbeats(state, store),
-        formatMessage: (count) => describeDisconnectedStores(state, count),
-      },
-    ),
-  // Report a store that is being removed (`Offline`) without delay. The removal can be cancelled only until PD has
-  // moved the store's last region, which takes seconds for a small store.
-  isDefinite: ({ health }, target) =>
-    health.stores.some(({ name, pd }) => name === target && pd.known && pd.value?.state === 'Offline'),
-};
-
-const isMissingHeartbeats = (state: TikvState, store: Store): boolean => {
-  const pdView = getPdStoreView(state, store);
-  return pdView.kind === 'listed' && ['Disconnected', 'Down'].includes(pdView.store.state);
-};
+export const storeUpCheck = defineStoreCheck(
+  {
+    name: 'store-up',
+    explains: LOST_STORE_EFFECTS,
+    title: 'PD reports every store as Up',
+    use: 'files',
+    widespread: { isAffected: isMissingHeartbeats, describe: describeDisconnectedStores, severity: 'critical' },
+    // Report a removal without delay. It can be cancelled only until PD has moved the store's last region, which takes
+    // seconds for a small store.
+    isDefinite: (state, target) => findPdStore(state, target)?.state === 'Offline',
+  },
+  (clusterState, store) => {
+    const { name } = store;
+    const pdView = getPdStoreView(clusterState, store);
+    if (pdView.kind === 'unknown') return UNKNOWN;
+    // Outside the lab, a store that PD no longer lists is not a failure. PD decides which stores belong to the cluster,
+    // and it stops listing a store only after the store's data has been moved away.
+    if (pdView.kind === 'unlisted') return clusterState.units ? PASSED : broken('high', `PD does not list ${name}`);
+    const { state, id, regions } = pdView.store;
+    const silence = describeLastHeartbeat(pdView.silentMs);
+    if (state === 'Up') return PASSED;
+    if (state === 'Offline' && hasRecentHeartbeat(clusterState, pdView))
+      return broken('medium', `${name} is Offline: it is being removed`);
+    if (state === 'Offline')
+      return broken(
+        'medium',
+        `${name} is Offline: it is being removed, is not sending heartbeats (${silence}) and still has ${regions} regions`,
+      );
+    if (isAbandonedStore(clusterState, store)) {
+      const todo = `if the store's host is permanently gone, remove the store from PD (${formatStoreDeleteCommand(id)})`;
+      return broken('medium', `${name} is ${state} (${silence}) and has no regions: ${todo}`);
+    }
+    return buildStoreLossFinding(store, `${name} is ${state} (${silence})`);
+  },
+);
 
 function describeDisconnectedStores(state: TikvState, count: number): string {
-  const answers = ({ reach }: Store) => reach.known && isResponding(reach.value);
-  const answering = state.health.stores.filter((store) => isMissingHeartbeats(state, store) && answers(store)).length;
+  const { answering } = countDisconnectedStores(state);
   const message = `PD is missing heartbeats from ${count} stores at once`;
   return answering === 0
     ? message
     : `${message}, but ${answering} of those stores respond to Medic: the problem is PD itself or connectivity to PD`;
 }
 
-function checkReachable(state: TikvState, store: Store): Finding {
-  const { name, reach } = store;
-  if (!reach.known) return gapToFinding(reach, state);
-  if (isResponding(reach.value)) return PASSED;
-  // Pass during a planned restart. If the store does not come back, its heartbeats go missing and the check fails.
-  if (findStoreBeingRestarted(state) === name && !isMissingHeartbeats(state, store)) return PASSED;
-  return buildStoreLossFinding(
-    store,
-    'high',
-    `${name} is not responding on its status port (${describeReachability(reach.value)})`,
-  );
+const buildStoreLossFinding = (store: Store, message: string): Finding =>
+  isTiFlashStore(store) ? broken('medium', `${message}; ${TIFLASH_LOSS}`) : broken('high', message);
+
+const TIFLASH_LOSS = 'this store runs TiFlash: no Raft voter is lost, but columnar queries slow down or fail';
+
+/**
+ * Matches those of TiDB's default alerts that are based on PD's counts of stores or peers. Their `instance` label names
+ * the healthy PD member that reported the count, not the faulty node.
+ */
+const PD_REPORTED_ALERTS = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w*)$/;
+
+/** Matches the alerts in `PD_REPORTED_ALERTS` that indicate lost stores. */
+const LOST_STORE_ALERTS = /tikv_nums$|_peer_region/;
+
+/**
+ * Returns the node that an alert is about. PD's alerts about lost stores name the PD member that reported them, so for
+ * those this returns the lost store instead.
+ *
+ * @param state - The latest cluster state, or `null` if there is none yet.
+ * @returns `null` if the alert applies to the whole cluster.
+ */
+export function resolveAlertTarget({ invariant, target }: Violation, state: TikvState | null): Target | null {
+  if (!PD_REPORTED_ALERTS.test(invariant)) return target;
+  if (state === null || !LOST_STORE_ALERTS.test(invariant)) return null;
+  const [lost] = [storeUpCheck, storeReachableCheck].flatMap(({ check }) => check(state).broken);
+  return lost?.target ?? null;
 }
 
-function checkStoreUp(clusterState: TikvState, store: Store): Finding {
-  const { name } = store;
-  const pdView = getPdStoreView(clusterState, store);
-  if (pdView.kind === 'unknown') return UNKNOWN;
-  // Outside the lab, a store that PD no longer lists is not a failure. PD decides which stores belong to the cluster,
-  // and it stops listing a store only after the store's data has been moved away.
-  if (pdView.kind === 'unlisted') return clusterState.units ? PASSED : broken('high', `PD does not list ${name}`);
-  const { state, id, regions } = pdView.store;
-  const silence = describeLastHeartbeat(pdView.silentMs);
-  if (state === 'Up') return PASSED;
-  if (state === 'Offline' && hasRecentHeartbeat(clusterState, pdView))
-    return broken('medium', `${name} is Offline: it is being removed`);
-  if (state === 'Offline')
+/** TiKV reserves 5% of a disk by default, and refuses writes when no more than that is free. */
+const RESERVED_RATIO = 0.05;
+
+/**
+ * Checks each store's free space. Below the threshold PD moves no more regions to the store, and TiKV stops writing
+ * well before the disk is full.
+ */
+export const storeHasSpaceCheck = defineStoreCheck(
+  {
+    name: 'store-has-space',
+    title: 'every store has free disk space',
+    use: 'evidence',
+    optional: true,
+  },
+  (state, store) => {
+    const pdView = getPdStoreView(state, store);
+    if (pdView.kind !== 'listed') return pdView.kind === 'unlisted' ? PASSED : UNKNOWN;
+    const ratio = getFreeRatio(pdView.store);
+    if (ratio === null) return UNKNOWN;
+    if (ratio >= getMinFreeRatio(state)) return PASSED;
+    const { available, capacity } = pdView.store;
     return broken(
-      'medium',
-      `${name} is Offline: it is being removed, is not sending heartbeats (${silence}) and still has ${regions} regions`,
+      ratio < 2 * RESERVED_RATIO ? 'high' : 'medium',
+      `${store.name} has ${available} of ${capacity} disk space free`,
     );
-  if (isAbandonedStore(clusterState, store)) {
-    const todo = `if the store's host is permanently gone, remove the store from PD (${formatStoreDeleteCommand(id)})`;
-    return broken('medium', `${name} is ${state} (${silence}) and has no regions: ${todo}`);
-  }
-  return buildStoreLossFinding(store, 'high', `${name} is ${state} (${silence})`);
-}
-
-const buildStoreLossFinding = (store: Store, severity: Severity, message: string): Finding =>
-  isTiFlashStore(store) ? broken('medium', `${message}; ${TIFLASH_LOSS}`) : broken(severity, message);
-
-function describeLastHeartbeat(silentMs: number | null): string {
-  return silentMs === null ? 'no heartbeat received' : `last heartbeat ${formatPreciseAge(silentMs)} ago`;
-}
+  },
+);

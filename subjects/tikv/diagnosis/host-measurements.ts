@@ -1,10 +1,13 @@
+import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import type { Target } from '../../../src/domain/ids.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
 import type { TicketFacts } from '../../../src/subject/contribution.js';
+import { lowerMedian } from '../../../src/util/statistics.js';
 import { describeNetworkQuality, getNetworkQuality } from '../../shared/host-diagnostics/network-quality.js';
+import { getHostState } from '../../shared/host-diagnostics/view.js';
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
-import { findStore, getProcessStatus } from '../state/lookup.js';
-import { type CpuPressure, describeCpuPressure, getCpuPressure, listBrokenLinks } from '../state/round-trips.js';
+import { findStore, getProcessState } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 import type { TikvFacts } from './facts.js';
 
@@ -19,51 +22,36 @@ export const CAUSES_WHILE_LISTENING: readonly string[] = [
   'grpc-paused',
 ];
 
-type TikvCandidate = CandidateCause<TikvState>;
-
 /**
  * Uses the hosts' kernel metrics to distinguish causes that look alike from outside the host. The metrics show CPU wait
  * and delayed, lost or blocked packets. If they are unavailable, each candidate keeps its original assessment.
  */
-export function weighHostMeasurements(candidate: TikvCandidate, { state }: TicketFacts<TikvState>): TikvCandidate {
+export function weighHostMeasurements(
+  candidate: CandidateCause<TikvState>,
+  { state }: TicketFacts<TikvState>,
+): CandidateCause<TikvState> {
   const { class: id, target: store } = candidate.cause;
   if (!CAUSES_WHILE_LISTENING.includes(id) || !findStore(state, store)) return candidate;
-  return { ...candidate, assess: (facts) => assessByHosts({ facts, store, candidate }) };
+  return { ...candidate, assess: (facts) => assessByHosts(facts, candidate.cause, candidate.assess(facts)) };
 }
 
-interface AssessmentInput {
-  readonly facts: TikvFacts;
-  readonly store: Target;
-  readonly candidate: TikvCandidate;
-}
-
-function assessByHosts({ facts, store, candidate }: AssessmentInput): Assessment {
-  const fromOutside = candidate.assess(facts);
-  const processStatus = getProcessStatus(facts.state, store);
-  if (!processStatus.known || processStatus.value.state !== 'running') return fromOutside;
+function assessByHosts(facts: TikvFacts, cause: Cause, fromOutside: Assessment): Assessment {
+  const store = cause.target;
+  if (getProcessState(facts.state, store) !== 'running') return fromOutside;
   const found = diagnoseFromHosts(facts.state, store);
-  if (found?.cause === candidate.cause.class) return supported(0.9, found.because, { for: [facts.stateId] });
-  const rising = found ? null : assessRisingCpuPressure({ facts, store, candidate }, fromOutside);
+  if (found?.cause === cause.class) return supported(0.9, found.because, { for: [facts.stateId] });
+  const rising = found ? null : assessRisingCpuPressure(facts, cause, fromOutside);
   if (rising) return rising;
   if (fromOutside.status === 'refuted') return fromOutside;
-  const against = found?.because ?? explainRuledOut(facts.state, store, fromOutside, candidate.cause.class);
+  const against = found?.because ?? explainRuledOut(facts.state, store, fromOutside, cause.class);
   return against ? refuted(against, { against: [facts.stateId] }) : fromOutside;
 }
 
-interface HostDiagnosis {
-  readonly cause: string;
-  readonly because: string;
-}
-
-function diagnoseFromHosts(state: TikvState, store: Target): HostDiagnosis | null {
+function diagnoseFromHosts(state: TikvState, store: Target): { cause: string; because: string } | null {
   const waiting = getCpuPressure(state, store);
   if (waiting?.isStarved) return { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) };
   const cuts = listBrokenLinks(state, store);
-  if (cuts.length > 0)
-    return {
-      cause: cuts.length === 1 ? 'peer-link-loss' : 'link-loss',
-      because: cuts.map(({ description }) => description).join('; '),
-    };
+  if (cuts.length > 0) return { cause: cuts.length === 1 ? 'peer-link-loss' : 'link-loss', because: cuts.join('; ') };
   const networkQuality = getNetworkQuality(state, store);
   if (networkQuality?.isSlow || networkQuality?.isLossy)
     return { cause: 'link-slow', because: describeNetworkQuality(store, networkQuality) };
@@ -85,15 +73,12 @@ const isOnlyNodeWaitingForCpu = (waiting: CpuPressure | null): waiting is CpuPre
  * Assesses a store whose CPU wait may still be rising. The kernel reports a 10-second average, which is still low just
  * after a ticket opens. To its peers, such a store looks as if it had a slow link.
  */
-function assessRisingCpuPressure(
-  { facts, store, candidate }: AssessmentInput,
-  fromOutside: Assessment,
-): Assessment | null {
+function assessRisingCpuPressure(facts: TikvFacts, cause: Cause, fromOutside: Assessment): Assessment | null {
+  const store = cause.target;
   const [way, waiting] = [getNetworkQuality(facts.state, store), getCpuPressure(facts.state, store)];
   if (!way || !isOnlyNodeWaitingForCpu(waiting)) return null;
-  if (candidate.cause.class === 'link-slow')
-    return refuted(describeNetworkQuality(store, way), { against: [facts.stateId] });
-  if (candidate.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
+  if (cause.class === 'link-slow') return refuted(describeNetworkQuality(store, way), { against: [facts.stateId] });
+  if (cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
   return {
     ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}; the CPU wait may still be rising`, {
       for: [facts.stateId],
@@ -112,3 +97,56 @@ function explainRuledOut(state: TikvState, store: Target, { status }: Assessment
   if (cause === 'link-slow' && way) return describeNetworkQuality(store, way);
   return cause === 'cpu-starved' && waiting ? describeCpuPressure(store, waiting) : null;
 }
+
+/**
+ * Describes each node that a node cannot reach, with the direction of the loss. If a host receives connection attempts but
+ * its replies never arrive, its outbound traffic is lost. If neither side receives anything, both directions are
+ * blocked.
+ */
+function listBrokenLinks(state: TikvState, node: Target): readonly string[] {
+  const members = listMembers(state);
+  const getAddress = (name: Target) => members.find((member) => member.name === name)?.address;
+  const hears = (from: Target, to: Target) =>
+    getHostState(state, from)?.roundTrips?.worst.find(({ address }) => address === getAddress(to))?.hears;
+  return members.flatMap(({ name: other }) => {
+    const [here, there] = [hears(node, other), hears(other, node)];
+    if (other === node || (here === undefined && there === undefined)) return [];
+    if (here === 'calls') return `packets from ${node} to ${other} are lost`;
+    if (there === 'calls') return `packets from ${other} to ${node} are lost`;
+    return here === there ? `${node} and ${other} cannot reach each other` : [];
+  });
+}
+
+/** Percentage of time that a node is runnable but waiting for CPU, compared with the nodes on other hosts. */
+interface CpuPressure {
+  readonly percent: number;
+  readonly othersPercent: number;
+  readonly isStarved: boolean;
+}
+
+const STARVED_PERCENT = 60;
+
+/** Returns a node's CPU wait, or `null` if its host does not measure it. */
+function getCpuPressure(state: TikvState, node: Target): CpuPressure | null {
+  const shares = (state.units ?? []).flatMap((unit) => {
+    const waiting = getHostState(state, unit.node)?.waiting;
+    return waiting ? [{ node: unit.node, percent: waiting[unit.name] ?? 0 }] : [];
+  });
+  const own = shares.find((share) => share.node === node);
+  if (!own) return null;
+  const othersPercent = lowerMedian(shares.filter((share) => share !== own).map(({ percent }) => percent)) ?? 0;
+  const isStarved = own.percent >= STARVED_PERCENT && own.percent >= 2 * othersPercent;
+  return { percent: own.percent, othersPercent, isStarved };
+}
+
+/** Describes a node's CPU wait next to that of the other nodes. */
+const describeCpuPressure = (node: Target, { percent, othersPercent }: CpuPressure): string =>
+  `${node} waits for CPU ${Math.round(percent)}% of the time, other nodes ${Math.round(othersPercent)}%`;
+
+/** Lists every node with the address that other nodes use for its host. */
+const listMembers = ({ health }: TikvState): readonly { readonly name: Target; readonly address: string }[] => [
+  ...health.pd.map(({ name, clientUrl }) => ({ name, address: new URL(clientUrl).hostname })),
+  ...health.stores.flatMap(({ name, pd }) =>
+    pd.known && pd.value?.address !== undefined ? [{ name, address: parseAddress(pd.value.address).host }] : [],
+  ),
+];

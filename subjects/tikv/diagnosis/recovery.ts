@@ -1,15 +1,19 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { checkStatus } from '../../shared/processes/status.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../../shared/verdicts/verdict.js';
-import { describeClusterIdChange } from '../state/cluster-id.js';
 import { describeReachability } from '../state/format.js';
 import { findPdMember, findStore, getProcessStatus, getReachability, isResponding } from '../state/lookup.js';
-import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from '../state/pd-quorum.js';
-import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
-import { getNetworkProblems, getSlowScoreRise, getStoreLatency } from '../state/trends.js';
+import {
+  describeClusterIdChange,
+  describePdMember,
+  getPdMajority,
+  isUnchecked,
+  listMembersInQuorum,
+} from '../state/pd-quorum.js';
+import { describeLastHeartbeat, getPdStoreView, isUp } from '../state/pd-store-view.js';
+import { describeStoreLatency, getNetworkProblems, getSlowScoreRise, getStoreLatency } from '../state/trends.js';
 import type { TikvState } from '../state.js';
 
 /* Building blocks for `isGone`. A cause is gone only when PD and every port and host that Medic can access agree. */
@@ -60,10 +64,8 @@ export function checkPdReportsUp(state: TikvState, name: Target): CheckVerdict {
   const pdView = getPdStoreView(state, store);
   if (pdView.kind === 'unknown') return unknown(`${name}: ${pdView.why}`);
   if (pdView.kind === 'unlisted') return no(`PD does not list ${name}`);
-  const age =
-    pdView.silentMs === null ? 'no heartbeat received' : `last heartbeat ${formatPreciseAge(pdView.silentMs)} ago`;
-  const message = `PD reports ${name} as ${pdView.store.state}, ${age}`;
-  return isUpWithFreshHeartbeat(state, pdView) ? yes(message) : no(message);
+  const message = `PD reports ${name} as ${pdView.store.state}, ${describeLastHeartbeat(pdView.silentMs)}`;
+  return isUp(state, name) ? yes(message) : no(message);
 }
 
 /** Checks that a majority of PD members report a quorum and that the PD leader can be read. */
@@ -127,8 +129,7 @@ function checkSlowScoreNormal(state: TikvState, store: Target): CheckVerdict {
 export function checkStoreLatency(state: TikvState, store: Target): CheckVerdict {
   if (!state.health.probe.known) return unknown(`the client probe has no result: ${state.health.probe.reason}`);
   const service = getStoreLatency(state, store);
-  if (!service?.isSlow) return yes(`${store} is no slower than the other stores`);
-  return no(
-    `${store} serves requests in ${Math.round(service.p50Ms)} ms, the other stores in ${Math.round(service.othersMs)} ms`,
-  );
+  return service?.isSlow
+    ? no(describeStoreLatency(store, service))
+    : yes(`${store} is no slower than the other stores`);
 }

@@ -7,6 +7,8 @@ import { open, refuted, tooEarly, undecided } from '../../shared/verdicts/assess
 import { describeReachability } from '../state/format.js';
 import { getAgeMs, getTimings, isResponding } from '../state/lookup.js';
 import {
+  describeResponseTimes,
+  describeStoreLatency,
   getNetworkProblems,
   getSlowResponseTimes,
   getSlowScoreRise,
@@ -67,32 +69,22 @@ export function assessUnexplained(
   decidedBy: string,
 ): Assessment | null {
   const { state } = facts;
-  const isUnresponsive = !isResponding(port);
+  const isSilent = !isResponding(port);
   const late = describeSlowness(state, store);
-  if (!isUnresponsive && late === null) return null;
-  const message = isUnresponsive
+  if (!isSilent && late === null) return null;
+  const message = isSilent
     ? `the status port is failing (${describeReachability(port)}), but none of the store's slow scores has risen`
     : `${late}; no slow score has risen`;
   const waitedMs = getUnresponsiveMs(state, store);
-  if (
-    isUnresponsive &&
-    network.with.size === 0 &&
-    waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(state).storeHeartbeatMs
-  )
+  if (isSilent && network.with.size === 0 && waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(state).storeHeartbeatMs)
     return tooEarly(0.4, `${message} in ${formatPreciseAge(waitedMs)}`);
   return undecided(message, { checkNext: decidedBy }, { for: all });
 }
 
-/**
- * Describes the store's slowness as measured by Medic's probe, or on its status port if there is no probe. Returns
- * `null` if it is not slow.
- */
+/** Medic's probe measures the slowness, or else the status port does. Returns `null` if the store is not slow. */
 function describeSlowness(state: TikvState, store: Target): string | null {
-  const service = getStoreLatency(state, store);
-  if (service?.isSlow)
-    return `${store} serves requests in ${Math.round(service.p50Ms)} ms, the other stores in ${Math.round(service.othersMs)} ms`;
-  const answers = getSlowResponseTimes(state, store);
-  return answers && `${store} takes at least ${answers.quickestMs} ms to respond, up from ${answers.usualMs} ms`;
+  const [latency, times] = [getStoreLatency(state, store), getSlowResponseTimes(state, store)];
+  return latency?.isSlow ? describeStoreLatency(store, latency) : times && describeResponseTimes(store, times);
 }
 
 /** Number of heartbeat intervals after which every peer has reported its network slow score for a store. */
@@ -115,9 +107,6 @@ const SLOW_RESPONSE_MS = 300;
 
 export const isSlowToRespond = (port: Reachability): boolean =>
   !isResponding(port) || (port.kind === 'answers' && port.ms >= SLOW_RESPONSE_MS);
-
-export const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string =>
-  `slow_score of ${about} rose from ${from} to ${to}`;
 
 export const describeStatusPort = (port: Reachability): string => `status port: ${describeReachability(port)}`;
 

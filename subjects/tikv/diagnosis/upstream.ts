@@ -5,7 +5,7 @@ import { describeProcessStatus, type ProcessStatus } from '../../shared/processe
 import { open, refuted } from '../../shared/verdicts/assessment.js';
 import { getProcessManager } from '../processes.js';
 import { buildStoresQuery } from '../services.js';
-import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import { isUp } from '../state/pd-store-view.js';
 import type { TikvState } from '../state.js';
 import { getEvidenceId, type TikvFacts } from './facts.js';
 
@@ -65,9 +65,7 @@ function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<R
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());
   const { state, stateId } = facts;
-  const hasFreshHeartbeats = state.health.stores.every((store) =>
-    isUpWithFreshHeartbeat(state, getPdStoreView(state, store)),
-  );
+  const hasFreshHeartbeats = state.health.stores.every(({ name }) => isUp(state, name));
   if (storesEvidenceId === null || !hasFreshHeartbeats) return null;
   return refuted('PD has recent heartbeats from every store, so all stores are running', {
     against: [storesEvidenceId, stateId],
@@ -77,7 +75,7 @@ function assessByHeartbeats(facts: TikvFacts): Assessment | null {
 function assessLinks(facts: TikvFacts): Assessment {
   const { state, stateId } = facts;
   const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());
-  const unheard = state.health.stores.filter((store) => !isUpWithFreshHeartbeat(state, getPdStoreView(state, store)));
+  const unheard = state.health.stores.filter(({ name }) => !isUp(state, name));
   if (storesEvidenceId === null) return open(0.2, "PD's store list has not been queried yet");
   if (unheard.length === 0)
     return refuted('PD has recent heartbeats from every store', { against: [storesEvidenceId, stateId] });

@@ -5,12 +5,12 @@ import { checkStoreNotSlow } from '../diagnosis/recovery.js';
 import {
   assessUnexplained,
   describeNetworkScores,
-  describeSlowScoreRise,
   describeStatusPort,
   diagnoseSlowness,
   isSlowToRespond,
   type SlownessFacts,
 } from '../diagnosis/slowness.js';
+import { describeSlowScoreRise } from '../state/trends.js';
 import type { TikvState } from '../state.js';
 
 export const cpuStarved: FailureMode<TikvState> = {
@@ -40,9 +40,7 @@ function assessCpu(slowness: SlownessFacts): Assessment {
     return supported(
       0.8,
       `${describeSlowScoreRise(slow)}, and a check that needs no disk I/O is also slow (${describeStatusPort(port)})`,
-      {
-        for: all,
-      },
+      { for: all },
     );
   if (slow)
     return undecided(

@@ -2,13 +2,8 @@ import type { Assessment } from '../../../src/subject/candidate.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import { refuted, undecided } from '../../shared/verdicts/assessment.js';
 import { checkStoreNotSlow } from '../diagnosis/recovery.js';
-import {
-  describeSlowScoreRise,
-  describeStatusPort,
-  diagnoseSlowness,
-  isSlowToRespond,
-  type SlownessFacts,
-} from '../diagnosis/slowness.js';
+import { describeStatusPort, diagnoseSlowness, isSlowToRespond, type SlownessFacts } from '../diagnosis/slowness.js';
+import { describeSlowScoreRise } from '../state/trends.js';
 import type { TikvState } from '../state.js';
 
 export const diskSlow: FailureMode<TikvState> = {

@@ -1,16 +1,36 @@
-import type { StepDraft } from '../../../src/domain/approval/proposal.js';
+import type { Inverse } from '../../../src/domain/approval/proposal.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { Assessment, RepairPlan } from '../../../src/subject/candidate.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { refuted, supported } from '../../shared/verdicts/assessment.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
-import { isRestorable, removeScheduler } from '../actions/schedulers.js';
-import { getEvidenceId, type TikvFacts } from '../diagnosis/facts.js';
+import { citeResponses, type TikvFacts } from '../diagnosis/facts.js';
 import { checkPdHealthy } from '../diagnosis/recovery.js';
-import { buildSchedulersQuery } from '../services.js';
+import {
+  assessWithoutPdData,
+  buildActionStep,
+  buildUnblockSteps,
+  deferWhileStoresDown,
+} from '../diagnosis/scheduling.js';
+import { buildPdMutation, buildSchedulersQuery } from '../services.js';
 import { listForeignSchedulers, listLeftoverSchedulers } from '../state/scheduler-config.js';
 import type { TikvState } from '../state.js';
-import { assessWithoutPdData, buildActionStep, buildUnblockSteps, deferWhileStoresDown } from './scheduling-stopped.js';
+
+/**
+ * Removes a non-default PD scheduler, named by the target. A target that ends with a store ID, such as
+ * `evict-leader-scheduler-4`, removes only that store from an evict-leader or grant-leader scheduler. Removing the last
+ * store also removes the scheduler.
+ */
+const removeScheduler = defineAction<TikvState>({
+  name: 'remove-scheduler',
+  describe: (target) => `remove ${target} from PD`,
+  cures: ['foreign-scheduler'],
+  precondition: checkSchedulerPresent,
+  call: (target) => buildPdMutation('DELETE', `/schedulers/${target}`),
+  inverse: (_, target) => buildSchedulerRollback(target),
+  capacity: 'always',
+});
 
 export const foreignScheduler: FailureMode<TikvState> = {
   id: 'foreign-scheduler',
@@ -22,7 +42,7 @@ export const foreignScheduler: FailureMode<TikvState> = {
     claim: 'a non-default scheduler is moving leaders',
     queries: [buildSchedulersQuery()],
     assess: assessForeignScheduler,
-    repair: buildForeignSchedulerRepair(state) ?? undefined,
+    repair: planRepair(state),
   }),
   actions: [removeScheduler],
   isGone: (state) => allOf(checkPdHealthy(state), checkNoForeignScheduler(state)),
@@ -30,7 +50,7 @@ export const foreignScheduler: FailureMode<TikvState> = {
 
 function assessForeignScheduler(facts: TikvFacts): Assessment {
   const foreign = listLeftoverSchedulers(facts.state);
-  const ids = [facts.stateId, getEvidenceId(facts, buildSchedulersQuery())];
+  const ids = citeResponses(facts, buildSchedulersQuery());
   if (foreign === null)
     return assessWithoutPdData(facts, 'PD did not report its schedulers', "PD's `GET /pd/api/v1/schedulers`");
   if (foreign.length === 0) return refuted('PD has only its default schedulers', { against: ids });
@@ -39,34 +59,56 @@ function assessForeignScheduler(facts: TikvFacts): Assessment {
 }
 
 /**
- * Plans the removal of non-default schedulers. The plan also resumes paused schedulers and restores lowered scheduling
- * limits, so that PD can rebalance the leaders afterwards.
+ * A scheduler that applies to specific stores gets one step per store, so that each can be rolled back separately. The
+ * plan also unblocks scheduling, so that PD can rebalance the leaders afterwards.
  */
-function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
-  const steps = buildSchedulerRemovalSteps(state);
-  const unblockSteps = buildUnblockSteps(state);
-  if (steps === null || unblockSteps === null || steps.length === 0) return null;
+function planRepair(state: TikvState): RepairPlan | undefined {
+  const { held } = state.health.scheduling;
+  const [foreign, unblockSteps] = [listLeftoverSchedulers(state), buildUnblockSteps(state)];
+  if (!foreign || !unblockSteps || !held.known) return undefined;
+  const targets = foreign.flatMap((name) => held.value[name]?.map((id) => `${name}-${id}`) ?? name);
+  if (targets.length === 0 || targets.some((target) => buildSchedulerRollback(target).kind !== 'restore'))
+    return undefined;
   return {
     title: 'remove the non-default schedulers',
     wouldHaveRefuted: 'a scheduler list from PD that has only the default schedulers',
     effect: 'the removed schedulers stop moving leaders and replicas, and PD returns to its default balancing',
     risk: 'the schedulers may have been added intentionally; the plan shows how to add each one again',
-    steps: [...steps, ...unblockSteps],
+    steps: [...targets.map((target) => buildActionStep('remove-scheduler', target)), ...unblockSteps],
   };
 }
 
 /**
- * Returns one removal step for each manually added scheduler. A scheduler that applies to specific stores gets one step
- * per store, so that each step can be rolled back separately. Returns `null` if a removal would be irreversible or a
- * scheduler's stores are unknown.
+ * Splits an evict-leader or grant-leader target into the scheduler name and store ID. Returns `null` for any other
+ * scheduler.
  */
-function buildSchedulerRemovalSteps(state: TikvState): readonly StepDraft[] | null {
-  const { scheduling } = state.health;
-  const foreign = listLeftoverSchedulers(state);
-  if (foreign === null || !scheduling.held.known) return null;
-  const held = scheduling.held.value;
-  const targets = foreign.flatMap((name) => held[name]?.map((id) => `${name}-${id}`) ?? [name]);
-  return targets.every(isRestorable) ? targets.map((target) => buildActionStep('remove-scheduler', target)) : null;
+function parseStoreScheduler(target: string): { readonly scheduler: string; readonly id: string } | null {
+  const [, scheduler, id] = /^((?:evict|grant)-leader-scheduler)-(\d+)$/.exec(target) ?? [];
+  return scheduler !== undefined && id !== undefined ? { scheduler, id } : null;
+}
+
+/** Schedulers that can be created from their name alone, without arguments. */
+const PARAMETERLESS_SCHEDULER = /^(shuffle-(leader|region|hot-region)|random-merge)-scheduler$/;
+
+function buildSchedulerRollback(target: string): Inverse {
+  const ofStore = parseStoreScheduler(target);
+  if (!ofStore && !PARAMETERLESS_SCHEDULER.test(target))
+    return { kind: 'irreversible', why: `the original arguments of ${target} are not known` };
+  const body = ofStore ? `{"name":"${ofStore.scheduler}","store_id":${ofStore.id}}` : `{"name":"${target}"}`;
+  return { kind: 'restore', describe: `add ${target} again`, call: buildPdMutation('POST', '/schedulers', body) };
+}
+
+function checkSchedulerPresent({ health: { scheduling } }: TikvState, target: string): CheckVerdict {
+  const foreign = listForeignSchedulers(scheduling);
+  if (foreign === null) return unknown("PD's schedulers are not known");
+  const ofStore = parseStoreScheduler(target);
+  if (!ofStore)
+    return foreign.includes(target) ? yes(`PD has ${target}`) : no(`PD has no non-default scheduler named ${target}`);
+  if (!foreign.includes(ofStore.scheduler)) return no(`PD has no ${ofStore.scheduler}`);
+  if (!scheduling.held.known) return unknown(`the stores that ${ofStore.scheduler} applies to are not known`);
+  return scheduling.held.value[ofStore.scheduler]?.includes(ofStore.id)
+    ? yes(`PD has ${target}`)
+    : no(`PD has no ${target}`);
 }
 
 function checkNoForeignScheduler({ health: { scheduling } }: TikvState): CheckVerdict {

@@ -59,8 +59,7 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
     return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, message, { for: against });
   }
   const description = `the store's client port was not checked (${endpoint.reason})`;
-  if (!getLeaderLoss(facts.state, store)?.known)
-    return open(0.2, `${description}, and the store's leader count is unknown`);
+  if (!getLeaderLoss(facts.state, store)) return open(0.2, `${description}, and the store's leader count is unknown`);
   if (!isDrained(facts.state, store))
     return refuted(
       `${description}, and there is no sign that the store lost its leaders while it was still sending heartbeats to PD`,

@@ -4,9 +4,9 @@ import type { HostView } from '../../shared/host-diagnostics/view.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { PD_MEMBERS, STORES } from '../diagnosis/nodes.js';
 import { MIN_FREE_VOLUME_RATIO, PROGRAMS } from '../processes.js';
-import { buildStoreQuery, findPdStore, getPdStoreId } from '../services.js';
+import { buildStoreQuery, getPdStoreId } from '../services.js';
 import { getFreeRatio, getMinFreeRatio } from '../state/free-space.js';
-import { findPdMember, findStore, getTimings } from '../state/lookup.js';
+import { findPdMember, findPdStore, findStore, getTimings } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 
 export const HOST_VIEW: HostView<TikvState> = {

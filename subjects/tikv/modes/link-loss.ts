@@ -27,7 +27,7 @@ import {
   countDisconnectedStores,
   getPdViewByName,
   getRecentHeartbeatAgeMs,
-  isUpWithFreshHeartbeat,
+  isUp,
   knowsAllStores,
   type PdStoreView,
 } from '../state/pd-store-view.js';
@@ -65,7 +65,7 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
   if (!port.value) return open(0.3, port.why);
   const pdView = getPdViewByName(facts.state, store);
   if (pdView.kind === 'unknown') return open(0.3, pdView.why);
-  if (isUpWithFreshHeartbeat(facts.state, pdView)) return assessWithHeartbeats(facts, store, port);
+  if (isUp(facts.state, store)) return assessWithHeartbeats(facts, store, port);
   if (isInStartupGrace(facts.state, host.value))
     return tooEarly(0.2, describeStartupGrace(facts.state, store, host.value));
   const silence = describeMissingHeartbeats(pdView);
@@ -103,11 +103,8 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
   const beat = getRecentHeartbeatAgeMs(state, store, getTimings(state).storeHeartbeatMs);
   if (beat === null) return tooEarly(0.4, `peers report ${store} as slow; waiting for the store's next heartbeat`);
   const loss = getLeaderLoss(state, store);
-  if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
-    return refuted(
-      `${heartbeatText} and the store still has ${loss.value.now} leaders, so it is not cut off`,
-      citedEvidence,
-    );
+  if (loss && !loss.isLoss && loss.now > 0)
+    return refuted(`${heartbeatText} and the store still has ${loss.now} leaders, so it is not cut off`, citedEvidence);
   const message = `${heartbeatText}, but the store has no leaders and its peers report it as slow`;
   return (
     assessRecentlyRecovered(state, store) ??

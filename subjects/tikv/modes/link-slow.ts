@@ -1,4 +1,3 @@
-import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment } from '../../../src/subject/candidate.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
@@ -7,15 +6,14 @@ import { checkNetworkHealthy, checkStoreLatency, checkStoreServing } from '../di
 import {
   assessUnexplained,
   describeNetworkScores,
-  describeSlowScoreRise,
   diagnoseSlowness,
   HOST_NETWORK_HINT,
   isRiseRecent,
   type SlownessFacts,
 } from '../diagnosis/slowness.js';
-import { findStore } from '../state/lookup.js';
-import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
-import { getLeaderLoss } from '../state/trends.js';
+import { findPdStore } from '../state/lookup.js';
+import { isUp } from '../state/pd-store-view.js';
+import { describeSlowScoreRise, getLeaderLoss } from '../state/trends.js';
 import type { TikvState } from '../state.js';
 
 export const linkSlow: FailureMode<TikvState> = {
@@ -41,22 +39,19 @@ function assessLinks(slowness: SlownessFacts): Assessment {
   const { facts, slow, network, store, all } = slowness;
   if (slow)
     return refuted(`${describeSlowScoreRise(slow)}, which a network problem would not explain`, { against: all });
-  if (!hasFreshHeartbeat(facts.state, store))
+  if (!isUp(facts.state, store))
     return refuted(`PD is not receiving heartbeats from ${store}`, { against: [facts.stateId] });
-  const loss = getLeaderLoss(facts.state, store);
   const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.recent]);
   if (reporters.size > 1 && network.about.length > 0) {
     if (!hasHeartbeatSinceRise(slowness))
       return tooEarly(0.4, `${store} has sent no heartbeat since other stores reported it as slow`);
-    if (loss?.known && loss.value.isLoss)
+    if (getLeaderLoss(facts.state, store)?.isLoss)
       return refuted(`${store} lost its leaders, which a slow link would not explain`, { against: all });
     if (network.isSlow)
       return supported(
         0.8,
         `${describeNetworkScores(network)}, but the store's heartbeats still arrive and it keeps its leaders`,
-        {
-          for: all,
-        },
+        { for: all },
       );
   }
   if (network.with.size > 0 && isRiseRecent(slowness))
@@ -72,13 +67,7 @@ function assessLinks(slowness: SlownessFacts): Assessment {
  * store is not cut off from the network.
  */
 function hasHeartbeatSinceRise({ facts, store, network }: SlownessFacts): boolean {
-  const pd = findStore(facts.state, store)?.pd;
-  const heartbeat = pd?.known ? (pd.value?.lastHeartbeat ?? null) : null;
+  const heartbeat = findPdStore(facts.state, store)?.lastHeartbeat ?? null;
   const first = network.about.map(({ since }) => since).sort()[0];
   return heartbeat !== null && first !== undefined && heartbeat > first;
-}
-
-function hasFreshHeartbeat(state: TikvState, name: Target): boolean {
-  const store = findStore(state, name);
-  return store !== null && isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
 }

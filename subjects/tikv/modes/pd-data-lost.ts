@@ -1,11 +1,31 @@
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import { open, supported } from '../../shared/verdicts/assessment.js';
+import { broken, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { allOf } from '../../shared/verdicts/verdict.js';
+import { defineCheck } from '../checks/define.js';
 import { citeResponses } from '../diagnosis/facts.js';
 import { checkPdReportsUp, checkPdServing } from '../diagnosis/recovery.js';
 import { buildPdMembersQuery } from '../services.js';
-import { describeClusterIdChange } from '../state/cluster-id.js';
+import { describeClusterIdChange } from '../state/pd-quorum.js';
 import type { TikvState } from '../state.js';
+
+/**
+ * Checks that PD's cluster ID has not changed. A PD that restarts on empty data directories has a quorum and a leader,
+ * but no store can join it.
+ */
+export const pdClusterIdCheck = defineCheck(
+  {
+    name: 'pd-cluster-id',
+    title: 'PD keeps its cluster ID',
+    use: 'files',
+    target: 'pd',
+  },
+  (state) => {
+    if (!state.health.leadership.known) return UNKNOWN;
+    const changed = describeClusterIdChange(state);
+    return changed === null ? PASSED : broken('critical', changed);
+  },
+);
 
 /** It has no repair, because only an operator can tell lost data from a cluster that was replaced on purpose. */
 export const pdDataLost: FailureMode<TikvState> = {

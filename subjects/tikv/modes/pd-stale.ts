@@ -3,7 +3,7 @@ import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import { allOf, ifAvailable, unknown, yes } from '../../shared/verdicts/verdict.js';
-import { citeResponses, getEvidenceId, type TikvFacts } from '../diagnosis/facts.js';
+import { citeResponses, type TikvFacts } from '../diagnosis/facts.js';
 import { checkHostReportsRunning, checkPdReportsUp, checkPdServing } from '../diagnosis/recovery.js';
 import { buildPdMembersQuery, buildStoresQuery } from '../services.js';
 import { getTimings } from '../state/lookup.js';
@@ -43,7 +43,7 @@ export const NEW_PD_LEADER: CandidateCause<TikvState> = {
 
 function assessStale(facts: TikvFacts): Assessment {
   const { leadership } = facts.state.health;
-  const evidenceIds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
+  const evidenceIds = citeResponses(facts, buildPdMembersQuery());
   if (!leadership.known) return open(0.2, `PD cannot be read: ${leadership.reason}`);
   const newLeaderReason = explainNewPdLeader(facts.state, getTimings(facts.state).disconnectedMs);
   if (newLeaderReason !== null) return tooEarly(0.5, newLeaderReason, { for: evidenceIds });

@@ -130,9 +130,7 @@ function assessStoreFrozen(
       return tooEarly(
         0.6,
         `${hostStatusText}, and the store has not responded for ${formatPreciseAge(waitedMs)}: the process may still resume on its own`,
-        {
-          for: both,
-        },
+        { for: both },
       );
     return supported(0.95, `${hostStatusText}, ${reach}`, { for: both });
   }
@@ -142,16 +140,12 @@ function assessStoreFrozen(
   if (beat !== null && beat < getUnresponsiveMs(facts.state, store))
     return refuted(
       `${hostStatusText}, and the store sent a heartbeat ${formatPreciseAge(beat)} ago while its port was not responding, so the process is not frozen`,
-      {
-        against: [host.id, facts.stateId],
-      },
+      { against: [host.id, facts.stateId] },
     );
   return open(
     0.4,
     `${hostStatusText}, but the store is not responding (${reach}): the process is starved of resources, or frozen in a way that the host does not show`,
-    {
-      for: [port.id],
-    },
+    { for: [port.id] },
   );
 }
 

@@ -1,25 +1,135 @@
-import type { StepDraft } from '../../../src/domain/approval/proposal.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
+import { type Action, defineAction } from '../../../src/subject/action.js';
 import type { Assessment, RepairPlan } from '../../../src/subject/candidate.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
-import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
+import { refuted, supported } from '../../shared/verdicts/assessment.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
-import { restoreAddPeerLimit, restoreLeaderWeight, restoreLimit, restoreRemovePeerLimit } from '../actions/limits.js';
-import { resumeScheduler } from '../actions/schedulers.js';
-import { getEvidenceId, type TikvFacts } from '../diagnosis/facts.js';
+import { citeResponses, type TikvFacts } from '../diagnosis/facts.js';
 import { checkPdHealthy } from '../diagnosis/recovery.js';
-import { buildPausedSchedulersQuery, buildScheduleConfigQuery } from '../services.js';
-import { IMPORT_PAUSE_NOTE, isLikelyImporting } from '../state/maintenance.js';
-import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import { assessWithoutPdData, buildUnblockSteps, deferWhileStoresDown } from '../diagnosis/scheduling.js';
+import { buildPausedSchedulersQuery, buildPdMutation, buildScheduleConfigQuery, getPdStoreId } from '../services.js';
+import { findPdStore } from '../state/lookup.js';
 import {
+  DEFAULT_SCHEDULE_LIMITS,
+  DEFAULT_STORE_LIMIT,
+  DEFAULT_WEIGHT,
   describeSchedulingBlocker,
+  getScheduleLimit,
+  getStoreLimit,
+  IMPORT_PAUSE_NOTE,
+  isLikelyImporting,
+  isStoreLimitTooLow,
+  type LimitName,
   listLeftoverSchedulers,
   listSchedulingBlockers,
-  type SchedulingBlocker,
+  STORE_LIMITS,
+  type StoreLimitName,
 } from '../state/scheduler-config.js';
-import { getLeaderLoss } from '../state/trends.js';
 import type { TikvState } from '../state.js';
+
+/** Resumes a paused scheduler before the pause expires. The target is the scheduler name, or `all`. */
+const resumeScheduler = defineAction<TikvState>({
+  name: 'resume-scheduler',
+  describe: (target) => (target === 'all' ? 'resume all PD schedulers' : `resume ${target}`),
+  cures: ['scheduling-stopped', 'foreign-scheduler'],
+  precondition: isPaused,
+  call: (target) => buildPdMutation('POST', `/schedulers/${target}`, '{"delay":0}'),
+  needsNoRollback: 'the pause would have expired anyway; if you still need the pause, pause the scheduler again',
+  capacity: 'always',
+});
+
+/** A number in PD's configuration that stops scheduling if it is too low. */
+interface SchedulingSetting extends Pick<Action<TikvState>, 'name' | 'describe'> {
+  label(target: Target): string;
+  readonly unit?: string;
+  /** Returns `null` if the value is not known, and `undefined` if the target has no such setting. */
+  read(state: TikvState, target: Target): number | null | undefined;
+  write(state: TikvState, target: Target, value: number): HttpCall;
+  isTooLow(value: number): boolean;
+  getDefault(target: Target): number;
+  /** The value that the rollback sets if the previous one is not known. */
+  readonly fallback: number;
+  describeRollback(old: number, target: Target): string;
+}
+
+function defineReset({ name, describe, ...setting }: SchedulingSetting): Action<TikvState> {
+  const check = (state: TikvState, target: Target, wantsTooLow: boolean): CheckVerdict => {
+    const value = setting.read(state, target);
+    if (value === undefined) return no(`${target} is not a limit that Medic can restore`);
+    if (value === null) return unknown(`${setting.label(target)} is not known`);
+    return (setting.isTooLow(value) === wantsTooLow ? yes : no)(
+      `${setting.label(target)} is ${value}${setting.unit ?? ''}`,
+    );
+  };
+  return defineAction({
+    name,
+    describe,
+    cures: ['scheduling-stopped', 'foreign-scheduler'],
+    precondition: (state, target) => check(state, target, true),
+    call: (target, state) => setting.write(state, target, setting.getDefault(target)),
+    inverse(state, target) {
+      const old = setting.read(state, target) ?? setting.fallback;
+      return {
+        kind: 'restore',
+        describe: setting.describeRollback(old, target),
+        call: setting.write(state, target, old),
+      };
+    },
+    isDone: (state, target) => check(state, target, false),
+    capacity: 'always',
+  });
+}
+
+const isLimit = (name: string): name is LimitName => Object.hasOwn(DEFAULT_SCHEDULE_LIMITS, name);
+
+const buildStoreUpdate = (state: TikvState, store: Target, path: string, body: object): HttpCall =>
+  buildPdMutation('POST', `/store/${getPdStoreId(state, store) ?? 'unknown'}/${path}`, JSON.stringify(body));
+
+/** The target is the setting's name, such as `leader-schedule-limit`. */
+const restoreLimit = defineReset({
+  name: 'restore-limit',
+  describe: (target) => `reset ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'the PD default'}`,
+  label: (target) => target,
+  read: (state, target) => (isLimit(target) ? getScheduleLimit(state.health.scheduling, target) : undefined),
+  write: (_, target, value) => buildPdMutation('POST', '/config/schedule', JSON.stringify({ [target]: value })),
+  isTooLow: (value) => value === 0,
+  getDefault: (target) => (isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 0),
+  fallback: 0,
+  describeRollback: (old, target) => `set ${target} to ${old}`,
+});
+
+const defineStoreLimitReset = (limit: StoreLimitName) =>
+  defineReset({
+    name: `restore-${limit}-limit`,
+    describe: (store) => `reset the ${limit} limit of ${store} to ${DEFAULT_STORE_LIMIT} per minute`,
+    label: (store) => `the ${limit} limit of ${store}`,
+    unit: ' per minute',
+    read: (state, store) => getStoreLimit(state, store, limit),
+    write: (state, store, rate) => buildStoreUpdate(state, store, 'limit', { type: limit, rate }),
+    isTooLow: isStoreLimitTooLow,
+    getDefault: () => DEFAULT_STORE_LIMIT,
+    fallback: DEFAULT_STORE_LIMIT,
+    describeRollback: (old) => `set the limit back to ${old} per minute`,
+  });
+
+const restoreLeaderWeight = defineReset({
+  name: 'restore-leader-weight',
+  describe: (store) => `reset the leader weight of ${store} to ${DEFAULT_WEIGHT}`,
+  label: (store) => `the leader weight of ${store}`,
+  read: (state, store) => findPdStore(state, store)?.weights?.leader ?? null,
+  // PD requires both weights in one request.
+  write: (state, store, leader) =>
+    buildStoreUpdate(state, store, 'weight', {
+      leader,
+      region: findPdStore(state, store)?.weights?.region ?? DEFAULT_WEIGHT,
+    }),
+  isTooLow: (weight) => weight === 0,
+  getDefault: () => DEFAULT_WEIGHT,
+  fallback: 0,
+  describeRollback: (old) => `set the leader weight back to ${old}`,
+});
 
 export const schedulingStopped: FailureMode<TikvState> = {
   id: 'scheduling-stopped',
@@ -32,19 +142,15 @@ export const schedulingStopped: FailureMode<TikvState> = {
     queries: [buildPausedSchedulersQuery(), buildScheduleConfigQuery()],
     assess: assessSchedulingStopped,
     isNeeded: isLikelyImporting(state),
-    repair: buildUnblockRepair(state) ?? undefined,
+    repair: planRepair(state),
   }),
-  actions: [resumeScheduler, restoreLimit, restoreAddPeerLimit, restoreRemovePeerLimit, restoreLeaderWeight],
+  actions: [resumeScheduler, restoreLimit, ...STORE_LIMITS.map(defineStoreLimitReset), restoreLeaderWeight],
   isGone: (state) => allOf(checkPdHealthy(state), checkSchedulingUnblocked(state)),
 };
 
 function assessSchedulingStopped(facts: TikvFacts): Assessment {
   const blockers = listSchedulingBlockers(facts.state);
-  const ids = [
-    facts.stateId,
-    getEvidenceId(facts, buildPausedSchedulersQuery()),
-    getEvidenceId(facts, buildScheduleConfigQuery()),
-  ];
+  const ids = citeResponses(facts, buildPausedSchedulersQuery(), buildScheduleConfigQuery());
   if (blockers === null)
     return assessWithoutPdData(
       facts,
@@ -67,38 +173,10 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
  */
 const SECONDARY_CONFIDENCE = 0.6;
 
-/**
- * Returns "too early to tell" instead of blaming PD's scheduler configuration while a store is dead or unresponsive. PD
- * moves replicas and leaders only among healthy stores, so the failed store could explain the symptoms. Returns `null`
- * if all stores are healthy.
- */
-export function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment | null {
-  const missing = state.health.stores.filter((store) => {
-    const isOver = store.witness.known && store.witness.value.state !== 'running';
-    return isOver || !isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
-  });
-  if (missing.length === 0) return null;
-  return tooEarly(0.5, `${message}; ${missing.map(({ name }) => name).join(', ')} must recover first`);
-}
-
-/**
- * Assesses whether PD's scheduler configuration caused the incident when that configuration could not be fetched. The
- * result is undecided if a store recently lost region leaders, and unlikely otherwise.
- */
-export function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: string): Assessment {
-  const moved = facts.state.health.stores.filter(({ name }) => {
-    const loss = getLeaderLoss(facts.state, name);
-    return loss?.known && loss.value.isLoss;
-  });
-  if (moved.length === 0) return open(0.1, `${because}, and no leaders moved recently`);
-  const names = moved.map(({ name }) => name).join(', ');
-  return undecided(`${because}, and leaders moved off ${names}`, { checkNext: decidedBy }, { for: [facts.stateId] });
-}
-
-function buildUnblockRepair(state: TikvState): RepairPlan | null {
+function planRepair(state: TikvState): RepairPlan | undefined {
   const steps = buildUnblockSteps(state);
   // A BR restore or TiDB Lightning import pauses the schedulers on purpose, and resuming them would break it.
-  if (steps === null || steps.length === 0 || isLikelyImporting(state)) return null;
+  if (steps === null || steps.length === 0 || isLikelyImporting(state)) return undefined;
   return {
     title: 're-enable PD scheduling',
     wouldHaveRefuted: 'a report from PD that no scheduler is paused and no limit blocks scheduling',
@@ -108,33 +186,19 @@ function buildUnblockRepair(state: TikvState): RepairPlan | null {
   };
 }
 
-/** If more schedulers than this are paused, one call resumes them all. */
-const MAX_INDIVIDUAL_RESUMES = 2;
-
-/**
- * Returns the steps that let PD schedule again. Returns `null` if the settings that block scheduling are unknown, or
- * include `halt-scheduling`, which only an operator may turn off.
- */
-export function buildUnblockSteps(state: TikvState): readonly StepDraft[] | null {
-  const blockers = listSchedulingBlockers(state);
-  if (blockers === null || blockers.some(({ kind }) => kind === 'halt')) return null;
-  const paused = blockers.flatMap((blocker) => (blocker.kind === 'paused' ? [blocker.scheduler] : []));
-  const resumed = paused.length > MAX_INDIVIDUAL_RESUMES ? ['all'] : paused;
-  return [...resumed.map((name) => buildActionStep('resume-scheduler', name)), ...blockers.flatMap(buildRestoreSteps)];
-}
-
-function buildRestoreSteps(blocker: SchedulingBlocker): StepDraft[] {
-  if (blocker.kind === 'limit') return [buildActionStep('restore-limit', blocker.limit)];
-  if (blocker.kind === 'leader-weight') return [buildActionStep('restore-leader-weight', blocker.store)];
-  return blocker.kind === 'store-limit' ? [buildActionStep(`restore-${blocker.limit}-limit`, blocker.store)] : [];
-}
-
-export const buildActionStep = (action: string, target: Target): StepDraft => ({ kind: 'action', action, target });
-
 function checkSchedulingUnblocked(state: TikvState): CheckVerdict {
   const blockers = listSchedulingBlockers(state);
   if (blockers === null) return unknown("PD's limits and paused schedulers are not known");
   return blockers.length === 0
     ? yes('nothing is blocking PD scheduling')
     : no(blockers.map(describeSchedulingBlocker).join(', '));
+}
+
+function isPaused({ health: { scheduling } }: TikvState, target: string): CheckVerdict {
+  const { paused } = scheduling;
+  if (!paused.known) return unknown("PD's paused schedulers are not known");
+  const is = target === 'all' ? paused.value.length > 0 : paused.value.includes(target);
+  const message =
+    paused.value.length === 0 ? 'no scheduler is paused' : `these schedulers are paused: ${paused.value.join(', ')}`;
+  return is ? yes(message) : no(message);
 }

@@ -1,22 +1,45 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
+import { defineAction } from '../../../src/subject/action.js';
 import type { Assessment, RepairPlan } from '../../../src/subject/candidate.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
+import { checkStatus } from '../../shared/processes/status.js';
 import { type CitedEvidence, open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { cancelRemoval } from '../actions/cancel-removal.js';
+import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { citeResponses } from '../diagnosis/facts.js';
 import { checkStoreServing } from '../diagnosis/recovery.js';
 import { getProcessCommands } from '../processes.js';
-import { buildStoreQuery, findPdStore, getPdStoreId } from '../services.js';
-import { findStore } from '../state/lookup.js';
-import { getPdViewByName, type PdStoreView } from '../state/pd-store-view.js';
-import { formatStoreDeleteCommand, hasRecentHeartbeat, isAbandonedStore } from '../state/removal.js';
-import type { TikvState } from '../state.js';
+import { buildPdMutation, buildStoreQuery, getPdStoreId } from '../services.js';
+import { formatStoreDeleteCommand } from '../state/format.js';
+import { findPdStore, findStore, getProcessStatus } from '../state/lookup.js';
+import { getPdViewByName, hasRecentHeartbeat, isAbandonedStore, type PdStoreView } from '../state/pd-store-view.js';
+import type { StoreState, TikvState } from '../state.js';
 
 /**
- * Only an operator knows whether a removal is a mistake, so Medic cancels it only if policy allows. It cannot be
- * cancelled once the last region has left the store.
+ * Cancels the removal of a store. PD allows this until the last region has left and the store is a Tombstone. After
+ * that PD responds with 410, and the store can only rejoin as a new store without its data.
  */
+const cancelRemoval = defineAction<TikvState>({
+  name: 'cancel-removal',
+  describe: (target) => `cancel the removal of ${target}`,
+  cures: ['store-offline'],
+  precondition: (state, target) => {
+    const isLeaving = checkStoreState(state, target, 'Offline');
+    if (isLeaving.verdict !== 'yes') return allOf(isLeaving, checkStatus(target, getProcessStatus(state, target)));
+    return allOf(isLeaving, checkHeartbeats(state, target), checkStatus(target, getProcessStatus(state, target)));
+  },
+  call: (target, state) => buildSetStateCall(state, target, 'Up'),
+  inverse: (state, target) => ({
+    kind: 'restore',
+    describe: `restart the removal of ${target}`,
+    call: buildSetStateCall(state, target, 'Offline'),
+  }),
+  isDone: (state, target) => checkStoreState(state, target, 'Up'),
+});
+
+/** Only an operator knows whether a removal is a mistake, so Medic cancels it only if policy allows. */
 export const storeOffline: FailureMode<TikvState> = {
   id: 'store-offline',
   title: 'a store is being removed from the cluster, or has been removed',
@@ -73,3 +96,31 @@ const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
   risk: 'if the removal was intended, an operator must start the removal again; regions that have already moved stay where they are',
   steps: [{ kind: 'action', action: 'cancel-removal', target: store }],
 });
+
+const buildSetStateCall = (state: TikvState, store: Target, wanted: 'Up' | 'Offline'): HttpCall =>
+  buildPdMutation('POST', `/store/${getPdStoreId(state, store) ?? 'unknown'}/state?state=${wanted}`);
+
+/**
+ * Checks that PD is receiving the store's heartbeats. A dead store's removal must continue, because that is what
+ * restores its regions' replicas.
+ */
+function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
+  const pdView = getPdViewByName(state, target);
+  if (pdView.kind === 'unknown') return unknown(pdView.why);
+  return hasRecentHeartbeat(state, pdView)
+    ? yes(`PD has recent heartbeats from ${target}`)
+    : no(`${target} is down: PD has no recent heartbeat from it`);
+}
+
+/**
+ * Checks the store state that PD reports. A stale reading is acceptable, because PD persists whether a store is being
+ * removed, and does not derive that from heartbeats.
+ */
+function checkStoreState(state: TikvState, target: Target, wanted: StoreState): CheckVerdict {
+  const pd = findStore(state, target)?.pd;
+  if (!pd?.known)
+    return unknown(`the state of ${target} in PD is unavailable: ${pd?.reason ?? 'the node is not a store'}`);
+  if (pd.value === null) return no(`PD does not list ${target}`);
+  const message = `PD reports ${target} as ${pd.value.state}`;
+  return pd.value.state === wanted ? yes(message) : no(message);
+}

@@ -17,8 +17,16 @@ export interface ApiClientOptions {
 export function createApiClient({ inventory, pd, requestMs, access }: ApiClientOptions) {
   return async function http(call: HttpCall, signal?: AbortSignal): Promise<HttpResult> {
     if (call.api === 'pd') return requestPd(pd, call, signal);
-    if (call.api === 'tikv-status') return requestStore({ inventory, requestMs, access }, call, signal);
-    return buildFailureResult(`unknown API ${call.api}; TiKV supports pd and tikv-status`);
+    const { api, node, method, path, body } = call;
+    if (api !== 'tikv-status') return buildFailureResult(`unknown API ${api}; TiKV supports pd and tikv-status`);
+    if (!node) return buildFailureResult('a request to the tikv-status API must name a store');
+    const store = inventory.stores.find(({ name }) => name === node);
+    if (!store) return buildFailureResult(`${node} is not a known store in this cluster`);
+    const endpoint = getStatusEndpoint(store.statusAddress, access?.());
+    return toHttpResult(
+      node,
+      await sendHttpRequest({ ...endpoint, method, path, body, deadlineMs: requestMs, signal }),
+    );
   };
 }
 
@@ -37,37 +45,18 @@ async function requestPd(
   return { ...buildFailureResult(answer.reason), ...(isUnsent ? UNSENT : {}) };
 }
 
-async function requestStore(
-  { inventory, requestMs, access }: Omit<ApiClientOptions, 'pd'>,
-  { node, method, path, body }: HttpCall,
-  signal?: AbortSignal,
-): Promise<HttpResult> {
-  const store = inventory.stores.find(({ name }) => name === node);
-  if (!store)
-    return buildFailureResult(
-      node ? `${node} is not a known store in this cluster` : 'a request to the tikv-status API must name a store',
-    );
-  const endpoint = getStatusEndpoint(store.statusAddress, access?.());
-  return toHttpResult(
-    store.name,
-    await sendHttpRequest({ ...endpoint, method, path, body, deadlineMs: requestMs, signal }),
-  );
-}
-
 function toHttpResult(node: string, outcome: HttpOutcome): HttpResult {
   if (outcome.kind === 'answered') return { status: outcome.status, body: outcome.body, node };
   const reach = toReachability(outcome);
   const connection = reach.kind === 'refused' || reach.kind === 'silent' ? reach : undefined;
   return {
-    status: null,
-    body: '',
-    failure: describeReachability(reach),
+    ...buildFailureResult(describeReachability(reach)),
     connection,
     node,
-    ...(outcome.kind === 'refused' ? UNSENT : {}),
+    ...(reach.kind === 'refused' && UNSENT),
   };
 }
 
 const UNSENT = { sent: false } as const;
 
-const buildFailureResult = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });
+export const buildFailureResult = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });

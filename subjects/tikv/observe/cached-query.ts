@@ -1,13 +1,10 @@
 import type { ObservationTier } from '../../../src/subject/observer.js';
 
-export interface CachedQueryOptions<T> {
-  readonly query: (signal?: AbortSignal) => Promise<T>;
-  /** Cache lifetime of a complete result. */
+interface CacheOptions<T> {
   readonly everyMs: number;
-  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
-  /** Checks whether a result is complete. Incomplete results are not cached. */
-  readonly isComplete: (seen: T) => boolean;
+  /** Incomplete results are not cached. By default, every result is complete. */
+  readonly isComplete?: (seen: T) => boolean;
   /** Checks whether the cached result must be replaced before it expires. */
   readonly isOutdated?: () => boolean;
 }
@@ -19,14 +16,16 @@ export type TieredQuery<T> = (tier: ObservationTier, signal?: AbortSignal) => Pr
  * Caches a query for data that rarely changes. Routine monitoring reuses the last result, with its original timestamp,
  * until it expires. Work on an incident always gets fresh data, because repairs and their verification depend on it.
  */
-export function createCachedQuery<T>(options: CachedQueryOptions<T>): TieredQuery<T> {
-  const { query, everyMs, clock, isComplete, isOutdated } = options;
+export function createCachedQuery<T>(
+  { everyMs, clock, isComplete, isOutdated }: CacheOptions<T>,
+  query: (signal?: AbortSignal) => Promise<T>,
+): TieredQuery<T> {
   let last: { readonly at: number; readonly seen: T } | null = null;
   return async (tier, signal) => {
     const now = clock();
     if (tier === 'vitals' && last && now - last.at < everyMs && !isOutdated?.()) return last.seen;
     const seen = await query(signal);
-    last = isComplete(seen) ? { at: now, seen } : null;
+    last = isComplete?.(seen) === false ? null : { at: now, seen };
     return seen;
   };
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
 import type { ClientStatsByStore, Probe } from '../state.js';
 import { sendHttpRequest } from './http.js';
 
@@ -46,7 +47,7 @@ export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOpt
     const seen = { at: instant(clock()), source };
     if (answer.kind !== 'answered') last = gap(`client metrics are unavailable: ${answer.why}`, seen);
     else {
-      const report = parseReport(answer.body);
+      const report = Report.safeParse(parseJsonOrUndefined(answer.body)).data;
       last = report ? known(report, seen) : gap('the client metrics could not be parsed', seen);
     }
   };
@@ -60,14 +61,6 @@ export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOpt
     }),
     close: () => clearInterval(timer),
   };
-}
-
-function parseReport(body: string): Report | null {
-  try {
-    return Report.parse(JSON.parse(body));
-  } catch {
-    return null;
-  }
 }
 
 const getClientStats = ({ stores }: Report, storeAt: StoreNameLookup): ClientStatsByStore =>

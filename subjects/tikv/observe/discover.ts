@@ -3,9 +3,9 @@ import type { Reading } from '../../../src/domain/monitor/reading.js';
 import { formatAddress, parseAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import type { HttpAccess } from './http.js';
-import { createPdClient } from './pd-client.js';
-import { listPdEndpoints } from './pd-endpoints.js';
+import { createPdClient, listPdEndpoints } from './pd-client.js';
 import { type PdReader, readPd } from './pd-readings.js';
+import { hasTiFlashLabel, idSchema } from './pd-schemas.js';
 
 /** Information about a cluster that is available before discovery. */
 export interface DiscoverOptions {
@@ -28,7 +28,6 @@ export interface DiscoveredCluster {
   readonly versions: { readonly pd: readonly string[]; readonly stores: readonly string[] };
 }
 
-const idSchema = z.union([z.number(), z.string()]).transform(String);
 const membersSchema = z.object({
   header: z.object({ cluster_id: idSchema }),
   members: z.array(
@@ -60,9 +59,9 @@ export async function discover(options: DiscoverOptions): Promise<Reading<Discov
   const { endpoints, access, requestMs, clock, hostNames, before } = options;
   const pd = createPdClient({ endpoints: listPdEndpoints(before?.pd ?? [], endpoints), requestMs, access });
   const reader: PdReader = { pd, clock };
-  const members = await readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema });
+  const members = await readPd(reader, '/members', membersSchema);
   if (!members.known) return members;
-  const stores = await readPd(reader, { path: '/pd/api/v1/stores', schema: storesSchema });
+  const stores = await readPd(reader, '/stores', storesSchema);
   if (!stores.known) return stores;
   const listed = stores.value.stores.map(({ store }) => store).filter(({ state_name }) => state_name !== 'Tombstone');
   const inventory: TikvInventory = {
@@ -83,12 +82,9 @@ export async function discover(options: DiscoverOptions): Promise<Reading<Discov
  */
 export const buildInitialInventory = (endpoints: readonly string[]): TikvInventory => ({
   subject: 'tikv',
-  pd: endpointsToMembers(endpoints),
+  pd: endpoints.map((clientUrl) => ({ name: new URL(clientUrl).host, clientUrl })),
   stores: [],
 });
-
-const endpointsToMembers = (endpoints: readonly string[]) =>
-  endpoints.map((clientUrl) => ({ name: new URL(clientUrl).host, clientUrl }));
 
 /**
  * Returns a PD member's name and URL. A configured endpoint is preferred, because the address that the member
@@ -146,14 +142,10 @@ function toInventoryStores(
         resolveReachableAddress(store.address, seenFrom),
         seenFrom,
       ),
-      ...(isTiflash(store) ? { engine: 'tiflash' as const } : {}),
+      ...(hasTiFlashLabel(store) ? { engine: 'tiflash' as const } : {}),
     }))
     .sort((a, b) => a.name.localeCompare(b.name));
 }
-
-/** Detects TiFlash by its `engine` label, which is `tiflash_compute` on nodes that store no data. */
-const isTiflash = ({ labels }: ListedStore): boolean =>
-  labels?.some(({ key, value }) => key === 'engine' && value.startsWith('tiflash')) ?? false;
 
 const normalizeVersions = (texts: readonly string[]): string[] =>
   [...new Set(texts.map((text) => (text.startsWith('v') || text === 'unknown' ? text : `v${text}`)))].sort();

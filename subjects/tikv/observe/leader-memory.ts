@@ -17,20 +17,16 @@ export interface LeaderMemory {
   readonly lost: boolean;
 }
 
-export interface LeaderObservation {
-  readonly at: Instant;
-  readonly leader: string;
-  readonly startedAt: Instant | null;
-}
-
 /**
  * Tracks when the current PD leader took over. A leader that is new, restarted or re-elected has empty in-memory state.
  * Until heartbeats arrive, it shows every store as Disconnected and, after a cold start, every region as leaderless.
  * Medic needs the takeover time to avoid mistaking this for a failure.
  */
-export function rememberLeader(
+function rememberLeader(
   memory: LeaderMemory | null,
-  { at, leader, startedAt }: LeaderObservation,
+  at: Instant,
+  leader: string,
+  startedAt: Instant | null,
 ): LeaderMemory {
   if (memory === null) return { leader, startedAt, seenSince: at, seenBy: 'first-look', lost: false };
   const restarted = memory.startedAt !== null && startedAt !== null && memory.startedAt !== startedAt;
@@ -56,7 +52,7 @@ export function createLeaderWatch(): (
       const process = members.find((member) => member.name === name);
       const startedAt = process ? getValueOrNull(process.startedAt) : null;
       const at = answer.observedAt;
-      if (name !== null) memory = rememberLeader(memory, { at, leader: name, startedAt });
+      if (name !== null) memory = rememberLeader(memory, at, name, startedAt);
       return {
         leader: name,
         etcdLeader: etcd_leader?.name ?? null,

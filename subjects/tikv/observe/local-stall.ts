@@ -1,6 +1,6 @@
-import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { ProcessStatus } from '../../shared/processes/status.js';
+import { gap, getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
 import { describeClientProblem, isFailing } from '../state/clients.js';
+import { isNotRunning } from '../state/lookup.js';
 import type { ClientStatsByStore, ClusterHealth } from '../state.js';
 
 /**
@@ -39,7 +39,7 @@ export function discountLocalStall<T extends ObservedHealth>(health: T, { lostMs
   return {
     ...health,
     pd: health.pd.map((member) => {
-      if (isDown(member.witness)) return member;
+      if (isNotRunning(member)) return member;
       const isPartlyResponding = isUnheard && member.quorum.known && member.quorum.value.healthy;
       return {
         ...member,
@@ -48,7 +48,7 @@ export function discountLocalStall<T extends ObservedHealth>(health: T, { lostMs
       };
     }),
     stores: health.stores.map((store) =>
-      isDown(store.witness)
+      isNotRunning(store)
         ? store
         : { ...store, reach: doubted(store.reach, isSilent), clientPort: doubted(store.clientPort, isSilent) },
     ),
@@ -62,15 +62,11 @@ export function discountLocalStall<T extends ObservedHealth>(health: T, { lostMs
  * which is not a problem.
  */
 const hasClientProblems = (clients: ClientStatsByStore): boolean =>
-  Object.values(clients).some((served) => isFailing(served.now) || (describeClientProblem(served) ?? 'ok') !== 'ok');
-
-/** Checks whether the host reports the process as frozen or exited. Load on Medic's machine cannot cause either. */
-const isDown = (processStatus: Reading<ProcessStatus>): boolean =>
-  processStatus.known && processStatus.value.state !== 'running';
+  Object.values(clients).some((served) => isFailing(served.now) || describeClientProblem(served));
 
 /**
  * Checks whether any node is definitely down. If one is, slow responses may be due to that outage rather than to load
  * on Medic's machine.
  */
 export const isSomethingDown = ({ pd, stores }: Pick<ObservedHealth, 'pd' | 'stores'>): boolean =>
-  [...pd, ...stores].some(({ witness, reach }) => isDown(witness) || (reach.known && reach.value.kind === 'refused'));
+  [...pd, ...stores].some((node) => isNotRunning(node) || getValueOrNull(node.reach)?.kind === 'refused');

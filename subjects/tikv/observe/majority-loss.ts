@@ -1,6 +1,5 @@
 import { getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import { isTiFlashStore } from '../state/engine.js';
-import { isResponding } from '../state/lookup.js';
+import { doesRespond, isTiFlashStore } from '../state/lookup.js';
 import { getPdStoreView, isStoreLost } from '../state/pd-store-view.js';
 import type { MajorityLoss, TikvState } from '../state.js';
 import { type PdReader, readPd } from './pd-readings.js';
@@ -42,7 +41,7 @@ export function createMajorityLossQuery(reader: PdReader) {
     if (2 * down.length < voters) return null;
     const key = down.map(({ id }) => id).join();
     if (last?.key === key && reader.clock() < last.untilMs) return last.loss;
-    const loss = await countRegions(reader, down, signal);
+    const loss = await countLostRegions(reader, down, signal);
     last = { key, untilMs: reader.clock() + (loss.known ? CACHE_MS : RETRY_MS), loss };
     return loss;
   };
@@ -54,11 +53,10 @@ const listDownStores = (state: TikvState): readonly DownStore[] =>
     const pdView = getPdStoreView(state, store);
     if (pdView.kind !== 'listed' || pdView.store.state === 'Up' || isTiFlashStore(store)) return [];
     const { id, regions } = pdView.store;
-    const responds = store.reach.known && isResponding(store.reach.value);
-    return regions > 0 && !responds && isStoreLost(state, store) ? [{ name: store.name, id, regions }] : [];
+    return regions > 0 && !doesRespond(store) && isStoreLost(state, store) ? [{ name: store.name, id, regions }] : [];
   });
 
-async function countRegions(
+async function countLostRegions(
   reader: PdReader,
   down: readonly DownStore[],
   signal?: AbortSignal,
@@ -66,9 +64,9 @@ async function countRegions(
   const total = down.reduce((sum, { regions }) => sum + regions, 0);
   const isPartial = total > MAX_LISTED_REGIONS || down.length > MAX_LISTED_STORES;
   const [path = '', ...more] = isPartial
-    ? [`/pd/api/v1/regions/key?key=&limit=${SAMPLE_SIZE}`]
-    : down.map(({ id }) => `/pd/api/v1/regions/store/${id}`);
-  const list = (one: string) => readPd(reader, { path: one, schema: regionsSchema, signal });
+    ? [`/regions/key?key=&limit=${SAMPLE_SIZE}`]
+    : down.map(({ id }) => `/regions/store/${id}`);
+  const list = (one: string) => readPd(reader, one, regionsSchema, signal);
   const [first, ...others] = await Promise.all([list(path), ...more.map(list)]);
   const failed = others.find((reading) => !reading.known);
   if (failed && !failed.known) return failed;

@@ -1,12 +1,6 @@
 import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import { instant } from '../../../src/domain/ids.js';
-import {
-  gap,
-  getValueOrNull,
-  mapReading,
-  type Reading,
-  type ReadingOrigin,
-} from '../../../src/domain/monitor/reading.js';
+import { gap, getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { totalStallMs } from '../../../src/host/responsive-clock.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
@@ -20,13 +14,11 @@ import type { HttpAccess } from './http.js';
 import { createLeaderWatch } from './leader-memory.js';
 import { discountLocalStall, isSomethingDown } from './local-stall.js';
 import { createMajorityLossQuery } from './majority-loss.js';
-import { createPdClient } from './pd-client.js';
-import { listPdEndpoints } from './pd-endpoints.js';
-import { createMemberQuery, fillMemberHealthFromPd, observePdMember, withProcessStatus } from './pd-members.js';
+import { createPdClient, listPdEndpoints } from './pd-client.js';
+import { createMemberQuery, fillMemberHealthFromPd, observePdMember } from './pd-members.js';
 import { createPdQuery } from './pd-query.js';
 import type { PdReader } from './pd-readings.js';
-import type { PdMembers } from './pd-schemas.js';
-import { isLearner, type PdRegions } from './pd-schemas.js';
+import { isLearner, type PdMembers, type PdRegions } from './pd-schemas.js';
 import { getStoreName, nameStores, type StoreNames } from './pd-stores.js';
 import type { PollingBudget } from './polling-budget.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
@@ -77,23 +69,12 @@ export interface TikvObserverOptions {
  * the history of slow scores and leader counts, so keep it for the lifetime of the process.
  */
 export function createTikvObserver(options: TikvObserverOptions): SubjectObserver<TikvState> {
-  const {
-    inventory,
-    profile,
-    fetchProcessStatus,
-    units,
-    probe,
-    clients,
-    clock,
-    access,
-    pollingBudget,
-    ports = EVERY_PORT_IS_OPEN,
-  } = options;
-  const { isColocated, isOnDemand, slowdown = startSlowdownWatch() } = options;
+  const { inventory, profile, fetchProcessStatus, units, probe, clients, clock, access, pollingBudget } = options;
+  const { ports = EVERY_PORT_IS_OPEN, isColocated, isOnDemand, slowdown = startSlowdownWatch() } = options;
   const { requestMs } = profile.watch;
   const given = pollingBudget?.endpoints ?? [];
   const endpoints = pollingBudget ? listPdEndpoints(inventory.pd, given) : inventory.pd;
-  const pd = createPdClient({ endpoints: endpoints, requestMs, access });
+  const pd = createPdClient({ endpoints, requestMs, access });
   const reader: PdReader = { pd, clock };
   const trackLeadership = createLeaderWatch();
   const trackTrends = createTrendWatch(profile.cluster.regionHeartbeatMs, { isOnDemand });
@@ -144,7 +125,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       signal,
     );
     const seen = {
-      pd: members.map((member) => withProcessStatus(member, lookupStatus)),
+      pd: members.map((member) => ({ ...member, witness: lookupStatus(member.name) })),
       leadership: trackLeadership(listed, members),
       ...compareClusterId(options.clusterId, listed),
       stores: buildStores({ inventory, entries, names, ports: storePorts, lookupStatus }),
@@ -164,11 +145,13 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;
     const lostMs = Math.round(totalStallMs() - stalledBeforeMs);
     const health = discountLocalStall(seen, { lostMs, requestMs, busy });
+    // Regions refer to stores by ID, so the placement is unknown without the store list.
+    const placement = held && (stores.known ? mapReading(held, (listing) => buildPlacement(listing, names)) : stores);
     const state: TikvState = {
       at,
       profile: profile.name,
       health: { ...health, trends: trackTrends({ at, ...health }) },
-      placement: buildPlacementReading({ held, stores, names, seen: { at, source: 'pd' } }),
+      placement: placement ?? gap('region placement was not requested in this poll', { at, source: 'pd' }),
       ...(units && { units }),
       ...(busy && isColocated && !isSomethingDown(seen) && { late: busy }),
     };
@@ -188,20 +171,6 @@ function compareClusterId(
   // Ignore a cluster ID of 0, which a PD member reports while it is still starting.
   if (expected === undefined || found === undefined || found === '0' || found === expected) return {};
   return { clusterIdChange: { expected, found } };
-}
-
-interface PlacementFacts {
-  readonly held: Reading<RegionListing> | null;
-  readonly stores: Reading<unknown>;
-  readonly names: StoreNames;
-  readonly seen: ReadingOrigin;
-}
-
-/** Builds the region placement. Regions refer to stores by ID, so the result is unknown without the store list. */
-function buildPlacementReading({ held, stores, names, seen }: PlacementFacts): Reading<Placement> {
-  if (held === null) return gap('region placement was not requested in this poll', seen);
-  if (!stores.known) return stores;
-  return mapReading(held, (regions) => buildPlacement(regions, names));
 }
 
 /**

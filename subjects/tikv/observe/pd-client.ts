@@ -1,7 +1,40 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
+import type { TikvInventory } from '../inventory.js';
 import { type HttpAccess, type HttpOutcome, sendHttpRequest } from './http.js';
-import { filterUsableEndpoints, type PdEndpoint } from './pd-endpoints.js';
+
+/** One PD endpoint. */
+export interface PdEndpoint {
+  /** Name of the member behind the endpoint, or the endpoint's address if no member advertises it. */
+  readonly name: string;
+  readonly clientUrl: string;
+  /** Set if PD advertised the endpoint and no operator configured it. */
+  readonly isAdvertised?: true;
+}
+
+/**
+ * Lists the configured endpoints first, followed by the advertised ones. Configured endpoints are always kept, because
+ * members can be reachable through a forwarded port, load balancer or proxy when their own addresses are not.
+ */
+export function listPdEndpoints(members: TikvInventory['pd'], given: readonly string[]): readonly PdEndpoint[] {
+  const isMembers = (origin: string) => members.find(({ clientUrl }) => clientUrl === origin);
+  return [
+    ...given.map((origin) => ({ name: isMembers(origin)?.name ?? new URL(origin).host, clientUrl: origin })),
+    ...members
+      .filter(({ clientUrl }) => !given.includes(clientUrl))
+      .map(({ name, clientUrl }) => ({ name, clientUrl, isAdvertised: true as const })),
+  ];
+}
+
+/**
+ * Drops advertised endpoints if a token is configured. An operator who puts an authenticating proxy in front of PD
+ * wants all traffic to go through it.
+ */
+export const filterUsableEndpoints = (
+  endpoints: readonly PdEndpoint[],
+  access: HttpAccess | undefined,
+): readonly PdEndpoint[] =>
+  access?.token === undefined ? endpoints : endpoints.filter(({ isAdvertised }) => !isAdvertised);
 
 export interface PdClientOptions {
   readonly endpoints: readonly PdEndpoint[];
@@ -105,7 +138,11 @@ interface AttemptPlan {
  */
 async function sendHedged({ order, question, requestMs, attempt }: AttemptPlan): Promise<PdResponse> {
   const startedAt = responsiveNow();
-  const losers = createCancellation(question.signal);
+  // Not `AbortSignal.any`: Node 20 may collect a signal that only the combined one references, which then never fires.
+  const losers = new AbortController();
+  const cancel = () => losers.abort();
+  if (question.signal?.aborted) cancel();
+  question.signal?.addEventListener('abort', cancel, { once: true });
   const running: Promise<Attempt>[] = [];
   try {
     for (const [turn, node] of order.entries()) {
@@ -117,8 +154,8 @@ async function sendHedged({ order, question, requestMs, attempt }: AttemptPlan):
     }
     return buildNoResponse(await Promise.all(running));
   } finally {
-    if (running.length > 1) losers.cancel();
-    losers.release();
+    if (running.length > 1) cancel();
+    question.signal?.removeEventListener('abort', cancel);
   }
 }
 
@@ -141,19 +178,15 @@ async function waitForFirstSuccess(
   running: readonly Promise<Attempt>[],
   withinMs: number | null,
 ): Promise<PdResponse | null> {
-  const good = Promise.any(running.map((attempt) => attempt.then(requireSuccess))).catch(() => null);
+  const good = Promise.any(
+    running.map((attempt) => attempt.then((tried) => toUsableResponse(tried) ?? Promise.reject(tried))),
+  ).catch(() => null);
   if (withinMs === null) return good;
   let timer: NodeJS.Timeout | undefined;
   const over = new Promise<null>((resolve) => {
     timer = setTimeout(() => resolve(null), withinMs);
   });
   return Promise.race([good, over]).finally(() => clearTimeout(timer));
-}
-
-function requireSuccess(attempt: Attempt): PdResponse {
-  const good = toUsableResponse(attempt);
-  if (!good) throw new Error(`no valid response from ${attempt.node}`);
-  return good;
 }
 
 /**
@@ -176,24 +209,4 @@ function buildNoResponse(attempts: readonly Attempt[]): PdResponse {
 /** Describes an outcome, for example `connection refused` or `500 [PD:apiutil:ErrRedirect]redirect failed`. */
 export function describeOutcome(outcome: HttpOutcome): string {
   return outcome.kind === 'answered' ? `${outcome.status} ${outcome.body.trim().slice(0, 120)}`.trim() : outcome.why;
-}
-
-/** A cancellation handle for work that the caller's signal can also abort. */
-interface Cancellation {
-  readonly signal: AbortSignal;
-  cancel(): void;
-  /** Removes the listener from the caller's signal, which may live much longer. */
-  release(): void;
-}
-
-/**
- * Creates a cancellation handle that `outer` also aborts. It avoids `AbortSignal.any`, because Node 20 may
- * garbage-collect a signal that only the combined signal references, and the abort then never fires.
- */
-function createCancellation(outer?: AbortSignal): Cancellation {
-  const own = new AbortController();
-  const cancel = () => own.abort();
-  if (outer?.aborted) cancel();
-  outer?.addEventListener('abort', cancel, { once: true });
-  return { signal: own.signal, cancel, release: () => outer?.removeEventListener('abort', cancel) };
 }

@@ -1,3 +1,4 @@
+import type { z } from 'zod';
 import { instant } from '../../../src/domain/ids.js';
 import {
   gap,
@@ -6,17 +7,15 @@ import {
   known,
   mapReading,
   type Reading,
-  type ReadingOrigin,
 } from '../../../src/domain/monitor/reading.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
-import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { TikvInventory } from '../inventory.js';
 import { isResponding } from '../state/lookup.js';
 import type { EtcdHealth, PdMember, Reachability } from '../state.js';
 import { createCachedQuery } from './cached-query.js';
 import type { HttpOutcome } from './http.js';
 import { describeOutcome } from './pd-client.js';
-import { type PdReader, parseWithSchema, readPd } from './pd-readings.js';
+import { getReadingOrigin, type PdReader, parseWithSchema, readPd } from './pd-readings.js';
 import { etcdHealthSchema, membersHealthSchema, statusSchema } from './pd-schemas.js';
 import type { PortMemory } from './port-memory.js';
 
@@ -29,22 +28,16 @@ export async function observePdMember(
   signal?: AbortSignal,
 ): Promise<Omit<PdMember, 'witness'>> {
   const [status, health] = await Promise.all([
-    queryMemberDirectly(reader, { name, path: STATUS_PATH, signal }),
-    queryMemberDirectly(reader, { name, path: HEALTH_PATH, signal }),
+    queryMemberDirectly(reader, name, STATUS_PATH, signal),
+    queryMemberDirectly(reader, name, HEALTH_PATH, signal),
   ]);
   return {
     name,
     clientUrl,
     reach: known(toReachability(status.outcome), status.seen),
-    startedAt: parseStartTime(status.outcome, status.seen),
-    quorum: parseEtcdHealth(health.outcome, health.seen),
+    startedAt: parseStartTime(status),
+    quorum: parseEtcdHealth(health),
   };
-}
-
-/** The result of an etcd health request. */
-interface MemberHealth {
-  readonly reach: Reachability;
-  readonly quorum: Reading<EtcdHealth>;
 }
 
 export interface MemberQueryOptions {
@@ -67,25 +60,19 @@ export function createMemberQuery(
   { name, clientUrl }: Member,
   { everyMs, ports, isGiven }: MemberQueryOptions,
 ) {
-  const startedAt = createCachedQuery({
-    query: async (signal) => {
-      const { outcome, seen } = await queryMemberDirectly(reader, { name, path: STATUS_PATH, signal });
-      return parseStartTime(outcome, seen);
-    },
-    everyMs,
-    clock: reader.clock,
-    isComplete: () => true,
-  });
+  const startedAt = createCachedQuery({ everyMs, clock: reader.clock }, async (signal) =>
+    parseStartTime(await queryMemberDirectly(reader, name, STATUS_PATH, signal)),
+  );
   return async (tier: ObservationTier, signal?: AbortSignal): Promise<Omit<PdMember, 'witness'>> => {
-    const query = async (): Promise<Reading<MemberHealth>> => {
-      const { outcome, seen } = await queryMemberDirectly(reader, { name, path: HEALTH_PATH, signal });
-      const quorum = parseEtcdHealth(outcome, seen);
+    const query = async () => {
+      const { outcome, seen } = await queryMemberDirectly(reader, name, HEALTH_PATH, signal);
+      const quorum = parseEtcdHealth({ outcome, seen });
       const reach = toReachability(outcome);
       // A 503 with an etcd health body means that the process is running but has no quorum, so count it as reachable.
       const isItself = quorum.known && reach.kind === 'answers';
       return known({ reach: isItself ? { ...reach, status: 200 } : reach, quorum }, seen);
     };
-    const isOpen = ({ reach }: MemberHealth) => isResponding(reach);
+    const isOpen = ({ reach }: { readonly reach: Reachability }) => isResponding(reach);
     const pulse = isGiven ? await query() : await ports.query({ port: `pd ${clientUrl}`, query, isOpen });
     if (!pulse.known) return { name, clientUrl, reach: pulse, startedAt: pulse, quorum: pulse };
     const { reach, quorum } = pulse.value;
@@ -104,7 +91,7 @@ export async function fillMemberHealthFromPd<T extends Pick<PdMember, 'name' | '
   signal?: AbortSignal,
 ): Promise<readonly T[]> {
   if (!members.some(({ reach }) => isUnavailable(reach))) return members;
-  const healthReading = await readPd(reader, { path: '/pd/api/v1/health', schema: membersHealthSchema, signal });
+  const healthReading = await readPd(reader, '/health', membersHealthSchema, signal);
   return members.map((member) => {
     if (!isUnavailable(member.reach)) return member;
     const healthy = getValueOrNull(healthReading)?.find(({ name }) => name === member.name)?.health;
@@ -114,24 +101,15 @@ export async function fillMemberHealthFromPd<T extends Pick<PdMember, 'name' | '
   });
 }
 
-const getReadingOrigin = ({ observedAt, source }: Reading<unknown>): ReadingOrigin => ({ at: observedAt, source });
-
 const STATUS_PATH = '/pd/api/v1/status';
 const HEALTH_PATH = '/health';
 
-async function queryMemberDirectly(
-  { pd, clock }: PdReader,
-  { name, path, signal }: { readonly name: string; readonly path: string; readonly signal?: AbortSignal | undefined },
-) {
+async function queryMemberDirectly({ pd, clock }: PdReader, name: string, path: string, signal?: AbortSignal) {
   const outcome = await pd.requestMember(name, { method: 'GET', path, signal });
   return { outcome, seen: { at: instant(clock()), source: `${name} GET ${path}` } };
 }
 
-/** Returns the node with its process status from the host added. */
-export const withProcessStatus = <T extends { readonly name: string }>(node: T, lookupStatus: ProcessStatusLookup) => ({
-  ...node,
-  witness: lookupStatus(node.name),
-});
+type MemberAnswer = Awaited<ReturnType<typeof queryMemberDirectly>>;
 
 /** Converts an HTTP outcome to the reachability of the port. */
 export function toReachability(outcome: HttpOutcome): Reachability {
@@ -147,23 +125,17 @@ export function toReachability(outcome: HttpOutcome): Reachability {
   }
 }
 
-function parseStartTime(outcome: HttpOutcome, seen: ReadingOrigin): Reading<string> {
-  const status = parseBody(outcome, [200], (body) => parseWithSchema(statusSchema, body), seen);
-  return mapReading(status, ({ start_timestamp }) => instant(start_timestamp * 1_000));
-}
+const parseStartTime = (answer: MemberAnswer): Reading<string> =>
+  mapReading(parseBody(answer, [200], statusSchema), ({ start_timestamp }) => instant(start_timestamp * 1_000));
 
-function parseEtcdHealth(outcome: HttpOutcome, seen: ReadingOrigin): Reading<EtcdHealth> {
-  const health = parseBody(outcome, [200, 503], (body) => parseWithSchema(etcdHealthSchema, body), seen);
-  return mapReading(health, ({ health, reason }) => ({ healthy: health === 'true', reason }));
-}
+const parseEtcdHealth = (answer: MemberAnswer): Reading<EtcdHealth> =>
+  mapReading(parseBody(answer, [200, 503], etcdHealthSchema), ({ health, reason }) => ({
+    healthy: health === 'true',
+    reason,
+  }));
 
-function parseBody<T>(
-  outcome: HttpOutcome,
-  statuses: readonly number[],
-  parse: (body: string) => { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string },
-  seen: ReadingOrigin,
-): Reading<T> {
+function parseBody<T>({ outcome, seen }: MemberAnswer, statuses: readonly number[], schema: z.ZodType<T>): Reading<T> {
   if (outcome.kind !== 'answered' || !statuses.includes(outcome.status)) return gap(describeOutcome(outcome), seen);
-  const parsed = parse(outcome.body);
+  const parsed = parseWithSchema(schema, outcome.body);
   return parsed.ok ? known(parsed.value, seen) : gap(parsed.why, seen);
 }

@@ -1,11 +1,11 @@
 import { type Gap, mapReading, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
-import { isVersionAtLeast } from '../state/version.js';
+import { isVersionAtLeast } from '../state/versions.js';
 import type { Regions, Scheduling } from '../state.js';
-import { type PdReader, readPd } from './pd-readings.js';
+import { getReadingOrigin, type PdReader, readPd } from './pd-readings.js';
 import { membersSchema, type PdMembers, type PdStores, regionsSchema, storesSchema } from './pd-schemas.js';
 import type { PollingBudget } from './polling-budget.js';
-import { createRegionCounts } from './region-counts.js';
+import { countRegions } from './region-counts.js';
 import { observeRegionListing, type RegionListing } from './region-listing.js';
 import { createRegionTotals } from './region-totals.js';
 import { createSchedulingQuery } from './scheduling.js';
@@ -37,19 +37,17 @@ export interface PdQueryOptions {
  */
 export function createPdQuery({ reader, everyMs, isSchedulingOutdated, pollingBudget, endpointNames }: PdQueryOptions) {
   const observeScheduling = createSchedulingQuery(reader, pollingBudget?.everyMs ?? everyMs, isSchedulingOutdated);
-  const countRegions = createRegionCounts(reader, 0);
   const fetchRegionTotals = createRegionTotals({ reader, everyMs: pollingBudget?.everyMs ?? 0, endpointNames });
-  const members = (signal?: AbortSignal) =>
-    readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema, signal });
-  const stores = (signal?: AbortSignal) => readPd(reader, { path: '/pd/api/v1/stores', schema: storesSchema, signal });
+  const members = (signal?: AbortSignal) => readPd(reader, '/members', membersSchema, signal);
+  const stores = (signal?: AbortSignal) => readPd(reader, '/stores', storesSchema, signal);
 
   async function observeConcurrently(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
     const [listed, stored, regions, scheduling, all] = await Promise.all([
       members(signal),
       stores(signal),
-      countRegions(tier, signal),
+      countRegions(reader, signal),
       observeScheduling(tier, signal),
-      tier === 'placement' ? readPd(reader, { path: '/pd/api/v1/regions', schema: regionsSchema, signal }) : null,
+      tier === 'placement' ? readPd(reader, '/regions', regionsSchema, signal) : null,
     ]);
     return { listed, stores: stored, regions, scheduling, held: all && mapReading(all, (list) => ({ list })) };
   }
@@ -79,10 +77,12 @@ export function createPdQuery({ reader, everyMs, isSchedulingOutdated, pollingBu
  */
 function dropUnsupportedPaused(scheduling: Scheduling, version: string | null): Scheduling {
   if (isVersionAtLeast(version, 4, 0, 8)) return scheduling;
-  const { observedAt: at, source } = scheduling.paused;
   return {
     ...scheduling,
-    paused: unavailableGap(`PD ${version} does not report which schedulers are paused`, { at, source }),
+    paused: unavailableGap(
+      `PD ${version} does not report which schedulers are paused`,
+      getReadingOrigin(scheduling.paused),
+    ),
   };
 }
 

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
+import { gap, known, type Reading, type ReadingOrigin, unavailableGap } from '../../../src/domain/monitor/reading.js';
+import { failure, type Result, success } from '../../../src/domain/result.js';
 import type { PdClient } from './pd-client.js';
 
 /**
@@ -16,20 +17,17 @@ export interface PdReader {
   readonly clock: () => number;
 }
 
-export interface PdReadOptions<T> {
-  readonly path: string;
-  readonly schema: z.ZodType<T>;
-  readonly signal?: AbortSignal;
-}
-
 /**
  * Reads a value from any PD member. Unless the response is a 200 that matches the schema, the result is marked unknown
  * and describes what was received.
  */
 export async function readPd<T>(
   { pd, clock }: PdReader,
-  { path, schema, signal }: PdReadOptions<T>,
+  route: string,
+  schema: z.ZodType<T>,
+  signal?: AbortSignal,
 ): Promise<Reading<T>> {
+  const path = `/pd/api/v1${route}`;
   const answer = await pd.request({ method: 'GET', path, signal });
   const at = instant(clock());
   if (answer.kind === 'unanswered') return gap(answer.reason, { at, source: `pd GET ${path}` });
@@ -46,24 +44,21 @@ export async function readPd<T>(
 const isUnknownPath = ({ status, body }: { readonly status: number; readonly body: string }): boolean =>
   status === 404 && body.startsWith('404 page not found');
 
-type ParseResult<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
-
-/** Parses JSON text and validates it against the schema. Never throws. */
-export function parseWithSchema<T>(schema: z.ZodType<T>, text: string): ParseResult<T> {
+export function parseWithSchema<T>(schema: z.ZodType<T>, text: string): Result<T> {
   try {
-    return validateWithSchema(schema, parseLossless(text));
+    const { data, error } = schema.safeParse(parseLossless(text));
+    if (!error) return success(data);
+    const [issue] = error.issues;
+    return failure(`unexpected response at ${issue?.path.join('.') || 'the top level'}: ${issue?.message}`);
   } catch {
-    return { ok: false, why: `invalid JSON: ${text.trim().slice(0, 80)}` };
+    return failure(`invalid JSON: ${text.trim().slice(0, 80)}`);
   }
 }
 
-/** Validates a parsed JSON value against the schema. Never throws. */
-export function validateWithSchema<T>(schema: z.ZodType<T>, value: unknown): ParseResult<T> {
-  const result = schema.safeParse(value);
-  if (result.success) return { ok: true, value: result.data };
-  const [issue] = result.error.issues;
-  return { ok: false, why: `unexpected response at ${issue?.path.join('.') || 'the top level'}: ${issue?.message}` };
-}
+export const getReadingOrigin = ({ observedAt, source }: Reading<unknown>): ReadingOrigin => ({
+  at: observedAt,
+  source,
+});
 
 /**
  * Parses PD's JSON without losing precision in 64-bit IDs. Integers above 2^53 (`member_id`, `cluster_id`,

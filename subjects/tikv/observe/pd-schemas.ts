@@ -4,7 +4,13 @@ import { z } from 'zod';
  * A 64-bit ID. It arrives as a number if it is a safe integer and otherwise as a string (see `parseLossless`), and is
  * always converted to a string.
  */
-const idSchema = z.union([z.number(), z.string()]).transform(String);
+export const idSchema = z.union([z.number(), z.string()]).transform(String);
+/** Go sometimes encodes an empty list as `null`. */
+const listOf = <T>(item: z.ZodType<T>) =>
+  z
+    .array(item)
+    .nullable()
+    .transform((items) => items ?? []);
 const count = z.number().default(0);
 const memberSchema = z.object({ name: z.string().optional(), binary_version: z.string().optional() });
 
@@ -59,11 +65,8 @@ export const regionStatsSchema = z.object({
   store_leader_count: z.record(z.string(), z.number()).nullish(),
 });
 
-/** `/pd/api/v1/schedulers`, with or without a status filter. Go sometimes encodes an empty list as `null`. */
-export const schedulerNamesSchema = z
-  .array(z.string())
-  .nullable()
-  .transform((names) => names ?? []);
+/** `/pd/api/v1/schedulers`, with or without a status filter. */
+export const schedulerNamesSchema = listOf(z.string());
 
 /** `/pd/api/v1/config/schedule`. PD encodes booleans as strings and omits a flag that is off. */
 export const scheduleConfigSchema = z.object({
@@ -91,35 +94,26 @@ const peerSchema = z.object({
   role_name: z.string().default('Voter'),
 });
 
+const unhealthyPeers = z.object({
+  down_peers: z.array(z.object({ peer: peerSchema })).nullish(),
+  pending_peers: z.array(peerSchema).nullish(),
+});
+
 /**
  * Response of `/pd/api/v1/regions/check/pending-peer` and `down-peer`. It shows which stores the pending and down peers
  * are on.
  */
-export const unhealthyPeersSchema = z.object({
-  regions: z
-    .array(
-      z.object({
-        down_peers: z.array(z.object({ peer: peerSchema })).nullish(),
-        pending_peers: z.array(peerSchema).nullish(),
-      }),
-    )
-    .nullable(),
-});
+export const unhealthyPeersSchema = z.object({ regions: listOf(unhealthyPeers) });
 
 export const regionsSchema = z.object({
-  regions: z
-    .array(
-      z.object({
-        id: idSchema,
-        end_key: z.string().default(''),
-        peers: z.array(peerSchema),
-        leader: z.object({ store_id: idSchema.optional() }).nullish(),
-        down_peers: z.array(z.object({ peer: peerSchema })).nullish(),
-        pending_peers: z.array(peerSchema).nullish(),
-      }),
-    )
-    .nullable()
-    .transform((regions) => regions ?? []),
+  regions: listOf(
+    unhealthyPeers.extend({
+      id: idSchema,
+      end_key: z.string().default(''),
+      peers: z.array(peerSchema),
+      leader: z.object({ store_id: idSchema.optional() }).nullish(),
+    }),
+  ),
 });
 
 /** `/pd/api/v1/config/replicate` */
@@ -131,22 +125,23 @@ export const replicationSchema = z.object({
 
 const constraintSchema = z.object({ key: z.string(), op: z.string(), values: z.array(z.string()).nullish() });
 /** `/pd/api/v1/config/rules` */
-export const rulesSchema = z
-  .array(
-    z.object({
-      group_id: z.string(),
-      id: z.string().default(''),
-      start_key: z.string().default(''),
-      end_key: z.string().default(''),
-      role: z.string(),
-      count: z.number(),
-      label_constraints: z.array(constraintSchema).nullish(),
-      location_labels: z.array(z.string()).nullish(),
-      isolation_level: z.string().default(''),
-    }),
-  )
-  .nullable()
-  .transform((rules) => rules ?? []);
+export const rulesSchema = listOf(
+  z.object({
+    group_id: z.string(),
+    id: z.string().default(''),
+    start_key: z.string().default(''),
+    end_key: z.string().default(''),
+    role: z.string(),
+    count: z.number(),
+    label_constraints: z.array(constraintSchema).nullish(),
+    location_labels: z.array(z.string()).nullish(),
+    isolation_level: z.string().default(''),
+  }),
+);
+
+/** The label is `tiflash_compute` on nodes that store no data. */
+export const hasTiFlashLabel = ({ labels }: Pick<PdStoreEntry['store'], 'labels'>): boolean =>
+  labels?.some(({ key, value }) => key === 'engine' && value.startsWith('tiflash')) ?? false;
 
 export const isLearner = ({ role_name }: PdPeer): boolean => role_name === 'Learner';
 

@@ -4,12 +4,6 @@ import type { TikvInventory } from '../inventory.js';
 import type { PdStore } from '../state.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 
-/** A store as PD reports it, with Medic's name for it. */
-export interface NamedStore {
-  readonly name: string;
-  readonly store: PdStore;
-}
-
 /**
  * Maps store IDs to inventory names. Stores are matched by ID, or by address if the inventory has no ID. Unmatched
  * stores are named `store-<id>`.
@@ -34,18 +28,14 @@ export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInve
   );
 }
 
-/** Converts PD's store entries to Medic's types. */
-export function readStores(entries: readonly PdStoreEntry[], names: StoreNames): NamedStore[] {
-  return entries.map((entry) => ({ name: getStoreName(names, entry.store.id), store: toPdStore(entry, names) }));
-}
-
 /**
  * Formats a timestamp. Results are cached, because the same start times and heartbeat times recur from one sample to
  * the next.
  */
 const formatInstant = memoize(instant, 2_000);
 
-function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore {
+export function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore {
+  const { leader_weight: leader, region_weight: region } = status;
   return {
     id: store.id,
     address: store.address,
@@ -58,7 +48,7 @@ function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore 
     regions: status.region_count,
     leaderScore: status.leader_score,
     regionScore: status.region_score,
-    ...parseWeights(status),
+    ...(leader !== undefined && region !== undefined && { weights: { leader, region } }),
     pendingPeers: status.pending_peer_count,
     slowScore: status.slow_score ? status.slow_score : null,
     networkSlowScores: Object.fromEntries(
@@ -67,13 +57,6 @@ function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore 
     available: status.available,
     capacity: status.capacity,
   };
-}
-
-function parseWeights({
-  leader_weight: leader,
-  region_weight: region,
-}: PdStoreEntry['status']): Pick<PdStore, 'weights'> {
-  return leader === undefined || region === undefined ? {} : { weights: { leader, region } };
 }
 
 /**

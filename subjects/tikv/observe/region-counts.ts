@@ -1,29 +1,19 @@
 import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { PeersByStore, Regions } from '../state.js';
-import { createCachedQuery, type TieredQuery } from './cached-query.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { countSchema, isLearner, type PdPeer, regionStatsSchema, unhealthyPeersSchema } from './pd-schemas.js';
 
-/**
- * Creates the region count query for a lab, which has few regions. Results are cached for `everyMs`, and 0 disables the
- * cache.
- */
-export const createRegionCounts = (reader: PdReader, everyMs: number): TieredQuery<Regions> =>
-  createCachedQuery({
-    query: (signal) => countRegions(reader, signal),
-    everyMs,
-    clock: reader.clock,
-    isComplete: (regions) => Object.values(regions).every(({ known }) => known),
-  });
-
-async function countRegions(reader: PdReader, signal?: AbortSignal): Promise<Regions> {
+/** Counts the regions of a lab, which has few of them. */
+export async function countRegions(reader: PdReader, signal?: AbortSignal): Promise<Regions> {
   const [stats, amiss] = await Promise.all([
-    readPd(reader, { path: '/pd/api/v1/stats/region', schema: regionStatsSchema, signal }),
+    readPd(reader, '/stats/region', regionStatsSchema, signal),
     countUnhealthyRegions(reader, signal),
   ]);
   return {
     total: mapReading(stats, ({ count }) => count),
-    withLeader: mapReading(stats, ({ store_leader_count }) => sum(Object.values(store_leader_count ?? {}))),
+    withLeader: mapReading(stats, ({ store_leader_count }) =>
+      Object.values(store_leader_count ?? {}).reduce((a, b) => a + b, 0),
+    ),
     ...amiss,
   };
 }
@@ -36,19 +26,18 @@ export type UnhealthyRegionCounts = Omit<Regions, 'total' | 'withLeader'>;
  * region, with no limit, so use this only for clusters with few regions.
  */
 export async function countUnhealthyRegions(reader: PdReader, signal?: AbortSignal): Promise<UnhealthyRegionCounts> {
-  const check = (name: string) => ({ path: `/pd/api/v1/regions/check/${name}`, signal });
   const [pending, down, missing] = await Promise.all([
-    readPd(reader, { ...check('pending-peer'), schema: unhealthyPeersSchema }),
-    readPd(reader, { ...check('down-peer'), schema: unhealthyPeersSchema }),
-    readPd(reader, { ...check('miss-peer'), schema: countSchema }),
+    readPd(reader, '/regions/check/pending-peer', unhealthyPeersSchema, signal),
+    readPd(reader, '/regions/check/down-peer', unhealthyPeersSchema, signal),
+    readPd(reader, '/regions/check/miss-peer', countSchema, signal),
   ]);
   // Ignore pending learners (non-voting replicas). A new learner is pending until it receives its snapshot, which is
   // normal when replicas move.
   const lagging = mapReading(pending, ({ regions }) =>
-    (regions ?? []).map(({ pending_peers }) => (pending_peers ?? []).filter((peer) => !isLearner(peer))),
+    regions.map(({ pending_peers }) => (pending_peers ?? []).filter((peer) => !isLearner(peer))),
   );
   const silent = mapReading(down, ({ regions }) =>
-    (regions ?? []).map(({ down_peers }) => (down_peers ?? []).map(({ peer }) => peer)),
+    regions.map(({ down_peers }) => (down_peers ?? []).map(({ peer }) => peer)),
   );
   return {
     pendingPeer: mapReading(lagging, countAffectedRegions),
@@ -70,7 +59,3 @@ const countPeersByStore = (regions: Reading<UnhealthyPeers>): Reading<PeersBySto
     for (const { store_id } of amiss.flat()) counts[store_id] = (counts[store_id] ?? 0) + 1;
     return counts;
   });
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
-}

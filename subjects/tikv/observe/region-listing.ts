@@ -1,39 +1,30 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, getValueOrNull, mapReading, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
-import { isVersionAtLeast } from '../state/version.js';
-import type { Regions, Scheduling } from '../state.js';
-import { type PdReader, readPd } from './pd-readings.js';
-import { type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from './pd-schemas.js';
+import { isVersionAtLeast } from '../state/versions.js';
+import type { OtherRegions, Regions, Scheduling } from '../state.js';
+import { getReadingOrigin, type PdReader, readPd } from './pd-readings.js';
+import { hasTiFlashLabel, type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from './pd-schemas.js';
 
 /** Number of regions per page. A full page is about half a megabyte. */
 const PAGE_SIZE = 1_000;
 
-interface PagesOptions {
-  readonly reader: PdReader;
-  /** Version of the PD leader, or `null` if it reported none. */
-  readonly version: string | null;
-  /** Time limit for fetching all pages. A repair cannot start until Medic has listed the regions to check quorum. */
-  readonly withinMs: number;
-  readonly signal?: AbortSignal;
-}
-
 /** Lists all regions in key order, one page at a time. `/regions` would return them all without a limit. */
-async function listRegions({ reader, version, withinMs, signal }: PagesOptions): Promise<Reading<PdRegions>> {
+async function listRegions({ reader, version, signal }: RegionListingQuery): Promise<Reading<PdRegions>> {
   const began = responsiveNow();
   const regions: PdRegions['regions'] = [];
   for (let from = ''; ; ) {
-    const page = await readPd(reader, { path: buildPagePath(from, version), schema: regionsSchema, signal });
+    const page = await readPd(reader, buildPagePath(from, version), regionsSchema, signal);
     if (!page.known) return page;
     const { regions: found } = page.value;
     regions.push(...found);
     const end = found.at(-1)?.end_key ?? '';
     // The last region has no end key.
     if (end === '' || found.length < PAGE_SIZE) return { ...page, value: { regions } };
-    const seen = { at: page.observedAt, source: page.source };
+    const seen = getReadingOrigin(page);
     if (end <= from) return gap('PD returned the same page of regions twice', seen);
-    if (responsiveNow() - began > withinMs)
-      return gap(`PD listed only the first ${regions.length} regions within ${withinMs} ms`, seen);
+    if (responsiveNow() - began > LIST_TIMEOUT_MS)
+      return gap(`PD listed only the first ${regions.length} regions within ${LIST_TIMEOUT_MS} ms`, seen);
     from = end;
   }
 }
@@ -44,16 +35,14 @@ async function listRegions({ reader, version, withinMs, signal }: PagesOptions):
  */
 const buildPagePath = (key: string, version: string | null): string => {
   const text = isVersionAtLeast(version, 8, 5) ? `${key}&format=hex` : key.replaceAll(/../g, '%$&');
-  return `/pd/api/v1/regions/key?key=${text}&limit=${PAGE_SIZE}`;
+  return `/regions/key?key=${text}&limit=${PAGE_SIZE}`;
 };
 
 /** The regions fetched from PD. `others` is set only if the list is partial, and says why the rest were skipped. */
 export interface RegionListing {
   readonly list: PdRegions;
-  readonly others?:
-    | { readonly kind: 'at-full-strength'; readonly count: number; readonly voters: number }
-    /** None of the regions left out of the listing has a replica on the store whose ID is `store`. */
-    | { readonly kind: 'elsewhere'; readonly store: string };
+  /** Its `store` is an ID, not a name. */
+  readonly others?: OtherRegions;
 }
 
 export interface RegionListingQuery {
@@ -68,6 +57,7 @@ export interface RegionListingQuery {
 
 /** If a cluster has at most this many regions, Medic fetches all of them, whatever the state of the stores. */
 const MAX_REGIONS_ALWAYS_LISTED = 5_000;
+/** Time limit for fetching all pages. A repair cannot start until Medic has listed the regions to check quorum. */
 const LIST_TIMEOUT_MS = 3_000;
 /**
  * Maximum number of regions in one response. PD does not paginate its lists of unhealthy regions or of a store's
@@ -86,16 +76,14 @@ const MAX_REGIONS_PER_RESPONSE = 20_000;
  * - If two or more stores are not Up, the placement is unknown and no store may be taken out of service.
  */
 export async function observeRegionListing(listingQuery: RegionListingQuery): Promise<Reading<RegionListing>> {
-  const { reader, version, stores, regions, signal } = listingQuery;
+  const { stores, regions } = listingQuery;
   const { total } = regions;
   if (!total.known) return total;
   if (!stores.known) return stores;
-  if (total.value <= MAX_REGIONS_ALWAYS_LISTED) {
-    const all = await listRegions({ reader, version, withinMs: LIST_TIMEOUT_MS, signal });
-    return mapReading(all, (list) => ({ list }));
-  }
+  if (total.value <= MAX_REGIONS_ALWAYS_LISTED)
+    return mapReading(await listRegions(listingQuery), (list) => ({ list }));
   const down = stores.value.stores.filter(
-    ({ store }) => isVotingStore(store) && !['Up', 'Tombstone'].includes(store.state_name),
+    ({ store }) => !hasTiFlashLabel(store) && !['Up', 'Tombstone'].includes(store.state_name),
   );
   const [lost, ...further] = down;
   if (!lost) return fetchUnhealthyRegions(listingQuery, stores.value);
@@ -103,15 +91,12 @@ export async function observeRegionListing(listingQuery: RegionListingQuery): Pr
     return explainsAllUnhealthyPeers(lost, listingQuery, stores.value)
       ? buildFullyReplicatedListing(listingQuery)
       : fetchStoreRegions(lost, listingQuery);
-  const seen = { at: total.observedAt, source: total.source };
+  const seen = getReadingOrigin(total);
   return unavailableGap(
     `${down.length} stores are not Up, and the cluster has too many regions to list (${total.value})`,
     seen,
   );
 }
-
-const isVotingStore = ({ labels }: PdStoreEntry['store']): boolean =>
-  !(labels ?? []).some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
 
 /**
  * Checks whether all replicas are present and up to date, apart from those on the one store that is not Up. If so, no
@@ -135,7 +120,7 @@ function buildFullyReplicatedListing(
 ): Reading<RegionListing> {
   const voters = scheduling.copies && getValueOrNull(scheduling.copies)?.fewestVoters;
   const why = `there are too many regions to list (${getValueOrNull(total)}), and their replica count is unknown`;
-  if (!voters) return gap(why, { at: total.observedAt, source: total.source });
+  if (!voters) return gap(why, getReadingOrigin(total));
   return mapReading(total, (all) => ({
     list: { regions: [...list] },
     others: { kind: 'at-full-strength', count: all - list.length, voters },
@@ -162,15 +147,11 @@ async function fetchUnhealthyRegions(
     const pending = stores.reduce((sum, { status }) => sum + status.pending_peer_count, 0);
     const length = Math.max(found.value, kind === 'pendingPeer' ? pending : 0);
     if (length > MAX_REGIONS_PER_RESPONSE)
-      return unavailableGap(`${length} of ${getValueOrNull(total)} regions have an unhealthy peer: too many to list`, {
-        at: total.observedAt,
-        source: total.source,
-      });
-    const list = await readPd(reader, {
-      path: `/pd/api/v1/regions/check/${REGION_CHECKS[kind]}`,
-      schema: regionsSchema,
-      signal,
-    });
+      return unavailableGap(
+        `${length} of ${getValueOrNull(total)} regions have an unhealthy peer: too many to list`,
+        getReadingOrigin(total),
+      );
+    const list = await readPd(reader, `/regions/check/${REGION_CHECKS[kind]}`, regionsSchema, signal);
     if (!list.known) return list;
     for (const region of list.value.regions) amiss.set(region.id, region);
   }
@@ -186,6 +167,6 @@ async function fetchStoreRegions(
     const why = `store ${store.id} is ${store.state_name} and has ${status.region_count} regions: too many to list`;
     return unavailableGap(why, { at: instant(reader.clock()), source: 'pd' });
   }
-  const list = await readPd(reader, { path: `/pd/api/v1/regions/store/${store.id}`, schema: regionsSchema, signal });
+  const list = await readPd(reader, `/regions/store/${store.id}`, regionsSchema, signal);
   return mapReading(list, (found) => ({ list: found, others: { kind: 'elsewhere', store: store.id } }));
 }

@@ -1,6 +1,5 @@
 import { instant } from '../../../src/domain/ids.js';
 import {
-  type Gap,
   gap,
   getValueOrNull,
   known,
@@ -31,6 +30,9 @@ const METRICS_INTERVAL_MS = 60_000;
 /** Up to this many regions, PD's region lists are small enough to fetch. */
 const SMALL_CLUSTER_REGIONS = 1_000;
 
+export const isSmallCluster = (total?: Reading<number>): boolean =>
+  total?.known === true && total.value <= SMALL_CLUSTER_REGIONS;
+
 export interface RegionTotalsQuery {
   /** Name of the PD leader, or `null` if there is none. */
   readonly leader: string | null;
@@ -48,29 +50,20 @@ export interface RegionTotalsQuery {
  */
 export function createRegionTotals({ reader, everyMs, endpointNames }: RegionTotalsOptions) {
   const { clock } = reader;
-  const isKnown = (reading: Reading<unknown>) => reading.known;
-  const countAll = createCachedQuery({
-    query: (signal) => readPd(reader, { path: '/pd/api/v1/regions/count', schema: countSchema, signal }),
-    everyMs,
-    clock,
-    isComplete: isKnown,
-  });
+  const isComplete = (reading: Reading<{ count: number }>) => reading.known;
+  const countAll = createCachedQuery({ everyMs, clock, isComplete }, (signal) =>
+    readPd(reader, '/regions/count', countSchema, signal),
+  );
   const fetchLeaderMetrics = createLeaderMetrics(reader, endpointNames);
   let last: Pick<Regions, 'total' | 'withLeader'> | null = null;
   let amiss: { readonly at: number; readonly peers: UnhealthyRegionCounts } | null = null;
 
-  async function countAmiss(leader: string | null, total: Reading<number>, signal?: AbortSignal) {
-    const leaderMetrics = await fetchLeaderMetrics(leader, signal);
-    if (leaderMetrics.known) return toUnhealthyRegionCounts(leaderMetrics);
-    return total.known && total.value <= SMALL_CLUSTER_REGIONS
-      ? countUnhealthyRegions(reader, signal)
-      : toUnhealthyRegionCounts(leaderMetrics);
-  }
-
   async function amissNow(tier: ObservationTier, leader: string | null, total: Reading<number>, signal?: AbortSignal) {
-    const now = clock();
-    if (tier === 'vitals' && amiss && now - amiss.at < METRICS_INTERVAL_MS) return amiss.peers;
-    amiss = { at: now, peers: await countAmiss(leader, total, signal) };
+    const at = clock();
+    if (tier === 'vitals' && amiss && at - amiss.at < METRICS_INTERVAL_MS) return amiss.peers;
+    const metrics = await fetchLeaderMetrics(leader, signal);
+    const isListed = !metrics.known && isSmallCluster(total);
+    amiss = { at, peers: isListed ? await countUnhealthyRegions(reader, signal) : toUnhealthyRegionCounts(metrics) };
     return amiss.peers;
   }
 
@@ -132,12 +125,9 @@ const BLOCKED_STATUS_CODES = [401, 403, 404];
 function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string[]) {
   let reportedBy: string | null = null;
   return async (leader: string | null, signal?: AbortSignal): Promise<Reading<RegionCountsByProblem>> => {
-    const order = [...new Set([reportedBy, leader, ...endpoints].filter((node) => node !== null))].slice(
-      0,
-      MAX_ATTEMPTS,
-    );
+    const order = [...new Set([reportedBy, leader, ...endpoints].filter((node) => node !== null))];
     let refusals = 0;
-    for (const node of order) {
+    for (const node of order.slice(0, MAX_ATTEMPTS)) {
       const outcome = await pd.requestMember(node, { method: 'GET', path: '/metrics', signal });
       const counts = outcome.kind === 'answered' && outcome.status === 200 ? parseRegionCounts(outcome.body) : null;
       if (outcome.kind === 'answered' && BLOCKED_STATUS_CODES.includes(outcome.status)) refusals += 1;
@@ -145,12 +135,10 @@ function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string
       reportedBy = node;
       return known(counts, { at: instant(clock()), source: `${node} GET /metrics` });
     }
-    return buildMetricsGap(clock, reportedBy === null && refusals > 0 ? unavailableGap : gap);
+    const build = reportedBy === null && refusals > 0 ? unavailableGap : gap;
+    return build("the PD leader's metrics cannot be read", { at: instant(clock()), source: 'pd GET /metrics' });
   };
 }
-
-const buildMetricsGap = (clock: () => number, build: typeof gap): Gap =>
-  build("the PD leader's metrics cannot be read", { at: instant(clock()), source: 'pd GET /metrics' });
 
 /**
  * Parses the region counts. Returns `null` if the metrics did not come from a leader. A follower has the same region

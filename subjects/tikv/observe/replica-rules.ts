@@ -12,17 +12,14 @@ const REFRESH_INTERVAL_MS = 60_000;
 
 /** Creates the cached query for PD's replication settings and placement rules. */
 export const createReplicaRulesQuery = (reader: PdReader): TieredQuery<Reading<ReplicaRules>> =>
-  createCachedQuery({
-    query: (signal) => observeReplicaRules(reader, signal),
-    everyMs: REFRESH_INTERVAL_MS,
-    clock: reader.clock,
-    isComplete: () => true,
-  });
+  createCachedQuery({ everyMs: REFRESH_INTERVAL_MS, clock: reader.clock }, (signal) =>
+    observeReplicaRules(reader, signal),
+  );
 
 async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Promise<Reading<ReplicaRules>> {
   const [replication, rules] = await Promise.all([
-    readPd(reader, { path: '/pd/api/v1/config/replicate', schema: replicationSchema, signal }),
-    readPd(reader, { path: '/pd/api/v1/config/rules', schema: rulesSchema, signal }),
+    readPd(reader, '/config/replicate', replicationSchema, signal),
+    readPd(reader, '/config/rules', rulesSchema, signal),
   ]);
   const all = getValueOrNull(rules) ?? [];
   const voting = all.filter(({ role }) => role !== 'learner');

@@ -1,10 +1,4 @@
 import { mapReading } from '../../../src/domain/monitor/reading.js';
-import {
-  buildPausedSchedulersQuery,
-  buildScheduleConfigQuery,
-  buildSchedulerStoresQuery,
-  buildSchedulersQuery,
-} from '../services.js';
 import type { Scheduling } from '../state.js';
 import { createCachedQuery, type TieredQuery } from './cached-query.js';
 import { type PdReader, readPd } from './pd-readings.js';
@@ -21,13 +15,10 @@ export function createSchedulingQuery(
   isOutdated: () => boolean,
 ): TieredQuery<Scheduling> {
   const observeReplicaRules = createReplicaRulesQuery(reader);
-  const observeSchedulerConfig = createCachedQuery({
-    query: (signal) => fetchSchedulerConfig(reader, signal),
-    everyMs,
-    isOutdated,
-    clock: reader.clock,
-    isComplete: (orders) => Object.values(orders).every(({ known }) => known),
-  });
+  const isComplete = (orders: Scheduling) => Object.values(orders).every(({ known }) => known);
+  const observeSchedulerConfig = createCachedQuery({ everyMs, isOutdated, clock: reader.clock, isComplete }, (signal) =>
+    fetchSchedulerConfig(reader, signal),
+  );
   return async (tier, signal) => {
     const [orders, copies] = await Promise.all([
       observeSchedulerConfig(tier, signal),
@@ -39,9 +30,9 @@ export function createSchedulingQuery(
 
 async function fetchSchedulerConfig(reader: PdReader, signal?: AbortSignal): Promise<Omit<Scheduling, 'copies'>> {
   const [schedulers, paused, config] = await Promise.all([
-    readPd(reader, { path: buildSchedulersQuery().path, schema: schedulerNamesSchema, signal }),
-    readPd(reader, { path: buildPausedSchedulersQuery().path, schema: schedulerNamesSchema, signal }),
-    readPd(reader, { path: buildScheduleConfigQuery().path, schema: scheduleConfigSchema, signal }),
+    readPd(reader, '/schedulers', schedulerNamesSchema, signal),
+    readPd(reader, '/schedulers?status=paused', schedulerNamesSchema, signal),
+    readPd(reader, '/config/schedule', scheduleConfigSchema, signal),
   ]);
   return {
     schedulers,
@@ -71,16 +62,12 @@ async function fetchSchedulerStores(
 ): Promise<Scheduling['held']> {
   if (!schedulers.known) return schedulers;
   const names = schedulers.value.filter((name) => PER_STORE_SCHEDULERS.test(name));
-  const lists = await Promise.all(
-    names.map((name) =>
-      readPd(reader, { path: buildSchedulerStoresQuery(name).path, schema: schedulerStoresSchema, signal }),
-    ),
-  );
-  const missing = lists.find((list) => !list.known);
-  if (missing && !missing.known) return missing;
-  return mapReading(schedulers, () =>
-    Object.fromEntries(
-      lists.map((list, index) => [names[index], list.known ? Object.keys(list.value['store-id-ranges'] ?? {}) : []]),
-    ),
-  );
+  const held: Record<string, readonly string[]> = {};
+  const read = async (name: string) =>
+    [name, await readPd(reader, `/scheduler-config/${name}/list`, schedulerStoresSchema, signal)] as const;
+  for (const [name, list] of await Promise.all(names.map(read))) {
+    if (!list.known) return list;
+    held[name] = Object.keys(list.value['store-id-ranges'] ?? {});
+  }
+  return { ...schedulers, value: held };
 }

@@ -9,7 +9,7 @@ import type { ClientPort, Reachability, Store } from '../state.js';
 import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
 import { toReachability } from './pd-members.js';
 import type { PdStoreEntry } from './pd-schemas.js';
-import { readStores, type StoreNames } from './pd-stores.js';
+import { getStoreName, type StoreNames, toPdStore } from './pd-stores.js';
 import type { PortMemory } from './port-memory.js';
 
 export interface StorePortOptions {
@@ -85,13 +85,8 @@ function queryStatusPort(
 ): Reading<Reachability> | Promise<Reading<Reachability>> {
   const query = async () => {
     const endpoint = getStatusEndpoint(statusAddress, access?.());
-    const outcome = await sendHttpRequest({
-      method: 'GET',
-      path: '/status',
-      deadlineMs: requestMs,
-      signal,
-      ...endpoint,
-    });
+    const request = { ...endpoint, path: '/status', deadlineMs: requestMs, signal };
+    const outcome = await sendHttpRequest({ method: 'GET', ...request });
     return known(toReachability(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };
   return ports.query({ port: `status ${statusAddress}`, query, isOpen: isResponding, goodForMs });
@@ -121,17 +116,16 @@ export interface StoreFacts {
 /** Combines everything known about each store in the inventory, and about stores that only PD knows. */
 export function buildStores({ inventory, entries, names, ports, lookupStatus }: StoreFacts): Store[] {
   const inventoryNames = inventory.stores.map(({ name }) => name);
-  const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));
-  return [...new Set([...inventoryNames, ...names.values()])].map((name) => {
-    const { reach, clientPort } = getStorePorts(ports, name);
-    return {
-      name,
-      pd: mapReading(listed, (list) => list.get(name) ?? null),
-      reach,
-      clientPort,
-      witness: lookupStatus(name),
-    };
-  });
+  const listed = mapReading(
+    entries,
+    (list) => new Map(list.map((entry) => [getStoreName(names, entry.store.id), toPdStore(entry, names)])),
+  );
+  return [...new Set([...inventoryNames, ...names.values()])].map((name) => ({
+    name,
+    pd: mapReading(listed, (list) => list.get(name) ?? null),
+    ...getStorePorts(ports, name),
+    witness: lookupStatus(name),
+  }));
 }
 
 function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): StorePorts {

@@ -1,7 +1,9 @@
 import pLimit from 'p-limit';
 import * as z from 'zod';
-import { parseAddress } from '../../../src/subject/address.js';
+import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
+import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.js';
+import { buildFailureResult } from './api-client.js';
 import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
 
 export interface TidbServersOptions {
@@ -52,24 +54,12 @@ export function createTidbServers(options: TidbServersOptions): (signal?: AbortS
       addresses = (await discoverServers(options.http, signal)) ?? addresses;
       discoveredAtMs = clock();
     }
-    if (addresses === null)
-      return {
-        status: null,
-        body: '',
-        node: null,
-        failure: 'PD did not list the TiDB servers; set `tidb` in medic.yaml',
-      };
+    if (addresses === null) return buildFailureResult('PD did not list the TiDB servers; set `tidb` in medic.yaml');
     const probes = await pLimit(CONCURRENT_PROBES).map(addresses, (address) => probe(address, options, signal));
-    if (signal?.aborted)
-      return { status: null, body: '', node: null, failure: 'the TiDB servers took too long to probe' };
+    if (signal?.aborted) return buildFailureResult('the TiDB servers took too long to probe');
     reached = new Set(probes.flatMap(({ address, why }) => (why === null || reached.has(address) ? address : [])));
     if (reached.size === 0 && probes.length > 0)
-      return {
-        status: null,
-        body: '',
-        node: null,
-        failure: 'none of the TiDB servers listed in PD has responded to Medic',
-      };
+      return buildFailureResult('none of the TiDB servers listed in PD has responded to Medic');
     const listFailed = (wasReached: boolean) =>
       probes.flatMap(({ address, why }) =>
         why !== null && reached.has(address) === wasReached ? `${address}: ${why}` : [],
@@ -101,10 +91,10 @@ async function discoverServers(
   signal?: AbortSignal,
 ): Promise<readonly string[] | null> {
   const config = await http({ kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/config' }, signal);
-  if (parseJson(config.body, ConfigSchema)?.['enable-grpc-gateway'] !== true) return null;
+  if (ConfigSchema.safeParse(parseJsonOrUndefined(config.body)).data?.['enable-grpc-gateway'] !== true) return null;
   const body = JSON.stringify({ key: btoa(TOPOLOGY_PREFIX), range_end: btoa(TOPOLOGY_END), limit: 2 * MAX_SERVERS });
   const range = await http({ kind: 'http', api: 'pd', method: 'POST', path: '/v3/kv/range', body }, signal);
-  const entries = range.status === 200 ? parseJson(range.body, RangeSchema)?.kvs : undefined;
+  const entries = range.status === 200 ? RangeSchema.safeParse(parseJsonOrUndefined(range.body)).data?.kvs : undefined;
   return entries?.flatMap(({ key, value }) => toStatusAddress(decode(key), decode(value)) ?? []) ?? null;
 }
 
@@ -112,16 +102,7 @@ const decode = (base64: string): string => Buffer.from(base64, 'base64').toStrin
 
 function toStatusAddress(key: string, value: string): string | null {
   const address = /^\/topology\/tidb\/([\w.:[\]-]+:\d+)\/info$/.exec(key)?.[1];
-  const port = parseJson(value, InfoSchema)?.status_port;
+  const port = InfoSchema.safeParse(parseJsonOrUndefined(value)).data?.status_port;
   if (address === undefined || port === undefined) return null;
-  const { host } = parseAddress(address);
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
-}
-
-function parseJson<T>(text: string, schema: z.ZodType<T>): T | null {
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return null;
-  }
+  return formatAddress({ ...parseAddress(address), port: String(port) });
 }

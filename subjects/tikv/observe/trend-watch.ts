@@ -1,9 +1,9 @@
-import { type Instant, instant } from '../../../src/domain/ids.js';
+import type { Instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { isResponding } from '../state/lookup.js';
-import { hasManyPendingPeers } from '../state/pending-peers.js';
-import type { PdLeadership, PdStore, Regions, ResponseTimes, Scheduling, ScoreRise, Store, Trends } from '../state.js';
-import { listStoreScores, type NamedScore, type ScoreMemory, type ScoreName, trackScore } from './score-memory.js';
+import { hasManyPendingPeers } from '../state/trends.js';
+import type { PdLeadership, Regions, ResponseTimes, Scheduling, Store, Trends } from '../state.js';
+import { type Counts, createScoreWatch, getListedStores, haveSameValues } from './score-memory.js';
 
 /** The parts of a sample that trends are computed from. */
 export interface TrendSample {
@@ -26,7 +26,7 @@ export interface TrendWatchOptions {
  * @param windowMs - How long past leader counts and slow score rises are remembered.
  */
 export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sample: TrendSample) => Trends {
-  const trackScoreRises = createScoreWatch(windowMs, options);
+  const trackScoreRises = createScoreWatch(windowMs, options.isOnDemand);
   const trackMaxLeaders = createCountWatch(windowMs);
   const trackResponseTimes = createResponseTimeWatch();
   let unresponsiveSince: StartTimes = {};
@@ -59,92 +59,6 @@ export function createTrendWatch(windowMs: number, options: TrendWatchOptions = 
     };
   };
 }
-
-interface TrackedScore {
-  readonly name: ScoreName;
-  readonly memory: ScoreMemory;
-}
-
-function createScoreWatch(
-  windowMs: number,
-  { isOnDemand }: TrendWatchOptions,
-): (sample: TrendSample) => Trends['rises'] {
-  let followed: readonly TrackedScore[] = [];
-  let previous: readonly ListedStore[] = [];
-  let observationCount = 0;
-  return ({ at: now, stores }) => {
-    // A one-off investigation has no earlier samples, so assume that a score that is high in the first sample has been
-    // high for a while.
-    const at = isOnDemand && observationCount === 0 ? instant(Date.parse(now) - windowMs) : now;
-    const seen = { at, source: 'slow score history from PD' };
-    const listed = getListedStores(stores);
-    if (listed.length === 0) return gap('PD reports no slow scores', seen);
-    const isFirstObservation = observationCount === 0 && !isOnDemand;
-    observationCount += 1;
-    // Skip the update if the slow scores are the same as in the previous sample, because it would change nothing.
-    if (!haveSameScores(listed, previous)) {
-      const memories = new Map(followed.map(({ name, memory }) => [getScoreKey(name), memory]));
-      followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
-        name,
-        memory: trackScore(memories.get(getScoreKey(name)) ?? null, { score, at, isFirstLook: isFirstObservation }),
-      }));
-    }
-    previous = listed;
-    if (isFirstObservation) return gap('slow scores have been read only once, so there is no trend yet', seen);
-    return known(
-      followed.filter(({ memory }) => memory.rise).flatMap((one) => getRecentRise(one, Date.parse(at) - windowMs)),
-      seen,
-    );
-  };
-}
-
-const haveSameScores = (listed: readonly ListedStore[], previous: readonly ListedStore[]): boolean =>
-  listed.length === previous.length &&
-  listed.every(({ name, pd }, index) => {
-    const before = previous[index];
-    return (
-      name === before?.name &&
-      pd.slowScore === before.pd.slowScore &&
-      haveSameValues(pd.networkSlowScores, before.pd.networkSlowScores)
-    );
-  });
-
-function haveSameValues(one: Counts, other: Counts): boolean {
-  const names = Object.keys(one);
-  return names.length === Object.keys(other).length && names.every((name) => one[name] === other[name]);
-}
-
-/**
- * Returns the current slow scores. If a store stops reporting a network slow score, that score is back to normal (1). A
- * store without `slow_score` has not reported to this PD leader yet, so its previous scores are kept.
- */
-function listCurrentScores(listed: readonly ListedStore[], before: readonly TrackedScore[]): readonly NamedScore[] {
-  const reportedScores = listed.flatMap(({ name, pd }) => (pd.slowScore === null ? [] : listStoreScores(name, pd)));
-  const silent = new Set(listed.flatMap(({ name, pd }) => (pd.slowScore === null ? [name] : [])));
-  const reporters = new Set(listed.map(({ name }) => name));
-  const reported = new Set(reportedScores.map(({ name }) => getScoreKey(name)));
-  const unreportedScores = before.filter(
-    ({ name }) => reporters.has(name.reporter) && !reported.has(getScoreKey(name)),
-  );
-  return [
-    ...reportedScores,
-    ...unreportedScores.map(({ name, memory }) => ({ name, score: silent.has(name.reporter) ? memory.now : 1 })),
-  ];
-}
-
-/**
- * Returns a slow score's latest rise if the score is still elevated, or if it started to fall at or after the time
- * `from`.
- */
-function getRecentRise({ name, memory: { floor, now, rise } }: TrackedScore, from: number): ScoreRise[] {
-  if (!rise || (rise.fellAt !== null && Date.parse(rise.fellAt) < from)) return [];
-  const { since, fellAt } = rise;
-  return [{ ...name, from: fellAt === null ? floor : rise.peak, to: now, since, fellAt }];
-}
-
-const getScoreKey = ({ kind, reporter, about }: ScoreName): string => `${kind} ${reporter} ${about}`;
-
-type Counts = Readonly<Record<string, number>>;
 
 function createCountWatch(windowMs: number): (sample: TrendSample) => Trends['mostLeaders'] {
   let samples: readonly { readonly at: Instant; readonly leaders: Counts }[] = [];
@@ -198,7 +112,7 @@ function createResponseTimeWatch(): (sample: TrendSample) => Readonly<Record<str
       const answers = [...before, { at: reach.observedAt, ms: reach.value.ms }].slice(-RESPONSE_WINDOW_SIZE);
       last.set(name, answers);
       if (answers.length < RESPONSE_WINDOW_SIZE) continue;
-      const quickestMs = getFastestMs(answers);
+      const quickestMs = Math.min(...answers.map(({ ms }) => ms));
       times.set(name, { quickestMs, usualMs: Math.min(quickestMs, times.get(name)?.usualMs ?? Infinity) });
     }
     const byStore: Record<string, ResponseTimes> = {};
@@ -209,8 +123,6 @@ function createResponseTimeWatch(): (sample: TrendSample) => Readonly<Record<str
     return byStore;
   };
 }
-
-const getFastestMs = (answers: readonly TimedResponse[]): number => Math.min(...answers.map(({ ms }) => ms));
 
 type StartTimes = Readonly<Record<string, Instant>>;
 
@@ -238,15 +150,4 @@ function trackEvictedSince({ at, scheduling }: TrendSample, before: StartTimes):
   if (!scheduling?.held.known) return before;
   const ids = scheduling.held.value['evict-leader-scheduler'] ?? [];
   return Object.fromEntries(ids.map((id) => [id, before[id] ?? at]));
-}
-
-interface ListedStore {
-  readonly name: string;
-  readonly pd: PdStore;
-}
-
-function getListedStores(stores: readonly Store[]): readonly ListedStore[] {
-  const listed: ListedStore[] = [];
-  for (const { name, pd } of stores) if (pd.known && pd.value) listed.push({ name, pd: pd.value });
-  return listed;
 }

@@ -1,11 +1,11 @@
 import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
-import type { Reading } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
 import { type DiscoveredCluster, discover } from '../observe/discover.js';
 import { type HttpAccess, type HttpOutcome, sendHttpRequest } from '../observe/http.js';
 import { describeOutcome } from '../observe/pd-client.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
-import { hasMixedVersions } from '../state/versions.js';
+import { hasMixedVersions, isVersionAtLeast } from '../state/versions.js';
 
 export interface ClusterDeps {
   readonly access: (subject: TikvSettings) => Promise<HttpAccess>;
@@ -22,31 +22,25 @@ const { requestMs } = PROFILES.real.watch;
 const CLOCK_TOLERANCE_MS = 2_000;
 
 /**
- * The PD and TiKV version that Medic was tested against. Other versions may work, but compatibility with older versions
- * is less certain.
- */
-const TESTED_VERSION = { major: 8, minor: 5 };
-const OLDEST_SUPPORTED_VERSION = { major: 6, minor: 5 };
-
-/**
  * Checks a cluster's PD: whether it is readable, whether all endpoints belong to one cluster, and its quorum, versions
  * and clocks.
  */
 export async function examineCluster(subject: TikvSettings, deps: ClusterDeps): Promise<Finding[]> {
-  const access = await deps.access(subject).catch((error: unknown) => formatFindingError(error));
-  if (typeof access === 'string') return [fix(`${subject.name} access`, access)];
-  const endpoints = await Promise.all(subject.pd.endpoints.map((origin) => observeEndpoint(origin, access, deps.now)));
-  const found = await discover({
-    endpoints: subject.pd.endpoints,
-    access: () => access,
-    requestMs,
-    clock: deps.now,
-    hostNames: new Map(subject.hosts.map(({ name, address }) => [address, name])),
-  });
+  let access: HttpAccess;
+  try {
+    access = await deps.access(subject);
+  } catch (error) {
+    return [fix(`${subject.name} access`, formatFindingError(error))];
+  }
+  const context = { access, now: deps.now };
+  const endpoints = await Promise.all(subject.pd.endpoints.map((origin) => observeEndpoint(origin, context)));
+  const found = await discoverOnce(subject.pd.endpoints, context, subject.hosts);
+  const members =
+    found.known && (await Promise.all(found.value.inventory.pd.map((one) => observeHealth(one, context))));
   return [
     checkEndpoints(subject.name, endpoints),
     ...checkCluster(subject.name, endpoints, found),
-    ...(found.known ? await checkMembers(subject.name, found.value, { access, now: deps.now }) : []),
+    ...(members ? [checkPdQuorum(subject.name, members), checkClocks(subject.name, members)] : []),
   ];
 }
 
@@ -57,22 +51,21 @@ interface Endpoint {
   readonly clusterId: string | null;
 }
 
-async function observeEndpoint(origin: string, access: HttpAccess, now: () => number): Promise<Endpoint> {
-  const outcome = await sendHttpRequest({
-    origin,
-    method: 'GET',
-    path: '/pd/api/v1/members',
-    deadlineMs: requestMs,
-    access,
-  });
-  const found = await discover({
-    endpoints: [origin],
-    access: () => access,
-    requestMs,
-    clock: now,
-    hostNames: new Map(),
-  });
-  return { origin, outcome, clusterId: found.known ? found.value.clusterId : null };
+async function observeEndpoint(origin: string, context: RequestContext): Promise<Endpoint> {
+  const outcome = await get(origin, '/pd/api/v1/members', context.access);
+  return { origin, outcome, clusterId: getValueOrNull(await discoverOnce([origin], context))?.clusterId ?? null };
+}
+
+const get = (origin: string, path: string, access: HttpAccess): Promise<HttpOutcome> =>
+  sendHttpRequest({ origin, method: 'GET', path, deadlineMs: requestMs, access });
+
+export function discoverOnce(
+  endpoints: readonly string[],
+  { access, now }: RequestContext,
+  hosts: TikvSettings['hosts'] = [],
+): Promise<Reading<DiscoveredCluster>> {
+  const hostNames = new Map(hosts.map(({ name, address }) => [address, name]));
+  return discover({ endpoints, access: () => access, requestMs, clock: now, hostNames });
 }
 
 function checkEndpoints(name: string, endpoints: readonly Endpoint[]): Finding {
@@ -91,12 +84,8 @@ function checkCluster(name: string, endpoints: readonly Endpoint[], found: Readi
   const ids = new Map(endpoints.flatMap(({ origin, clusterId }) => (clusterId === null ? [] : [[origin, clusterId]])));
   if (new Set(ids.values()).size > 1) {
     const clusterIdsText = [...ids].map(([origin, id]) => `${origin} belongs to cluster ${id}`).join(', ');
-    return [
-      fix(
-        `${name} cluster`,
-        `the endpoints belong to different clusters: ${clusterIdsText}. Give each cluster its own entry under \`subjects\``,
-      ),
-    ];
+    const advice = 'Give each cluster its own entry under `subjects`';
+    return [fix(`${name} cluster`, `the endpoints belong to different clusters: ${clusterIdsText}. ${advice}`)];
   }
   const { clusterId, inventory, versions } = found.value;
   const sizes = `cluster ID ${clusterId}, ${inventory.pd.length} PD members, ${inventory.stores.length} stores`;
@@ -107,36 +96,20 @@ function checkVersions(name: string, { pd, stores }: DiscoveredCluster['versions
   const check = `${name} versions`;
   const all = [...new Set([...pd, ...stores])];
   const versionsText = `PD ${pd.join(', ')}, TiKV ${stores.join(', ') || 'unknown'}`;
-  const old = all.filter((version) => isOlderThan(version, OLDEST_SUPPORTED_VERSION));
+  const old = all.filter((version) => !isVersionAtLeast(version, 6, 5));
   if (old.length > 0) return fix(check, `${versionsText}: Medic supports v6.5 and later. Upgrade the older nodes`);
   if (hasMixedVersions({ pd, stores }))
     return fix(
       check,
       `${versionsText}: the versions differ. Finish the upgrade first, or Medic might open tickets when nodes restart`,
     );
-  const isKnown = all.every(
-    (version) => !isOlderThan(version, TESTED_VERSION) && version.startsWith(`v${TESTED_VERSION.major}.`),
-  );
+  const isKnown = all.every((version) => isVersionAtLeast(version, 8, 5) && version.startsWith('v8.'));
   return ok(check, isKnown ? versionsText : `${versionsText}, untested (Medic is tested against v8.5)`);
-}
-
-function isOlderThan(version: string, { major, minor }: typeof TESTED_VERSION): boolean {
-  const [, x, y] = /^v(\d+)\.(\d+)/.exec(version) ?? [];
-  return x !== undefined && (Number(x) < major || (Number(x) === major && Number(y) < minor));
 }
 
 interface RequestContext {
   readonly access: HttpAccess;
   readonly now: () => number;
-}
-
-async function checkMembers(
-  name: string,
-  { inventory }: DiscoveredCluster,
-  reached: RequestContext,
-): Promise<Finding[]> {
-  const healthResults = await Promise.all(inventory.pd.map((member) => observeHealth(member, reached)));
-  return [checkPdQuorum(name, healthResults), checkClocks(name, healthResults)];
 }
 
 interface MemberHealth {
@@ -151,13 +124,7 @@ async function observeHealth(
   { access, now }: RequestContext,
 ): Promise<MemberHealth> {
   const began = now();
-  const outcome = await sendHttpRequest({
-    origin: clientUrl,
-    method: 'GET',
-    path: '/health',
-    deadlineMs: requestMs,
-    access,
-  });
+  const outcome = await get(clientUrl, '/health', access);
   return {
     name,
     outcome,

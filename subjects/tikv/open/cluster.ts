@@ -11,7 +11,7 @@ import { locateMember, type Member } from '../../shared/host-diagnostics/traffic
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
 import type { Service } from '../../shared/processes/manager.js';
 import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/observe.js';
-import { resolveAlertTarget } from '../checks/alerts.js';
+import { resolveAlertTarget } from '../checks/stores.js';
 import {
   buildEndpointMap,
   findNodeByAddress,
@@ -21,17 +21,13 @@ import {
 } from '../inventory.js';
 import { HOST_VIEW } from '../modes/hosts.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
-import { buildInitialInventory, discover } from '../observe/discover.js';
-import {
-  createFleetObserver,
-  type FleetObserver,
-  type FleetObserverOptions,
-  type KnownCluster,
-} from '../observe/fleet-observer.js';
+import { discover } from '../observe/discover.js';
+import { createFleetObserver, type FleetObserver, type FleetObserverOptions } from '../observe/fleet-observer.js';
 import type { HttpAccess } from '../observe/http.js';
 import { withMemberData } from '../observe/member-data.js';
 import { createTikvObserver } from '../observe/observer.js';
 import { computePollingBudget } from '../observe/polling-budget.js';
+import { isSmallCluster } from '../observe/region-totals.js';
 import { createTidbServers } from '../observe/tidb-servers.js';
 import { createServicesManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
@@ -39,6 +35,7 @@ import type { TikvSettings } from '../settings.js';
 import type { TikvState } from '../state.js';
 import { createFleetTikv } from '../subject.js';
 import { readAccess } from './access.js';
+import { readKnownCluster } from './offline.js';
 import { mapNodesToUnits } from './units.js';
 
 /** Minimum time between membership discoveries. */
@@ -104,21 +101,10 @@ export async function openCluster(
 
 async function openObserver(
   { name, pd: { endpoints }, hosts: known, sharesMachine }: TikvSettings,
-  {
-    profile: profileName,
-    memory,
-    warn,
-    now,
-    watched,
-    access,
-    hosts,
-    noHostReason,
-    clients,
-    isOnDemand,
-    pods,
-  }: OpenDeps & ObserverDeps,
+  deps: OpenDeps & ObserverDeps,
 ): Promise<FleetObserver> {
-  const profile = PROFILES[profileName];
+  const { memory, warn, now, watched, access, hosts, noHostReason, clients, isOnDemand, pods } = deps;
+  const profile = PROFILES[deps.profile];
   const namesByAddress = new Map(known.map((host) => [host.address, host.name]));
   const hostNames = { get: (host: string) => pods?.findPodName(host) ?? namesByAddress.get(host) };
   const silent = unavailableGap(`Medic does not write test keys to ${name}`, {
@@ -165,10 +151,7 @@ async function openObserver(
     });
   };
   return createFleetObserver({
-    first: ((await memory.read()) as KnownCluster | null) ?? {
-      clusterId: null,
-      inventory: buildInitialInventory(endpoints),
-    },
+    first: await readKnownCluster(memory, endpoints),
     discover: (before) => discover({ before, endpoints, access: access.current, requestMs, clock: now, hostNames }),
     openObserver: openOn,
     onDiscovered: memory.write,
@@ -202,9 +185,6 @@ const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>
     isExpensiveQuery(call, observer.lastState()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : observer.http(call, signal),
 });
 
-/** Up to this many regions, PD's region lists are small enough to fetch. */
-const SMALL_CLUSTER_REGIONS = 1_000;
-
 /**
  * Detects requests to which PD responds with full details of an unbounded number of regions. These are the requests for
  * all regions, for the regions that fail a PD check, and for one store's regions.
@@ -212,8 +192,7 @@ const SMALL_CLUSTER_REGIONS = 1_000;
 function isExpensiveQuery({ api, path }: HttpCall, state: TikvState | null): boolean {
   if (api !== 'pd') return false;
   if (/^\/pd\/api\/v1\/regions\/?(\?|$)/.test(path)) return true;
-  const total = state?.health.regions.total;
-  const isSmall = total?.known === true && total.value <= SMALL_CLUSTER_REGIONS;
+  const isSmall = isSmallCluster(state?.health.regions.total);
   return !isSmall && /^\/pd\/api\/v1\/regions\/(check\/(?!hist-)|store\/)/.test(path);
 }
 

@@ -1,7 +1,7 @@
 import type { HostSettings } from '../../../src/subject/settings.js';
 import { buildService } from '../../shared/processes/build-service.js';
 import type { Service } from '../../shared/processes/manager.js';
-import type { InventoryStore, TikvInventory } from '../inventory.js';
+import type { TikvInventory } from '../inventory.js';
 
 /**
  * Returns the units that run a cluster's nodes on accessible hosts. A unit is matched by its node's port, following
@@ -21,18 +21,18 @@ export function mapNodesToUnits({ pd, stores }: TikvInventory, hosts: readonly H
     .flatMap((host) => {
       const here = nodes.filter(({ address }) => address === host.address);
       return here.flatMap(({ node, port, engine }) => {
-        const name = host.container ?? findUnit({ port, engine }, host.services, here.length === 1);
+        const name = host.container ?? findUnit(port, engine, host.services, here.length === 1);
         return name === null ? [] : [buildService(host, { node, name })];
       });
     });
 }
 
-interface UnitCriteria {
-  readonly port: string;
-  readonly engine: InventoryStore['engine'];
-}
-
-function findUnit({ port, engine }: UnitCriteria, services: readonly string[], isAlone: boolean): string | null {
+function findUnit(
+  port: string,
+  engine: string | undefined,
+  services: readonly string[],
+  isAlone: boolean,
+): string | null {
   const names = services.map((service) => service.replace(/\.service$/, ''));
   // TiUP names a TiFlash unit after a different port from the one that PD knows.
   const byPort = names.find((name) => (engine ? name.startsWith(`${engine}-`) : name.endsWith(`-${port}`)));

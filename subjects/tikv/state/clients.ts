@@ -12,18 +12,14 @@ const SLOW_P50_MS = 30;
 const SLOW_P99_MS = 250;
 const SLOW_FACTOR = 5;
 
-/**
- * Compares a store's client metrics with their usual values.
- *
- * @returns `ok`, a description of the problem, or `null` if there is too little data.
- */
-export function describeClientProblem({ now, usual }: StoreClientStats): string | 'ok' | null {
+/** Compares a store's client metrics with their usual values. Returns `null` if they are normal, or too few to judge. */
+export function describeClientProblem({ now, usual }: StoreClientStats): string | null {
   const totalRequests = now.served + now.failed;
   if (totalRequests < MIN_REQUESTS || usual === null) return null;
   if (isFailing(now)) return `${now.failed} of ${totalRequests} requests failed`;
   if (isSlow(now.p50Ms, usual.p50Ms, SLOW_P50_MS)) return `median latency is ${now.p50Ms} ms`;
   if (isSlow(now.p99Ms, usual.p99Ms, SLOW_P99_MS)) return `p99 latency is ${now.p99Ms} ms`;
-  return 'ok';
+  return null;
 }
 
 export const isFailing = ({ served, failed }: RequestStats): boolean =>
@@ -42,7 +38,7 @@ export function summarizeClients({ health: { clients } }: TikvState): string | n
   if (!clients) return null;
   if (!clients.known) return clients.reason;
   const stores = Object.entries(clients.value);
-  const troubled = stores.filter(([, served]) => (describeClientProblem(served) ?? 'ok') !== 'ok');
+  const troubled = stores.filter(([, served]) => describeClientProblem(served));
   const others = stores.filter((store) => !troubled.includes(store));
   const p99 = Math.max(...others.flatMap(([, { now }]) => now.p99Ms ?? []), 0);
   const failed = others.reduce((sum, [, { now }]) => sum + now.failed, 0);

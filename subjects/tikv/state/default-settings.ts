@@ -1,7 +1,5 @@
-import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { DefaultSettingsCheck } from '../../../src/subject/sources.js';
-
-const buildPdQuery = (path: string): HttpCall => ({ kind: 'http', api: 'pd', method: 'GET', path });
+import { buildPdQuery } from '../services.js';
 
 /** Config sections that determine how PD manages a cluster. The other settings are specific to one PD process. */
 const SECTIONS = ['schedule', 'replication', 'pd-server'] as const;
@@ -14,7 +12,7 @@ const NOT_COMPARED = /^(store-limit|schedulers-|max-merge-region-keys$|dashboard
 
 /** Compares PD's current settings with its defaults, both of which PD serves. */
 export const DEFAULT_SETTINGS_CHECK: DefaultSettingsCheck = {
-  queries: [buildPdQuery('/pd/api/v1/config'), buildPdQuery('/pd/api/v1/config/default')],
+  queries: [buildPdQuery('/config'), buildPdQuery('/config/default')],
   compare: ([now, shipped]) =>
     SECTIONS.flatMap((section) => {
       const [ours, theirs] = [getSection(now, section), getSection(shipped, section)];

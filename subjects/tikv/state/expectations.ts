@@ -1,11 +1,10 @@
 import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import { listPlannedStop } from '../../shared/processes/modes/stopped.js';
-import { PROFILES } from '../profiles.js';
-import type { PdStore, TikvState } from '../state.js';
-import { isTiFlashStore } from './engine.js';
+import { THRESHOLDS } from '../profiles.js';
+import type { TikvState } from '../state.js';
 import { findPdMember, getAgeMs, getTimings } from './lookup.js';
-import { getPdStoreView } from './pd-store-view.js';
+import { listVotingStores } from './pd-store-view.js';
 
 /** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
 export const listExpectations = (state: TikvState): readonly Expectation[] => [
@@ -37,28 +36,20 @@ function listColdStartExpectations(state: TikvState): Expectation[] {
  * counts, so stores with different weights or sizes have uneven counts.
  */
 function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
-  const opinions = clusterState.health.stores
-    .filter((store) => !isTiFlashStore(store))
-    .map((store) => getPdStoreView(clusterState, store));
-  const stores = opinions.flatMap((pdView) => (pdView.kind === 'listed' ? [pdView.store] : []));
-  if (stores.length < opinions.length || stores.some(({ state }) => state !== 'Up')) return [];
-  const { leaderSpread } = PROFILES[clusterState.profile].thresholds;
-  return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {
-    const [min, max] = getMinMax(stores.map(count));
-    if (max - min <= leaderSpread || !areEqual(stores.map(score))) return [];
+  const stores = listVotingStores(clusterState);
+  if (!stores?.every(({ state }) => state === 'Up')) return [];
+  return BALANCED_RESOURCES.flatMap(([what, score]) => {
+    const [min, max] = getMinMax(stores.map((store) => store[what]));
+    if (max - min <= THRESHOLDS.leaderSpread || !areEqual(stores.map((store) => store[score]))) return [];
     const reason = `${what} per store range from ${min} to ${max}, but PD's balance scores for the stores are equal`;
     return [{ kind: 'even-by-score' as const, target: null, reason }];
   });
 }
 
-const BALANCED_RESOURCES: readonly {
-  readonly what: string;
-  readonly count: (store: PdStore) => number;
-  readonly score: (store: PdStore) => number;
-}[] = [
-  { what: 'leaders', count: (store) => store.leaders, score: (store) => store.leaderScore },
-  { what: 'regions', count: (store) => store.regions, score: (store) => store.regionScore },
-];
+const BALANCED_RESOURCES = [
+  ['leaders', 'leaderScore'],
+  ['regions', 'regionScore'],
+] as const;
 
 /**
  * Stores count as balanced if their leader or region scores are within this fraction of each other. PD does not

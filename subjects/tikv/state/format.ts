@@ -14,21 +14,13 @@ export function describeReachability(reach: Reachability): string {
   }
 }
 
-/** Describes a client port, for example `open`, `connection refused` or `no connection within 900 ms`. */
-export function describeClientPort(port: ClientPort): string {
-  switch (port.kind) {
-    case 'open':
-      return 'open';
-    case 'refused':
-      return 'connection refused';
-    case 'silent':
-      return `no connection within ${port.afterMs} ms`;
-    case 'broken':
-      return port.why;
-  }
-}
+export const describeClientPort = (port: ClientPort): string =>
+  port.kind === 'open' ? 'open' : describeReachability(port.kind === 'silent' ? { ...port, connected: false } : port);
 
 /** Formats a count as `1 region has` or `7 regions have`. */
 export function formatRegionsHave(count: number): string {
   return count === 1 ? '1 region has' : `${count} regions have`;
 }
+
+/** Returns the command that removes a store from PD manually. */
+export const formatStoreDeleteCommand = (id: string): string => `\`pd-ctl store delete ${id}\``;

@@ -1,6 +1,6 @@
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import { parseByteSize } from '../../../src/domain/text/size.js';
-import { PROFILES } from '../profiles.js';
+import { THRESHOLDS } from '../profiles.js';
 import type { PdStore, TikvState } from '../state.js';
 
 /** Returns available space divided by capacity, from 0 to 1, or `null` if PD does not report them. */
@@ -10,7 +10,7 @@ export function getFreeRatio({ available, capacity }: Pick<PdStore, 'available' 
 }
 
 /** Returns the fraction of a disk that must stay free: 1 minus PD's `low-space-ratio`, or a default if unknown. */
-export function getMinFreeRatio({ health, profile }: TikvState): number {
+export function getMinFreeRatio({ health }: TikvState): number {
   const lowSpaceRatio = getValueOrNull(health.scheduling.limits)?.lowSpaceRatio;
-  return lowSpaceRatio === undefined ? PROFILES[profile].thresholds.freeRatio : 1 - lowSpaceRatio;
+  return lowSpaceRatio === undefined ? THRESHOLDS.freeRatio : 1 - lowSpaceRatio;
 }

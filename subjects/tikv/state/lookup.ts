@@ -3,7 +3,7 @@ import { memoize } from '../../../src/domain/memoize.js';
 import { type Gap, gap, getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
-import type { PdMember, Reachability, Store, TikvState } from '../state.js';
+import type { PdMember, PdStore, Reachability, Store, TikvState } from '../state.js';
 
 /** Returns the time thresholds that apply to this cluster state. */
 export const getTimings = ({ profile }: TikvState): ClusterTimes => PROFILES[profile].cluster;
@@ -14,6 +14,12 @@ export function findStore({ health: { stores } }: TikvState, name: Target): Stor
   const index = storeIndexes.get(stores) ?? new Map(stores.map((store) => [store.name, store]));
   storeIndexes.set(stores, index);
   return index.get(name) ?? null;
+}
+
+/** Returns PD's entry for a store, or `null` if PD does not list it or could not be read. */
+export function findPdStore(state: TikvState, name: Target): PdStore | null {
+  const store = findStore(state, name);
+  return store && getValueOrNull(store.pd);
 }
 
 export const findPdMember = ({ health }: TikvState, name: Target): PdMember | null =>
@@ -48,5 +54,23 @@ const buildUnknownNodeGap = ({ at }: TikvState, node: Target): Gap =>
 export const getProcessState = (state: TikvState, node: Target): ProcessStatus['state'] | undefined =>
   getValueOrNull(getProcessStatus(state, node))?.state;
 
+type Node = Pick<Store, 'reach' | 'witness'>;
+
+/* These three are false if the reading is unknown, so none is the negation of another. */
+export const doesRespond = ({ reach }: Pick<Node, 'reach'>): boolean => reach.known && isResponding(reach.value);
+export const isUnresponsive = ({ reach }: Pick<Node, 'reach'>): boolean => reach.known && !isResponding(reach.value);
+export const isNotRunning = ({ witness }: Pick<Node, 'witness'>): boolean =>
+  witness.known && witness.value.state !== 'running';
+
 export const isExitedOrPaused = (state: TikvState, node: Target): boolean =>
-  (getProcessState(state, node) ?? 'running') !== 'running';
+  isNotRunning({ witness: getProcessStatus(state, node) });
+
+/**
+ * Checks whether a store is TiFlash. TiFlash holds columnar replicas as learners, which never vote or lead. A node that
+ * stores no data is labelled `tiflash_compute`.
+ */
+export const isTiFlash = ({ labels }: Pick<PdStore, 'labels'>): boolean =>
+  labels?.engine?.startsWith('tiflash') ?? false;
+
+export const isTiFlashStore = ({ pd }: Pick<Store, 'pd'>): boolean =>
+  pd.known && pd.value !== null && isTiFlash(pd.value);

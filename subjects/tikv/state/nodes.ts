@@ -1,8 +1,12 @@
+import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
+import type { Target } from '../../../src/domain/ids.js';
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import { getAddressParameters } from '../../../src/subject/address.js';
-import type { SubjectNode } from '../../../src/subject/members.js';
-import type { Store, TikvState } from '../state.js';
-import { isTiFlashStore } from './engine.js';
+import type { NodeDescription, SubjectNode } from '../../../src/subject/members.js';
+import { describeRunner } from '../../shared/processes/describe-runner.js';
+import { buildPdQuery, buildStoreCall } from '../services.js';
+import type { PdMember, Store, TikvState } from '../state.js';
+import { findPdMember, findStore, getProcessStatus, isTiFlashStore } from './lookup.js';
 
 /** Lists the stores and the PD members. Stores that were removed are left out. */
 export function listTikvNodes({ health, units = [] }: TikvState): readonly SubjectNode[] {
@@ -24,3 +28,79 @@ export function listTikvNodes({ health, units = [] }: TikvState): readonly Subje
 }
 
 const isInService = ({ pd }: Store): boolean => !pd.known || (pd.value !== null && pd.value.state !== 'Tombstone');
+
+/** The part of a node's description that comes from PD and from the node's own ports. */
+export type ClusterNode = Omit<NodeDescription, 'host' | 'sudo' | 'runner'>;
+
+/** Describes the stores and PD members whose host Medic can access and whose systemd unit or container it knows. */
+export function describeTikvNodes(state: TikvState): readonly NodeDescription[] {
+  const units = new Map(state.units?.map((unit) => [unit.node, unit]));
+  return listClusterNodes(state).flatMap((node) => {
+    const unit = units.get(node.name);
+    return unit ? [{ ...node, ...describeRunner(unit) }] : [];
+  });
+}
+
+export const listClusterNodes = ({ health }: TikvState): readonly ClusterNode[] => [
+  ...health.stores.map(describeStore),
+  ...health.pd.map(describeMember),
+];
+
+/**
+ * The check that validates a store's configuration. It is needed because TiKV often exits on an invalid configuration
+ * before logging the reason. The check also reports unknown settings, but those do not prevent TiKV from starting.
+ */
+const STORE_CONFIG_CHECK: ClusterNode['configCheck'] = {
+  program: 'tikv-server',
+  file: /\.toml$/,
+  buildArguments: ({ file, dataDir }) => ['--config-check', '--config', file, '--data-dir', dataDir],
+  rejection: /^failed to validate config/,
+};
+
+function describeStore(store: Store): ClusterNode {
+  const { name, reach } = store;
+  const record = getValueOrNull(store.pd);
+  return {
+    name,
+    role: isTiFlashStore(store) ? 'tiflash' : 'store',
+    // Rely on PD alone if the store was not contacted. In a large cluster, a sample does not contact every store.
+    isUp: record?.state === 'Up' && (!reach.known || getValueOrNull(reach)?.kind === 'answers'),
+    runId: record?.startedAt ?? undefined,
+    addresses: record?.address ? [record.address] : [],
+    configCheck: STORE_CONFIG_CHECK,
+    settings: { call: buildStoreCall(name, 'GET', '/config') },
+  };
+}
+
+/**
+ * Matches the settings to ignore when PD members are compared. A member forwards the config request to the PD leader,
+ * so any per-member settings in the response are the leader's. Only the cluster-wide settings also apply to the member
+ * that was asked.
+ */
+const LEADER_SETTINGS = /^(?!(schedule|replication|replication-mode|pd-server|label-property)\.)|\.schedulers-payload/;
+
+const describeMember = ({ name, clientUrl, reach, startedAt }: PdMember): ClusterNode => ({
+  name,
+  role: 'pd',
+  isUp: getValueOrNull(reach)?.kind === 'answers',
+  runId: getValueOrNull(startedAt) ?? undefined,
+  addresses: [new URL(clientUrl).host],
+  settings: { call: { ...buildPdQuery('/config'), node: name }, ignored: LEADER_SETTINGS },
+});
+
+/**
+ * Returns the facts that identify a node: its ID in PD and its process start time. If PD itself is down, the ID is
+ * `unknown` and the process status alone identifies the process.
+ */
+export function getIdentityFacts(state: TikvState, target: Target): readonly ApprovalFact[] {
+  const store = findStore(state, target);
+  const role = store ? 'store' : findPdMember(state, target) ? 'pd' : 'none';
+  const id = store?.pd.known ? (store.pd.value?.id ?? 'not listed') : 'unknown';
+  const status = getValueOrNull(getProcessStatus(state, target));
+  return Object.entries({
+    target: `${target} (${role})`,
+    ...(store && { 'store id': id }),
+    process: status ? `${status.state}, started ${status.startedAt}` : 'unknown',
+    ...(status && { 'stopped by request': String(status.stoppedByRequest) }),
+  }).map(([fact, value]) => ({ fact, value, compare: 'equal' }));
+}

@@ -1,7 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { PdLeadership, PdStore, Store, TikvState } from '../state.js';
-import { findStore, getAgeMs, getTimings, isResponding } from './lookup.js';
+import { doesRespond, findStore, getAgeMs, getTimings, isTiFlashStore, isUnresponsive } from './lookup.js';
 
 /** A store's status according to PD. It is `unknown` if PD has not had time to receive the store's heartbeat. */
 export type PdStoreView =
@@ -27,26 +28,59 @@ export function getPdStoreView(state: TikvState, { pd }: Store): PdStoreView {
   return { kind: 'listed', store: pd.value, silentMs: lastHeartbeat === null ? null : getAgeMs(state, lastHeartbeat) };
 }
 
-/** Checks that the store is `Up` and that its last heartbeat is too recent for PD to mark it Disconnected. */
-export function isUpWithFreshHeartbeat(state: TikvState, pdView: PdStoreView): boolean {
-  if (pdView.kind !== 'listed' || pdView.store.state !== 'Up') return false;
-  return pdView.silentMs !== null && pdView.silentMs <= getTimings(state).disconnectedMs;
+/** Checks that the last heartbeat is too recent for PD to mark the store Disconnected, whatever state PD reports. */
+export const hasRecentHeartbeat = (state: TikvState, pdView: PdStoreView): boolean =>
+  pdView.kind === 'listed' && pdView.silentMs !== null && pdView.silentMs <= getTimings(state).disconnectedMs;
+
+export function isUp(state: TikvState, name: Target): boolean {
+  const pdView = getPdViewByName(state, name);
+  return pdView.kind === 'listed' && pdView.store.state === 'Up' && hasRecentHeartbeat(state, pdView);
+}
+
+export function isMissingHeartbeats(state: TikvState, store: Store): boolean {
+  const pdView = getPdStoreView(state, store);
+  return pdView.kind === 'listed' && isDisconnectedOrDown(pdView.store);
+}
+
+/**
+ * Detects a store whose host was removed without informing PD. The store is Down, has no regions, and has no process
+ * known to be running. PD lists it until an operator deletes it.
+ */
+export function isAbandonedStore(state: TikvState, store: Store): boolean {
+  const pdView = getPdStoreView(state, store);
+  if (pdView.kind !== 'listed' || pdView.store.state !== 'Down' || pdView.store.regions > 0) return false;
+  const mayRun = store.witness.known && store.witness.value.state !== 'exited';
+  return !mayRun && (!store.reach.known || store.reach.value.kind !== 'answers');
+}
+
+export const describeLastHeartbeat = (silentMs: number | null): string =>
+  silentMs === null ? 'no heartbeat received' : `last heartbeat ${formatPreciseAge(silentMs)} ago`;
+
+/** Returns PD's entries for the stores that can hold voters, or `null` unless PD's view of each is reliable. */
+export function listVotingStores(state: TikvState): readonly PdStore[] | null {
+  const views = state.health.stores
+    .filter((store) => !isTiFlashStore(store))
+    .map((store) => getPdStoreView(state, store));
+  const listed = views.flatMap((pdView) => (pdView.kind === 'listed' ? pdView.store : []));
+  return listed.length < views.length ? null : listed;
 }
 
 /**
  * Checks whether the store is not responding to Medic's own client, or PD has had no heartbeat from it for a long time.
  */
 export function isStoreLost(state: TikvState, store: Store): boolean {
-  if (store.reach.known && !isResponding(store.reach.value)) return true;
+  if (isUnresponsive(store)) return true;
   const pdView = getPdStoreView(state, store);
   if (pdView.kind !== 'listed') return false;
   // PD keeps a store Offline even if it dies during its removal, so check the heartbeat age of an Offline store.
-  const isOverdue = pdView.silentMs === null || pdView.silentMs > getTimings(state).disconnectedMs;
-  return isDisconnectedOrDown(pdView.store) || (pdView.store.state === 'Offline' && isOverdue);
+  return isDisconnectedOrDown(pdView.store) || (pdView.store.state === 'Offline' && !hasRecentHeartbeat(state, pdView));
 }
 
-/** Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. */
-export function explainNewPdLeader(state: TikvState, withinMs: number): string | null {
+/**
+ * Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. By default
+ * it must have led long enough to have heard from every region.
+ */
+export function explainNewPdLeader(state: TikvState, withinMs = getTimings(state).regionHeartbeatMs): string | null {
   const { leadership } = state.health;
   if (!leadership.known) return `PD cannot be read: ${leadership.reason}`;
   const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
@@ -105,16 +139,11 @@ export function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinM
 }
 
 export function countDisconnectedStores(state: TikvState) {
-  const silent = state.health.stores.flatMap((store) => {
-    const pdView = getPdStoreView(state, store);
-    return pdView.kind === 'listed' && ['Disconnected', 'Down'].includes(pdView.store.state)
-      ? [{ store, leaders: pdView.store.leaders }]
-      : [];
-  });
+  const silent = state.health.stores.filter((store) => isMissingHeartbeats(state, store));
   return {
     silent: silent.length,
-    answering: silent.filter(({ store: { reach } }) => reach.known && isResponding(reach.value)).length,
-    leaders: silent.reduce((sum, { leaders }) => sum + leaders, 0),
+    answering: silent.filter(doesRespond).length,
+    leaders: silent.reduce((sum, { pd }) => sum + (getValueOrNull(pd)?.leaders ?? 0), 0),
   };
 }
 

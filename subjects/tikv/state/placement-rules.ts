@@ -1,5 +1,5 @@
 import type { LabelConstraint, PdStore, PlacementDemand } from '../state.js';
-import { isTiFlash } from './engine.js';
+import { isTiFlash } from './lookup.js';
 
 /** Matches a store against the label constraints of a placement rule, as PD does. */
 export const matchesConstraints = ({ labels = {} }: PdStore, constraints: readonly LabelConstraint[]): boolean =>

@@ -5,9 +5,8 @@ import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
 import { describeProcessStatus, getDownFlag } from '../../shared/processes/status.js';
 import type { PdMember, PlacedRegion, Store, TikvState } from '../state.js';
-import { isTiFlashStore } from './engine.js';
 import { describeReachability } from './format.js';
-import { getTimings, isResponding } from './lookup.js';
+import { getTimings, isResponding, isTiFlashStore, isUnresponsive } from './lookup.js';
 import { describePdMember, getPdMajority } from './pd-quorum.js';
 import { explainNewPdLeader, getPdStoreView, type PdStoreView } from './pd-store-view.js';
 
@@ -19,13 +18,10 @@ export function buildQuorumState(state: TikvState): QuorumState {
   const regions = placement.known ? placement.value.regions : [];
   return {
     observedAt: getOldestReadingTime(state),
-    groups: [buildPdGroup(state), ...regions.map(buildRegionGroup)],
+    groups: [{ id: 'pd', ...getPdMajority(state), behind: [] }, ...regions.map(buildRegionGroup)],
     ...buildUnlistedGroups(state),
-    members: [
-      ...health.stores.map((store) => storeToQuorumMember(state, store)),
-      ...health.pd.map((member) => pdToQuorumMember(member)),
-    ],
-    gap: explainIncompleteData(state),
+    members: [...health.stores.map((store) => storeToQuorumMember(state, store)), ...health.pd.map(pdToQuorumMember)],
+    gap: explainNewPdLeader(state),
   };
 }
 
@@ -46,10 +42,6 @@ function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unl
   }
   const why = `${UNAVAILABLE_LABEL}there are too many regions to list; Medic listed only the regions on ${others.store}, which is not Up`;
   return { unlisted: { of: stores.filter((name) => name !== others.store), why, unavailable: true } };
-}
-
-function buildPdGroup(state: TikvState): Group {
-  return { id: 'pd', ...getPdMajority(state), behind: [] };
 }
 
 /**
@@ -88,8 +80,7 @@ function isStoreAlive(state: TikvState, { reach, witness }: Store, pdView: PdSto
   const hasFreshHeartbeat =
     pdView.kind === 'listed' && pdView.store.state === 'Up' && !isHeartbeatOverdue(state, pdView);
   if (runs && hasFreshHeartbeat) return 'yes';
-  const isUnresponsive = reach.known && !isResponding(reach.value);
-  return [!runs, !hasFreshHeartbeat, isUnresponsive].filter(Boolean).length >= 2 ? 'no' : 'unknown';
+  return [!runs, !hasFreshHeartbeat, isUnresponsive({ reach })].filter(Boolean).length >= 2 ? 'no' : 'unknown';
 }
 
 function describeStoreImpairment(
@@ -130,8 +121,7 @@ function isPdAlive({ reach, quorum, witness }: PdMember): Verdict {
   if (!witness.known) return 'unknown';
   const runs = witness.value.state === 'running';
   if (runs && quorum.known) return quorum.value.healthy ? 'yes' : 'unknown';
-  const isUnresponsive = reach.known && !isResponding(reach.value);
-  return !runs && isUnresponsive ? 'no' : 'unknown';
+  return !runs && isUnresponsive({ reach }) ? 'no' : 'unknown';
 }
 
 function describePdImpairment(member: PdMember): string | null {
@@ -139,13 +129,6 @@ function describePdImpairment(member: PdMember): string | null {
   if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
   return quorum.known && quorum.value.healthy ? null : describePdMember(member);
 }
-
-/**
- * Returns the reason why PD's data is unreliable: its leader is too new to know about pending peers, or no member
- * responds.
- */
-const explainIncompleteData = (state: TikvState): string | null =>
-  explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
 
 function getOldestReadingTime({ at, placement, health }: TikvState): Instant {
   const facts = [placement, health.leadership, ...health.stores.flatMap(({ pd, witness }) => [pd, witness])];

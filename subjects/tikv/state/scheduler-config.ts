@@ -1,7 +1,7 @@
-import type { Reading } from '../../../src/domain/monitor/reading.js';
-import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import type { Target } from '../../../src/domain/ids.js';
+import { getValueOrNull, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { Scheduling, TikvState } from '../state.js';
-import { findStoreBeingRestarted } from './maintenance.js';
+import { findPdStore, getAgeMs } from './lookup.js';
 
 /** Schedulers that operators add temporarily. PD has none of them by default. */
 const MANUAL_SCHEDULERS = /^(evict-leader|grant-leader|grant-hot-region|shuffle-|scatter-range|random-merge)/;
@@ -14,11 +14,10 @@ export const listForeignSchedulers = ({ schedulers }: Scheduling): readonly stri
 
 /** Returns the manually added schedulers, excluding an eviction that belongs to a restart in progress. */
 export function listLeftoverSchedulers(state: TikvState): readonly string[] | null {
-  const isInHand = findStoreBeingRestarted(state) !== null;
-  return (
-    listForeignSchedulers(state.health.scheduling)?.filter((name) => !isInHand || !name.startsWith('evict-leader')) ??
-    null
-  );
+  const foreign = listForeignSchedulers(state.health.scheduling);
+  return foreign && findStoreBeingRestarted(state)
+    ? foreign.filter((name) => !name.startsWith('evict-leader'))
+    : foreign;
 }
 
 /** PD v8.5 defaults for the limits that stop scheduling when they are set too low. */
@@ -100,13 +99,8 @@ export function getScheduleLimit({ limits }: Scheduling, name: LimitName): numbe
 
 /** Returns a store's limit in peers per minute, or `null` if PD did not report it. */
 export function getStoreLimit(state: TikvState, store: string, name: StoreLimitName): number | null {
-  const id = listStoreIds(state).find((one) => one.name === store)?.id;
-  return id === undefined ? null : getStoreLimitById(state, id, name);
-}
-
-function getStoreLimitById({ health: { scheduling } }: TikvState, id: string, name: StoreLimitName): number | null {
-  const { limits } = scheduling;
-  return (limits.known && limits.value.stores[id]?.[name]) || null;
+  const id = findPdStore(state, store)?.id;
+  return (id && getValueOrNull(state.health.scheduling.limits)?.stores[id]?.[name]) || null;
 }
 
 export const isStoreLimitTooLow = (rate: number): boolean => rate < MIN_USABLE_STORE_LIMIT;
@@ -117,9 +111,9 @@ function listZeroLimits(scheduling: Scheduling): SchedulingBlocker[] {
 }
 
 function listThrottledStores(state: TikvState): SchedulingBlocker[] {
-  return listStoreIds(state).flatMap(({ name: store, id }) =>
+  return state.health.stores.flatMap(({ name: store }) =>
     STORE_LIMITS.flatMap((limit): SchedulingBlocker[] => {
-      const rate = getStoreLimitById(state, id, limit);
+      const rate = getStoreLimit(state, store, limit);
       return rate !== null && isStoreLimitTooLow(rate) ? [{ kind: 'store-limit', store, limit, rate }] : [];
     }),
   );
@@ -130,5 +124,32 @@ const listZeroWeightStores = ({ health }: TikvState): SchedulingBlocker[] =>
     pd.known && pd.value?.weights?.leader === 0 ? [{ kind: 'leader-weight', store }] : [],
   );
 
-const listStoreIds = ({ health }: TikvState) =>
-  health.stores.flatMap(({ name, pd }) => (pd.known && pd.value ? [{ name, id: pd.value.id }] : []));
+const EVICT_LEADER_SCHEDULER = 'evict-leader-scheduler';
+
+/** Maximum time that TiUP waits for leaders to leave a store (`--transfer-timeout`) before restarting it. */
+const MAX_EVICTION_MS = 15 * 60_000;
+
+/**
+ * Returns the store whose leaders are being evicted for a planned restart. TiUP and the Kubernetes operator evict one
+ * store at a time during an upgrade or reload. Callers should ignore only the symptoms that an eviction causes.
+ *
+ * @returns `null` if there is no eviction, several stores are evicted, or the eviction has lasted so long that it was
+ *   probably left behind by mistake.
+ */
+export function findStoreBeingRestarted(state: TikvState): Target | null {
+  const { scheduling, trends, stores } = state.health;
+  const [id, ...others] = (scheduling.held.known && scheduling.held.value[EVICT_LEADER_SCHEDULER]) || [];
+  const since = id === undefined ? undefined : trends.heldSince?.[id];
+  if (others.length > 0 || since === undefined || getAgeMs(state, since) > MAX_EVICTION_MS) return null;
+  return stores.find(({ pd }) => pd.known && pd.value?.id === id)?.name ?? null;
+}
+
+/** Schedulers that BR and TiDB Lightning pause together during a restore or import, and resume afterwards. */
+const PAUSED_BY_IMPORTS = ['balance-leader-scheduler', 'balance-region-scheduler', 'balance-hot-region-scheduler'];
+
+export const isLikelyImporting = ({ health: { scheduling } }: TikvState): boolean => {
+  const { paused } = scheduling;
+  return paused.known && PAUSED_BY_IMPORTS.every((name) => paused.value.includes(name));
+};
+
+export const IMPORT_PAUSE_NOTE = 'which is typical of a running BR restore or TiDB Lightning import';

@@ -4,12 +4,12 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { ScoreRise, Store, TikvState } from '../state.js';
 import { summarizeClients } from './clients.js';
 import { describeReachability, formatRegionsHave } from './format.js';
-import { isResponding } from './lookup.js';
-import { describeMixedVersions } from './maintenance.js';
+import { doesRespond, isNotRunning, isResponding } from './lookup.js';
 import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from './pd-quorum.js';
 import { getPdStoreView } from './pd-store-view.js';
 import { describeSchedulingBlocker, listForeignSchedulers, listSchedulingBlockers } from './scheduler-config.js';
 import { isDrained } from './trends.js';
+import { describeMixedVersions } from './versions.js';
 
 /**
  * Maximum number of stores described individually. If more stores than this are unhealthy, they probably share a cause.
@@ -64,7 +64,7 @@ function describeStoreCounts(state: TikvState): string {
 function describeStoreProblem({ reach, witness }: Store): string {
   if (reach.known && !isResponding(reach.value))
     return reach.value.kind === 'answers' ? 'returning errors' : 'not responding';
-  return witness.known && witness.value.state !== 'running' ? 'not running' : 'not confirmed healthy';
+  return isNotRunning({ witness }) ? 'not running' : 'not confirmed healthy';
 }
 
 function describePdStatus(state: TikvState): string {
@@ -85,7 +85,7 @@ const isStoreHealthy = (state: TikvState, store: Store): boolean =>
 /** Checks that the store is running and responding. Sources that Medic cannot access are ignored. */
 function isRunningAndResponding(store: Store): boolean {
   const runs = isUnavailable(store.witness) || (store.witness.known && store.witness.value.state === 'running');
-  return runs && (isUnavailable(store.reach) || (store.reach.known && isResponding(store.reach.value)));
+  return runs && (isUnavailable(store.reach) || doesRespond(store));
 }
 
 /**
@@ -98,8 +98,7 @@ function isOnlyMissingPdData(state: TikvState, store: Store): boolean {
 
 function getStoreState(state: TikvState, store: Store): string {
   const pdView = getPdStoreView(state, store);
-  if (pdView.kind !== 'listed') return pdView.kind;
-  return pdView.store.state;
+  return pdView.kind === 'listed' ? pdView.store.state : pdView.kind;
 }
 
 function formatStoreLine(state: TikvState, store: Store): string {

@@ -1,9 +1,10 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import { PROFILES } from '../profiles.js';
-import type { ResponseTimes, ScoreRise, TikvState } from '../state.js';
-import { findStore, getAgeMs, getTimings } from './lookup.js';
-import { getPdStoreView, isUpWithFreshHeartbeat } from './pd-store-view.js';
+import { getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { lowerMedian } from '../../../src/util/statistics.js';
+import { THRESHOLDS } from '../profiles.js';
+import type { Regions, ResponseTimes, ScoreRise, TikvState } from '../state.js';
+import { findPdStore, findStore, getAgeMs, getTimings } from './lookup.js';
+import { isUp } from './pd-store-view.js';
 
 /** A store's network problems with other stores, based on the network slow scores that rose. */
 export interface NetworkProblems {
@@ -27,7 +28,6 @@ export interface NetworkProblems {
 
 /** Returns any increases in TiKV's network slow score for the links between this store and other stores. */
 export function getNetworkProblems(state: TikvState, store: Target): Reading<NetworkProblems> {
-  const { networkScore } = PROFILES[state.profile].thresholds;
   return mapReading(state.health.trends.rises, (scoreRises) => {
     const network = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
     const fallen = scoreRises.filter(
@@ -40,7 +40,7 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
       by,
       with: new Set([...about.map(({ reporter }) => reporter), ...by.map((scoreRise) => scoreRise.about)]),
       recent: new Set(fallen.map(({ reporter }) => reporter)),
-      isSlow: about.some(({ to }) => to >= networkScore),
+      isSlow: about.some(({ to }) => to >= THRESHOLDS.networkScore),
     };
   });
 }
@@ -51,13 +51,12 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
  * spikes, which can add 25% to a score that is still high from an earlier problem.
  */
 export function getSlowScoreRise(state: TikvState, store: Target): Reading<ScoreRise | null> {
-  const { slowScore } = PROFILES[state.profile].thresholds;
   return mapReading(
     state.health.trends.rises,
     (scoreRises) =>
       scoreRises.find(
         ({ kind, about, from, to, fellAt }) =>
-          kind === 'store' && about === store && fellAt === null && to >= slowScore && to >= 2 * from,
+          kind === 'store' && about === store && fellAt === null && to >= THRESHOLDS.slowScore && to >= 2 * from,
       ) ?? null,
   );
 }
@@ -75,8 +74,7 @@ export interface SlowLinks {
  * most slow links is blamed, and those links are not counted against its peers. If only two stores are involved, the
  * one that was first reported as slow is blamed, so that the choice stays the same across samples.
  */
-export function listSlowLinks({ profile, health: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
-  const { networkScore } = PROFILES[profile].thresholds;
+export function listSlowLinks({ health: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
   return mapReading(trends.rises, (scoreRises) => {
     let left = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
     const found: SlowLinks[] = [];
@@ -85,7 +83,7 @@ export function listSlowLinks({ profile, health: { trends } }: TikvState): Readi
       const [most] = named.map((store) => getStoreLinks(store, left)).sort(compareBySlowLinks);
       if (!most) break;
       left = left.filter(({ reporter, about }) => reporter !== most.store && about !== most.store);
-      if (most.worst >= networkScore) found.push(most);
+      if (most.worst >= THRESHOLDS.networkScore) found.push(most);
     }
     return found;
   });
@@ -112,16 +110,19 @@ const compareBySlowLinks = (a: StoreLinks, b: StoreLinks): number =>
  * Returns the store that the largest number of its peers report as slow. At least two peers must report it, because a
  * faulty store also reports its healthy peers as slow.
  */
-export function findMostBlamedStore(state: TikvState): Target | null {
-  const blamed = state.health.stores.map(({ name }) => {
-    const networkProblems = getNetworkProblems(state, name);
-    return {
-      name,
-      count: networkProblems.known && networkProblems.value.isSlow ? networkProblems.value.about.length : 0,
-    };
+export const findMostBlamedStore = (state: TikvState): Target | null =>
+  findStoreWithMost(state, 2, (name) => {
+    const problems = getValueOrNull(getNetworkProblems(state, name));
+    return problems?.isSlow ? problems.about.length : 0;
   });
-  const mostBlamed = blamed.reduce((a, b) => (b.count > a.count ? b : a), { name: '', count: 0 });
-  return mostBlamed.count >= 2 ? mostBlamed.name : null;
+
+export function findStoreWithMost(
+  { health }: TikvState,
+  atLeast: number,
+  count: (store: Target) => number,
+): Target | null {
+  const [most] = health.stores.map(({ name }) => ({ name, count: count(name) })).sort((a, b) => b.count - a.count);
+  return most && most.count >= atLeast ? most.name : null;
 }
 
 /** A store's highest leader count within the last region heartbeat interval, and its current count. */
@@ -132,15 +133,12 @@ export interface LeaderLoss {
   readonly isLoss: boolean;
 }
 
-export function getLeaderLoss(state: TikvState, name: Target): Reading<LeaderLoss> | null {
-  const store = findStore(state, name);
-  if (!store?.pd.known || store.pd.value === null) return null;
-  const now = store.pd.value.leaders;
-  const { leaderLoss } = PROFILES[state.profile].thresholds;
-  return mapReading(state.health.trends.mostLeaders, (counts) => {
-    const maxCount = Math.max(now, counts[name] ?? now);
-    return { most: maxCount, now, isLoss: maxCount - now >= leaderLoss && now <= maxCount / 2 };
-  });
+/** Returns `null` if the store's leader count or its history is unknown. */
+export function getLeaderLoss(state: TikvState, name: Target): LeaderLoss | null {
+  const [now, counts] = [findPdStore(state, name)?.leaders, getValueOrNull(state.health.trends.mostLeaders)];
+  if (now === undefined || !counts) return null;
+  const most = Math.max(now, counts[name] ?? now);
+  return { most, now, isLoss: most - now >= THRESHOLDS.leaderLoss && now <= most / 2 };
 }
 
 /**
@@ -149,10 +147,9 @@ export function getLeaderLoss(state: TikvState, name: Target): Reading<LeaderLos
  */
 export function isDrained(state: TikvState, name: Target): boolean {
   const store = findStore(state, name);
-  const loss = getLeaderLoss(state, name);
-  if (!store?.witness.known || store.witness.value.state !== 'running' || !loss?.known) return false;
+  if (!store?.witness.known || store.witness.value.state !== 'running') return false;
   if (getAgeMs(state, store.witness.value.startedAt) <= getTimings(state).regionHeartbeatMs) return false;
-  return loss.value.isLoss && isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
+  return getLeaderLoss(state, name)?.isLoss === true && isUp(state, name);
 }
 
 /** Returns how long the status port has been unresponsive, or 0 if it responds. */
@@ -171,8 +168,8 @@ export function getClientPortClosedMs(state: TikvState, name: Target): number {
  * Returns a store's response times if it has become much slower than usual, or `null` if not. The increase must far
  * exceed that of most other stores, because a shared slowdown points to Medic's own network or to general load.
  */
-export function getSlowResponseTimes({ profile, health: { trends } }: TikvState, name: Target): ResponseTimes | null {
-  const { storeP50Ms, slowerThanOthers } = PROFILES[profile].thresholds;
+export function getSlowResponseTimes({ health: { trends } }: TikvState, name: Target): ResponseTimes | null {
+  const { storeP50Ms, slowerThanOthers } = THRESHOLDS;
   const { answers = {} } = trends;
   const own = answers[name];
   if (!own) return null;
@@ -193,12 +190,41 @@ export interface StoreLatency {
 }
 
 /** Compares a store's latency with the others. Returns `null` if too few stores served requests recently. */
-export function getStoreLatency({ profile, health: { probe } }: TikvState, name: Target): StoreLatency | null {
+export function getStoreLatency({ health: { probe } }: TikvState, name: Target): StoreLatency | null {
   if (!probe.known) return null;
   const { [name]: p50Ms, ...others } = probe.value.byStore;
-  const times = Object.values(others).sort((a, b) => a - b);
-  const othersMs = times[Math.floor((times.length - 1) / 2)];
-  if (p50Ms === undefined || othersMs === undefined || times.length < 2) return null;
-  const { storeP50Ms, slowerThanOthers } = PROFILES[profile].thresholds;
+  const times = Object.values(others);
+  const othersMs = lowerMedian(times);
+  if (p50Ms === undefined || othersMs === null || times.length < 2) return null;
+  const { storeP50Ms, slowerThanOthers } = THRESHOLDS;
   return { p50Ms, othersMs, isSlow: p50Ms >= storeP50Ms && p50Ms >= slowerThanOthers * othersMs };
+}
+
+export const describeStoreLatency = (store: Target, { p50Ms, othersMs }: StoreLatency): string =>
+  `${store} serves requests in ${Math.round(p50Ms)} ms, the other stores in ${Math.round(othersMs)} ms`;
+
+export const describeResponseTimes = (store: Target, { quickestMs, usualMs }: ResponseTimes): string =>
+  `${store} takes at least ${Math.round(quickestMs)} ms to respond, up from ${Math.round(usualMs)} ms`;
+
+export const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string =>
+  `slow_score of ${about} rose from ${from} to ${to}`;
+
+/**
+ * Number of regions with a pending peer above which the count is abnormal in a cluster of any size. It is the threshold
+ * of PingCAP's alert `PD_pending_peer_region_count`.
+ */
+export const MANY_REGIONS = 100;
+
+/**
+ * In a cluster with fewer than 10,000 regions, this fraction of all regions is used as the threshold instead of
+ * `MANY_REGIONS`.
+ */
+export const MANY_RATIO = 0.01;
+
+/**
+ * Checks whether more regions have a pending peer than normal write load explains. In a busy cluster, a few followers are
+ * behind at any moment.
+ */
+export function hasManyPendingPeers({ pendingPeer, total }: Pick<Regions, 'pendingPeer' | 'total'>): boolean {
+  return (getValueOrNull(pendingPeer) ?? 0) > Math.min(MANY_REGIONS, MANY_RATIO * (getValueOrNull(total) ?? 0));
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import { resolveAlertTarget } from '../../../subjects/tikv/checks/alerts.js';
+import { resolveAlertTarget } from '../../../subjects/tikv/checks/stores.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { ClusterHealth, PdStore, TikvState } from '../../../subjects/tikv/state.js';
 import { listHypotheses } from '../../support/diagnosis.js';

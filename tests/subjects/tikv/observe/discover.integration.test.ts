@@ -3,7 +3,7 @@ import { gap, known, type Reading } from '../../../../src/domain/monitor/reading
 import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
 import { buildInitialInventory, type DiscoveredCluster, discover } from '../../../../subjects/tikv/observe/discover.js';
 import { createFleetObserver, type KnownCluster } from '../../../../subjects/tikv/observe/fleet-observer.js';
-import { filterUsableEndpoints, listPdEndpoints } from '../../../../subjects/tikv/observe/pd-endpoints.js';
+import { filterUsableEndpoints, listPdEndpoints } from '../../../../subjects/tikv/observe/pd-client.js';
 import type { TikvState } from '../../../../subjects/tikv/state.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { withRecordedPds } from '../../../support/recorded-pd.js';

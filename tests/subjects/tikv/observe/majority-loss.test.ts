@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { unavailableGap } from '../../../../src/domain/monitor/reading.js';
-import { regionsHaveMajorityCheck } from '../../../../subjects/tikv/checks/majority.js';
+import { regionsHaveMajorityCheck } from '../../../../subjects/tikv/checks/regions.js';
 import { createMajorityLossQuery } from '../../../../subjects/tikv/observe/majority-loss.js';
 import type { PdClient } from '../../../../subjects/tikv/observe/pd-client.js';
 import type { Store } from '../../../../subjects/tikv/state.js';

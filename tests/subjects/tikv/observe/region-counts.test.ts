@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import type { PdClient } from '../../../../subjects/tikv/observe/pd-client.js';
-import { createRegionCounts } from '../../../../subjects/tikv/observe/region-counts.js';
+import { countRegions } from '../../../../subjects/tikv/observe/region-counts.js';
 
 const SILENT_STORE_RECORDINGS = 'tests/fixtures/pd-recordings/store-silent';
 
@@ -24,11 +24,11 @@ function recordedPd(changed: Readonly<Record<string, unknown>> = {}): PdClient {
   };
 }
 
-const countRegions = (pd: PdClient) => createRegionCounts({ pd, clock: () => 0 }, 0)('vitals');
+const count = (pd: PdClient) => countRegions({ pd, clock: () => 0 });
 
 describe('region counts', () => {
   it('show which store has the down peers', async () => {
-    const regions = await countRegions(recordedPd());
+    const regions = await count(recordedPd());
     expect(regions.downPeer).toMatchObject({ value: 20 });
     expect(regions.downOn).toMatchObject({ value: { 4: 20 } });
   });
@@ -37,7 +37,7 @@ describe('region counts', () => {
     const learner = { id: 117, store_id: 2, role_name: 'Learner', role: 1, is_learner: true };
     const voter = { id: 118, store_id: 4, role_name: 'Voter' };
     const answer = { count: 2, regions: [{ pending_peers: [learner] }, { pending_peers: [learner, voter] }] };
-    const regions = await countRegions(recordedPd({ 'regions/check/pending-peer': answer }));
+    const regions = await count(recordedPd({ 'regions/check/pending-peer': answer }));
     expect(regions.pendingPeer).toMatchObject({ value: 1 });
     expect(regions.pendingOn).toMatchObject({ value: { 4: 1 } });
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { openRecorded } from '../../../../subjects/tikv/open/recorded.js';
+import { openRecorded } from '../../../../subjects/tikv/open/offline.js';
 import { healthy } from '../states.js';
 
 describe('a service opened from a recorded cluster state', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { describeMixedVersions } from '../../../../subjects/tikv/state/maintenance.js';
+import { describeMixedVersions } from '../../../../subjects/tikv/state/versions.js';
 import { healthy, leadership, pdStore, withStore } from '../states.js';
 
 const withVersions = (ofPd: string, ...ofStores: string[]) =>

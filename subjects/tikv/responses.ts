@@ -1,0 +1,165 @@
+import type { Call } from '../../src/domain/diagnosis/query.js';
+import type { Target } from '../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
+import type { ProcessManager } from '../shared/processes/manager.js';
+import { describeProcessStatus, type ProcessStatus } from '../shared/processes/status.js';
+
+/** The fields of PD's responses that are shown. Any may be missing, because PD omits zero values. */
+interface PdBody {
+  readonly store?: Fields;
+  readonly status?: Fields;
+  readonly stores?: readonly (PdBody | null)[];
+  readonly members?: readonly (Fields | null)[];
+  readonly leader?: Fields;
+  readonly etcd_leader?: Fields;
+}
+
+type Fields = Readonly<Record<string, string | number | undefined>>;
+
+function parsePdBody(body: string): PdBody {
+  const { stores, members, ...rest } = (parseJsonOrUndefined(body) ?? {}) as PdBody;
+  return { ...rest, ...(Array.isArray(stores) && { stores }), ...(Array.isArray(members) && { members }) };
+}
+
+/**
+ * Creates a function that summarizes the response to a query in one line. It covers the queries that the diagnosis
+ * rules make, and returns `null` for others.
+ */
+export const createResponseDescriber =
+  (manager: ProcessManager) =>
+  (call: Call, body: string): string | null => {
+    if (call.kind === 'http') return call.method === 'GET' ? describeHttp(call.api, call.path, body) : null;
+    const answer = manager.parseOutput(call, body);
+    switch (answer?.kind) {
+      case 'status':
+        return describeNode(answer.node, answer.status);
+      case 'statuses':
+        return describeNodes([...answer.statuses]);
+      case 'log':
+        return describeLog(answer.end.lines);
+      case undefined:
+        return null;
+    }
+  };
+
+function describeHttp(api: string, path: string, body: string): string | null {
+  if (api === 'tikv-status') return path === '/status' ? 'answers' : null;
+  if (path === '/pd/api/v1/members') return describeMembers(parsePdBody(body));
+  if (path === '/pd/api/v1/stores') return describeStores(parsePdBody(body));
+  return path.startsWith('/pd/api/v1/store/') ? describeStore(parsePdBody(body)) : null;
+}
+
+/** Describes one node's process status, for example `tikv-2 exited with code 137, no stop was requested`. */
+const describeNode = (node: Target, status: ProcessStatus | string): string =>
+  typeof status === 'string' ? status : `${node} ${describeProcessStatus(status)}`;
+
+/**
+ * Summarizes the process status of several nodes, for example `7 nodes, 6 running; tikv-2 exited with code 137, not on
+ * request`.
+ */
+function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string])[]): string {
+  const others = nodes.filter(([, status]) => typeof status === 'string' || status.state !== 'running');
+  return [
+    `${formatCountWithNoun(nodes.length, 'node')}, ${nodes.length - others.length} running`,
+    ...others.map(([node, status]) => describeNode(node, status)),
+  ].join('; ');
+}
+
+/** Summarizes a log, for example `20 lines, last line at 15:47:05: "became leader at term 1"`. */
+function describeLog(lines: readonly string[]): string {
+  const last = lines.at(-1);
+  if (last === undefined) return 'no log lines';
+  const [, time, message] = /^\[\S+ ([\d:]+)\S* \S+\] \[\w+\] \[[^\]]*\] \[("[^"]*"|[^\]]*)\]/.exec(last) ?? [];
+  const logSuffix = time && message ? ` at ${time}: ${message}` : `: ${last.trim()}`;
+  return `${formatCountWithNoun(lines.length, 'line')}, last line${logSuffix}`;
+}
+
+/** For example, `store 1 Disconnected, last heartbeat 15:47:13, 0 leaders, 18 regions, 6 pending peers`. */
+function describeStore({ store, status }: PdBody): string | null {
+  if (!store || !status) return null;
+  const time = /T([\d:]+)/.exec(String(status.last_heartbeat_ts))?.[1];
+  const heartbeat = time ? `last heartbeat ${time}` : 'no heartbeat received';
+  return `store ${store.id} ${store.state_name ?? '?'}, ${heartbeat}, ${status.leader_count ?? 0} leaders, ${describeRegions(status)}`;
+}
+
+const describeRegions = (status: Fields): string =>
+  `${status.region_count ?? 0} regions, ${status.pending_peer_count ?? 0} pending peers`;
+
+/** For example, `4 stores: 3 Up, 1 Disconnected`. */
+function describeStores({ stores }: PdBody): string | null {
+  if (!stores) return null;
+  const states = stores.map((entry) => entry?.store?.state_name ?? '?');
+  const kinds = [...new Set(states)].map((state) => `${states.filter((one) => one === state).length} ${state}`);
+  return `${formatCountWithNoun(stores.length, 'store')}: ${kinds.join(', ')}`;
+}
+
+function describeMembers({ members, leader }: PdBody): string | null {
+  const names = members?.map((member) => member?.name ?? '?').sort();
+  return names ? `leader ${leader ? (leader.name ?? '?') : 'none'}; members ${names.join(', ')}` : null;
+}
+
+/**
+ * Shortens the response to a query. Returns `null` if the response has no shorter form.
+ *
+ * - PD's store list becomes one line per store, with stores that are not Up first.
+ * - PD's member list becomes a list of names.
+ * - A log is cut to its tail.
+ * - A process status loses its command-line arguments.
+ */
+export function condenseResponse(call: Call, body: string): string | null {
+  if (call.kind === 'shell') {
+    if (LOG_COMMAND.test(call.command)) return getLastLines(body);
+    return /^\s*labctl (inspect|ps)\b/.test(call.command) ? omitStartDetails(body) : null;
+  }
+  if (call.api !== 'pd') return null;
+  const [path] = call.path.split('?');
+  if (path === '/pd/api/v1/members') return formatMembers(parsePdBody(body));
+  return path === '/pd/api/v1/stores' ? formatStores(parsePdBody(body)) : null;
+}
+
+function omitStartDetails(body: string): string | null {
+  const parsed = parseJsonOrUndefined(body);
+  if (parsed === null || typeof parsed !== 'object') return null;
+  return [parsed]
+    .flat()
+    .map((node) => JSON.stringify({ ...node, argv: undefined, dataDir: undefined }))
+    .join('\n');
+}
+
+const LOG_COMMAND = /^\s*(labctl logs|(sudo -n )?journalctl|tail)\b/;
+
+/** Maximum length of a shortened log. It is slightly under 1 KiB, to leave room for multi-byte characters. */
+const MAX_LOG_CHARS = 1_000;
+
+function getLastLines(body: string): string {
+  const end = body.trimEnd().slice(-MAX_LOG_CHARS);
+  return end.length < MAX_LOG_CHARS ? end : end.slice(end.indexOf('\n') + 1);
+}
+
+function formatMembers({ members, leader, etcd_leader }: PdBody): string | null {
+  const getName = (member?: Fields | null) => (member ? (member.name ?? 'unnamed') : 'none');
+  return members
+    ? `members ${members.map(getName).join(', ')}; leader ${getName(leader)}, etcd leader ${getName(etcd_leader)}`
+    : null;
+}
+
+function formatStores({ stores }: PdBody): string | null {
+  const entries = stores?.flatMap((entry) =>
+    entry?.store && entry.status ? [[entry.store, entry.status] as const] : [],
+  );
+  if (!entries || entries.length !== stores?.length) return null;
+  const upLast = entries.toSorted(([a], [b]) => Number(a.state_name === 'Up') - Number(b.state_name === 'Up'));
+  return upLast.map(([store, status]) => formatStore(store, status)).join('\n');
+}
+
+function formatStore(store: Fields, status: Fields): string {
+  const lastHeartbeat = status.last_heartbeat_ts;
+  return [
+    `store ${store.id} ${store.address} ${store.state_name}`,
+    typeof lastHeartbeat === 'string' ? `last heartbeat ${lastHeartbeat.slice(0, 19)}` : 'no heartbeat received',
+    `${status.leader_count ?? 0} leaders (weight ${status.leader_weight ?? 0})`,
+    describeRegions(status),
+    ...(status.slow_score === undefined ? [] : [`slow_score ${status.slow_score}`]),
+  ].join(', ');
+}
