@@ -1,8 +1,9 @@
-import type { Comparison } from '../../../src/domain/drift/comparison.js';
+import { type Comparison, getDifferenceKey } from '../../../src/domain/drift/comparison.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { parseDiffPath } from '../../../src/drift/diff-api.js';
+import { rankDifferences } from '../../../src/drift/rank/rank.js';
 import { buildDifferenceCandidate } from '../../../src/drift/rules/candidates.js';
-import { listSuspects } from '../../../src/drift/rules/explain.js';
+import { listSilentExitSuspects, listSuspects } from '../../../src/drift/rules/explain.js';
 import { comparisonWith, minutesAgo } from './comparisons.js';
 
 export const RESTART = { kind: 'control-unit', operation: 'restart' };
@@ -17,4 +18,23 @@ export function diagnose(comparison: Partial<Comparison>) {
   return (
     candidate && { cause: candidate.cause.class, changes, probe, claim: candidate.claim, advice: candidate.advice }
   );
+}
+
+/**
+ * Summarises what the rules conclude once they have stopped waiting for more errors. A result without `repair` is a
+ * hand-over, which lists the differences in the order of `scores`.
+ */
+export function summarizeDiagnosis(comparison: Comparison) {
+  const symptoms = [`${comparison.node} is not responding`];
+  const linked = listSuspects(comparison, symptoms);
+  const suspects = linked.length > 0 ? linked : listSilentExitSuspects(comparison);
+  const candidate = buildDifferenceCandidate({ comparison, id: evidenceId(2) }, suspects);
+  return {
+    scores: rankDifferences(comparison, symptoms).map(
+      ({ score, difference }) => `${score} ${getDifferenceKey(difference)}`,
+    ),
+    cause: candidate?.cause.class,
+    blamed: candidate ? suspects.flat().map(({ difference }) => getDifferenceKey(difference)) : undefined,
+    repair: candidate?.repair?.steps.map((step) => (step.kind === 'change' ? step.change : step)),
+  };
 }
