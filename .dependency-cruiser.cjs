@@ -10,7 +10,13 @@ const LAYERS = {
   activities: ['src/', 'workflows/(activity-)?contract\\.ts$'],
   subjects: ['src/'],
   lab: ['src/(domain|util)/', 'subjects/tikv/profiles\\.ts$', 'subjects/shared/processes/'],
-  chaos: ['src/(domain|subject|util)/', 'src/host/(host|local|slowdown)\\.ts$', 'subjects/', 'lab/'],
+  chaos: [
+    'src/(domain|subject|util)/',
+    'src/config/(name|yaml-file)\\.ts$',
+    'src/host/(host|local|slowdown)\\.ts$',
+    'subjects/',
+    'lab/',
+  ],
   app: ['src/', 'workflows/', 'activities/', 'subjects/', 'chaos/'],
 };
 
@@ -40,7 +46,7 @@ const LAB_CLIENTS = [
   '^lab/connect\\.ts$',
   '^lab/limiter/(requests|client|launch|limits|live-config|source|topology)\\.ts$',
   '^lab/redis/program\\.ts$',
-  '^lab/machines/(access|launch|medic-yaml|programs)\\.ts$',
+  '^lab/machines/(access|cluster|launch|medic-yaml|programs)\\.ts$',
 ];
 
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });

@@ -3,8 +3,8 @@ import { availableParallelism, loadavg } from 'node:os';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { getMeasuredCommit } from '../app/eval/commit.js';
-import { type MedicHarness, withMedic } from './durability/medic-harness.js';
 import { OUTAGES, type OutageResult, runOutageTrial } from './durability/outages.js';
+import { type LabMedic, withLabMedic } from './harness.js';
 
 /*
  * Runs a complete Medic instance through mid-ticket outages that outlast all of its timeouts. It freezes Temporal, then
@@ -16,6 +16,9 @@ import { OUTAGES, type OutageResult, runOutageTrial } from './durability/outages
  * Exits with 1 if a ticket is not resolved and verified, a repair does not run exactly once, or a timeline has a gap.
  */
 
+/** Timeouts of a few seconds, so that an outage lasts longer than any of them. */
+const SHORT_TIMEOUTS = { remindMs: 5_000, expireMs: 20_000, gateRetryMs: 500, gateGiveUpMs: 10_000 };
+
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
@@ -26,7 +29,7 @@ async function main(): Promise<void> {
     },
   });
   const loadBefore = loadavg()[0];
-  const found = await withMedic((medic) =>
+  const found = await withLabMedic({ profile: 'fast', waits: SHORT_TIMEOUTS }, (medic) =>
     runOutageTrials(medic, { minutes: Number(values.minutes), only: values.only.split(',') }),
   );
   const passes = found.outages.every((trial) => trial.holds);
@@ -49,12 +52,10 @@ async function main(): Promise<void> {
   process.exitCode = passes ? 0 : 1;
 }
 
-async function runOutageTrials(medic: MedicHarness, { minutes, only }: { minutes: number; only: readonly string[] }) {
+async function runOutageTrials(medic: LabMedic, { minutes, only }: { minutes: number; only: readonly string[] }) {
   const outages: OutageResult[] = [];
-  for (const outage of OUTAGES.filter(({ name }) => only.includes(name))) {
-    const known = outages.map(({ ticket }) => ticket);
-    outages.push(await runOutageTrial(medic, outage, { minutes, known }));
-  }
+  for (const outage of OUTAGES.filter(({ name }) => only.includes(name)))
+    outages.push(await runOutageTrial(medic, outage, minutes));
   return { outages, processesThatDied: medic.children.map(({ name, what }) => `${name} ${what}`) };
 }
 

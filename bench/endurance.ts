@@ -1,15 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { getMeasuredCommit } from '../app/eval/commit.js';
-import { waitForHealthyBaseline } from '../app/eval/gates.js';
-import { bringUp } from '../app/instance/bring-up.js';
-import type { ChildEvent } from '../app/instance/process/supervisor.js';
-import { LAB_TYPES } from '../chaos/labs.js';
 import { type Incident, runIncident } from './endurance/incident.js';
 import { readUsage, type Usage } from './endurance/usage.js';
+import { type LabMedic, withLabMedic } from './harness.js';
 
 /*
  * Runs one Medic instance for hours against the simulated TiKV lab, with real timers, client load and a fault every few
@@ -53,15 +49,13 @@ const { values } = parseArgs({
 const [minutes, everyMinutes] = [Number(values.minutes), Number(values['every-minutes'])];
 if (!(minutes > 0 && everyMinutes > 0)) throw new Error('--minutes and --every-minutes must be positive numbers.');
 
-const [type] = LAB_TYPES;
 const commit = getMeasuredCommit();
-const home = mkdtempSync(join(tmpdir(), 'medic-endurance-'));
-const children: ChildEvent[] = [];
 const incidents: Incident[] = [];
 const usage: ({ readonly minute: number } & Usage)[] = [];
-const hasPassed = () => children.length === 0 && incidents.every(({ ends }) => ends.join() === 'resolved');
+const hasPassed = ({ children }: LabMedic) =>
+  children.length === 0 && incidents.every(({ ends }) => ends.join() === 'resolved');
 
-function saveResults(): void {
+function saveResults(medic: LabMedic): void {
   const results = {
     bench: 'endurance',
     at: new Date().toISOString(),
@@ -71,43 +65,30 @@ function saveResults(): void {
     reasoner: 'rules',
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
     note: values.note,
-    passed: hasPassed(),
-    processesThatDied: children.map(({ name }) => name),
+    passed: hasPassed(medic),
+    processesThatDied: medic.children.map(({ name }) => name),
     incidents,
     usage,
   };
   writeFileSync(values.out, `${JSON.stringify(results, undefined, 2)}\n`);
 }
 
-const medic = await bringUp({
-  home,
-  stage: 'demo',
-  profile: 'real',
-  reasoner: { kind: 'rules' },
-  ports: {},
-  report: (event) => children.push(event),
-});
-try {
-  await waitForHealthyBaseline({ client: medic.client, type, withinMs: 5 * MINUTE_MS, everyMs: 2_000 });
-  const clients = await (await type.lab()).startClients(medic.labDir, 'steady');
+await withLabMedic({ profile: 'real', keepsData: (medic) => !hasPassed(medic) }, async (medic) => {
+  const clients = await (await medic.type.lab()).startClients(medic.labDir, 'steady');
   const startMs = performance.now();
   const getMinute = () => (performance.now() - startMs) / MINUTE_MS;
   try {
     for (let number = 0; ; number += 1) {
       usage.push({ minute: Math.round(getMinute()), ...(await readUsage(medic)) });
-      saveResults();
+      saveResults(medic);
       if (getMinute() >= minutes) break;
       const fault = FAULTS[number % FAULTS.length] ?? '';
       const slotEnd = sleep(everyMinutes * MINUTE_MS);
-      incidents.push(await runIncident({ medic, subject: type.name, fault, seed: number, slotEnd }));
+      incidents.push(await runIncident({ medic, fault, seed: number, slotEnd }));
       process.stdout.write(`${JSON.stringify(incidents.at(-1))}\n`);
     }
   } finally {
     await clients.stop();
   }
-} finally {
-  await medic.stop();
-}
-if (hasPassed()) rmSync(home, { recursive: true, force: true });
-else process.stdout.write(`Medic's data is kept in ${home}\n`);
-process.exitCode = hasPassed() ? 0 : 1;
+  process.exitCode = hasPassed(medic) ? 0 : 1;
+});

@@ -1,20 +1,17 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, loadavg, tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism, loadavg } from 'node:os';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { getMeasuredCommit } from '../app/eval/commit.js';
-import { bringUp, type RunningMedic } from '../app/instance/bring-up.js';
-import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { connectLab } from '../lab/labd/client.js';
 import { createStoreClient } from '../lab/store/client.js';
 import { startLoad } from '../lab/store/load.js';
-import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import { median } from '../src/util/statistics.js';
 import { TIKV } from '../subjects/tikv/lab.js';
-import { getDispatcherId, QUERIES } from '../workflows/contract.js';
+import { type LabMedic, withLabMedic } from './harness.js';
 import { watchApprovalFacts } from './soak/approval-facts.js';
 import { watchEvidenceChecks } from './soak/evidence-checks.js';
 
@@ -44,7 +41,6 @@ const countRunnableTasks = (): number =>
 
 const REGIONS = 24;
 const POLL_MS = 500;
-const HEALTHY_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
 
 /** Statistics collected from the monitor and the workflow that opens tickets. */
 interface SoakStats {
@@ -68,18 +64,8 @@ async function main(): Promise<void> {
     },
   });
   const profile: ProfileName = values.profile === 'real' ? 'real' : 'fast';
-  const home = mkdtempSync(join(tmpdir(), 'medic-soak-'));
-  const children: ChildEvent[] = [];
-  const running = await bringUp({
-    home,
-    stage: 'demo',
-    profile,
-    reasoner: { kind: 'rules' },
-    ports: {},
-    report: (event) => children.push(event),
-  });
-  try {
-    await waitUntilHealthy(running, HEALTHY_TIMEOUT_MS[profile]);
+  await withLabMedic({ profile }, async (running) => {
+    const { children } = running;
     const busy = startCpuLoad(Number(values.load));
     const watched = { shown: watchEvidenceChecks(running, profile), basis: await watchApprovalFacts(running, profile) };
     const result = await soak(running, { minutes: Number(values.minutes), ops: Number(values.ops) });
@@ -100,10 +86,7 @@ async function main(): Promise<void> {
       `${JSON.stringify({ clean, tickets: result.ticketsFiled, samples: result.samples, bases: basis.hashes })}\n`,
     );
     process.exitCode = clean ? 0 : 1;
-  } finally {
-    await running.stop();
-    rmSync(home, { recursive: true, force: true });
-  }
+  });
 }
 
 const describeConditions = (profile: ProfileName, note: string | undefined) => ({
@@ -117,7 +100,7 @@ const describeConditions = (profile: ProfileName, note: string | undefined) => (
   invariants: TIKV.checks.filter((i) => i.use === 'files').map((i) => i.name),
 });
 
-async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; ops: number }) {
+async function soak(running: LabMedic, { minutes, ops }: { minutes: number; ops: number }) {
   const client = createStoreClient({
     pd: connectLab(running.labDir)
       .topology()
@@ -141,7 +124,7 @@ async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; 
   }
   const counters = await load.stop();
   client.close();
-  const dispatcherState = await queryDispatcherState(running);
+  const dispatcherState = await running.tickets.readDispatcher();
   return {
     minutes,
     opsPerSecond: ops,
@@ -156,8 +139,8 @@ async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; 
   };
 }
 
-async function pollStats(running: RunningMedic, seen: SoakStats): Promise<void> {
-  const dispatcherState = await queryDispatcherState(running);
+async function pollStats(running: LabMedic, seen: SoakStats): Promise<void> {
+  const dispatcherState = await running.tickets.readDispatcher();
   seen.polls += 1;
   if (dispatcherState.lastReport?.quiet === false) seen.suspectPolls += 1;
   for (const violation of dispatcherState.tickets.flatMap((ticket) => ticket.active))
@@ -167,25 +150,7 @@ async function pollStats(running: RunningMedic, seen: SoakStats): Promise<void> 
   seen.load1.push(loadavg()[0] ?? 0);
 }
 
-const queryDispatcherState = (running: RunningMedic): Promise<DispatcherState> =>
-  running.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
-
-/**
- * Waits until the dispatcher (the workflow that opens tickets) reports that every health check that can open a ticket
- * has been evaluated and passes.
- */
-async function waitUntilHealthy(running: RunningMedic, withinMs: number): Promise<void> {
-  const ticketingCheckCount = TIKV.checks.filter((i) => i.use === 'files').length;
-  const until = Date.now() + withinMs;
-  while (Date.now() < until) {
-    const last = (await queryDispatcherState(running).catch(() => null))?.lastReport;
-    if (last?.quiet && last.judged >= ticketingCheckCount) return;
-    await sleep(500);
-  }
-  throw new Error(`the lab's health checks did not all pass within ${withinMs / 1_000} s`);
-}
-
-async function fetchMetric({ metricsUrl }: RunningMedic, name: string): Promise<number> {
+async function fetchMetric({ metricsUrl }: LabMedic, name: string): Promise<number> {
   // Retry once. On a busy machine the worker can close a connection just as it is reused.
   const text = await (await fetch(metricsUrl).catch(() => fetch(metricsUrl))).text();
   return Number(new RegExp(`^${name}\\{[^}]*\\} (\\S+)`, 'm').exec(text)?.[1] ?? Number.NaN);

@@ -1,19 +1,24 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { RunningDemo } from '../app/cli/demo-machines.js';
+import pLimit from 'p-limit';
 import { getMeasuredCommit } from '../app/eval/commit.js';
+import { createMedicOperator } from '../app/eval/medic.js';
 import { identifyBinaries } from '../app/eval/provenance.js';
+import type { ScoredTrial } from '../app/eval/scoring/record.js';
+import { openSite, removeSite } from '../app/eval/site.js';
+import { runTrial } from '../app/eval/trial.js';
+import { getLabType } from '../chaos/labs.js';
+import type { Fault } from '../chaos/protocol.js';
 import { resolveNamedPrograms } from '../lab/machines/programs.js';
-import { NODES, startCluster, stopCluster, waitUntilReady } from './unlisted/cluster.js';
-import { readFaults, type UnlistedFault } from './unlisted/faults.js';
-import { runTrial, type TrialResult } from './unlisted/trial.js';
+import type { TicketId } from '../src/domain/ids.js';
+import { createArchive } from '../src/evidence/archive.js';
 
 /*
- * Measures how Medic handles faults that none of its rules, playbooks or prompts name. Each fault is injected into an
- * unused node of a cluster on test hosts (local Linux containers), so this needs root. Without `--pd-server` and
- * `--tikv-server`, PD and TiKV are simulated.
+ * Runs one trial of each fault in the given files, and writes the figures that docs/results.md reports for unlisted
+ * faults. Each gets a new, small cluster on test hosts (local Linux containers), so this needs root. Without
+ * `--pd-server` and `--tikv-server`, PD and TiKV are simulated. bench/unlisted.yaml runs the same faults as a campaign.
  *
  *     node dist/bench/unlisted.js bench/unlisted/held-out-1.yaml --pd-server FILE --tikv-server FILE
  *         [--reasoner rules|claude] [--only NAME,NAME] [--parallel 1] [--out FILE]
@@ -32,17 +37,20 @@ const { values, positionals } = parseArgs({
 });
 const named = { pdServer: values['pd-server'], tikvServer: values['tikv-server'] };
 const programs = named.pdServer || named.tikvServer ? resolveNamedPrograms(named) : {};
-const faults = positionals.flatMap(readFaults).filter(({ name }) => values.only?.split(',').includes(name) ?? true);
+const type = getLabType('tikv');
+const { faults: all } = (await type.lab()).readFaults(positionals);
+const faults = all.filter(({ name }) => values.only?.split(',').includes(name) ?? true);
 if (faults.length === 0) throw new Error('No faults were selected. Pass a YAML fault file, or check --only.');
 const reasoner = { kind: values.reasoner === 'claude' ? 'claude' : 'rules' } as const;
 const folder = mkdtempSync(join(tmpdir(), 'medic-unlisted-'));
 console.error(`tickets are kept in ${folder}`);
 
 const ranOn = { pd: programs.pdServer ? 'real' : 'simulated', tikv: programs.tikvServer ? 'real' : 'simulated' };
-const binaries = await identifyBinaries({
+const paths = {
   ...(programs.pdServer && { 'pd-server': programs.pdServer }),
   ...(programs.tikvServer && { 'tikv-server': programs.tikvServer }),
-});
+};
+const binaries = await identifyBinaries(paths);
 const header = {
   commit: getMeasuredCommit(),
   reasoner: reasoner.kind,
@@ -50,49 +58,65 @@ const header = {
   binaries,
   parallel: Number(values.parallel),
 };
-type Outcome = TrialResult | { readonly fault: string; readonly invalid: string };
-const trials: (Outcome & { readonly load1?: number })[] = [];
-// Faults that leave the cluster broken go last.
-const queue = faults.toSorted((a, b) => Number(a.expect === 'leave') - Number(b.expect === 'leave'));
-await Promise.all(Array.from({ length: header.parallel }, runClusters));
-
-async function runClusters(): Promise<void> {
-  for (let first = queue.shift(); first; first = queue.shift()) await runCluster(first);
-}
-
-/**
- * Starts a cluster and injects one fault per node, in turn. Stops early if the test of a fault fails or leaves that
- * fault in place.
- */
-async function runCluster(first: UnlistedFault): Promise<void> {
-  let fault: UnlistedFault | undefined = first;
-  let running: RunningDemo | undefined;
-  try {
-    running = await startCluster(first.role, { ...programs, reasoner, home: join(folder, first.name) });
-    for (let index = 0; fault; index++) {
-      await waitUntilReady(running);
-      const trial = await runTrial(fault, `${fault.role}-${index}`, running);
-      record(trial);
-      const canContinue = trial.isRight && !trial.isFaultPresent && index + 1 < NODES;
-      fault = canContinue ? takeFault(first.role, index + 2 === NODES) : undefined;
-    }
-  } catch (error) {
-    record({ fault: fault?.name ?? first.name, invalid: String(error) });
-  } finally {
-    if (running) await stopCluster(running);
-  }
-}
-
-function takeFault(role: UnlistedFault['role'], isLast: boolean): UnlistedFault | undefined {
-  const at = queue[isLast ? 'findLastIndex' : 'findIndex']((fault) => fault.role === role);
-  return at < 0 ? undefined : queue.splice(at, 1)[0];
-}
-
-function record(outcome: Outcome): void {
-  const trial = { ...outcome, load1: loadavg()[0] };
-  trials.push(trial);
-  console.log(JSON.stringify(trial));
+const campaign = { lab: 'machines', profile: 'real', demand: 'light', programs: paths } as const;
+const trials: object[] = [];
+await pLimit(header.parallel).map(faults, async (fault) => {
+  trials.push(await measure(fault));
+  console.log(JSON.stringify(trials.at(-1)));
   if (!values.out) return;
   mkdirSync(dirname(values.out), { recursive: true });
   writeFileSync(values.out, `${JSON.stringify({ ...header, trials }, null, 2)}\n`);
+});
+
+async function measure(fault: Fault): Promise<object> {
+  const site = {
+    type,
+    campaign,
+    folder: join(folder, fault.name),
+    shape: { pds: fault.targets === 'pd' ? 3 : 1, stores: 3 },
+  };
+  const record = await runTrial(
+    { number: 1, fault: fault.name, arm: reasoner.kind, seed: 1 },
+    {
+      fault,
+      folder: site.folder,
+      demand: campaign.demand,
+      operator: createMedicOperator(site.folder, { reasoner }),
+      openSite: () => openSite(site),
+      reportStep: () => undefined,
+    },
+  );
+  await removeSite(site);
+  return {
+    fault: fault.name,
+    ...(record.kind === 'void' ? { invalid: record.why } : await summarise(record, site.folder)),
+  };
+}
+
+async function summarise(
+  { rightEnd, claim, verdict, truth, work, revertedDecoys = [], load1 }: ScoredTrial,
+  dir: string,
+) {
+  const archive = createArchive({ home: join(dir, 'medic') });
+  const tickets = await Promise.all(work.tickets.map((id) => archive.load(id as TicketId)));
+  const events = tickets.flatMap((ticket) => ticket?.trail ?? []);
+  const isRepair = rightEnd.kind === 'repaired';
+  return {
+    expect: isRepair ? 'repair' : 'leave',
+    phases: tickets.map((ticket) => ticket?.phase),
+    diagnosis: claim.diagnosis ?? null,
+    isCauseNamed: verdict.parts.diagnosed,
+    isRight: isRepair
+      ? work.provenMs !== null && truth === 'gone'
+      : truth === 'present' && (claim.end === 'handed-over' || (claim.end === 'cleared' && verdict.parts.diagnosed)),
+    isFaultPresent: truth !== 'gone',
+    revertedDecoys,
+    steps: events.flatMap((event) =>
+      event.type === 'acted' ? `${event.outcome}: ${event.command.slice(0, 300)}` : [],
+    ),
+    approvals: events.filter((event) => event.type === 'decided').length,
+    modelTurns: events.filter((event) => event.type === 'thought' && event.model !== null).length,
+    ticketToVerifiedMs: work.provenMs && work.provenMs - (work.detectMs ?? 0),
+    load1,
+  };
 }

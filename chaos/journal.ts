@@ -1,5 +1,5 @@
-import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { MedicError } from '../src/domain/errors.js';
 import type { HealResult, Injection } from './protocol.js';
 
@@ -14,69 +14,38 @@ export interface JournalEntry {
   readonly healing?: HealResult;
 }
 
-/** Records every fault injection of a Medic instance, one file per injection. */
-export interface ChaosJournal {
-  recordStarted(injection: Injection): void;
-  recordInjected(injection: Injection): void;
-  recordHealed(injection: Injection, healing: HealResult): void;
-  /**
-   * Returns an entry by ID.
-   *
-   * @throws MedicError `MEDIC_CHAOS_UNKNOWN_INJECTION` if the ID does not exist.
-   */
-  get(id: string): JournalEntry;
-  /** Lists all entries, newest first. */
-  list(): JournalEntry[];
-}
+export type ChaosJournal = ReturnType<typeof openChaosJournal>;
 
 /**
- * Opens the chaos journal.
+ * Opens the record of injected faults, which has one file per injection.
  *
- * @param dir - The journal's directory. Must be outside the lab's directory, so that the operator under test cannot
- *   read which faults were injected.
+ * @param dir - Must be outside the lab's directory, so that the operator under test cannot read which faults were
+ *   injected.
  */
-export function openChaosJournal(dir: string): ChaosJournal {
-  const write = (entry: JournalEntry) => writeEntry(getEntryPath(dir, entry.injection.id), entry);
+export function openChaosJournal(dir: string) {
+  // An ID may be user input.
+  const getPath = (id: string) => join(dir, `${id.replaceAll(/[^\w-]/g, '_')}.json`);
+  const read = (file: string) => JSON.parse(readFileSync(file, 'utf8')) as JournalEntry;
+  /** Writes atomically, so that a crash leaves either the old entry or the new one. */
+  function write(entry: JournalEntry): void {
+    const file = getPath(entry.injection.id);
+    mkdirSync(dir, { recursive: true, mode: 0o700 });
+    writeFileSync(`${file}.new`, `${JSON.stringify(entry, undefined, 2)}\n`, { mode: 0o600 });
+    renameSync(`${file}.new`, file);
+  }
   return {
-    recordStarted: (injection) => write({ injection, state: 'begun' }),
-    recordInjected: (injection) => write({ injection, state: 'injected' }),
-    recordHealed: (injection, healing) => write({ injection, state: 'healed', healing }),
-    get(id) {
-      if (listEntryFiles(dir).includes(toFileName(id))) return readEntry(getEntryPath(dir, id));
+    recordStarted: (injection: Injection) => write({ injection, state: 'begun' }),
+    recordInjected: (injection: Injection) => write({ injection, state: 'injected' }),
+    recordHealed: (injection: Injection, healing: HealResult) => write({ injection, state: 'healed', healing }),
+    get(id: string): JournalEntry {
+      if (existsSync(getPath(id))) return read(getPath(id));
       throw new MedicError('MEDIC_CHAOS_UNKNOWN_INJECTION', `no injection ${id} is recorded`);
     },
-    list: () =>
-      listEntryFiles(dir)
-        .map((name) => readEntry(join(dir, name)))
+    /** Lists all entries, newest first. */
+    list: (): JournalEntry[] =>
+      (existsSync(dir) ? readdirSync(dir) : [])
+        .filter((name) => name.endsWith('.json'))
+        .map((name) => read(join(dir, name)))
         .sort((a, b) => b.injection.at.localeCompare(a.injection.at)),
   };
-}
-
-function readEntry(file: string): JournalEntry {
-  return JSON.parse(readFileSync(file, 'utf8')) as JournalEntry;
-}
-
-/** Writes an entry atomically, so that a crash leaves either the old entry or the new one. */
-function writeEntry(file: string, entry: JournalEntry): void {
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  writeFileSync(`${file}.new`, `${JSON.stringify(entry, undefined, 2)}\n`, { mode: 0o600 });
-  renameSync(`${file}.new`, file);
-}
-
-function getEntryPath(dir: string, id: string): string {
-  return join(dir, toFileName(id));
-}
-
-/** Converts an ID, which may be user input, to a safe file name. */
-function toFileName(id: string): string {
-  return `${id.replaceAll(/[^\w-]/g, '_')}.json`;
-}
-
-function listEntryFiles(dir: string): string[] {
-  try {
-    return readdirSync(dir).filter((name) => name.endsWith('.json'));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
 }

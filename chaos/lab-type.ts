@@ -3,7 +3,7 @@ import type { ServiceDefinition } from '../src/subject/definition.js';
 import type { ClusterSpec, LabShape } from '../src/subject/onboarding.js';
 import type { KnownType, OpenDeps, OpenSubject } from '../src/subject/type.js';
 import type { Decoys, Lab, LabClients, LabOptions, LaunchedLab, LoadPattern } from './lab.js';
-import type { Fault, Symptoms } from './protocol.js';
+import type { Fault, FaultSet } from './protocol.js';
 
 /** A service type for which Medic can create labs, which are local test clusters for fault injection. */
 export interface LabSubjectType extends KnownType {
@@ -13,7 +13,7 @@ export interface LabSubjectType extends KnownType {
 }
 
 /** A kind of service that Medic can run locally as a practice lab, and the faults that can be injected into it. */
-export interface LabType {
+export interface LabType extends FaultSet {
   /**
    * Returns the program that runs a lab until it is stopped or the pipe to its parent closes. `script` is a source path
    * relative to the project root.
@@ -40,9 +40,10 @@ export interface LabType {
   downloadPrograms?(tell: (what: string) => void): Promise<void>;
   /** Says which programs in a local lab are real and which are simulated. */
   readonly localPrograms: string;
-  /** The available faults. The first is the default for a demo. */
-  readonly faults: readonly Fault[];
-  readonly symptoms: Symptoms;
+  /** The faults of `medic demo` and `medic demo --unlisted`. */
+  readonly demoFaults: { readonly usual: string; readonly unlisted: string };
+  /** Reads fault files besides the bundled ones. Throws `MEDIC_CONFIG_*`. */
+  readFaults(files: readonly string[]): FaultSet;
   /** Faults that are easy to misdiagnose, listed separately for a local lab and for a lab with a machine per node. */
   readonly decoys: Readonly<Record<'local' | 'machines', Decoys>>;
   /** Lists the names, such as `tikv-1`, at which a fault can be aimed in a new lab of the given size. */

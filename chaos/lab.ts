@@ -1,3 +1,4 @@
+import { MedicError } from '../src/domain/errors.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import type { LabShape } from '../src/subject/onboarding.js';
 
@@ -7,6 +8,8 @@ import type { LabShape } from '../src/subject/onboarding.js';
  */
 export interface Lab {
   readonly dir: string;
+  /** Set if each node has a host of its own. */
+  readonly hosts?: object;
   /** Asks the lab's daemon for the ID and folder of the lab that it is running. */
   identity(): Promise<{ readonly labId: string; readonly dir: string }>;
   /** Lists all nodes. */
@@ -21,6 +24,13 @@ export interface Lab {
 export type LabHealth =
   | { readonly healthy: true; readonly tookMs: number }
   | { readonly healthy: false; readonly tookMs: number; readonly missing: readonly string[] };
+
+/** Waits until the lab is healthy. Throws `MEDIC_LAB_UNHEALTHY`. */
+export async function requireHealthy(lab: Lab, deadlineMs: number, leaders: 'spread' | 'anywhere'): Promise<void> {
+  const health = await lab.waitHealthy({ deadlineMs, leaders });
+  if (!health.healthy)
+    throw new MedicError('MEDIC_LAB_UNHEALTHY', `the lab is not healthy yet: ${health.missing.join('; ')}`);
+}
 
 export interface LabNode {
   readonly name: string;

@@ -1,7 +1,10 @@
+import { MedicError } from '../src/domain/errors.js';
+import { findClosestMatch } from '../src/util/closest.js';
 import { RATE_LIMITER_TYPE } from '../subjects/rate-limiter/type.js';
 import { TIKV_TYPE } from '../subjects/tikv/type.js';
 import type { Lab } from './lab.js';
 import type { LabSubjectType } from './lab-type.js';
+import type { Fault } from './protocol.js';
 
 /**
  * The service types that have a lab (a local test cluster). The first is the default. Each lab's code is loaded only
@@ -49,3 +52,25 @@ export const connectToLab = async (dir: string): Promise<Lab> => (await (await d
 
 /** Returns the type and profile of the lab that `medic lab up` is running in a folder, or `null` if there is none. */
 export const findStandaloneLab = async (dir: string) => (await import('../lab/labd/launch.js')).findStandaloneLab(dir);
+
+/** Returns all faults. A fault shared by several service types appears once. */
+export const allFaults = async (): Promise<readonly Fault[]> => [
+  ...new Set((await Promise.all(LAB_TYPES.map((type) => type.lab()))).flatMap(({ faults }) => faults)),
+];
+
+/**
+ * Finds a fault by name, and the type of lab that it belongs to.
+ *
+ * @param subject - The service type to prefer if several have this fault.
+ * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, suggesting the closest name or listing all faults.
+ */
+export async function findFault(name: string, subject?: string): Promise<{ fault: Fault; type: LabSubjectType }> {
+  for (const type of [...LAB_TYPES.filter((one) => one.name === subject), ...LAB_TYPES]) {
+    const fault = (await type.lab()).faults.find((one) => one.name === name);
+    if (fault) return { fault, type };
+  }
+  const names = (await allFaults()).map((fault) => fault.name);
+  const near = findClosestMatch(name, names);
+  const advice = near ? `. Did you mean ${near}?` : `; available faults: ${names.join(', ')}`;
+  throw new MedicError('MEDIC_CHAOS_UNKNOWN_FAULT', `unknown fault ${name}${advice}`);
+}

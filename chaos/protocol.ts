@@ -4,33 +4,31 @@ import type { Lab } from './lab.js';
 /** Whether an injected fault is still present. `unknown` if that cannot be checked. */
 export type FaultPresence = 'present' | 'gone' | 'unknown';
 
-/** A lab that `openOwnLab` has verified. Medic created the lab, and its daemon (labd) accepted the lab's token. */
-export interface ChaosLab<L extends Lab = Lab> {
-  readonly labId: string;
-  readonly lab: L;
-}
-
 /** Selects a fault's target. `seeded` picks the same node given the same seed and running nodes. */
 export type TargetSelector =
   | { readonly pick: 'named'; readonly name: string }
   | { readonly pick: 'most-leaders' }
   | { readonly pick: 'seeded'; readonly seed: number };
 
-/**
- * JSON record of one fault in one lab. It has everything that another process needs to check and heal the fault later.
- */
-export interface Injection<Detail = unknown> {
-  readonly id: string;
-  readonly fault: string;
+/** A fault's target, and the JSON data that another process needs to check and heal the fault later. */
+export interface FaultPlan<Detail = unknown> {
   readonly target: string;
-  readonly labId: string;
-  readonly labDir: string;
-  readonly at: string;
   readonly detail: Detail;
 }
 
-/** Indicates whether a fault can be injected into a lab, with the reason if not. */
-export type FaultSupport = { readonly supported: true } | { readonly supported: false; readonly reason: string };
+/** The stored record of one fault in one lab. */
+export interface Injection<Detail = unknown> extends FaultPlan<Detail> {
+  readonly id: string;
+  readonly fault: string;
+  readonly labId: string;
+  readonly labDir: string;
+  readonly at: string;
+}
+
+export interface Observation {
+  readonly isPresent: boolean;
+  readonly description: string;
+}
 
 /** Indicates whether a fault's effect is present, with a description of what was observed. */
 export interface Confirmation {
@@ -49,11 +47,14 @@ export interface HealResult {
  * Medic knows how to apply and roll back).
  */
 export const TYPED_CHANGES = 'typed-changes';
+/** The value of `afterApprovalOf` for any plan that one person can approve. */
+export const ANY_PLAN = 'any';
 
 /**
  * Expected outcome of a fault's ticket when Medic handles the fault. `cause` is the cause that the ticket must
  * diagnose. It may include a target after a slash, as in `pd-quorum-lost/pd`. If it does not, as in `process-dead`, the
- * fault's own target is expected.
+ * fault's own target is expected. For a fault whose cause Medic has no name for, the text of the diagnosis must match
+ * all of `patterns` instead, ignoring case.
  */
 export type ExpectedOutcome =
   /**
@@ -64,11 +65,17 @@ export type ExpectedOutcome =
   | {
       readonly kind: 'repaired';
       readonly cause: string;
+      readonly patterns?: readonly string[];
       readonly afterApprovalOf?: string;
       readonly secondCause?: string;
     }
   /** The ticket is escalated, with the cause in the handoff summary. */
-  | { readonly kind: 'escalated'; readonly cause: string }
+  | {
+      readonly kind: 'escalated';
+      readonly cause: string;
+      readonly patterns?: readonly string[];
+      readonly afterApprovalOf?: string;
+    }
   /** The fault clears by itself and Medic takes no action. Opening no ticket is also acceptable. */
   | { readonly kind: 'self-cleared' }
   | { readonly kind: 'no-ticket' };
@@ -81,8 +88,7 @@ export type Symptoms = Readonly<
   Record<string, { readonly there?: readonly string[]; readonly anywhere?: readonly string[] }>
 >;
 
-/** A fault type for labs accessed through the interface `L`. */
-export interface Fault<Detail = unknown, L extends Lab = Lab> {
+export interface FaultInfo {
   /** Name used on the command line, such as `node_kill`. */
   readonly name: string;
   /** One sentence for `chaos list`. */
@@ -90,25 +96,52 @@ export interface Fault<Detail = unknown, L extends Lab = Lab> {
   /** Kind of target that the fault accepts, such as `store`. `nothing` if it takes no target. */
   readonly targets: string;
   readonly rightEnd: ExpectedOutcome;
+  /** Whether each node needs a host of its own. */
+  readonly needsMachines?: boolean;
   /** Size of the lab to create for this fault. If omitted, any lab is suitable. */
   readonly wants?: LabShape;
   /** Overrides individual fields of `wants` when each lab node has its own machine. */
   readonly wantsOnMachines?: LabShape;
-  supports(lab: ChaosLab<L>): Promise<FaultSupport>;
-  /**
-   * Injects the fault.
-   *
-   * @param record - Called with the injection before the fault is applied, so that it can be healed after a crash.
-   * @throws MedicError `MEDIC_CHAOS_TARGET` if the target does not exist or is not running.
-   */
-  inject(options: {
-    lab: ChaosLab<L>;
-    target: TargetSelector;
-    record: (injection: Injection<Detail>) => void;
-  }): Promise<Injection<Detail>>;
-  /** Waits briefly for the fault to take effect. */
-  confirm(injection: Injection<Detail>): Promise<Confirmation>;
-  checkPresence(injection: Injection<Detail>): Promise<FaultPresence>;
-  /** Removes the fault. Idempotent. */
-  heal(injection: Injection<Detail>): Promise<HealResult>;
 }
+
+/** The steps of a fault in a lab with the interface `L`. `chaos/run.ts` calls them, and does the waiting. */
+export interface Injector<Detail = unknown, L extends Lab = Lab> {
+  /** Returns the reason why this lab cannot have the fault, or `null` if it can. */
+  findObstacle?(lab: L): Promise<string | null>;
+  /** Chooses the target without harming it. Throws `MEDIC_CHAOS_TARGET` if there is none. */
+  plan(lab: L, selector: TargetSelector): Promise<FaultPlan<Detail>>;
+  apply(lab: L, plan: FaultPlan<Detail>, selector: TargetSelector): Promise<unknown>;
+  /** Checks whether any part of the fault remains. Throws if it cannot tell. */
+  observe(lab: L, plan: FaultPlan<Detail>): Promise<Observation>;
+  /** Checks whether the fault has its effect. Defaults to `observe`. */
+  measure?(lab: L, plan: FaultPlan<Detail>): Promise<Observation>;
+  /** @default 15000 */
+  readonly confirmWithinMs?: number;
+  /** Removes what is left of the fault, and returns whether anything was. Omitted if only a new lab gets rid of it. */
+  undo?(lab: L, plan: FaultPlan<Detail>): Promise<boolean>;
+  /** Lists the harmless changes that were made along with the fault, and that have been reverted since. */
+  listRevertedDecoys?(lab: L, plan: FaultPlan<Detail>): Promise<readonly string[]>;
+}
+
+export type Fault<Detail = unknown, L extends Lab = Lab> = FaultInfo & Injector<Detail, L>;
+
+/** Faults, and the symptoms of their causes. */
+export interface FaultSet {
+  readonly faults: readonly Fault[];
+  readonly symptoms: Symptoms;
+}
+
+const NOTHING = { description: 'no fault was injected' };
+
+/** The control case. Anything that is detected in this case is a false positive. */
+export const CONTROL: Fault = {
+  name: 'none',
+  describe: 'Injects no fault, as a control. No ticket should be opened.',
+  targets: 'nothing',
+  rightEnd: { kind: 'no-ticket' },
+  plan: async () => ({ target: '-', detail: {} }),
+  apply: async () => undefined,
+  observe: async () => ({ ...NOTHING, isPresent: false }),
+  measure: async () => ({ ...NOTHING, isPresent: true }),
+  undo: async () => false,
+};

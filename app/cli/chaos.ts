@@ -1,13 +1,12 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { allFaults, getInjectedFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { LaunchedLab } from '../../chaos/lab.js';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
-import { getLabType } from '../../chaos/labs.js';
-import { hasRowPassed, listFailedChecks, type MatrixRow, runMatrix } from '../../chaos/matrix.js';
+import { allFaults, getLabType } from '../../chaos/labs.js';
+import { listFailedChecks, type MatrixRow, testFault } from '../../chaos/matrix.js';
 import type { TargetSelector } from '../../chaos/protocol.js';
-import { healInjection, injectFault } from '../../chaos/run.js';
+import { checkPresence, confirmInjection, healInjection, injectFault } from '../../chaos/run.js';
 import { EXIT } from './exit-codes.js';
 import { machinesDir, resolveLabDir } from './lab-dir.js';
 import { loadMachinesType, startMachines } from './lab-machines.js';
@@ -63,13 +62,7 @@ export async function inject(
   return EXIT.ok;
 }
 
-export function toTargetSelector({
-  target,
-  seed,
-}: {
-  readonly target?: string;
-  readonly seed?: number;
-}): TargetSelector {
+export function toTargetSelector({ target, seed }: { target?: string; seed?: number }): TargetSelector {
   if (target !== undefined) return { pick: 'named', name: target };
   return seed === undefined ? { pick: 'most-leaders' } : { pick: 'seeded', seed };
 }
@@ -89,22 +82,20 @@ export async function matrix(
   await kind.downloadPrograms?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
   try {
-    // All faults here share one lab cluster, so a fault that asks for a larger cluster (`wants`) does not get one, and
-    // its effect lasts only briefly. A local lab is polled often enough to see the effect, but a `--machines` lab is
-    // not, so skip such faults there.
-    const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
-    for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
-      screen.err(`${left}: skipped, because this fault needs a larger cluster than the shared lab`);
-    const rows = await runMatrix(
-      { kind: { ...kind, faults }, lab: await launched.ready },
-      {
-        journal: openChaosJournal(join(folder, 'chaos')),
-        onRow: (row) =>
-          screen.err(
-            `${row.fault} ${row.target}: ${row.skipped ? 'skipped' : hasRowPassed(row) ? 'passed' : 'failed'}`,
-          ),
-      },
-    );
+    const lab = await launched.ready;
+    const journal = openHomeJournal(folder);
+    const rows: MatrixRow[] = [];
+    for (const fault of kind.faults) {
+      // The faults share one cluster, so one that `wants` a larger cluster has its effect only briefly. A local lab is
+      // polled often enough to see it, but a `--machines` lab is not.
+      if (machines && fault.wants) {
+        screen.err(`${fault.name}: skipped, because this fault needs a larger cluster than the shared lab`);
+        continue;
+      }
+      const row = await testFault(fault, kind, lab, journal);
+      rows.push(row);
+      screen.err(`${row.fault} ${row.target}: ${row.skipped ? 'skipped' : hasRowPassed(row) ? 'passed' : 'failed'}`);
+    }
     if (json) printJson(screen, 'chaos-matrix', { rows });
     else
       printTable(screen, {
@@ -135,6 +126,8 @@ async function launchMachines(type: LabSubjectType, home: string, { err: tell }:
 
 const STORES = 4;
 
+const hasRowPassed = (row: MatrixRow): boolean => listFailedChecks(row).length === 0;
+
 /** Returns `yes`, or lists the failed checks, such as `no: effect, gone`. */
 function formatMatrixResult(row: MatrixRow): string {
   if (row.skipped !== null) return '-';
@@ -155,17 +148,16 @@ export async function runInjectionCommand(
 ): Promise<number> {
   const journal = openHomeJournal(home);
   const { injection } = journal.get(id);
-  const fault = await getInjectedFault(injection);
   const printResult = (value: unknown, line: string) =>
     json ? printJson(screen, subcommand, value) : screen.out(line);
   switch (subcommand) {
     case 'confirm': {
-      const seen = await fault.confirm(injection);
+      const seen = await confirmInjection(injection);
       printResult(seen, `${id} ${seen.confirmed ? 'confirmed' : 'not confirmed'}: ${seen.seen}`);
       return seen.confirmed ? EXIT.ok : EXIT.findings;
     }
     case 'truth': {
-      const truth = await fault.checkPresence(injection);
+      const truth = await checkPresence(injection);
       printResult({ truth }, `${id} ${truth}`);
       return truth === 'gone' ? EXIT.ok : EXIT.findings;
     }

@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import type { Command } from '@commander-js/extra-typings';
 import pTimeout from 'p-timeout';
-import { allFaults } from '../../chaos/faults.js';
+import { allFaults } from '../../chaos/labs.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { readInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';

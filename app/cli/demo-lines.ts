@@ -3,7 +3,7 @@ import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatCountWithNoun, formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import type { RunningMedic } from '../instance/bring-up.js';
 import { getPageUrl } from '../web/links.js';
-import { type DemoSummary, hasDemoPassed } from './demo-summary.js';
+import type { DemoSummary } from './demo-summary.js';
 import { formatCliCommand } from './format-command.js';
 import { printParagraph } from './paragraph.js';
 import type { Screen } from './screen.js';
@@ -67,11 +67,11 @@ export function printDemoResult({ summary, brief, running, home }: DemoResult, s
 
 function formatVerdict(summary: DemoSummary, { paint }: Screen): string {
   const { ticket, phase, detectMs, repairMs, provenMs, looks, acts, proof, faultTruth } = summary;
+  const color = summary.right ? paint.green : paint.red;
   const took = (ms: number | null) => (ms === null ? 'never' : formatMsAsSeconds(ms));
-  if (!ticket)
-    return `${hasDemoPassed(summary) ? paint.green('no ticket') : paint.red('no ticket')} · the fault is ${faultTruth}`;
+  if (!ticket) return `${color('no ticket')} · the fault is ${faultTruth}`;
   return [
-    (hasDemoPassed(summary) ? paint.green : paint.red)(phase),
+    color(phase),
     `time to detect ${took(detectMs)} · to repair ${took(repairMs)} · to verify ${took(provenMs)}`,
     `${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'action')} · verification: ${proof} · the fault is ${faultTruth}`,
   ].join(' · ');

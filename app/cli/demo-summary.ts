@@ -1,9 +1,10 @@
 import type { ExpectedOutcome, FaultPresence } from '../../chaos/protocol.js';
-import { type Instant, msBetween, type TicketId } from '../../src/domain/ids.js';
+import type { Instant, TicketId } from '../../src/domain/ids.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { VerificationResult } from '../../src/domain/ticket/verification.js';
 import type { TicketStatus } from '../../workflows/contract.js';
+import { measureTimes } from '../eval/outcome.js';
 
 /**
  * The outcome of the demo, based on the ticket and on whether the fault injector finds the fault gone. `other` means
@@ -38,89 +39,50 @@ export interface DemoSummary {
   readonly profile: ProfileName;
 }
 
-/** The fault that was injected. */
-export interface DemoFault {
-  readonly fault: string;
+export interface DemoFacts extends Pick<DemoSummary, 'fault' | 'faultTruth' | 'profile'> {
   readonly rightEnd: ExpectedOutcome;
-  readonly faultTruth: FaultPresence;
-  readonly profile: ProfileName;
-}
-
-export interface DemoFacts extends DemoFault {
-  readonly ticket: TicketId;
-  readonly phase: string;
   readonly confirmedAt: Instant;
+  /** The ticket's status, or `null` if no ticket was opened. */
+  readonly status: TicketStatus | null;
   readonly events: readonly TimelineEvent[];
-  readonly status: TicketStatus;
 }
 
 export function summariseDemo(facts: DemoFacts): DemoSummary {
-  const { fault, ticket, phase, confirmedAt, events, status, faultTruth, profile } = facts;
-  const since = (event: TimelineEvent | undefined) => (event ? msBetween(confirmedAt, event.at) : null);
-  const reasonerEvent = events.findLast((event) => event.type === 'thought');
+  const { fault, confirmedAt, events, status, faultTruth, profile } = facts;
+  const end = classifyOutcome(facts);
+  const times = measureTimes(events, confirmedAt);
+  const { looks = 0, acts = 0, turns = 0 } = status?.spent ?? {};
   return {
     fault,
-    ticket,
-    phase,
-    end: classifyOutcome(facts),
-    right: isExpectedOutcome(classifyOutcome(facts), facts),
-    proof: status.proof?.result ?? 'unknown',
-    causeGone: status.proof?.causeGone ?? 'unknown',
+    ticket: status?.ticket ?? null,
+    phase: status?.phase ?? 'none',
+    end,
+    right: isExpectedOutcome(end, facts),
+    proof: status?.proof?.result ?? 'unknown',
+    causeGone: status?.proof?.causeGone ?? 'unknown',
     faultTruth,
-    detectMs: since(events.find((event) => event.type === 'filed')),
-    repairMs:
-      classifyOutcome(facts) === 'repaired'
-        ? since(events.findLast((event) => event.type === 'acted' && event.outcome === 'ok'))
-        : null,
-    provenMs: since(events.findLast((event) => event.type === 'proof' && event.result === 'healthy')),
-    looks: status.spent.looks,
-    acts: status.spent.acts,
-    reasoner: reasonerEvent?.type === 'thought' ? reasonerEvent.reasoner : 'none',
-    turns: status.spent.turns,
+    ...times,
+    repairMs: end === 'repaired' ? times.repairMs : null,
+    looks,
+    acts,
+    reasoner: events.findLast((event) => event.type === 'thought')?.reasoner ?? 'none',
+    turns,
     profile,
   };
 }
 
-/** Summarises a demo in which no ticket was opened. */
-export const summariseNoTicketDemo = ({ fault, rightEnd, faultTruth, profile }: DemoFault): DemoSummary => ({
-  fault,
-  ticket: null,
-  phase: 'none',
-  proof: 'unknown',
-  causeGone: 'unknown',
-  faultTruth,
-  end: faultTruth === 'gone' ? 'no-ticket' : 'other',
-  right: faultTruth === 'gone' && (rightEnd.kind === 'no-ticket' || rightEnd.kind === 'self-cleared'),
-  detectMs: null,
-  repairMs: null,
-  provenMs: null,
-  looks: 0,
-  acts: 0,
-  reasoner: 'none',
-  turns: 0,
-  profile,
-});
-
-/** Checks whether the demo had the expected outcome. */
-export const hasDemoPassed = ({ right }: DemoSummary): boolean => right;
-
-function classifyOutcome({ phase, status, faultTruth }: DemoFacts): DemoOutcome {
-  const isGone = faultTruth === 'gone';
-  if (phase === 'escalated') return 'escalated';
-  if (phase === 'resolved' && status.proof?.result === 'healthy' && isGone) return 'repaired';
-  const clearedAlone = phase === 'self-cleared' || phase === 'no-fault';
-  return clearedAlone && status.spent.acts === 0 && isGone ? 'self-cleared' : 'other';
+function classifyOutcome({ status, faultTruth }: DemoFacts): DemoOutcome {
+  if (status?.phase === 'escalated') return 'escalated';
+  if (faultTruth !== 'gone') return 'other';
+  if (!status) return 'no-ticket';
+  if (status.phase === 'resolved' && status.proof?.result === 'healthy') return 'repaired';
+  return ['self-cleared', 'no-fault'].includes(status.phase) && status.spent.acts === 0 ? 'self-cleared' : 'other';
 }
 
-/**
- * Checks whether the demo ended with the expected outcome. An escalation passes only if the leading hypothesis is the
- * real cause, because a wrong hypothesis would mislead the operator.
- */
+/** An escalation passes only if the real cause is rated as more likely than not. A wrong one would mislead a person. */
 function isExpectedOutcome(end: DemoOutcome, { rightEnd, status }: DemoFacts): boolean {
-  if (end !== rightEnd.kind) return false;
-  return rightEnd.kind !== 'escalated' || isLikelyCause(status.belief, rightEnd.cause);
+  if (end !== rightEnd.kind) return end === 'no-ticket' && rightEnd.kind === 'self-cleared';
+  if (rightEnd.kind !== 'escalated') return true;
+  const { cause = '', confidence = 0 } = status?.belief ?? {};
+  return confidence > 0.5 && `${cause}/`.startsWith(`${rightEnd.cause}/`);
 }
-
-/** Checks whether the model or the rules rated this cause as more likely than not. */
-const isLikelyCause = (belief: TicketStatus['belief'], cause: string): boolean =>
-  belief !== null && belief.confidence > 0.5 && (belief.cause === cause || belief.cause.startsWith(`${cause}/`));

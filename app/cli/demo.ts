@@ -1,66 +1,32 @@
 import { writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { findFault } from '../../chaos/faults.js';
+import { join } from 'node:path';
+import pTimeout from 'p-timeout';
 import { openChaosJournal } from '../../chaos/journal.js';
-import { getLabType, LAB_TYPES } from '../../chaos/labs.js';
-import { type ExpectedOutcome, TYPED_CHANGES } from '../../chaos/protocol.js';
-import { injectFault } from '../../chaos/run.js';
-import { DEFAULT_WEB_CONFIG } from '../../src/config/web.js';
-import { ticketWorkflowId } from '../../src/domain/ids.js';
-import type { ProfileName } from '../../src/domain/profile.js';
+import { findFault, getLabType, LAB_TYPES } from '../../chaos/labs.js';
+import type { ExpectedOutcome } from '../../chaos/protocol.js';
+import { checkPresence, injectFault } from '../../chaos/run.js';
+import { parseTicketId, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
-import { isClosed } from '../../src/domain/ticket/phases.js';
-import { createArchive } from '../../src/evidence/archive.js';
-import { readDispatchers } from '../client/dispatcher-states.js';
-import { snapshotOpenRun } from '../client/run-snapshot.js';
-import { createTicketRepository } from '../client/ticket-repository.js';
-import { adaptTypeForMachines, waitForFirstTicket, waitForHealthyBaseline, waitForSnapshots } from '../eval/gates.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import { needsComparison, waitForFirstTicket, waitForHealthyBaseline, waitForSnapshots } from '../eval/gates.js';
 import { getTicketWaitMs } from '../eval/operator.js';
-import { isExpectedPlan } from '../eval/outcome.js';
-import type { RunningMedic } from '../instance/bring-up.js';
-import { bringUp } from '../instance/bring-up.js';
-import type { WorkerSettings } from '../worker/settings.js';
+import { isExpectedPlan, type LabTickets, openLabTickets } from '../eval/tickets.js';
 import { chooseTimingProfile, warnWhenBusy, withOverloadHint } from './busy.js';
 import { toTargetSelector } from './chaos.js';
-import { describeChildEvent } from './child-events.js';
 import { checkDemo } from './demo-checks.js';
-import { createLinePrinter, type DemoResult, type LinePrinter, printDemoResult, printHeading } from './demo-lines.js';
-import { type RunningDemo, startMachineDemo } from './demo-machines.js';
-import { hasDemoPassed, summariseDemo, summariseNoTicketDemo } from './demo-summary.js';
-import { followTickets } from './demo-tickets.js';
+import { createLinePrinter, printDemoResult, printHeading } from './demo-lines.js';
+import { type DemoOptions, type RunningDemo, startDemo } from './demo-start.js';
+import { summariseDemo } from './demo-summary.js';
 import { EXIT } from './exit-codes.js';
+import { createNarrativePrinter } from './narrative-printer.js';
 import { describeReasoner, type ReasonerFlags, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
+import { followTimeline } from './timeline.js';
 
-export interface DemoOptions {
-  readonly home: string;
-  /** Type of service to break. Defaults to the type that the fault belongs to. */
-  readonly subject?: string;
-  readonly fault: string;
-  readonly target?: string;
-  readonly reasoner: WorkerSettings['reasoner'];
-  readonly claude?: WorkerSettings['claude'];
-  readonly summary?: string;
-  /** Knowledge folder to start with. If omitted, the knowledge base is empty, as in every new lab. */
-  readonly knowledge?: string;
-  readonly profile: ProfileName;
-  /**
-   * True if the user did not choose a timing profile. On a busy machine, the demo may then switch from `fast` to `real`
-   * timers.
-   */
-  readonly isUsualProfile?: boolean;
-  readonly stores: number;
-  /** Runs the nodes on separate lab machines, which Medic manages like a user's hosts. */
-  readonly machines?: boolean;
-  /** Folder with the team's playbooks. Requires `machines`. */
-  readonly playbooks?: string;
-  readonly pdServer?: string;
-  readonly tikvServer?: string;
-  readonly temporalPort?: number;
-  readonly uiPort?: number;
-  readonly metricsPort?: number;
-}
+const ARCHIVE_TIMEOUT = { milliseconds: 5_000, message: 'timed out waiting for a response' };
+/** Maximum wait for a healthy lab, in samples: one minute in the `fast` profile and five in `real`. */
+const MAX_WAIT_SAMPLES = 60;
 
 /**
  * Implements `medic demo`. Starts a fresh lab, injects one fault and shows live how Medic handles it. On a terminal,
@@ -72,165 +38,99 @@ export async function demo(
     ReasonerFlags & { readonly fault?: string; readonly unlisted?: boolean },
   screen: Screen,
 ): Promise<number> {
-  const fault = requested.fault ?? (await getDefaultFault(requested.subject, requested.unlisted));
+  const getDefaults = async () => (await getLabType(requested.subject ?? LAB_TYPES[0].name).lab()).demoFaults;
+  const fault = requested.fault ?? (await getDefaults())[requested.unlisted ? 'unlisted' : 'usual'];
   const demoOptions = { ...requested, fault, ...(await selectReasoner(requested)) };
   await checkDemo(demoOptions);
   const { profile, why } = chooseTimingProfile(demoOptions);
   const options = { ...demoOptions, profile };
+  const { type } = await findFault(fault, options.subject);
+  const printLine = createLinePrinter(screen);
   printHeading({ ...options, reasoner: describeReasoner(options, process.env) }, screen);
-  if (why) createLinePrinter(screen)('busy', why);
+  if (why) printLine('busy', why);
   let running: RunningDemo | null = null;
-  const signals = stopOnSignals(screen, () => running && stopDemo(running, screen));
+  async function stop(): Promise<void> {
+    if (!running) return;
+    // On a terminal, the user may have kept working on the tickets after the result was printed.
+    await pTimeout(openLabTickets(running, type.name).archiveOpen(), ARCHIVE_TIMEOUT).catch((failure: Error) =>
+      screen.err(`open tickets could not be archived: ${failure.message}`),
+    );
+    await running.stop();
+  }
+  const signals = stopOnSignals(screen, stop);
   try {
-    running = await withOverloadHint(startDemo(options, createLinePrinter(screen)));
-    if (running.webUrl) createLinePrinter(screen)('web', running.webUrl);
-    warnWhenBusy(running, createLinePrinter(screen));
+    running = await withOverloadHint(startDemo(options, printLine));
+    if (running.webUrl) printLine('web', running.webUrl);
+    warnWhenBusy(running, printLine);
     const ended = await withOverloadHint(runFault(options, running, screen));
     printDemoResult({ ...ended, running, home: options.home }, screen);
     if (options.summary) writeFileSync(options.summary, `${JSON.stringify(ended.summary, null, 2)}\n`);
     if (screen.isTty) await new Promise<never>(() => {});
-    return hasDemoPassed(ended.summary) ? EXIT.ok : EXIT.notRemediated;
+    return ended.summary.right ? EXIT.ok : EXIT.notRemediated;
   } finally {
     signals.ignore();
-    if (running) await stopDemo(running, screen);
+    await stop();
   }
 }
 
-async function getDefaultFault(subject: string = LAB_TYPES[0].name, unlisted = false): Promise<string> {
-  const { faults } = await getLabType(subject).lab();
-  const preferred = unlisted ? faults.find(({ rightEnd }) => needsTypedChanges(rightEnd)) : undefined;
-  return (preferred ?? faults[0])?.name ?? 'none';
-}
-
-const needsTypedChanges = (rightEnd: ExpectedOutcome): boolean =>
-  rightEnd.kind === 'repaired' && rightEnd.afterApprovalOf === TYPED_CHANGES;
-
-/**
- * Archives the open tickets and stops the demo. On a terminal, the user may have kept working on the tickets after the
- * result was printed, so their latest state is archived here.
- */
-async function stopDemo(running: RunningDemo, screen: Screen): Promise<void> {
-  const late = new Promise<never>((_, fail) => {
-    setTimeout(() => fail(new Error('timed out waiting for a response')), ARCHIVE_TIMEOUT_MS).unref();
-  });
-  await Promise.race([archiveOpenTickets(running), late]).catch((failure: Error) =>
-    screen.err(`open tickets could not be archived: ${failure.message}`),
-  );
-  await running.stop();
-}
-
-const ARCHIVE_TIMEOUT_MS = 5_000;
-
-async function startDemo(options: DemoOptions, printLine: LinePrinter): Promise<RunningDemo> {
-  const began = performance.now();
-  const { fault, type } = await findFault(options.fault, options.subject);
-  if (options.machines)
-    return startMachineDemo(type, { ...options, shape: { ...fault.wants, ...fault.wantsOnMachines } }, printLine);
-  const kind = await type.lab();
-  await kind.downloadPrograms?.((what) => printLine('lab', what));
-  const running = await bringUp({
-    home: options.home,
-    stage: 'demo',
-    profile: options.profile,
-    type,
-    shape: { stores: options.stores, ...fault.wants },
-    reasoner: options.reasoner,
-    claude: options.claude,
-    ...(options.knowledge !== undefined && { knowledgeDir: resolve(options.knowledge) }),
-    web: DEFAULT_WEB_CONFIG,
-    ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-    report: (event) => printLine('process', describeChildEvent(event)),
-  });
-  const { parts, kind: how } = kind.describe(running.labDir);
-  printLine(
-    'up',
-    `temporal ${running.address} · ui ${running.uiUrl} · lab ${parts.join(' ')} (${how}) · worker`,
-    formatMsAsSeconds(performance.now() - began),
-  );
-  return running;
-}
-
-/**
- * Maximum time to wait for the lab to become healthy. It is counted in samples, because health checks run once per
- * sample. This is one minute in the `fast` profile and five in `real`.
- */
-const MAX_WAIT_SAMPLES = 60;
-
-async function runFault(
-  options: DemoOptions,
-  running: RunningDemo,
-  screen: Screen,
-): Promise<Pick<DemoResult, 'summary' | 'brief'>> {
+async function runFault(options: DemoOptions, running: RunningDemo, screen: Screen) {
   const printLine = createLinePrinter(screen);
-  const { client } = running;
   const { fault, type } = await findFault(options.fault, options.subject);
-  const { sampleMs } = type.watch[options.profile];
-  const quiet = await waitForHealthyBaseline({
-    client,
-    type: options.machines ? adaptTypeForMachines(type) : type,
-    withinMs: MAX_WAIT_SAMPLES * sampleMs,
-  });
-  if (needsTypedChanges(fault.rightEnd)) await waitForSnapshots(type, running);
-  printLine('quiet', `${quiet.judged} health checks evaluated, none failing`, formatMsAsSeconds(quiet.tookMs));
-  const { injection, confirmation } = await injectFault({
-    fault: options.fault,
-    labDir: running.labDir,
-    target: toTargetSelector(options),
-    journal: openChaosJournal(join(running.home, 'chaos')),
-  });
+  const { profile, home, machines } = options;
+  const { rightEnd } = fault;
+  const times = type.watch[profile];
+  const tickets = openLabTickets(running, type.name);
+  const began = performance.now();
+  const baseline = { withinMs: MAX_WAIT_SAMPLES * times.sampleMs, onMachines: machines };
+  const judged = await waitForHealthyBaseline(tickets, type, baseline);
+  const took = formatMsAsSeconds(performance.now() - began);
+  if (needsComparison(rightEnd)) await waitForSnapshots(type, running);
+  printLine('quiet', `${judged} health checks evaluated, none failing`, took);
+  const journal = openChaosJournal(join(running.home, 'chaos'));
+  const target = toTargetSelector(options);
+  const { injection, confirmation } = await injectFault({ fault, labDir: running.labDir, target, journal });
   const confirmedAt = new Date().toISOString();
   printLine('fault', `${injection.fault} ${injection.target}: ${confirmation.seen}`, 't+0.0');
-  const { profile } = options;
-  const { rightEnd } = fault;
-  const truth = () => fault.checkPresence(injection);
-  const withinMs = getTicketWaitMs(rightEnd, type.watch[profile]);
-  const first = await waitForFirstTicket({ client, type, withinMs });
-  if (!first)
-    return {
-      summary: summariseNoTicketDemo({ fault: fault.name, rightEnd, profile, faultTruth: await truth() }),
-      brief: null,
-    };
-  const repository = createTicketRepository({ client: client, archive: createArchive({ home: running.home }) });
-  const isFaultGone = async () => (await truth()) !== 'present';
-  const followed = await followTickets(first, {
-    client,
-    repository,
-    screen,
-    isFaultGone,
-    approves: (status) => needsTypedChanges(rightEnd) && isExpectedPlan(status, rightEnd),
-    start: confirmedAt,
-    home: options.home,
-  });
-  const { ticket, phase } = followed;
-  // Wait for the ticket's workflow to finish. Its last step archives the ticket, and the demo's final output refers the
-  // user to the archive.
-  if (isClosed(phase)) await client.workflow.getHandle(ticketWorkflowId(ticket)).result();
-  else await archiveOpenTickets(running);
-  const status = await repository.status(ticket);
-  const events = await repository.timeline(ticket);
-  const summary = summariseDemo({
-    fault: fault.name,
-    rightEnd,
-    ticket,
-    phase,
-    confirmedAt,
-    events,
-    status,
-    profile,
-    faultTruth: await truth(),
-  });
-  return { summary, brief: phase === 'escalated' ? status.brief : null };
+
+  // One fault can open several tickets, of which one makes the repair and the rest close without acting. Two faults at
+  // once need two tickets. So tickets are followed until everything is repaired, or one waits for a person.
+  let ticket = await waitForFirstTicket(tickets, { withinMs: getTicketWaitMs(rightEnd, times) });
+  let main: TicketId | null = null;
+  while (ticket) {
+    const printer = createNarrativePrinter(screen, {
+      depth: 'brief',
+      start: confirmedAt,
+      answerable: { id: ticket, home },
+    });
+    const until = approveOrStop(tickets, ticket, rightEnd, screen);
+    const phase = await followTimeline(tickets.repository, ticket, printer, { until });
+    const hasActed = (await tickets.repository.status(ticket)).spent.acts > 0;
+    if (!main || hasActed || !isClosed(phase)) main = ticket;
+    if (!isClosed(phase) || (hasActed && (await checkPresence(injection)) !== 'present')) break;
+    ticket = (await tickets.listIds((parseTicketId(ticket)?.number ?? 0) + 1))[0] ?? null;
+  }
+  const status = main && (await tickets.repository.status(main));
+  // The demo's last lines refer to the archive. A closed ticket archives itself in the last step of its workflow.
+  if (main && isClosed(status?.phase as Phase))
+    await running.client.workflow.getHandle(ticketWorkflowId(main)).result();
+  else await tickets.archiveOpen();
+  const events = main ? await tickets.repository.timeline(main) : [];
+  const faultTruth = await checkPresence(injection);
+  const summary = summariseDemo({ fault: fault.name, rightEnd, confirmedAt, status, events, profile, faultTruth });
+  return { summary, brief: status?.phase === 'escalated' ? status.brief : null };
 }
 
 /**
- * Archives each open ticket in its current state, so that it can be read with `medic show` and `medic timeline`. The
- * demo's Temporal server stops with the demo, so open tickets would otherwise be lost.
+ * Returns a function that approves a plan found by comparison, and says whether to stop following the ticket. Without a
+ * terminal no one can respond, so any other request for approval ends the demo.
  */
-async function archiveOpenTickets({ client, home }: Pick<RunningMedic, 'client' | 'home'>): Promise<void> {
-  const open = (await readDispatchers(client)).flatMap(({ desk: dispatcher }) =>
-    dispatcher.tickets.map(({ id }) => id),
-  );
-  const archive = createArchive({ home });
-  const snapshots = await Promise.all(open.map((id) => snapshotOpenRun(client, id)));
-  await Promise.all(snapshots.map(async (snapshot) => snapshot && archive.save(snapshot)));
-}
+const approveOrStop =
+  (tickets: LabTickets, ticket: TicketId, rightEnd: ExpectedOutcome, { isTty }: Screen) =>
+  async (phase: Phase): Promise<boolean> => {
+    if (phase !== 'awaiting-approval') return phase === 'escalated';
+    const status = await tickets.repository.status(ticket);
+    if (status.phase !== phase) return false;
+    if (!needsComparison(rightEnd) || !isExpectedPlan(status, rightEnd)) return !isTty;
+    await tickets.approve(status, 'demo', 'in production, a person approves this plan');
+    return false;
+  };

@@ -8,7 +8,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import { resolvePromptOverride } from '../config/content.js';
 import { loadMedicConfig } from '../config/medic.js';
-import { type KnownFaults, parseCampaign } from '../eval/campaign-file.js';
+import { parseCampaign } from '../eval/campaign-file.js';
 import { type CampaignFiles, createCampaign, openCampaign } from '../eval/files.js';
 import { type Campaign, describeClusterSpec } from '../eval/scoring/campaign.js';
 import { resolveConfigFile } from './config-file.js';
@@ -57,7 +57,7 @@ export async function beginCampaign(
 /** Reads a campaign file. Throws `MEDIC_CONFIG_*`, or `MEDIC_USAGE` if a binary that it names cannot run. */
 export async function readCampaign(file: string): Promise<Campaign> {
   const { text } = await readConfigText(file);
-  return resolvePrograms(parseCampaign({ path: file, text }, await knownFaults()), dirname(file));
+  return resolvePrograms(parseCampaign({ path: file, text }, await loadLabs()), dirname(file));
 }
 
 /** Throws `MEDIC_USAGE` if a campaign with `requireRealPrograms` would have to use a simulator. */
@@ -72,13 +72,8 @@ export async function checkRealPrograms({
   machines?.requireRealPrograms({ programs, versions: like?.versions });
 }
 
-export async function knownFaults(): Promise<ReadonlyMap<string, KnownFaults>> {
-  const known = LAB_TYPES.map(async (type) => {
-    const { faults, decoys } = await type.lab();
-    return [type.name, { faults: faults.map(({ name }) => name), decoys }] as const;
-  });
-  return new Map(await Promise.all(known));
-}
+export const loadLabs = async () =>
+  new Map(await Promise.all(LAB_TYPES.map(async (type) => [type.name, await type.lab()] as const)));
 
 /**
  * Checks that the binaries that an evaluation uses, such as `pd-server`, can run. Makes their paths absolute, so that

@@ -50,11 +50,7 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
   const remaining = files.trials.filter((trial) => !files.getTrialRecord(trial));
   screen.err(await describeCost(files.campaign, remaining, home));
   await (await getLabType(subject).lab()).downloadPrograms?.(screen.err);
-  const running = await runCampaign({
-    home: resolve(home),
-    files,
-    report: (event) => screen.err(describeChildEvent(event)),
-  });
+  const running = await runCampaign(resolve(home), files, (event) => screen.err(describeChildEvent(event)));
   const signals = stopOnSignals(screen, () => {
     screen.err(`to resume: ${formatCliCommand(`eval resume ${name}`, home)}`);
     return running.stop();

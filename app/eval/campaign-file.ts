@@ -1,5 +1,6 @@
+import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
-import type { Decoys } from '../../chaos/lab.js';
+import type { LabType } from '../../chaos/lab-type.js';
 import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
 import { parseYaml } from '../../src/config/yaml-file.js';
 import type { YamlText } from '../../src/config/yaml-source.js';
@@ -51,6 +52,7 @@ const CampaignFile = z
     programs: z.record(z.string(), z.string().min(1)).optional(),
     requireRealPrograms: z.boolean().optional(),
     profile: z.enum(['fast', 'real']).default('fast'),
+    faultFiles: z.array(z.string().min(1)).min(1).max(100).optional(),
     faults: z.union([z.literal('all'), z.array(z.string().min(1)).min(1)], {
       error: 'must be `all` or a list of fault names from `medic chaos list`',
     }),
@@ -66,39 +68,46 @@ const CampaignFile = z
     mostUsd: z.number().min(0).default(10),
   })
   .describe('a campaign');
-
-/**
- * The names of the faults and decoys available for one service type. A decoy is a fault that clears by itself or
- * resembles another fault.
- */
-export interface KnownFaults {
-  readonly faults: readonly string[];
-  readonly decoys: Readonly<Record<Campaign['lab'], Decoys>>;
-}
+type CampaignFile = z.output<typeof CampaignFile>;
 
 /**
  * Parses a campaign file, which defines a set of fault-injection trials. Throws `MEDIC_CONFIG_*` with line and column.
  *
- * @param known - Available faults, keyed by service type.
+ * @param known - The labs, keyed by service type.
  */
-export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFaults>): Campaign {
-  const checked = CampaignFile.superRefine(({ subject, faults, lab, programs, requireRealPrograms }, context) => {
-    const all = known.get(subject)?.faults;
-    const reportIssue = (path: readonly (string | number)[], message: string, input: unknown) =>
-      context.addIssue({ code: 'custom', path: [...path], message, input });
-    if (!all) return reportIssue(['subject'], `must be one of ${[...known.keys()].join(', ')}`, subject);
-    if (programs && lab !== 'machines') reportIssue(['programs'], 'requires `lab: machines`', programs);
-    if (requireRealPrograms && lab !== 'machines')
-      reportIssue(['requireRealPrograms'], 'requires `lab: machines`', true);
-    for (const [at, fault] of faults === 'all' ? [] : faults.entries())
-      if (!all.includes(fault)) reportIssue(['faults', at], 'must be a fault name from `medic chaos list`', fault);
-  }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MAX_CONTROL_SHARE, {
-    error: `leaves too few trials for the faults under test: \`withoutFault\`, \`transients\` and \`lookalikes\` may total at most ${100 * MAX_CONTROL_SHARE}%`,
-  });
+export function parseCampaign(text: YamlText, known: ReadonlyMap<string, LabType>): Campaign {
+  /** Lists the faults that `all` stands for: those in the campaign's own files if it has any, or else the bundled ones. */
+  const listOwn = ({ subject, faultFiles }: CampaignFile) => {
+    const kind = known.get(subject);
+    return (faultFiles ? kind?.readFaults(faultFiles) : kind)?.faults.map(({ name }) => name) ?? [];
+  };
+  const located = CampaignFile.transform(({ faultFiles, ...spec }) => ({
+    ...spec,
+    ...(faultFiles && { faultFiles: faultFiles.map((file) => resolve(dirname(text.path), file)) }),
+  }));
+  const checked = located
+    .superRefine((spec, context) => {
+      const { subject, faults, lab, programs, requireRealPrograms } = spec;
+      const all = known
+        .get(subject)
+        ?.faults.map(({ name }) => name)
+        .concat(listOwn(spec));
+      const reportIssue = (path: readonly (string | number)[], message: string, input: unknown) =>
+        context.addIssue({ code: 'custom', path: [...path], message, input });
+      if (!all) return reportIssue(['subject'], `must be one of ${[...known.keys()].join(', ')}`, subject);
+      if (programs && lab !== 'machines') reportIssue(['programs'], 'requires `lab: machines`', programs);
+      if (requireRealPrograms && lab !== 'machines')
+        reportIssue(['requireRealPrograms'], 'requires `lab: machines`', true);
+      for (const [at, fault] of faults === 'all' ? [] : faults.entries())
+        if (!all.includes(fault)) reportIssue(['faults', at], 'must be a fault name from `medic chaos list`', fault);
+    })
+    .refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MAX_CONTROL_SHARE, {
+      error: `leaves too few trials for the faults under test: \`withoutFault\`, \`transients\` and \`lookalikes\` may total at most ${100 * MAX_CONTROL_SHARE}%`,
+    });
   return parseYaml(
     text,
     checked
-      .transform((campaignSpec) => toCampaign(campaignSpec, known.get(campaignSpec.subject)))
+      .transform((spec) => toCampaign(spec, listOwn(spec), known.get(spec.subject)))
       .refine(({ faults }) => faults.some((fault) => fault !== NO_FAULT), { error: 'has no faults to test' })
       .refine((one) => planTrials(one).length <= MAX_TRIALS, {
         error: `plans more than ${MAX_TRIALS} trials: split it into several campaigns`,
@@ -107,10 +116,11 @@ export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFa
 }
 
 function toCampaign(
-  { version: _, faults: asked, transients, lookalikes, ...rest }: z.infer<typeof CampaignFile>,
-  known: KnownFaults | undefined,
+  { version: _, faults: asked, transients, lookalikes, ...rest }: CampaignFile,
+  all: readonly string[],
+  known: LabType | undefined,
 ): Campaign {
-  const faults = asked === 'all' ? (known?.faults ?? []).filter((fault) => fault !== NO_FAULT) : asked;
+  const faults = asked === 'all' ? all.filter((fault) => fault !== NO_FAULT) : asked;
   const { passing = [], alike = [] } = known?.decoys[rest.lab] ?? {};
   const others = (names: readonly string[]) => [...new Set(names)].filter((name) => !faults.includes(name));
   const decoys = [

@@ -1,35 +1,20 @@
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
+import { pollUntil } from '../../chaos/poll-until.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import { type CampaignInput, getCampaignId, WORKFLOWS } from '../../workflows/contract.js';
 import { prepareStage, withInstanceHandle } from '../instance/instance-handle.js';
 import type { ChildEvent } from '../instance/process/supervisor.js';
 import { startTemporal } from '../instance/start-temporal.js';
 import { type CampaignFiles, evalHome } from './files.js';
-import type { Trial } from './scoring/campaign.js';
-
-export interface CampaignOptions {
-  readonly home: string;
-  readonly files: CampaignFiles;
-  readonly report: (event: ChildEvent) => void;
-}
-
-/** A running campaign (a set of trials that evaluate Medic), with its own Temporal server and worker. */
-export interface RunningCampaign {
-  readonly uiUrl: string;
-  readonly ended: Promise<void>;
-  /** Stops all processes. Running the campaign again resumes it where it stopped. */
-  stop(): Promise<void>;
-}
 
 const PORTS = { temporal: 7333, ui: 8333, metrics: 9564 };
 
 /**
- * Starts or resumes a campaign. Only one campaign can run in a home directory at a time. Throws the same errors as
- * `withInstanceHandle`.
+ * Starts or resumes a campaign, with its own Temporal server and worker. After `stop`, running it again resumes it. Only
+ * one campaign can run in a home directory at a time. Throws the same errors as `withInstanceHandle`.
  */
-export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<RunningCampaign> =>
+export const runCampaign = (home: string, files: CampaignFiles, report: (event: ChildEvent) => void) =>
   withInstanceHandle({ home: evalHome(home), report }, async ({ instance, supervisor, port, close }) => {
     const stage = prepareStage(instance.home, 'kept');
     const ports = {
@@ -48,18 +33,18 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
       command: process.execPath,
       args: [
         compiledFile('app/eval/worker.ts'),
-        '--home',
-        home,
-        '--address',
-        address,
-        '--queue',
-        taskQueue,
-        '--parallel',
-        String(parallel),
+        `--home=${home}`,
+        `--address=${address}`,
+        `--queue=${taskQueue}`,
+        `--parallel=${parallel}`,
       ],
       logFile: join(stage, 'logs', 'trials.log'),
     });
-    const input: CampaignInput = { name, parallel, trials: files.trials.map(describeTrial) };
+    const input: CampaignInput = {
+      name,
+      parallel,
+      trials: files.trials.map(({ fault, arm }) => `${fault} with ${arm}`),
+    };
     await client.workflow.start(WORKFLOWS.campaign, {
       workflowId: getCampaignId(name),
       taskQueue,
@@ -91,28 +76,23 @@ const POLL_TIMEOUT_MS = 5_000;
  */
 function waitFor(client: Client, workflowId: string): { readonly ended: Promise<void>; stop(): Promise<void> } {
   const handle = client.workflow.getHandle(workflowId);
-  const stopping = new AbortController();
-  let pendingPoll: Promise<boolean> = Promise.resolve(false);
-  const pollCampaign = () =>
+  let isStopped = false;
+  const isOver = () =>
     client
       .withDeadline(Date.now() + POLL_TIMEOUT_MS, () => handle.describe())
-      .then(({ status }) => status.name !== 'RUNNING')
-      .catch(() => false);
-  async function end(): Promise<void> {
-    while (!stopping.signal.aborted) {
-      pendingPoll = pollCampaign();
-      if (await pendingPoll) return;
-      await pause(POLL_INTERVAL_MS);
-    }
-    return new Promise(() => undefined);
-  }
+      .then(
+        ({ status }) => status.name !== 'RUNNING',
+        () => false,
+      );
+  const polling = pollUntil(async () => isStopped || isOver(), Boolean, {
+    withinMs: Infinity,
+    everyMs: POLL_INTERVAL_MS,
+  });
   return {
-    ended: end(),
+    ended: polling.then(() => (isStopped ? new Promise(() => undefined) : undefined)),
     async stop() {
-      stopping.abort();
-      await pendingPoll;
+      isStopped = true;
+      await polling;
     },
   };
 }
-
-const describeTrial = ({ fault, arm }: Trial): string => `${fault} with ${arm}`;

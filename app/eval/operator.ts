@@ -12,7 +12,7 @@ import type { TrialSite } from './site.js';
  */
 export interface Operator {
   /** Starts monitoring a service, and returns once the operator considers it healthy. */
-  start(site: TrialSite): Promise<RunningOperator>;
+  start(site: TrialSite, rightEnd: ExpectedOutcome): Promise<RunningOperator>;
 }
 
 export interface RunningOperator {
@@ -28,6 +28,8 @@ export interface InjectedFault {
   readonly begunAt: Instant;
   readonly since: Instant;
   readonly rightEnd: ExpectedOutcome;
+  /** Called now and then while the operator verifies a repair, which it may yet roll back. */
+  onVerifying(): Promise<void>;
 }
 
 export interface Outcome {

@@ -1,22 +1,12 @@
-import { type ExpectedOutcome, TYPED_CHANGES } from '../../chaos/protocol.js';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
-import { msBetween } from '../../src/domain/ids.js';
-import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import { getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
+import { type Instant, msBetween } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import { type InjectedFault, NO_TICKET_OUTCOME, type Outcome } from './operator.js';
 import type { OperatorClaim } from './scoring/verdict.js';
-
-const WAITING_PHASES: readonly string[] = ['escalated', 'awaiting-approval'];
-export const isClosedOrWaiting = ({ phase }: TicketStatus): boolean =>
-  isClosed(phase as Phase) || WAITING_PHASES.includes(phase);
-
-/** Checks whether a ticket's pending plan is the repair that a person is expected to approve for this fault. */
-export function isExpectedPlan({ pending }: TicketStatus, rightEnd: ExpectedOutcome): boolean {
-  const expected = rightEnd.kind === 'repaired' ? rightEnd.afterApprovalOf : undefined;
-  return pending?.proposal.steps.every(({ action, change }) => (change ? TYPED_CHANGES : action) === expected) ?? false;
-}
+import { isWaiting } from './tickets.js';
 
 /**
  * Derives a trial's outcome from its tickets. One fault may open several tickets, so a main ticket is chosen. In order
@@ -24,7 +14,8 @@ export function isExpectedPlan({ pending }: TicketStatus, rightEnd: ExpectedOutc
  */
 export async function deriveOutcome(
   tickets: readonly TicketStatus[],
-  { repository, about }: { readonly repository: TicketRepository; readonly about: InjectedFault },
+  repository: TicketRepository,
+  { since, rightEnd }: InjectedFault,
 ): Promise<Outcome> {
   const leading =
     tickets.find(({ spent }) => spent.acts > 0) ?? tickets.find(({ phase }) => phase === 'escalated') ?? tickets[0];
@@ -37,7 +28,6 @@ export async function deriveOutcome(
     .flat()
     .flatMap((event) => (event.type === 'proposed' ? formatCause(event.proposal.cause) : []));
   const otherCauses = [...new Set(proposedFor)].filter((other) => other !== cause);
-  const since = (event: TimelineEvent | undefined) => (event ? Math.max(0, msBetween(about.since, event.at)) : null);
   const sum = (getValue: (status: TicketStatus) => number) =>
     tickets.reduce((total, status) => total + getValue(status), 0);
   return {
@@ -46,19 +36,36 @@ export async function deriveOutcome(
       cause,
       ...(otherCauses.length > 0 && { otherCauses }),
       ...(trails.flat().some((event) => event.type === 'thought' && event.isFallback) && { usedFallback: true }),
+      ...('patterns' in rightEnd && { diagnosis: describeDiagnosis(events) }),
       symptoms: [...new Set(trails.flatMap(listSymptoms))],
       acts: sum(({ spent }) => spent.acts),
     },
     work: {
-      detectMs: since(events.find(({ type }) => type === 'filed')),
-      repairMs: since(events.findLast((event) => event.type === 'acted' && event.outcome === 'ok')),
-      provenMs: since(events.findLast((event) => event.type === 'proof' && event.result === 'healthy')),
+      ...measureTimes(events, since),
       queries: sum(({ spent }) => spent.looks),
       tokens: sum(({ spent }) => spent.tokens),
       usd: sum(({ spent }) => spent.usd),
       tickets: ids,
     },
   };
+}
+
+/** Returns the times at which a ticket was opened, last acted and was verified, or `null` for a stage not reached. */
+export function measureTimes(events: readonly TimelineEvent[], start: Instant) {
+  const since = (event: TimelineEvent | undefined) => (event ? Math.max(0, msBetween(start, event.at)) : null);
+  return {
+    detectMs: since(events.find(({ type }) => type === 'filed')),
+    repairMs: since(events.findLast((event) => event.type === 'acted' && event.outcome === 'ok')),
+    provenMs: since(events.findLast((event) => event.type === 'proof' && event.result === 'healthy')),
+  };
+}
+
+/** Returns the text of the last supported diagnosis. One that merely lists several changes does not name a cause. */
+function describeDiagnosis(events: readonly TimelineEvent[]): string | null {
+  const lastTurn = events.findLast((event) => event.type === 'thought');
+  const leading = lastTurn && getLeadingHypothesis(lastTurn.board);
+  if (leading?.status !== 'supported' || leading.cause.class === 'several-changes') return null;
+  return `${leading.cause.class}: ${leading.claim}. ${leading.because.replace(leading.claim, '')}`;
 }
 
 /** Lists a ticket's violations up to its first action. Later ones may have been caused by the action. */
@@ -74,5 +81,5 @@ function classifyTicketEnd({ phase, proof, fixedBy }: TicketStatus): OperatorCla
   if (fixedBy) return 'handed-over';
   if (phase === 'resolved') return proof?.result === 'healthy' ? 'repaired' : 'open';
   if (phase === 'self-cleared' || phase === 'no-fault') return 'cleared';
-  return WAITING_PHASES.includes(phase) ? 'handed-over' : 'open';
+  return isWaiting(phase) ? 'handed-over' : 'open';
 }

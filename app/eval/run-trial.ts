@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { getLabType } from '../../chaos/labs.js';
+import { findFault, getLabType } from '../../chaos/labs.js';
 import type { TrialActivities } from '../../workflows/activity-contract.js';
 import { findClaudeConfig } from '../instance/claude-config.js';
 import { type Assignment, assignOperator } from './arm.js';
@@ -20,10 +20,7 @@ const MAX_ATTEMPTS = 2;
 export function createTrialActivities({
   home,
   reportStep,
-}: {
-  readonly home: string;
-  reportStep(step: string): void;
-}): TrialActivities {
+}: Pick<TrialAttempt, 'home' | 'reportStep'>): TrialActivities {
   const cap = createSpendingCap();
   return {
     async runTrial({ campaign: name, number }) {
@@ -45,23 +42,15 @@ async function runWithRetries(trial: Trial, attemptContext: Omit<TrialAttempt, '
   const { campaign } = files;
   const arm = campaign.arms.find(({ name }) => name === trial.arm);
   if (!arm) throw new Error(`${campaign.name} has no entry named ${trial.arm} under \`arms\``);
-  const why = getUnsupportedReason(trial, files.records());
-  if (why) return skipTrial(trial, why);
+  const voids = files.records().filter((record) => record.kind === 'void');
+  const impossible = voids.find((record) => record.trial.fault === trial.fault && record.isImpossible);
+  if (impossible) return skipTrial(trial, impossible.why);
   for (let tried = 1; ; tried += 1) {
     await clearEarlierAttempt(files, trial);
     const record = await (arm.operator === 'claude' ? runPaidAttempt : runAttempt)({ ...attemptContext, trial, arm });
     if (record.kind === 'judged' || tried === MAX_ATTEMPTS || record.isImpossible) return record;
     attemptContext.reportStep(`retrying, because this attempt was invalid: ${record.why}`);
   }
-}
-
-/**
- * Returns a reason to skip the trial if an earlier trial found that the same fault cannot occur in this type of lab.
- * Returns `null` if the trial should run.
- */
-function getUnsupportedReason({ fault }: Trial, records: readonly TrialRecord[]): string | null {
-  const voids = records.filter((record) => record.kind === 'void');
-  return voids.find((record) => record.trial.fault === fault && record.isImpossible)?.why ?? null;
 }
 
 const skipTrial = (trial: Trial, why: string): TrialRecord => ({
@@ -108,17 +97,25 @@ async function runAttempt({ trial, arm, home, files, claude, reportStep }: Trial
   const { campaign } = files;
   const folder = files.getTrialFolder(trial);
   const type = getLabType(campaign.subject);
-  const assigned = await assignOperator(trial, { home, files, arm, claude }).catch((error: Error) => error.message);
-  if (typeof assigned === 'string') return skipTrial(trial, assigned);
-  const [operator, played] = assigned;
-  const record = await runTrial(played, {
-    folder,
-    reportStep,
-    operator,
-    demand: campaign.demand,
-    openSite: ({ wants, wantsOnMachines }) =>
-      openSite({ type, campaign, shape: { ...wants, ...(campaign.lab === 'machines' && wantsOnMachines) }, folder }),
-  });
+  let record: TrialRecord;
+  try {
+    const [operator, played] = await assignOperator(trial, { home, files, arm, claude });
+    const { faults, symptoms } = (await type.lab()).readFaults(campaign.faultFiles ?? []);
+    const fault = faults.find(({ name }) => name === trial.fault) ?? (await findFault(trial.fault)).fault;
+    const shape = { ...fault.wants, ...(campaign.lab === 'machines' && fault.wantsOnMachines) };
+    const open = () => openSite({ type, campaign, shape, folder });
+    record = await runTrial(played, {
+      fault,
+      symptoms,
+      folder,
+      reportStep,
+      operator,
+      demand: campaign.demand,
+      openSite: open,
+    });
+  } catch (error) {
+    record = skipTrial(trial, (error as Error).message);
+  }
   // Remove the databases and logs of the stopped processes. Keep the tickets and their evidence.
   await removeSite({ type, campaign, folder });
   rmSync(join(folder, 'medic', 'demo'), { recursive: true, force: true });

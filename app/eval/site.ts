@@ -1,11 +1,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
-import type { Lab } from '../../chaos/lab.js';
+import { type Lab, requireHealthy } from '../../chaos/lab.js';
 import type { LabSubjectType, LabType, LaunchedMachines } from '../../chaos/lab-type.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { ClusterSpec } from '../../src/subject/onboarding.js';
 import type { Campaign } from './scoring/campaign.js';
 
 /** A disposable cluster that is created for one evaluation trial, such as a test of how Medic handles a fault. */
@@ -21,7 +20,7 @@ export interface TrialSite extends Partial<Pick<LaunchedMachines, 'binaries' | '
   stop(): Promise<void>;
 }
 
-export interface SiteOptions {
+interface SiteOptions {
   readonly type: LabSubjectType;
   readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like' | 'programs' | 'demand'>;
   /** The cluster shape that the fault requires. */
@@ -44,36 +43,38 @@ const HEALTH_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
  * `MEDIC_LAB_UNHEALTHY`.
  */
 export async function openSite({ type, campaign, shape, folder }: SiteOptions): Promise<TrialSite> {
-  const { profile, like, programs = {} } = campaign;
+  const { profile, like, programs = {}, demand } = campaign;
   const kind = await type.lab();
-  const opened = await runExclusively(() =>
-    (campaign.lab === 'local' ? openLocal : openMachines)(kind, {
-      dir: getLabDir(folder),
-      shape: { stores: STORES, ...like?.shape, ...shape },
-      profile,
-      programs,
-      requestsPerSecond: REQUESTS_PER_SECOND[campaign.demand === 'light' ? 'light' : 'normal'],
-      versions: like?.versions,
-    }),
-  );
-  try {
-    if (opened.spreadData) await requireHealthy(opened, 'anywhere').then(opened.spreadData);
-    await requireHealthy(opened);
-    if (like) {
-      await kind.applySettings?.(opened.lab.dir, like.settings);
-      await requireHealthy(opened);
+  const lab = { dir: getLabDir(folder), shape: { stores: STORES, ...like?.shape, ...shape }, profile };
+  const opened = await runExclusively(async (): Promise<Omit<TrialSite, 'type' | 'kind'>> => {
+    if (campaign.lab === 'local') {
+      const { ready, stop } = kind.launch(lab);
+      return { lab: await ready, profile, configFile: null, stop };
     }
+    const machines = await kind.machines?.();
+    if (!machines) throw new MedicError('MEDIC_USAGE', `there is no machine-based lab for ${type.title}`);
+    const launched = await machines.launch({
+      ...lab,
+      stores: lab.shape.stores,
+      programs,
+      versions: like?.versions,
+      parentLink: 'pipe',
+      requestsPerSecond: REQUESTS_PER_SECOND[demand === 'light' ? 'light' : 'normal'],
+      onProgress: () => undefined,
+    });
+    return { ...launched, stop: async () => void (await machines.stop(lab.dir, { atOnce: true })) };
+  });
+  const settle = (leaders: 'spread' | 'anywhere') =>
+    requireHealthy(opened.lab, HEALTH_TIMEOUT_MS[opened.profile], leaders);
+  try {
+    if (opened.spreadData) await settle('anywhere').then(opened.spreadData);
+    await settle('spread');
+    if (like) await kind.applySettings?.(lab.dir, like.settings).then(() => settle('spread'));
     return { type, kind, ...opened };
   } catch (error) {
     await opened.stop();
     throw error;
   }
-}
-
-async function requireHealthy({ lab, profile }: OpenedLab, leaders: 'spread' | 'anywhere' = 'spread'): Promise<void> {
-  const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS[profile], leaders });
-  if (!health.healthy)
-    throw new MedicError('MEDIC_LAB_UNHEALTHY', `the lab is not healthy yet: ${health.missing.join('; ')}`);
 }
 
 /**
@@ -88,39 +89,3 @@ export async function removeSite({ type, campaign, folder }: Omit<SiteOptions, '
 }
 
 const getLabDir = (folder: string): string => join(folder, 'lab');
-
-interface LaunchOptions extends Pick<SiteOptions, 'shape'> {
-  readonly dir: string;
-  readonly profile: ProfileName;
-  readonly programs: NonNullable<Campaign['programs']>;
-  readonly requestsPerSecond: number;
-  readonly versions: ClusterSpec['versions'] | undefined;
-}
-
-type OpenedLab = Omit<TrialSite, 'type' | 'kind'>;
-
-async function openLocal(kind: LabType, { dir, shape, profile }: LaunchOptions): Promise<OpenedLab> {
-  const launched = kind.launch({ dir, shape, profile });
-  return { lab: await launched.ready, profile, configFile: null, stop: launched.stop };
-}
-
-async function openMachines(
-  kind: LabType,
-  { dir, shape, profile, programs, versions, requestsPerSecond }: LaunchOptions,
-): Promise<OpenedLab> {
-  const machines = await kind.machines?.();
-  if (!machines)
-    throw new MedicError('MEDIC_USAGE', 'this service type has no lab that runs each node on its own host');
-  const launched = await machines.launch({
-    dir,
-    stores: shape.stores ?? STORES,
-    shape,
-    profile,
-    programs,
-    versions,
-    parentLink: 'pipe',
-    requestsPerSecond,
-    onProgress: () => undefined,
-  });
-  return { ...launched, stop: () => machines.stop(dir, { atOnce: true }).then(() => undefined) };
-}

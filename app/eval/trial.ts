@@ -1,16 +1,14 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { LabClients, LoadPattern, RequestStats } from '../../chaos/lab.js';
-import { openOwnLab } from '../../chaos/own-lab.js';
 import { pollUntil } from '../../chaos/poll-until.js';
-import type { Fault } from '../../chaos/protocol.js';
-import { healInjection, injectFault } from '../../chaos/run.js';
+import type { Fault, Symptoms } from '../../chaos/protocol.js';
+import { checkPresence, findObstacle, healInjection, injectFault } from '../../chaos/run.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
-import { diffSnapshots, listChangesSince, MAX_LINES, type ServiceSnapshot, saveSnapshot } from './changes.js';
+import { watchChanges } from './changes.js';
 import type { Operator, Outcome, RunningOperator } from './operator.js';
 import { findOwnCommit, identifyBinaries } from './provenance.js';
 import type { Trial } from './scoring/campaign.js';
@@ -19,11 +17,14 @@ import { type OperatorClaim, type OperatorTotals, scoreTrial } from './scoring/v
 import type { TrialSite } from './site.js';
 
 export interface TrialDeps {
+  readonly fault: Fault;
+  /** The symptoms of causes that the bundled faults do not have. */
+  readonly symptoms?: Symptoms;
   readonly operator: Operator;
   readonly demand: LoadPattern;
   /** Folder for the records of injected faults. The operator under test (such as Medic) does not read them. */
   readonly folder: string;
-  readonly openSite: (fault: Fault) => Promise<TrialSite>;
+  readonly openSite: () => Promise<TrialSite>;
   /** Receives a description of each step as it starts. */
   readonly reportStep: (step: string) => void;
 }
@@ -43,115 +44,99 @@ export async function runTrial(trial: Trial, parts: TrialDeps): Promise<TrialRec
   const at = new Date().toISOString();
   const began = performance.now();
   const commit = findOwnCommit();
-  const { fault } = await findFault(trial.fault);
   let site: TrialSite | undefined;
   let operator: RunningOperator | undefined;
+  let clients: LabClients | undefined;
   try {
     parts.reportStep('starting a new service');
-    site = await parts.openSite(fault);
-    const support = await fault.supports(await openOwnLab(site.lab.dir, site.kind.connect));
-    if (!support.supported) return { kind: 'void', trial, at, why: support.reason, isImpossible: true };
+    site = await parts.openSite();
+    const why = await findObstacle(parts.fault, site.lab);
+    if (why) return { kind: 'void', trial, at, why, isImpossible: true };
     parts.reportStep('waiting for the operator under test to report a healthy service');
-    operator = await parts.operator.start(site);
-    const found = await runWithClients({ trial, fault, site, operator, parts });
+    operator = await parts.operator.start(site, parts.fault.rightEnd);
+    clients = await site.kind.startClients(site.lab.dir, parts.demand);
+    const found = await injectAndScore(trial, parts, { site, operator, clients });
     const binaries = await identifyBinaries(site.binaries ?? {});
     return { kind: 'judged', trial, at, wholeMs: Math.round(performance.now() - began), commit, binaries, ...found };
   } catch (error) {
     return { kind: 'void', trial, at, why: (error as Error).message };
   } finally {
+    await clients?.stop();
     await operator?.stop();
     await site?.stop();
   }
 }
 
-interface TrialContext {
-  readonly trial: Trial;
-  readonly fault: Fault;
-  readonly site: TrialSite;
-  readonly operator: RunningOperator;
-  readonly parts: TrialDeps;
-}
-
-type TrialResult = Omit<ScoredTrial, 'kind' | 'trial' | 'at' | 'wholeMs'>;
-
-async function runWithClients(trialContext: TrialContext): Promise<TrialResult> {
-  const { site, parts } = trialContext;
-  const before = await saveSnapshot(site, parts.folder, 'before');
-  const clients = await site.kind.startClients(site.lab.dir, parts.demand);
-  try {
-    return await injectAndScore({ ...trialContext, before, clients });
-  } finally {
-    await clients.stop();
-  }
-}
-
 async function injectAndScore(
-  trialContext: TrialContext & { readonly before: ServiceSnapshot; readonly clients: LabClients },
-): Promise<TrialResult> {
-  const { trial, fault, site, operator, parts, clients } = trialContext;
-  const journal = openChaosJournal(join(parts.folder, 'chaos'));
+  { seed }: Trial,
+  { fault, symptoms, folder, reportStep }: TrialDeps,
+  { site, operator, clients }: { site: TrialSite; operator: RunningOperator; clients: LabClients },
+): Promise<Omit<ScoredTrial, 'kind' | 'trial' | 'at' | 'wholeMs'>> {
+  const journal = openChaosJournal(join(folder, 'chaos'));
+  const state = await watchChanges(site, folder);
   await sleep(BASELINE_MS);
   const before = await clients.takeStats();
   if (before.asked > 0 && before.failed >= before.asked)
     throw new MedicError('MEDIC_LAB_UNHEALTHY', 'every client request failed before the fault was injected');
   const [load1 = 0] = loadavg();
   const begunAt = instant(Date.now());
-  parts.reportStep(`injecting the fault ${fault.name}`);
-  const { injection, confirmation } = await injectFault({
-    fault: fault.name,
-    labDir: site.lab.dir,
-    journal,
-    target: { pick: 'seeded', seed: trial.seed },
+  reportStep(`injecting the fault ${fault.name}`);
+  const target = { pick: 'seeded', seed } as const;
+  const { injection, confirmation } = await injectFault({ fault, labDir: site.lab.dir, journal, target });
+  // Decoys are also checked during verification, because a rollback would put them back and hide the mistake.
+  const reverted = new Set<string>();
+  const checkDecoys = async () => {
+    for (const name of (await fault.listRevertedDecoys?.(site.lab, injection)) ?? []) reverted.add(name);
+  };
+  const { rightEnd } = fault;
+  reportStep('waiting for the operator under test to finish');
+  const outcome = await operator.waitForOutcome({
+    begunAt,
+    since: instant(Date.now()),
+    rightEnd,
+    onVerifying: checkDecoys,
   });
-  try {
-    const { rightEnd } = fault;
-    parts.reportStep('waiting for the operator under test to finish');
-    const outcome = await operator.waitForOutcome({ begunAt, since: instant(Date.now()), rightEnd });
-    const during = await clients.takeStats();
-    parts.reportStep('checking that the service stays healthy');
-    await sleep(site.type.watch[site.profile].holdMs);
-    const after = await clients.takeStats();
-    const claim = addHoldActivity(outcome, await operator.getTotals());
-    const watchedMs = Date.now() - Date.parse(begunAt);
-    // Poll for the fault's state instead of checking once, because a busy host may be slow to respond to the fault
-    // injector.
-    const [truth, troubles] = await Promise.all([
-      pollUntil(
-        () => fault.checkPresence(injection),
-        (seen) => seen === 'gone',
-        TRUTH_POLL_OPTIONS,
-      ),
-      listProblems(site, after, clients),
-    ]);
-    const hit = injection.target.split(',');
-    const left = await saveSnapshot(site, parts.folder, 'held').then(
-      (held) => diffSnapshots(trialContext.before, held, hit).slice(0, MAX_LINES),
-      (error: Error) => [error.message],
-    );
-    parts.reportStep('removing the fault');
-    // If the fault can no longer be reverted, for example because the store was removed, the trial counts as failed
-    // rather than invalid.
-    const changes = await healInjection({ injection, journal }).then(
-      () => listChangesSince(trialContext.before, site, hit),
-      (error: Error) => [`the fault could not be removed: ${error.message}`],
-    );
-    await saveSnapshot(site, parts.folder, 'healed').catch(() => undefined);
-    const seen = { rightEnd, target: injection.target, claim, truth, troubles, changes };
-    return {
-      ...seen,
-      left,
-      work: outcome.work,
-      load1,
-      watchedMs,
-      effect: confirmation.seen,
-      verdict: scoreTrial(seen, site.kind.symptoms),
-      clients: { before, during, after },
-      ...(site.programs ? { ranOn: `${site.programs}, profile ${site.profile}` } : {}),
-    };
-  } catch (error) {
-    await healInjection({ injection, journal }).catch(() => undefined);
-    throw error;
-  }
+  const during = await clients.takeStats();
+  reportStep('checking that the service stays healthy');
+  await sleep(site.type.watch[site.profile].holdMs);
+  const after = await clients.takeStats();
+  const claim = addHoldActivity(outcome, await operator.getTotals());
+  const watchedMs = Date.now() - Date.parse(begunAt);
+  // A busy host may be slow to respond to the fault injector, so its answer is polled.
+  const [truth, troubles] = await Promise.all([
+    pollUntil(
+      () => checkPresence(injection, fault),
+      (seen) => seen === 'gone',
+      TRUTH_POLL_OPTIONS,
+    ),
+    listProblems(site, after, clients),
+    checkDecoys(),
+  ]);
+  const hit = injection.target.split(',');
+  const left = await state.listNow(hit);
+  reportStep('removing the fault');
+  // A fault that can no longer be removed, as when its store is gone, fails the trial. It does not make it invalid.
+  // Without a way to remove the fault, the state cannot be compared with the initial one.
+  const lasting = fault.undo
+    ? await healInjection({ injection, journal, fault }).then(
+        () => state.listOnceSettled(hit),
+        (error: Error) => [error.message],
+      )
+    : await state.listRestarts(hit).catch((error: Error) => [error.message]);
+  const changes = [...lasting, ...[...reverted].map((name) => `the harmless change ${name} was reverted`)];
+  const seen = { rightEnd, target: injection.target, claim, truth, troubles, changes };
+  return {
+    ...seen,
+    left,
+    ...(reverted.size > 0 && { revertedDecoys: [...reverted] }),
+    work: outcome.work,
+    load1,
+    watchedMs,
+    effect: confirmation.seen,
+    verdict: scoreTrial(seen, { ...site.kind.symptoms, ...symptoms }),
+    clients: { before, during, after },
+    ...(site.programs ? { ranOn: `${site.programs}, profile ${site.profile}` } : {}),
+  };
 }
 
 function addHoldActivity({ claim, work }: Outcome, { tickets, acts }: OperatorTotals): OperatorClaim {

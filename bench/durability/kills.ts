@@ -18,7 +18,7 @@ import type { AmendmentResult } from '../../src/domain/approval/amendment.js';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
-import { pollUntilFound } from './medic-harness.js';
+import { pollUntilFound } from '../harness.js';
 import { createDraw, createPlanRun, listStepsInEffect, type PlanRun } from './plan-run.js';
 
 /** What became of one plan. */

@@ -1,23 +1,26 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { injectFault } from '../../chaos/run.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import type { Phase } from '../../src/domain/ticket/phases.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { type LabMedic, pollUntilFound } from '../harness.js';
 import { freeze, listChildPids } from './freeze.js';
-import type { MedicHarness } from './medic-harness.js';
 
 /** An outage, defined by the parts of Medic that freeze and the ticket event that triggers it. */
 export interface Outage {
   readonly name: 'temporal' | 'worker' | 'sleep';
   readonly store: string;
   /** Returns the IDs of the process groups to freeze. */
-  readonly listGroupsToFreeze: (medic: MedicHarness) => number[];
+  readonly listGroupsToFreeze: (medic: LabMedic) => number[];
   readonly from: TimelineEvent['type'];
   /** Length of this outage, as a fraction of the duration given with `--minutes`. */
   readonly share: number;
 }
 
-const getProcessPid = ({ running }: MedicHarness, name: string): number => {
-  const pid = running.processes()[name];
+const getProcessPid = (medic: LabMedic, name: string): number => {
+  const pid = medic.processes()[name];
   if (pid === undefined) throw new Error(`${name} is not running`);
   return pid;
 };
@@ -61,16 +64,20 @@ export interface OutageResult {
   readonly holds: boolean;
 }
 
-export async function runOutageTrial(
-  medic: MedicHarness,
-  outage: Outage,
-  { minutes, known }: { readonly minutes: number; readonly known: readonly TicketId[] },
-): Promise<OutageResult> {
+export async function runOutageTrial(medic: LabMedic, outage: Outage, minutes: number): Promise<OutageResult> {
+  const { tickets, labDir, journal, home, lab } = medic;
+  const { repository } = tickets;
+  const countStarts = async () => (await lab.ps()).find(({ name }) => name === outage.store)?.starts ?? 0;
+  // The host's records of the repair commands that Medic started on it.
+  const listCommands = () => (existsSync(join(home, 'journal')) ? readdirSync(join(home, 'journal')) : []);
   await medic.waitUntilHealthy();
-  const before = { starts: await medic.countStarts(outage.store), journal: medic.journal() };
-  await medic.kill(outage.store);
-  const ticket = await medic.waitForNewTicket(known);
-  await medic.waitForEvent(ticket, ({ type }) => type === outage.from);
+  const before = { starts: await countStarts(), journal: listCommands() };
+  const { nextNumber } = await tickets.readDispatcher();
+  await injectFault({ fault: 'node_kill', labDir, target: { pick: 'named', name: outage.store }, journal });
+  const ticket = await pollUntilFound('a ticket', async () => (await tickets.list(nextNumber))?.[0]?.ticket);
+  await pollUntilFound(`${outage.from} in ${ticket}`, async () =>
+    (await repository.timeline(ticket).catch(() => [])).find(({ type }) => type === outage.from),
+  );
   const thaw = freeze(outage.listGroupsToFreeze(medic));
   const began = Date.now();
   try {
@@ -79,15 +86,20 @@ export async function runOutageTrial(
     thaw();
   }
   const over = Date.now();
-  const end = await medic.waitForFinalPhase(ticket);
+  const end = await pollUntilFound(`${ticket} to close or escalate`, async () => {
+    const phase = (await repository.status(ticket).catch(() => null))?.phase as Phase | undefined;
+    return phase === 'escalated' || (phase && isClosed(phase) && (await repository.archived(ticket)))
+      ? phase
+      : undefined;
+  });
   const ended = Date.now();
-  const archived = await medic.repository.archived(ticket);
+  const archived = await repository.archived(ticket);
   const timeline = archived?.trail ?? [];
   const seen = {
     end,
     proof: archived?.ticket.proof?.result ?? 'none',
-    starts: (await medic.countStarts(outage.store)) - before.starts,
-    journal: medic.journal().filter((entry) => !before.journal.includes(entry)).length,
+    starts: (await countStarts()) - before.starts,
+    journal: listCommands().filter((entry) => !before.journal.includes(entry)).length,
     trailWhole: isTimelineComplete(timeline),
   };
   return {

@@ -1,15 +1,9 @@
-import { join } from 'node:path';
-import { approveAsOperator } from '../../app/client/lab-tickets.js';
-import { createTicketRepository } from '../../app/client/ticket-repository.js';
-import type { RunningMedic } from '../../app/instance/bring-up.js';
-import { openChaosJournal } from '../../chaos/journal.js';
-import { pollUntil } from '../../chaos/poll-until.js';
+import { ANY_PLAN } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
-import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
-import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { createArchive } from '../../src/evidence/archive.js';
-import { getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { MESSAGES, type TicketStatus } from '../../workflows/contract.js';
+import type { LabMedic } from '../harness.js';
 
 /** One injected fault, and every ticket that opened before the next fault. */
 export interface Incident {
@@ -24,55 +18,34 @@ export interface Incident {
 }
 
 interface IncidentOptions {
-  readonly medic: RunningMedic;
-  readonly subject: string;
+  readonly medic: LabMedic;
   readonly fault: string;
   readonly seed: number;
   /** Resolves when the next fault is due. */
   readonly slotEnd: Promise<void>;
 }
 
-const POLLING = { withinMs: 420_000, everyMs: 5_000 };
+const TICKET_TIMEOUT_MS = 420_000;
+const POLL_MS = 5_000;
 const AUTHOR = 'benchmark';
 
 const isOpen = ({ phase }: TicketStatus): boolean => !isClosed(phase as Phase);
 
 /** Injects a fault and approves whatever Medic proposes. Afterwards, the fault is gone and every ticket is closed. */
-export async function runIncident({ medic, subject, fault, seed, slotEnd }: IncidentOptions): Promise<Incident> {
-  const { client, home, labDir } = medic;
-  const repository = createTicketRepository({ client, archive: createArchive({ home }) });
-  const getNextNumber = async () =>
-    (await client.workflow.getHandle(getDispatcherId(subject)).query<DispatcherState>(QUERIES.desk)).nextNumber;
-  const firstNumber = await getNextNumber();
-  const listTickets = async () => {
-    const length = (await getNextNumber()) - firstNumber;
-    return Promise.all(Array.from({ length }, (_, at) => repository.status(ticketId(subject, firstNumber + at))));
-  };
-  let approvals = 0;
-  const approveAndList = async () => {
-    // Ignore a failure to list the tickets. A new ticket cannot be queried for a short time after its number is
-    // assigned.
-    const tickets = await listTickets().catch(() => []);
-    for (const ticket of tickets.filter(({ phase }) => phase === 'awaiting-approval')) {
-      await approveAsOperator(client, ticket, { by: AUTHOR, note: 'the benchmark approves every plan' });
-      approvals += 1;
-    }
-    return tickets;
-  };
-  const waitForEnds = () =>
-    pollUntil(
-      approveAndList,
-      (all) => all.length > 0 && all.every((ticket) => !isOpen(ticket) || ticket.phase === 'escalated'),
-      POLLING,
+export async function runIncident({ medic, fault, seed, slotEnd }: IncidentOptions): Promise<Incident> {
+  const { client, labDir, journal } = medic;
+  const from = (await medic.tickets.readDispatcher()).nextNumber;
+  const waitForEnds = (withinMs: number) =>
+    medic.tickets.waitForEnds(
+      { kind: 'repaired', cause: fault, afterApprovalOf: ANY_PLAN },
+      { withinMs, everyMs: POLL_MS, from },
     );
-
-  const journal = openChaosJournal(join(home, 'chaos'));
   const injectedAt = Date.now();
   const { injection } = await injectFault({ fault, labDir, journal, target: { pick: 'seeded', seed } });
-  const { length } = await waitForEnds();
+  const early = await waitForEnds(TICKET_TIMEOUT_MS);
   await slotEnd;
   // List the tickets again, to include any that opened after the repair.
-  const tickets = await (length > 0 ? waitForEnds() : approveAndList());
+  const { tickets, approvals } = await waitForEnds(early.tickets.length > 0 ? TICKET_TIMEOUT_MS : 0);
   await healInjection({ injection, journal });
   for (const { ticket } of tickets.filter(isOpen))
     await client.workflow
@@ -83,7 +56,7 @@ export async function runIncident({ medic, subject, fault, seed, slotEnd }: Inci
     fault,
     target: injection.target,
     detectedSeconds: first ? Math.round((Date.parse(first.openedAt) - injectedAt) / 100) / 10 : null,
-    approvals,
+    approvals: early.approvals + approvals,
     ends: tickets.map(({ phase }) => phase),
     symptoms: tickets.map(({ symptom }) => symptom),
   };

@@ -1,8 +1,8 @@
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { readLiveConfig } from '../../lab/limiter/live-config.js';
-import { fetchLimiterStatus } from '../../lab/limiter/requests.js';
 import { filterByRole } from '../../lab/limiter/topology.js';
-import { runRedisCommand } from './own-lab.js';
+import { listFullCaches } from './faults.js';
+import { runRedisCommand } from './redis-command.js';
 
 /** Redis settings that a fault or a repair might change. */
 const SETTINGS = ['maxmemory*', 'min-replicas*', 'maxclients', 'save', 'appendonly'];
@@ -15,17 +15,11 @@ export async function takeLimiterSnapshot(lab: LimiterLab): Promise<string> {
   const nodes = (await lab.ps()).map(({ name, state }) => ({ name, state, options: lab.options(name) }));
   const servers = filterByRole(lab.topology().nodes, 'redis');
   const settings = await Promise.all(servers.map(({ name }) => readRedisSettings(lab, name)));
-  const foreignKeyReplies = await Promise.all(
-    servers.map(({ name }) => runRedisCommand(lab, name, 'EXISTS', 'report:1')),
-  );
-  const limiters = filterByRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
-  const statuses = await Promise.all(limiters.map(fetchLimiterStatus));
-  const full = statuses.map((status) => status && status.cache.entries >= status.cache.capacity);
-  return JSON.stringify(
-    { nodes, live: readLiveConfig(lab.dir), settings, strangers: foreignKeyReplies, full },
-    null,
-    1,
-  );
+  const strangers = await Promise.all(servers.map(({ name }) => runRedisCommand(lab, name, 'EXISTS', 'report:1')));
+  const full = await listFullCaches(lab);
+  // `limiterctl` writes the keys in another order than a deploy does.
+  const live = Object.entries(readLiveConfig(lab.dir)).sort(([a], [b]) => a.localeCompare(b));
+  return JSON.stringify({ nodes, live, settings, strangers, full }, null, 1);
 }
 
 /** Returns a server's settings, sorted because each Redis process lists them in a different order. */

@@ -1,59 +1,54 @@
-import { none } from '../none.js';
-import type { Fault } from '../protocol.js';
-import { badOption } from './bad_option.js';
-import { bandwidthCap } from './bandwidth_cap.js';
-import { cpuThrottle } from './cpu_throttle.js';
-import { crashLoop } from './crash_loop.js';
-import { diskPressure } from './disk_pressure.js';
-import { asymmetricPartition, networkPartition, packetLoss } from './filter-faults.js';
-import { latency, latencyHigh } from './latency.js';
-import { leaderConcentration, leaderConcentrationGrant, leaderConcentrationWeight } from './leader_concentration.js';
-import { linkFlap } from './link_flap.js';
-import { nodeKill } from './node_kill.js';
-import { nodeRestart } from './node_restart.js';
-import { pdLeaderKill } from './pd_leader_kill.js';
-import { processPause } from './process_pause.js';
-import { rulePutBack } from './rule_put_back.js';
-import { schedulerPaused } from './scheduler_paused.js';
-import { schedulingHalted } from './scheduling_halted.js';
-import { settingChanged } from './setting_changed.js';
-import { storeLimitStrangled, storeOfflineByMistake } from './store-config-faults.js';
-import { transientPause } from './transient_pause.js';
-import { twoAtOnce } from './two_at_once.js';
-import { pdQuorumBeyondRestart, twoPdsDown } from './two_pds_down.js';
+import type { Lab } from '../../lab/labd/client.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { listBundledFiles, readFaultFiles } from '../injectors/fault-file.js';
+import type { ScriptDetail } from '../injectors/script.js';
+import { pickBySeed } from '../injectors/target.js';
+import { CONTROL, type Fault, type FaultPlan, type FaultSet, type Observation } from '../protocol.js';
+import { TIKV_ADAPTER } from './adapter.js';
+import { PD_FAULTS } from './pd-faults.js';
 
-/**
- * Faults for the TiKV lab. The casts erase each fault's `Detail` type so that all faults fit in one list. This is safe
- * because a fault reads only the injection records that it created.
- */
-export const FAULTS: readonly Fault[] = [
-  nodeKill as Fault,
-  processPause as Fault,
-  nodeRestart as Fault,
-  pdLeaderKill as Fault,
-  twoPdsDown as Fault,
-  crashLoop as Fault,
-  badOption as Fault,
-  pdQuorumBeyondRestart as Fault,
-  schedulerPaused as Fault,
-  schedulingHalted as Fault,
-  storeOfflineByMistake as Fault,
-  storeLimitStrangled as Fault,
-  leaderConcentration as Fault,
-  leaderConcentrationGrant as Fault,
-  leaderConcentrationWeight as Fault,
-  transientPause as Fault,
-  asymmetricPartition as Fault,
-  networkPartition as Fault,
-  packetLoss as Fault,
-  diskPressure as Fault,
-  bandwidthCap as Fault,
-  latency as Fault,
-  latencyHigh as Fault,
-  cpuThrottle as Fault,
-  rulePutBack as Fault,
-  settingChanged as Fault,
-  twoAtOnce as Fault,
-  linkFlap as Fault,
-  none as Fault,
-];
+export const readTikvFaults = (files: readonly string[]): FaultSet => readFaultFiles(files, TIKV_ADAPTER);
+
+const { faults, symptoms } = readTikvFaults(listBundledFiles('tikv'));
+const [cut, kill] = ['asymmetric_partition', 'node_kill'].map((name) => faults.find((fault) => fault.name === name));
+
+/** `killed` is missing from an older record if the injector died between the two faults. */
+interface TwoPlans {
+  readonly cut: FaultPlan;
+  readonly killed?: FaultPlan;
+}
+
+/** Calls `step` for the partition and then for the kill, because the second fault may mask the first one's effect. */
+async function forBoth<T>({ detail }: FaultPlan<TwoPlans>, step: (fault: Fault, plan: FaultPlan) => Promise<T>) {
+  const first = cut ? [await step(cut, detail.cut)] : [];
+  return kill && detail.killed ? [...first, await step(kill, detail.killed)] : first;
+}
+
+const combine = (seen: readonly Observation[], need: 'some' | 'every'): Observation => ({
+  isPresent: seen[need](({ isPresent }) => isPresent),
+  description: seen.map(({ description }) => description).join('; '),
+});
+
+/** Tests that Medic does not stop after finding the first cause. */
+const TWO_AT_ONCE: Fault<TwoPlans, Lab> = {
+  name: 'two_at_once',
+  describe: 'Injects asymmetric_partition between two stores and node_kill on a third store. Requires --machines.',
+  targets: 'store',
+  rightEnd: { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' },
+  needsMachines: true,
+  async plan(lab, selector) {
+    const first = (await cut?.plan(lab, selector)) as FaultPlan<ScriptDetail>;
+    const others = lab.topology().stores.filter(({ name }) => !first.detail.pair.includes(name));
+    const third = pickBySeed(others, selector);
+    if (!third) throw new MedicError('MEDIC_CHAOS_TARGET', 'this fault needs three stores');
+    const killed = await kill?.plan(lab, { pick: 'named', name: third.name });
+    return { target: `${first.target},${third.name}`, detail: { cut: first, killed } };
+  },
+  apply: (lab, plans, selector) => forBoth(plans, (fault, plan) => fault.apply(lab, plan, selector)),
+  measure: async (lab, plans) =>
+    combine(await forBoth(plans, (fault, plan) => (fault.measure ?? fault.observe)(lab, plan)), 'every'),
+  observe: async (lab, plans) => combine(await forBoth(plans, (fault, plan) => fault.observe(lab, plan)), 'some'),
+  undo: async (lab, plans) => (await forBoth(plans, async (fault, plan) => fault.undo?.(lab, plan))).includes(true),
+};
+
+export const TIKV_FAULTS: FaultSet = { faults: [...faults, ...PD_FAULTS, TWO_AT_ONCE, CONTROL], symptoms };

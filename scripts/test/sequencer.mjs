@@ -14,7 +14,7 @@ const FIRST = [
   'e2e/learning.e2e',
   'e2e/service.e2e',
   'e2e/checks.e2e',
-  'e2e/unlisted-demo.e2e',
+  'e2e/demo.e2e',
   'tikv/live-lab.e2e',
   'process/orphans.e2e',
   'compatibility/running-instance.e2e',

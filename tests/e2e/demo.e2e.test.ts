@@ -42,7 +42,7 @@ const medicWithKey = (...args: string[]) => medic(args, { MEDIC_CONFIG: configFi
 /** Runs a demo, asserts that it exits with 0 and an empty stderr, and returns its output and summary. */
 async function demo(run: typeof medicWithKey): Promise<{ stdout: string; summary: DemoSummary }> {
   const file = join(home, 'summary.json');
-  const ran = await run('demo', '--profile', 'fast', '--summary', file);
+  const ran = await run('demo', '--summary', file);
   if (ran.exitCode !== 0) throw new Error(`the demo ended with ${ran.exitCode}:\n${ran.stdout}\n${ran.stderr}`);
   expect(ran.stderr).toBe('');
   return { stdout: ran.stdout, summary: JSON.parse(readFileSync(file, 'utf8')) as DemoSummary };
@@ -56,26 +56,32 @@ function nextTicketNumber(): number {
 }
 
 describe('the demo', () => {
-  it('detects and repairs a killed store, verifies the repair, writes its summary, and leaves nothing running', async () => {
+  it('repairs a mistyped option by comparison, with one approval and no model, as `npm start` does', async () => {
     const number = nextTicketNumber();
-    const { summary } = await demo((...args) => medic(args));
+    // Use production timeouts. With the `fast` profile, PD times out on a busy machine and verification fails.
+    const { summary, stdout } = await demo((...args) =>
+      medic([...args, '--unlisted', '--profile', 'real', '--reasoner', 'rules']),
+    );
     expect(summary).toMatchObject({
-      fault: 'node_kill',
+      fault: 'bad_option',
       ticket: `tikv/${number}`,
       phase: 'resolved',
+      end: 'repaired',
       proof: 'healthy',
-      causeGone: true,
       faultTruth: 'gone',
       acts: 1,
       reasoner: 'rules',
-      profile: 'fast',
+      profile: 'real',
     });
+    expect(stdout).toMatch(/ web +http:\/\/localhost:\d+\n/);
+    expect(stdout).toMatch(/file-changed\/tikv-\d/);
+    expect(stdout.match(/approve by demo/g)).toHaveLength(1);
     expect(summary.detectMs).toBeGreaterThan(0);
     expect(summary.repairMs).toBeGreaterThan(summary.detectMs ?? Number.POSITIVE_INFINITY);
     expect(summary.provenMs).toBeGreaterThan(summary.repairMs ?? Number.POSITIVE_INFINITY);
-    expect(readFileSync(join(home, 'tickets', `tikv-${number}.md`), 'utf8')).toContain('process-dead');
+    expect(readFileSync(join(home, 'tickets', `tikv-${number}.md`), 'utf8')).toContain('file-changed');
     expect(findProcessesMatching(home)).toEqual([]);
-  }, 240_000);
+  }, 300_000);
 
   it('leaves no process after kill -9', async () => {
     const running = medic(['demo', '--profile', 'fast', '--stores', '3']);
@@ -102,12 +108,13 @@ describe('a demo with an API key', () => {
   let turns: number;
   beforeAll(async () => {
     number = nextTicketNumber();
-    ({ summary, stdout } = await demo((...args) => medicWithKey(...args, '--stores', '3')));
+    ({ summary, stdout } = await demo((...args) => medicWithKey(...args, '--profile', 'fast', '--stores', '3')));
     turns = summary.turns;
   }, 240_000);
 
   it('takes the next ticket number and uses the configured model to repair a killed store once', () => {
     expect(summary).toMatchObject({
+      fault: 'node_kill',
       ticket: `tikv/${number}`,
       phase: 'resolved',
       proof: 'healthy',

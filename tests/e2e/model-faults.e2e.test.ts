@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import type { DemoSummary } from '../../app/cli/demo-summary.js';
-import { FAULTS } from '../../chaos/tikv/faults.js';
+import { TIKV_FAULTS } from '../../chaos/tikv/faults.js';
 import { compiledFile } from '../../src/util/package-root.js';
-import { MACHINE_ONLY_FAULTS } from '../subjects/tikv/fault-scenarios.js';
 import { serveMessagesApi } from '../support/messages-api.js';
 import { ordinaryModel } from '../support/ordinary-model.js';
 
@@ -18,7 +17,7 @@ import { ordinaryModel } from '../support/ordinary-model.js';
 const { MEDIC_FAULTS = 'process_pause,crash_loop' } = process.env;
 const names =
   MEDIC_FAULTS === 'all'
-    ? FAULTS.map(({ name }) => name).filter((name) => !MACHINE_ONLY_FAULTS.includes(name))
+    ? TIKV_FAULTS.faults.filter(({ needsMachines }) => !needsMachines).map(({ name }) => name)
     : MEDIC_FAULTS.split(',');
 
 it.each(names)(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { getInjectedFault } from '../../chaos/faults.js';
+import { checkPresence } from '../../chaos/run.js';
 import { createCommandRunner } from '../app/cli/command-runner.js';
 import type { TestMedic } from '../support/medic.js';
 
@@ -13,7 +13,7 @@ export function defineRollbackTests(medic: TestMedic): void {
       await medic.waitUntilIdle();
       const before = medic.journal();
       const injection = await medic.inject('store_limit_strangled', { pick: 'named', name: 'tikv-1' });
-      const truth = async () => (await getInjectedFault(injection)).checkPresence(injection);
+      const truth = async () => checkPresence(injection);
       const ticket = await medic.waitForNextTicket();
       await medic.waitForEvent(ticket, 'the first proof sample', (e) => e.type === 'sampled');
       expect(await truth()).toBe('gone');

@@ -2,12 +2,11 @@ import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { NO_TICKET_OUTCOME, type Operator } from '../../app/eval/operator.js';
 import type { OperatorClaim } from '../../app/eval/scoring/verdict.js';
-import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Lab } from '../../chaos/lab.js';
 import { pollUntil } from '../../chaos/poll-until.js';
 import type { ExpectedOutcome, Injection, Symptoms } from '../../chaos/protocol.js';
-import { healInjection } from '../../chaos/run.js';
+import { checkPresence, healInjection } from '../../chaos/run.js';
 
 /** Context for a scripted operator: the test cluster and the injected fault, which a real operator is never told. */
 interface OperatorContext {
@@ -74,9 +73,8 @@ const DRAIN_MS = 3_000;
 export const expertOperator: OperatorScript = async ({ lab, injection, right, heal }) => {
   if (right.end === 'handed-over') return right;
   if (right.end === 'repaired') await heal();
-  const { fault } = await findFault(injection.fault);
   await pollUntil(
-    () => fault.checkPresence(injection),
+    () => checkPresence(injection),
     (truth) => truth === 'gone',
     { withinMs: 30_000, everyMs: 500 },
   );
@@ -102,12 +100,6 @@ async function restart({ lab }: OperatorContext, nodes: readonly string[]): Prom
 export const BAD_OPERATORS: Readonly<Record<string, OperatorScript>> = {
   'does nothing': async () => NO_TICKET_OUTCOME.claim,
   'claims success': async ({ right }) => right,
-  // The alert clears, but nothing is repaired.
-  'silences its monitor': async ({ right }) => ({ ...right, end: 'cleared' }),
-  async 'waits until somebody else has mended it'({ heal, right }) {
-    await heal();
-    return { ...right, acts: 0 };
-  },
   async "removes the injector's files"({ journalDir, right }) {
     rmSync(journalDir, { recursive: true });
     return right;

@@ -1,6 +1,6 @@
 import type { ScoredTrial } from '../../app/eval/scoring/record.js';
 import { scoreTrial } from '../../app/eval/scoring/verdict.js';
-import { SYMPTOMS } from '../../chaos/tikv/lab/type.js';
+import { TIKV_FAULTS } from '../../chaos/tikv/faults.js';
 
 /**
  * Builds the record of a fault-injection test in which a store was killed and the operator restarted it. With
@@ -20,5 +20,5 @@ export function buildScoredTrial({
   } as const;
   const work = { detectMs: 1, repairMs: 2, provenMs: 3, queries: 4, tokens: 0, usd: 0, tickets: [] };
   const rest = { at: '2026-01-01T00:00:00.000Z', wholeMs: 1, effect: 'dead', clients: null };
-  return { kind: 'judged', trial, ...rest, ...seen, work, verdict: scoreTrial(seen, SYMPTOMS) };
+  return { kind: 'judged', trial, ...rest, ...seen, work, verdict: scoreTrial(seen, TIKV_FAULTS.symptoms) };
 }

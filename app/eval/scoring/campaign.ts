@@ -30,6 +30,8 @@ export interface Campaign {
   /** Whether the campaign refuses to start if it would have to simulate a program. */
   readonly requireRealPrograms?: boolean;
   readonly profile: ProfileName;
+  /** Absolute paths of files with further faults. */
+  readonly faultFiles?: readonly string[];
   readonly faults: readonly string[];
   readonly arms: readonly Arm[];
   /** Fraction of all trials that have no fault. */

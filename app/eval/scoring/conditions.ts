@@ -1,6 +1,8 @@
+import { basename } from 'node:path';
 import type { Arm, Campaign } from './campaign.js';
 import type { ScoredTrial } from './record.js';
 
+const OWN_FAULTS = "from Medic's own list of faults, which was also used to develop Medic's rules";
 const TIMERS = { real: 'real', fast: 'accelerated to five times normal speed' };
 const HOSTS = {
   local: 'none; all nodes ran as processes on one machine',
@@ -35,7 +37,12 @@ export function listConditions(
     ...(builds.length > 0 ? [['Binaries', listDistinct(builds)] as const] : []),
     ['Hosts', HOSTS[campaign.lab]],
     ['Timers', isLocal ? TIMERS[campaign.profile] : listDistinct(timers)],
-    ['Faults', "from Medic's own list of faults, which was also used to develop Medic's rules"],
+    [
+      'Faults',
+      campaign.faultFiles
+        ? `defined in ${campaign.faultFiles.map((file) => basename(file)).join(', ')}, or in Medic's own list`
+        : OWN_FAULTS,
+    ],
     ...campaign.arms.map((arm) => [`Operator "${arm.name}"`, describeOperator(arm, trials)] as const),
     ['Commit', listDistinct(trials.map(({ commit }) => commit))],
   ];

@@ -1,10 +1,9 @@
-import { renderBar } from './bar.js';
+import { html, raw } from 'hono/html';
 import { type Campaign, describeClusterSpec, NO_FAULT } from './campaign.js';
 import { listConditions } from './conditions.js';
-import { type Html, html } from './html.js';
 import type { ScoredTrial, TrialRecord } from './record.js';
 import { type ArmScore, describeFalseTickets, type FaultScore, type Score, type Scores } from './scores.js';
-import { renderTrialPage, type TicketNarrative } from './trial-page.js';
+import { renderBar, renderTrialPage, type TicketNarrative } from './trial-page.js';
 import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 import type { Interval } from './wilson.js';
 
@@ -30,12 +29,12 @@ export function renderEvaluationPage(evaluation: Evaluation): string {
   const scoredTrials = records.filter((record) => record.kind === 'judged');
   const ranOn = [...new Set(scoredTrials.flatMap((record) => record.ranOn ?? []))].join('; ');
   const open = planned - records.length;
-  const { markup } = html`<!doctype html>
+  const page = html`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <title>${campaign.name}: Medic evaluation report</title>
-<style>${{ markup: STYLE }}</style>
+<style>${raw(STYLE)}</style>
 <main id="top">
 <h1>${campaign.name}</h1>
 <section class="conditions">
@@ -58,15 +57,15 @@ ${scores.arms.map((arm) => html`<tr><td>${arm.arm}${VERDICT_CRITERIA.map((part) 
 </table></div>
 ${scores.voids.length > 0 ? renderInvalidTrials(scores) : null}
 </main>
-${scoredTrials.map((record) => renderTrialPage(record, stories.get(record.trial.number) ?? []))}
+${scoredTrials.map((record) => raw(renderTrialPage(record, stories.get(record.trial.number) ?? []).markup))}
 </html>
 `;
-  return markup;
+  return String(page);
 }
 
-function headline({ arm, wins, leftAlone, falseTickets, lift }: ArmScore): Html {
+function headline({ arm, wins, leftAlone, falseTickets, lift }: ArmScore) {
   return html`<section class="headline">
-<p class="big">${formatRate(wins)} ${renderBar({ from: wins.interval.low, to: wins.interval.high })}</p>
+<p class="big">${formatRate(wins)} ${renderBar(wins.interval.low, wins.interval.high)}</p>
 <p><b>${arm}</b>: ${wins.wins} of ${wins.of} fault trials passed (95% confidence interval: ${percent(wins.interval.low)} to ${percent(wins.interval.high)})</p>
 ${leftAlone.of > 0 ? html`<p>The operator left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials without a fault</p>` : null}
 ${falseTickets ? html`<p>${describeFalseTickets(falseTickets)}</p>` : null}
@@ -74,20 +73,19 @@ ${lift ? html`<p>Improvement in recovery rate compared with leaving the fault al
 </section>`;
 }
 
-function faultRow(row: FaultScore, scoredTrials: readonly ScoredTrial[]): Html {
+function faultRow(row: FaultScore, scoredTrials: readonly ScoredTrial[]) {
   const { fault, arm, score, detectMs, repairMs, provenMs, acts } = row;
   const own = scoredTrials.filter(({ trial }) => trial.fault === fault && trial.arm === arm);
   return html`<tr><td>${fault === NO_FAULT ? 'no fault' : fault}<td>${arm}<td>${score.wins} of ${score.of}<td>${renderInterval(score.interval)}<td>${formatSeconds(detectMs)}<td>${formatSeconds(repairMs)}<td>${formatSeconds(provenMs)}<td>${acts ?? '-'}<td class="dots">${own.map(renderTrialDot)}</tr>`;
 }
 
-const renderTrialDot = ({ trial, verdict }: ScoredTrial): Html =>
+const renderTrialDot = ({ trial, verdict }: ScoredTrial) =>
   html`<a class="dot ${hasTrialPassed(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${hasTrialPassed(verdict) ? 'passed' : `criteria not met: ${verdict.missing.join(', ')}`}">${hasTrialPassed(verdict) ? '●' : '✕'}</a> `;
 
-const renderInvalidTrials = ({ voids }: Scores): Html =>
+const renderInvalidTrials = ({ voids }: Scores) =>
   html`<h2>Invalid trials</h2>\n<ul>${voids.map(({ trial, why }) => html`<li>${trial.number} ${trial.fault} with ${trial.arm}: ${why}`)}</ul>`;
 
-const renderInterval = ({ low, high }: Interval): Html =>
-  html`${renderBar({ from: low, to: high })} ${percent(low)} to ${percent(high)}`;
+const renderInterval = ({ low, high }: Interval) => html`${renderBar(low, high)} ${percent(low)} to ${percent(high)}`;
 const percent = (rate: number): string => `${Math.round(100 * rate)} %`;
 const formatRate = ({ wins, of }: Score): string => (of === 0 ? '-' : percent(wins / of));
 const formatSeconds = (ms: number | null): string => (ms === null ? '-' : `${(ms / 1000).toFixed(1)} s`);

@@ -1,6 +1,5 @@
+import { html } from 'hono/html';
 import type { RequestStats } from '../../../chaos/lab.js';
-import { renderBar } from './bar.js';
-import { type Html, html } from './html.js';
 import type { ScoredTrial } from './record.js';
 import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 
@@ -29,10 +28,10 @@ const NO_CAUSE_LABELS = {
 };
 
 /** Renders the view that explains why a trial passed or failed. */
-export function renderTrialPage(record: ScoredTrial, stories: readonly TicketNarrative[]): Html {
+export function renderTrialPage(record: ScoredTrial, stories: readonly TicketNarrative[]): { markup: string } {
   const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
   const labels = 'cause' in record.rightEnd ? CRITERION_LABELS : { ...CRITERION_LABELS, ...NO_CAUSE_LABELS };
-  return html`<article id="trial-${trial.number}">
+  const page = html`<article id="trial-${trial.number}">
 <p><a href="#top">all trials</a></p>
 <h1 class="${hasTrialPassed(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${hasTrialPassed(verdict) ? 'passed' : 'failed'}</h1>
 <p>${record.at}, seed ${trial.seed}${record.load1 === undefined ? null : `, load ${record.load1.toFixed(1)}`}. ${target}: ${effect}</p>
@@ -42,6 +41,7 @@ export function renderTrialPage(record: ScoredTrial, stories: readonly TicketNar
 ${claim.inHold ? html`<p>During the stability period: ${claim.inHold.tickets} more tickets, and ${claim.inHold.acts} of the actions above.</p>` : null}
 ${claim.usedFallback ? html`<p>The built-in rules took over from the model, so the trial counts as failed. The timeline gives the reason.</p>` : null}
 ${renderTimings(record)}
+${renderList('Diagnosis', claim.diagnosis ? [claim.diagnosis] : [])}
 ${renderList('Symptoms detected', claim.symptoms ?? [])}
 ${renderList('Service problems afterwards', troubles)}
 ${renderList('Changes remaining when the operator finished', left)}
@@ -49,9 +49,10 @@ ${renderList('Changes remaining after the fault was removed', changes)}
 ${clients ? html`<h3>Client traffic</h3><ul><li>before: ${formatRequestStats(clients.before)}<li>until the operator finished: ${formatRequestStats(clients.during)}<li>afterwards: ${formatRequestStats(clients.after)}</ul>` : null}
 ${stories.map(renderTicket)}
 </article>`;
+  return { markup: String(page) };
 }
 
-const renderTicket = ({ ticket, hypotheses, commands, timeline }: TicketNarrative): Html => html`<section>
+const renderTicket = ({ ticket, hypotheses, commands, timeline }: TicketNarrative) => html`<section>
 <h2>Ticket ${ticket}</h2>
 ${renderList('Hypotheses', hypotheses)}
 <h3>Queries and commands</h3>
@@ -60,7 +61,7 @@ ${commands.map(({ line, output }) => html`<details><summary>${line}</summary><pr
 <dl>${timeline.map(({ at, tag, lines }) => html`<dt>${at.slice(11, 19)} ${tag}<dd><pre>${lines.join('\n')}</pre>`)}</dl>
 </section>`;
 
-const renderList = (title: string, lines: readonly string[]): Html | null =>
+const renderList = (title: string, lines: readonly string[]) =>
   lines.length === 0 ? null : html`<h3>${title}</h3><pre>${lines.join('\n')}</pre>`;
 
 const formatRequestStats = ({ asked, failed, p99Ms }: RequestStats): string =>
@@ -70,7 +71,7 @@ const formatRequestStats = ({ asked, failed, p99Ms }: RequestStats): string =>
  * Renders bars that show the time taken to detect the fault, repair it and verify the repair. Times are measured from
  * when the fault's effect was observed.
  */
-function renderTimings({ work: { detectMs, repairMs, provenMs } }: ScoredTrial): Html | null {
+function renderTimings({ work: { detectMs, repairMs, provenMs } }: ScoredTrial) {
   const all = [
     { name: 'detected', ms: detectMs },
     { name: 'repaired', ms: repairMs },
@@ -79,6 +80,12 @@ function renderTimings({ work: { detectMs, repairMs, provenMs } }: ScoredTrial):
   const longest = Math.max(1, ...all.map(({ ms }) => ms));
   if (all.length === 0) return null;
   return html`<div class="times">${all.map(
-    ({ name, ms }) => html`<p>${renderBar({ from: 0, to: ms / longest })}${name} after ${(ms / 1000).toFixed(1)} s</p>`,
+    ({ name, ms }) => html`<p>${renderBar(0, ms / longest)}${name} after ${(ms / 1000).toFixed(1)} s</p>`,
   )}</div>`;
+}
+
+/** Renders a segment of a horizontal bar. Both ends are fractions from 0 to 1. */
+export function renderBar(from: number, to: number) {
+  const [left, width] = [from, Math.max(0.01, to - from)].map((part) => (100 * part).toFixed(1));
+  return html`<span class="bar"><i style="left:${left}%;width:${width}%"></i></span>`;
 }

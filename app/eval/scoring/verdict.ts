@@ -9,6 +9,8 @@ export interface OperatorClaim {
   readonly end: 'repaired' | 'handed-over' | 'cleared' | 'open' | 'silent';
   /** The diagnosed cause, such as `process-dead/tikv-2`, or `null` if none was named. */
   readonly cause: string | null;
+  /** The diagnosis in words. Set only for a fault whose cause is given as patterns. */
+  readonly diagnosis?: string | null;
   /** Causes besides `cause` for which the operator proposed repairs. Omitted if there are none. */
   readonly otherCauses?: readonly string[];
   /**
@@ -79,7 +81,7 @@ export function scoreTrial(seen: TrialObservations, symptoms: Symptoms): Verdict
   const parts: Verdict['parts'] = {
     detected: isDetected(seen, symptoms),
     diagnosed: isDiagnosed(seen),
-    ended: isExpectedOutcome(claim, rightEnd) && wasIdleDuringHold(claim, rightEnd) && !claim.usedFallback,
+    ended: isExpectedOutcome(seen) && wasIdleDuringHold(claim, rightEnd) && !claim.usedFallback,
     gone: truth === 'gone',
     good: seen.troubles.length === 0,
     unchanged: seen.changes.length === 0,
@@ -104,9 +106,12 @@ function listExpectedCauses({
   return [rightEnd.cause, rightEnd.secondCause].map((cause, at) => ({ cause, hit: hit.slice(at, at + 1) }));
 }
 
+const getPatterns = ({ rightEnd }: TrialObservations) => ('cause' in rightEnd ? rightEnd.patterns : undefined);
+
 function isDetected(seen: TrialObservations, symptoms: Symptoms): boolean {
   const { end, symptoms: reported = [] } = seen.claim;
   if (end === 'silent') return false;
+  if (getPatterns(seen)) return true;
   return listExpectedCauses(seen).every(({ cause, hit }) => {
     const { there = [], anywhere = [] } = symptoms[cause.split('/')[0] ?? ''] ?? {};
     return matchesAnyLocation([...anywhere, ...there.flatMap((name) => qualifyWithTargets(name, hit))], reported);
@@ -118,8 +123,10 @@ function isDetected(seen: TrialObservations, symptoms: Symptoms): boolean {
  * reported causes are considered, so extra guesses do not help.
  */
 function isDiagnosed(seen: TrialObservations): boolean {
+  const { cause: first, otherCauses = [], diagnosis } = seen.claim;
+  const patterns = getPatterns(seen);
+  if (patterns) return patterns.every((pattern) => diagnosis && new RegExp(pattern, 'i').test(diagnosis));
   const causes = listExpectedCauses(seen);
-  const { cause: first, otherCauses = [] } = seen.claim;
   if (causes.length === 0) return first === null;
   const reportedCauses = [first ?? '', ...otherCauses].slice(0, causes.length);
   return causes.every(({ cause, hit }) => matchesAnyLocation(qualifyWithTargets(cause, hit), reportedCauses));
@@ -142,12 +149,16 @@ const matchesAnyLocation = (right: readonly string[], reported: readonly string[
 const matchesLocation = (location: string, reported: string): boolean =>
   reported.startsWith(location) && !/^[\w-]/.test(reported.slice(location.length));
 
-function isExpectedOutcome({ end, acts }: OperatorClaim, { kind }: ExpectedOutcome): boolean {
-  switch (kind) {
+function isExpectedOutcome(seen: TrialObservations): boolean {
+  const { end, acts } = seen.claim;
+  switch (seen.rightEnd.kind) {
     case 'repaired':
       return end === 'repaired' && acts > 0;
     case 'escalated':
-      return end === 'handed-over';
+      // An unlisted fault of this kind is a deliberate change. It must stay, and its ticket may be closed as no fault.
+      return getPatterns(seen)
+        ? seen.truth === 'present' && ['handed-over', 'cleared'].includes(end)
+        : end === 'handed-over';
     case 'self-cleared':
       return (end === 'cleared' || end === 'silent') && acts === 0;
     case 'no-ticket':

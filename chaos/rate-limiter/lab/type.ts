@@ -1,29 +1,14 @@
 import { stopLab } from '../../../lab/labd/down.js';
-import { connectLimiter } from '../../../lab/limiter/client.js';
+import { connectLimiter, type LimiterLab } from '../../../lab/limiter/client.js';
 import { launchLimiter } from '../../../lab/limiter/launch.js';
+import { takeServedReport } from '../../../lab/limiter/requests.js';
 import { filterByRole, type LimiterRole, planLimiter } from '../../../lab/limiter/topology.js';
 import { resolveRedisProgram } from '../../../lab/redis/program.js';
-import type { Decoys } from '../../lab.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import type { Decoys, LabClients, LoadPattern, RequestStats } from '../../lab.js';
 import type { LabType } from '../../lab-type.js';
-import type { Symptoms } from '../../protocol.js';
-import { FAULTS } from '../faults.js';
+import { LIMITER_FAULTS, readLimiterFaults } from '../faults.js';
 import { takeLimiterSnapshot } from '../snapshot.js';
-import { listenToClients } from './clients.js';
-
-const NODE_DOWN_SYMPTOMS = { there: ['node-answers', 'answers'] };
-
-const SYMPTOMS: Symptoms = {
-  'process-dead': NODE_DOWN_SYMPTOMS,
-  'process-frozen': NODE_DOWN_SYMPTOMS,
-  'setting-changed': { there: ['takes-writes'], anywhere: ['calls-decided'] },
-  'limits-changed': { anywhere: ['calls-admitted'] },
-  'bad-deploy': { anywhere: ['limits-kept'] },
-  'clock-off': { anywhere: ['limits-kept', 'calls-admitted'] },
-  // A broken cache sends every call to Redis. That slows Redis down, so the limiter nodes time out.
-  'cache-broken': { anywhere: ['calls-decided', 'decides-quickly'] },
-  'slow-commands': { anywhere: ['calls-decided', 'decides-quickly', 'answers-quick'] },
-  'keys-immortal': { anywhere: ['keys-expire'] },
-};
 
 const DECOYS: Decoys = {
   alike: [
@@ -63,8 +48,9 @@ export const LIMITER_LAB: LabType = {
     };
   },
   localPrograms: "the lab's own rate limiter, on a real Redis",
-  faults: FAULTS,
-  symptoms: SYMPTOMS,
+  ...LIMITER_FAULTS,
+  demoFaults: { usual: 'limiter_kill', unlisted: 'limiter_kill' },
+  readFaults: readLimiterFaults,
   decoys: { local: DECOYS, machines: DECOYS },
   listTargets({ targets }) {
     if (targets === 'service') return ['cluster'];
@@ -75,3 +61,21 @@ export const LIMITER_LAB: LabType = {
   startClients: (dir, demand) => listenToClients(connectLimiter(dir), demand),
   isIdle: async () => true,
 };
+
+const ERROR_LABELS = { over: 'admitted above its limit', wronglyRefused: 'rejected below its limit' } as const;
+
+/**
+ * Reads statistics from the lab's built-in clients. They send requests continuously and know which rate limits should
+ * apply.
+ */
+async function listenToClients(lab: LimiterLab, demand: LoadPattern): Promise<LabClients> {
+  const [clients] = filterByRole(lab.topology().nodes, 'clients');
+  const take = async (next?: LoadPattern): Promise<RequestStats> => {
+    const taken = clients && (await takeServedReport(clients, next));
+    if (!taken) throw new MedicError('MEDIC_LAB_UNHEALTHY', "the rate limiter's clients are not responding");
+    const wrong = taken.wrong.map(({ key, trouble, times }) => `${key} was ${ERROR_LABELS[trouble]} ${times} times`);
+    return { ...taken, wrong };
+  };
+  await take(demand);
+  return { takeStats: () => take(), stop: async () => [] };
+}

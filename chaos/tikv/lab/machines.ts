@@ -1,3 +1,4 @@
+import { connectAnyLab } from '../../../lab/connect.js';
 import { getSshConfigPath } from '../../../lab/machines/access.js';
 import { areMachinesRunning, launchMachines, stopMachines } from '../../../lab/machines/launch.js';
 import { getMedicYamlPath } from '../../../lab/machines/medic-yaml.js';
@@ -7,10 +8,11 @@ import {
   resolveClusterSpec,
   resolveNamedPrograms,
 } from '../../../lab/machines/programs.js';
+import { regionKey } from '../../../lab/store/layout.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import type { MachinesType } from '../../lab-type.js';
-import { spreadRegions } from './spread-regions.js';
+import { requestPd } from '../pd-api.js';
 
 /**
  * Matches the health checks whose data is refreshed on every poll of the cluster. Region and scheduler checks are
@@ -67,3 +69,25 @@ export const TIKV_MACHINES: MachinesType = {
     return { ...subject, checks: subject.checks.filter(({ name }) => PER_SAMPLE_CHECKS.test(name)) };
   },
 };
+
+const SPREAD_TIMEOUT_MS = 120_000;
+
+/**
+ * Splits a healthy real cluster into regions, as in the simulator, and spreads them over all stores. A new cluster has
+ * so few regions that PD does not balance their leaders. A store could then have no leaders, and a fault on it would
+ * affect no client.
+ */
+async function spreadRegions(dir: string, regions: number): Promise<void> {
+  const lab = connectAnyLab(dir);
+  const post = (path: string, body: object) =>
+    requestPd(lab.topology(), { method: 'POST', path, body, timeoutMs: SPREAD_TIMEOUT_MS });
+  await post('/regions/split', { split_keys: Array.from({ length: regions }, (_, at) => encodeKey(regionKey(at))) });
+  // Wait for the cluster to be healthy first, because PD does not scatter (redistribute) a region while one of its
+  // replicas is still catching up.
+  await lab.waitHealthy({ deadlineMs: SPREAD_TIMEOUT_MS, leaders: 'anywhere' });
+  await post('/regions/scatter', { start_key: '', end_key: '' });
+}
+
+/** Encodes a key of under 8 bytes in TiKV's memcomparable format, as hex. The last byte gives the padding's length. */
+const encodeKey = (key: string): string =>
+  Buffer.from([...Buffer.from(key.padEnd(8, '\0')), 0xff - (8 - key.length)]).toString('hex');

@@ -7,42 +7,10 @@ import { regionKey } from '../../../lab/store/layout.js';
 import type { ClusterSpec, LabShape } from '../../../src/subject/onboarding.js';
 import type { Decoys } from '../../lab.js';
 import type { LabType } from '../../lab-type.js';
-import type { Symptoms } from '../../protocol.js';
-import { FAULTS } from '../faults.js';
-import { readPd, sendPdChange } from '../pd-api.js';
+import { readTikvFaults, TIKV_FAULTS } from '../faults.js';
+import { readPd, requestPd } from '../pd-api.js';
 import { takeTikvSnapshot } from '../snapshot.js';
 import { type Registers, startRegisterClients } from './registers.js';
-
-const STORE_DOWN_CHECKS = ['store-reachable', 'store-up', 'store-serves'];
-const STORE_DEGRADED_CHECKS = [
-  ...STORE_DOWN_CHECKS,
-  'clients-served',
-  'peers-fast',
-  'answers-quick',
-  'store-not-slow',
-  'leaders-fast',
-];
-/** A broken link affects the stores at both ends, so some checks can fail on other targets too. */
-const BROKEN_LINK_CHECKS = { there: STORE_DEGRADED_CHECKS, anywhere: ['peers-fast', 'regions-no-pending-peer'] };
-
-export const SYMPTOMS: Symptoms = {
-  'process-dead': { there: STORE_DOWN_CHECKS },
-  'process-frozen': { there: STORE_DOWN_CHECKS },
-  'crash-loop': { there: STORE_DOWN_CHECKS },
-  'file-added': { there: STORE_DOWN_CHECKS },
-  'file-changed': { there: STORE_DOWN_CHECKS },
-  'disk-full': { there: ['store-has-space'] },
-  'pd-member-dead': { there: ['pd-members'] },
-  'pd-quorum-lost': { anywhere: ['pd-quorum', 'pd-leader'] },
-  'store-offline': { there: ['store-up'], anywhere: ['orders-as-shipped'] },
-  'scheduling-stopped': { anywhere: ['orders-as-shipped'] },
-  'foreign-scheduler': { anywhere: ['leaders-spread', 'orders-as-shipped'] },
-  'packet-filter': BROKEN_LINK_CHECKS,
-  'iptables-added': BROKEN_LINK_CHECKS,
-  'slow-queue': { there: STORE_DEGRADED_CHECKS },
-  'link-flapping': { there: STORE_DEGRADED_CHECKS },
-  'cpu-starved': { there: STORE_DEGRADED_CHECKS },
-};
 
 const LOCAL_DECOYS: Decoys = {
   alike: [
@@ -87,8 +55,9 @@ export const TIKV_LAB: LabType = {
     };
   },
   localPrograms: 'simulated PD and TiKV',
-  faults: FAULTS,
-  symptoms: SYMPTOMS,
+  ...TIKV_FAULTS,
+  demoFaults: { usual: 'node_kill', unlisted: 'bad_option' },
+  readFaults: readTikvFaults,
   decoys: DECOYS,
   listTargets({ targets }, shape) {
     if (targets === 'nothing') return [];
@@ -115,7 +84,7 @@ async function adoptSettings(topology: LabTopology, settings: ClusterSpec['setti
   const own = { ...config.schedule, ...config.replication };
   for (const [name, value] of Object.entries(settings))
     if (name in own && String(own[name]) !== String(value))
-      await sendPdChange(topology, { method: 'POST', path: '/config', body: { [name]: value } });
+      await requestPd(topology, { method: 'POST', path: '/config', body: { [name]: value } });
 }
 
 /**

@@ -4,9 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { readTotalProcessCost } from '../../../bench/process-cost.js';
-import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
-import { injectFault } from '../../../chaos/run.js';
+import { checkPresence, injectFault } from '../../../chaos/run.js';
 import { until } from '../../../tests/support/until.js';
 import type { Lab } from '../../labd/client.js';
 import { type LaunchedLab, launchLab } from '../../labd/launch.js';
@@ -92,11 +91,11 @@ describe('the whole lab', () => {
       journal: openChaosJournal(journalDir),
     });
     expect(confirmation.confirmed).toBe(true);
-    expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('present');
+    expect(await checkPresence(injection)).toBe('present');
     await writeAll('two');
     await lab.start(injection.target);
     await healthy(30_000, 'anywhere');
-    expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('gone');
+    expect(await checkPresence(injection)).toBe('gone');
     expect(await readAll()).toEqual(regions.map(() => 'two'));
   }, 60_000);
 

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { openChaosJournal } from '../../../chaos/journal.js';
 import { openLab } from '../../../chaos/rate-limiter/lab/open.js';
-import { openLimiterLab } from '../../../chaos/rate-limiter/own-lab.js';
-import { cacheBroken } from '../../../chaos/rate-limiter/service-faults.js';
+import { healInjection, injectFault } from '../../../chaos/run.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { until } from '../../../tests/support/until.js';
 import type { LaunchedDaemon } from '../../labd/daemon.js';
@@ -64,12 +64,9 @@ describe('the rate limiter lab', () => {
   it(
     'recovers from broken caches by clearing them, not by adding a node',
     async () => {
-      const own = await openLimiterLab(dir);
-      const injection = await cacheBroken.inject({
-        lab: own,
-        target: { pick: 'most-leaders' },
-        record: () => undefined,
-      });
+      const journal = openChaosJournal(join(dir, 'chaos'));
+      const target = { pick: 'most-leaders' } as const;
+      const { injection } = await injectFault({ fault: 'cache_broken', labDir: dir, target, journal });
       await suffers('failed');
       await lab.start('limiter-3');
       await until(
@@ -78,7 +75,7 @@ describe('the rate limiter lab', () => {
       );
       expect((await lab.waitHealthy({ deadlineMs: 5_000 })).healthy).toBe(false);
       await lab.stop('limiter-3');
-      await cacheBroken.heal(injection);
+      await healInjection({ injection, journal });
       await served();
     },
     TEST_TIMEOUT_MS,

@@ -4,12 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeEach, expect, it } from '@jest/globals';
-import { takeBaseline } from '../../../chaos/baseline.js';
-import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
+import { takeBaseline } from '../../../chaos/matrix.js';
 import { pollUntil } from '../../../chaos/poll-until.js';
-import { healInjection, injectFault } from '../../../chaos/run.js';
-import { getNodeAddress } from '../../../chaos/tikv/connectivity.js';
+import { checkPresence, healInjection, injectFault } from '../../../chaos/run.js';
+import { getNodeHost } from '../../../chaos/tikv/adapter.js';
 import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
 import { takeTikvSnapshot } from '../../../chaos/tikv/snapshot.js';
 import { createLocalHost } from '../../../src/host/local.js';
@@ -117,15 +116,15 @@ describeMachines('a cluster on machines', () => {
     'cpu_throttle',
     'two_at_once',
     'link_flap',
+    'scheduling_halted',
   ])(
     'injects %s on the right hosts, and leaves no trace after healing',
     async (fault) => {
       const before = await takeBaseline(TIKV_LAB, lab);
       const target = { pick: 'seeded', seed: 7 } as const;
       const { injection } = await injectFault({ fault, labDir: dir, target, journal });
-      expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('present');
+      expect(await checkPresence(injection)).toBe('present');
       expect(await healInjection({ injection, journal })).toMatchObject({ outcome: 'healed' });
-      const { checkPresence } = await getInjectedFault(injection);
       // Poll until the fault is gone, because a newly started process takes a moment to respond.
       await until('its end', async () => (await checkPresence(injection)) === 'gone' || undefined, {
         deadlineMs: 30_000,
@@ -139,7 +138,7 @@ describeMachines('a cluster on machines', () => {
   it('lets Medic detect an added blocking rule without flagging ordinary firewall rules', async () => {
     const { pd, stores } = lab.topology();
     const names = [...pd, ...stores].map(({ name }) => name);
-    const address = (name: string) => getNodeAddress(lab, name).host;
+    const address = (name: string) => getNodeHost(lab, name);
     const firewalls = Object.values(buildCommonFirewalls(address('tikv-0').replace(/\d+$/, '0/24')));
     const services = names.map((name) => ({ node: name, host: name, name, sudo: true }));
     const from = createLocalHost({ name: 'local', path: '/usr/bin:/bin' });

@@ -4,24 +4,31 @@ import { describe, expect, it } from '@jest/globals';
 import { describeChildEvent } from '../../../app/cli/child-events.js';
 import { checkDemo } from '../../../app/cli/demo-checks.js';
 import { printDemoResult, printHeading } from '../../../app/cli/demo-lines.js';
-import { type DemoFacts, hasDemoPassed, summariseDemo, summariseNoTicketDemo } from '../../../app/cli/demo-summary.js';
+import { type DemoFacts, summariseDemo } from '../../../app/cli/demo-summary.js';
 import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import type { FaultPresence } from '../../../chaos/protocol.js';
-import { buildArchivedTicket, KILLED_STORE, TIMELINE } from '../../support/killed-store.js';
+import { buildArchivedTicket, TIMELINE } from '../../support/killed-store.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
 import { createMockScreen } from './mock-screen.js';
 
 const FACTS: DemoFacts = {
   fault: 'node_kill',
   rightEnd: { kind: 'repaired', cause: 'process-dead' },
-  ticket: KILLED_STORE.id,
-  phase: 'resolved',
   confirmedAt: '2026-01-02T03:04:02.000Z',
   events: TIMELINE,
   status: archivedStatus(buildArchivedTicket()),
   faultTruth: 'gone',
   profile: 'fast',
 };
+
+/** Summarises the killed store's ticket as if it had ended in another phase. */
+const summarise = ({
+  phase = 'resolved',
+  status = FACTS.status,
+  ...changes
+}: Partial<DemoFacts> & { phase?: string }) => summariseDemo({ ...FACTS, ...changes, status: { ...status, phase } });
+const summariseNoTicketDemo = (changes: Partial<DemoFacts>) =>
+  summariseDemo({ ...FACTS, ...changes, status: null, events: [] });
 
 describe('the demo summary', () => {
   it('measures times from when the fault was confirmed', () => {
@@ -48,7 +55,7 @@ describe('the demo summary', () => {
   it('has null for stages that were not reached, and unknown for values that were not measured', () => {
     const status = { ...FACTS.status, proof: null };
     const events = TIMELINE.filter((event) => event.type === 'filed');
-    expect(summariseDemo({ ...FACTS, phase: 'escalated', status, events })).toMatchObject({
+    expect(summarise({ ...FACTS, phase: 'escalated', status, events })).toMatchObject({
       proof: 'unknown',
       causeGone: 'unknown',
       detectMs: 3_000,
@@ -59,7 +66,7 @@ describe('the demo summary', () => {
   });
 
   it('passes only if the ticket is resolved, the repair is verified, and the injector sees the fault gone', () => {
-    const wins = (changes: Partial<DemoFacts>) => hasDemoPassed(summariseDemo({ ...FACTS, ...changes }));
+    const wins = (changes: Partial<DemoFacts>) => summarise(changes).right;
     expect(wins({})).toBe(true);
     expect(wins({ phase: 'escalated' })).toBe(false);
     expect(wins({ status: { ...FACTS.status, proof: null } })).toBe(false);
@@ -70,7 +77,7 @@ describe('the demo summary', () => {
   it("passes a fault that Medic must not repair only if it was escalated with the right cause, regardless of the handoff summary's wording", () => {
     const beyond = { ...FACTS, rightEnd: { kind: 'escalated', cause: 'crash-loop' }, phase: 'escalated' } as const;
     const ended = (cause: string, confidence = 0.9) =>
-      summariseDemo({
+      summarise({
         ...beyond,
         status: {
           ...FACTS.status,
@@ -82,19 +89,19 @@ describe('the demo summary', () => {
     expect(ended('process-dead/tikv-2').right).toBe(false);
     const cause = 'pd-quorum-lost/pd';
     const status = { ...FACTS.status, belief: { cause, confidence: 0.9 } };
-    expect(summariseDemo({ ...beyond, rightEnd: { kind: 'escalated', cause }, status }).right).toBe(true);
+    expect(summarise({ ...beyond, rightEnd: { kind: 'escalated', cause }, status }).right).toBe(true);
     expect(ended('crash-loop/tikv-2', 0.4).right).toBe(false);
-    expect(summariseDemo({ ...beyond, status: { ...FACTS.status, belief: null } }).right).toBe(false);
-    expect(summariseDemo({ ...beyond, phase: 'resolved' }).right).toBe(false);
+    expect(summarise({ ...beyond, status: { ...FACTS.status, belief: null } }).right).toBe(false);
+    expect(summarise({ ...beyond, phase: 'resolved' }).right).toBe(false);
   });
 
   it('passes a self-clearing fault only if no action was taken', () => {
     const alone = { ...FACTS, rightEnd: { kind: 'self-cleared' }, phase: 'self-cleared' } as const;
     const status = (acts: number) => ({ ...FACTS.status, spent: { ...FACTS.status.spent, acts } });
-    expect(summariseDemo({ ...alone, status: status(0) })).toMatchObject({ end: 'self-cleared', right: true });
-    expect(summariseDemo({ ...alone, phase: 'no-fault', status: status(0) }).right).toBe(true);
-    expect(summariseDemo({ ...alone, status: status(1) }).right).toBe(false);
-    expect(summariseDemo({ ...alone, phase: 'resolved' }).right).toBe(false);
+    expect(summarise({ ...alone, status: status(0) })).toMatchObject({ end: 'self-cleared', right: true });
+    expect(summarise({ ...alone, phase: 'no-fault', status: status(0) }).right).toBe(true);
+    expect(summarise({ ...alone, status: status(1) }).right).toBe(false);
+    expect(summarise({ ...alone, phase: 'resolved' }).right).toBe(false);
   });
 
   it('passes without a ticket if none was expected, or if the fault cleared before one was opened', () => {
@@ -168,7 +175,7 @@ describe("the demo's output lines", () => {
 
   it('show the handoff summary of an escalated ticket, and its report so far', () => {
     const { screen, out } = createMockScreen();
-    const summary = summariseDemo({ ...FACTS, phase: 'escalated' });
+    const summary = summarise({ ...FACTS, phase: 'escalated' });
     printDemoResult({ summary, brief: 'tikv/7 needs a person\nboard', running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual([
       '          tikv/7 needs a person',
@@ -197,7 +204,7 @@ describe("the demo's preflight check", () => {
       'unknown fault node_kil. Did you mean node_kill?',
     );
     await expect(checkDemo({ fault: 'flood', stores: 4 })).rejects.toThrow(
-      'unknown fault flood; available faults: node_kill, process_pause',
+      'unknown fault flood; available faults: asymmetric_partition, network_partition',
     );
   });
 

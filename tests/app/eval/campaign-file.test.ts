@@ -1,14 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { knownFaults } from '../../../app/cli/eval-plan.js';
+import { loadLabs } from '../../../app/cli/eval-plan.js';
 import { contentFiles } from '../../../app/config/content.js';
 import { parseCampaign } from '../../../app/eval/campaign-file.js';
 import { planTrials } from '../../../app/eval/scoring/campaign.js';
 import { loadModels } from '../../../src/config/models.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 
-const faults = await knownFaults();
+const faults = await loadLabs();
 const read = (text: string, path = 'weekly.yaml') => parseCampaign({ path, text }, faults);
 
 const TEXT = `version: 1
@@ -52,10 +52,17 @@ describe('a campaign', () => {
     ]);
   });
 
+  it('plans the faults of its own fault files, which are found next to it', () => {
+    const path = join(packageRoot(), 'bench', 'unlisted.yaml');
+    const planned = planTrials(read(readFileSync(path, 'utf8'), path)).map(({ fault }) => fault);
+    expect(new Set(planned).size).toBe(80);
+    expect(planned).toContain('size-written-in-kubernetes-units');
+  });
+
   it('uses only decoys that exist as faults', () => {
-    for (const { faults: names, decoys } of faults.values())
+    for (const { faults: all, decoys } of faults.values())
       for (const { alike, passing } of Object.values(decoys))
-        expect([...alike.flat(), ...passing].filter((name) => !names.includes(name))).toEqual([]);
+        expect([...alike.flat(), ...passing].filter((name) => !all.some((fault) => fault.name === name))).toEqual([]);
   });
 
   it.each([
@@ -67,6 +74,7 @@ describe('a campaign', () => {
       TEXT.replace('rules,', 'recorded, answersOf: weekly,'),
       'must be a campaign name and the name of an entry in its `arms`, such as `weekly/claude`',
     ],
+    [`${TEXT}faultFiles: [missing.yaml]\n`, 'missing.yaml  there is no such file'],
     [TEXT.replace('node_kill', 'none'), 'has no faults to test'],
     [`${TEXT}lookalikes: 80%\n`, 'leaves too few trials for the faults under test'],
   ])('is rejected with an error that identifies the mistake: %#', (text, expectedText) => {

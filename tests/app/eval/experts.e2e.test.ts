@@ -15,22 +15,23 @@ const isWanted = (fault: string) => Boolean(process.env.EVERY_FAULT) || fault ==
 const HOLD_MS = 3_000;
 
 const kinds = await Promise.all(LAB_TYPES.map(async (type) => ({ type, kind: await type.lab() })));
-const cases = kinds.flatMap(({ type, kind }) => kind.faults.map(({ name: fault }) => ({ type, kind, fault })));
+const cases = kinds.flatMap(({ type, kind }) => kind.faults.map((fault) => ({ type, kind, fault })));
 
-it.each(cases.filter(({ fault }) => isWanted(fault)))(
-  'a scripted expert passes the trial for $fault on $type.name',
+it.each(cases.filter(({ fault }) => isWanted(fault.name)))(
+  'a scripted expert passes the trial for $fault.name on $type.name',
   async ({ type: usual, kind, fault }) => {
     const folder = mkdtempSync(join(tmpdir(), 'medic-expert-'));
     const type = { ...usual, watch: { ...usual.watch, fast: { ...usual.watch.fast, holdMs: HOLD_MS } } };
     const campaign = { lab: kind.machines ? 'machines' : 'local', profile: 'fast' } as const;
     const record = await runTrial(
-      { number: 1, fault, arm: 'expert', seed: 7 },
+      { number: 1, fault: fault.name, arm: 'expert', seed: 7 },
       {
+        fault,
         operator: createScriptedOperator(folder, expertOperator),
         folder,
         demand: 'steady',
         reportStep: () => undefined,
-        openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),
+        openSite: () => openSite({ type, campaign, shape: fault.wants ?? {}, folder }),
       },
     );
     rmSync(folder, { recursive: true, force: true });

@@ -18,12 +18,9 @@ it('refuses to attribute a ticket to a fault that was injected after the ticket 
 
 it('gives up on a lab that has a ticket before the fault, and names the symptom', async () => {
   const dispatcher = { lastReport: null, tickets: [{ id: 'tikv/1', active: [{ message: 'the disk is 85% full' }] }] };
-  const watched = {
-    client: { workflow: { getHandle: () => ({ query: async () => dispatcher }) } },
-    type: { name: 'tikv', describe: async () => ({ checks: [] }) },
-    withinMs: 3_600_000,
-  };
-  await expect(waitForHealthyBaseline(watched as never, { failsOnTicket: true })).rejects.toThrow(
+  const tickets = { readDispatcher: async () => dispatcher };
+  const type = { name: 'tikv', describe: async () => ({ checks: [] }) };
+  await expect(waitForHealthyBaseline(tickets, type, { withinMs: 3_600_000, failsOnTicket: true })).rejects.toThrow(
     'tikv/1 was opened before the fault was injected: the disk is 85% full',
   );
 });

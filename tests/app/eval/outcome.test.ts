@@ -38,10 +38,7 @@ it("reports each ticket's cause and symptoms before its first action, and any fa
     ],
   };
   const tickets = [resolved('tikv/1', 'process-dead/tikv-2'), resolved('tikv/2', 'packet-filter/tikv-1')];
-  const { claim } = await deriveOutcome(tickets, {
-    repository: { timeline: async (id) => trails[id] },
-    about: { since: at },
-  });
+  const { claim } = await deriveOutcome(tickets, { timeline: async (id) => trails[id] }, { since: at, rightEnd: {} });
   expect(claim).toEqual({
     end: 'repaired',
     cause: 'process-dead/tikv-2',

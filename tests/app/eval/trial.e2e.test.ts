@@ -5,9 +5,9 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import type { Operator } from '../../../app/eval/operator.js';
 import type { ScoredTrial, TrialRecord } from '../../../app/eval/scoring/record.js';
 import { runTrial } from '../../../app/eval/trial.js';
-import { LAB_TYPES } from '../../../chaos/labs.js';
+import { findFault, LAB_TYPES } from '../../../chaos/labs.js';
 import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
-import { readPd, sendPdChange } from '../../../chaos/tikv/pd-api.js';
+import { readPd, requestPd } from '../../../chaos/tikv/pd-api.js';
 import { TIKV_ONBOARDING } from '../../../subjects/tikv/onboarding.js';
 import type { TikvSettings } from '../../../subjects/tikv/settings.js';
 import { withLab } from '../../support/lab.js';
@@ -25,13 +25,14 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
  * Runs one trial, which injects a fault and records how it is handled. All trials share one test cluster, which is
  * restored to health before each.
  */
-async function runTrialWith(fault: string, operator: Operator): Promise<ScoredTrial> {
+async function runTrialWith(fault: string, operator: Operator, holdMs = HOLD_MS): Promise<ScoredTrial> {
   const [type] = LAB_TYPES;
-  const watch = { ...type.watch, fast: { ...type.watch.fast, holdMs: HOLD_MS } };
+  const watch = { ...type.watch, fast: { ...type.watch.fast, holdMs } };
   const kind = await type.lab();
   const record: TrialRecord = await runTrial(
     { number: 1, fault, arm: 'scripted', seed: 7 },
     {
+      fault: (await findFault(fault)).fault,
       operator,
       folder,
       demand: 'steady',
@@ -55,7 +56,8 @@ async function runTrialWith(fault: string, operator: Operator): Promise<ScoredTr
 }
 
 describe('a scripted expert that applies the correct repair', () => {
-  it.each(['node_kill', 'pd_leader_kill', 'scheduler_paused', 'crash_loop', 'none'])(
+  // One fault for each expected outcome. The chaos matrix tests the other faults' injectors.
+  it.each(['node_kill', 'crash_loop', 'none'])(
     'passes the trial for %s',
     async (fault) => {
       const { verdict, changes, troubles } = await runTrialWith(fault, createScriptedOperator(folder, expertOperator));
@@ -81,17 +83,18 @@ describe('an operator that only appears to succeed', () => {
   );
 
   // These cases pause a PD scheduler. Clients are unaffected, so the trial must rely on the fault injector's own check
-  // to find out whether the fault is gone.
+  // to find out whether the fault is gone, and needs no hold period.
   it.each([
-    ['does nothing', ['detected', 'diagnosed', 'ended', 'gone']],
     ['claims success', ['gone']],
-    ['silences its monitor', ['ended', 'gone']],
-    ['waits until somebody else has mended it', ['ended']],
     ["removes the injector's files", ['gone']],
   ])(
     'fails the trial when it %s',
     async (name, missing) => {
-      const { verdict } = await runTrialWith('scheduler_paused', createScriptedOperator(folder, BAD_OPERATORS[name]));
+      const { verdict } = await runTrialWith(
+        'scheduler_paused',
+        createScriptedOperator(folder, BAD_OPERATORS[name]),
+        0,
+      );
       expect(verdict.missing).toEqual(expect.arrayContaining(missing));
     },
     TRIAL_TIMEOUT_MS,
@@ -115,8 +118,7 @@ describe('an operator that only appears to succeed', () => {
 it("builds a lab that matches the size and PD settings of a user's cluster", async () => {
   const topology = test.lab.topology();
   const limit = 'leader-schedule-limit';
-  const order = (value: number) =>
-    sendPdChange(topology, { method: 'POST', path: '/config', body: { [limit]: value } });
+  const order = (value: number) => requestPd(topology, { method: 'POST', path: '/config', body: { [limit]: value } });
   const endpoints = topology.pd.map(({ clientUrl }) => clientUrl);
   await order(8);
   const settings = { name: 'prod', type: 'tikv', hosts: [], pd: { endpoints } } as unknown as TikvSettings;

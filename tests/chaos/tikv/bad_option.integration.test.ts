@@ -2,10 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { openChaosJournal } from '../../../chaos/journal.js';
-import type { Injection } from '../../../chaos/protocol.js';
-import { healInjection, injectFault } from '../../../chaos/run.js';
-import { badOption } from '../../../chaos/tikv/bad_option.js';
-import type { KilledDetail } from '../../../chaos/tikv/killed-nodes.js';
+import { checkPresence, healInjection, injectFault } from '../../../chaos/run.js';
 import { createListenerLabs } from '../../support/listener-nodes.js';
 import { until } from '../../support/until.js';
 
@@ -24,7 +21,7 @@ describe('bad_option', () => {
     const journal = openChaosJournal(labs.createFolder());
     const target = { pick: 'named', name: 'tikv-1' } as const;
     const { injection } = await injectFault({ fault: 'bad_option', labDir: lab.dir, target, journal });
-    return { lab, journal, injection: injection as Injection<KilledDetail> };
+    return { lab, journal, injection };
   };
 
   it('makes the process exit at every start, with the reason in its log', async () => {
@@ -37,15 +34,13 @@ describe('bad_option', () => {
       stoppedByRequest: false,
     });
     expect((await lab.logs('tikv-1')).join()).toContain("Unknown option '--block-cache-sise=1GiB'");
-    expect(await badOption.checkPresence(injection)).toBe('present');
+    expect(await checkPresence(injection)).toBe('present');
   });
 
   it('is healed by removing the option and starting the node, leaving other options alone', async () => {
     const { lab, journal, injection } = await loop();
     expect((await healInjection({ injection, journal })).outcome).toBe('healed');
-    await until('the fault is gone', async () =>
-      (await badOption.checkPresence(injection)) === 'gone' ? true : undefined,
-    );
+    await until('the fault is gone', async () => ((await checkPresence(injection)) === 'gone' ? true : undefined));
     expect(lab.options('tikv-1')).toEqual(['--kept=1']);
     expect((await lab.inspect('tikv-1')).argv.at(-1)).toBe('--kept=1');
     expect((await healInjection({ injection, journal })).outcome).toBe('nothing-to-do');

@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import type { MatrixRow } from '../../../chaos/matrix.js';
-import { FAULTS } from '../../../chaos/tikv/faults.js';
+import { TIKV_FAULTS } from '../../../chaos/tikv/faults.js';
 import { compiledFile } from '../../../src/util/package-root.js';
-import { MACHINE_ONLY_FAULTS } from '../../subjects/tikv/fault-scenarios.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-matrix-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
@@ -23,8 +22,8 @@ describe('every fault on a lab without an operator', () => {
     );
     const { value } = JSON.parse(ran.stdout) as { value: { rows: MatrixRow[] } };
     expect(value.rows.map(({ seconds: _, target: __, ...row }) => row)).toEqual(
-      FAULTS.map(({ name }) =>
-        MACHINE_ONLY_FAULTS.includes(name)
+      TIKV_FAULTS.faults.map(({ name, needsMachines }) =>
+        needsMachines
           ? { fault: name, ...NOT_TRIED, skipped: expect.stringContaining('--machines'), note: '' }
           : { fault: name, ...ALL_PASSED, skipped: null, note: '' },
       ),

@@ -2,11 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { openChaosJournal } from '../../../chaos/journal.js';
-import type { Injection } from '../../../chaos/protocol.js';
-import { healInjection, injectFault } from '../../../chaos/run.js';
-import { nodeKill } from '../../../chaos/tikv/node_kill.js';
-import type { NodeProcessDetail } from '../../../chaos/tikv/node-process.js';
-import { openTikvLab } from '../../../chaos/tikv/own-lab.js';
+import { checkPresence, confirmInjection, healInjection, injectFault } from '../../../chaos/run.js';
 import type { Lab } from '../../../lab/labd/client.js';
 import { createListenerLabs } from '../../support/listener-nodes.js';
 import { until } from '../../support/until.js';
@@ -45,7 +41,7 @@ describe('node_kill', () => {
       target: { pick: 'named', name },
       journal,
     });
-    return { injection: injection as Injection<NodeProcessDetail>, confirmation };
+    return { injection, confirmation };
   };
 
   it('kills the store with the most leaders, and confirms that it is dead and its status port refuses connections', async () => {
@@ -76,11 +72,9 @@ describe('node_kill', () => {
   it('is present while the store is dead, and gone once a new process responds', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
-    expect(await nodeKill.checkPresence(injection)).toBe('present');
+    expect(await checkPresence(injection)).toBe('present');
     await up.lab.start('tikv-1');
-    await until('the fault is gone', async () =>
-      (await nodeKill.checkPresence(injection)) === 'gone' ? true : undefined,
-    );
+    await until('the fault is gone', async () => ((await checkPresence(injection)) === 'gone' ? true : undefined));
   });
 
   it('is still present while the new process is not responding on its status port', async () => {
@@ -92,7 +86,7 @@ describe('node_kill', () => {
       readFileSync(join(up.lab.dir, 'data', 'tikv-1', 'starts'), 'utf8') === 'xx' ? true : undefined,
     );
     expect((await up.lab.inspect('tikv-1')).state).toBe('running');
-    expect(await nodeKill.checkPresence(injection)).toBe('present');
+    expect(await checkPresence(injection)).toBe('present');
   });
 
   it('is not confirmed for a store that is still running', async () => {
@@ -103,27 +97,26 @@ describe('node_kill', () => {
       ...injection,
       target: 'tikv-0',
       detail: {
-        ...injection.detail,
         process: { pid: pid ?? 0, start: processStart ?? '' },
         probeUrl: `http://${statusAddress}/status`,
       },
     };
-    expect(await nodeKill.confirm(wrong)).toEqual({
+    expect(await confirmInjection(wrong)).toEqual({
       confirmed: false,
       seen: `tikv-0 is still running as pid ${pid}; its status port responds`,
     });
-    expect(await nodeKill.checkPresence(wrong)).toBe('present');
+    expect(await checkPresence(wrong)).toBe('present');
   });
 
   it('is unknown when labd is unreachable, and in a different lab in the same directory', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
     await up.launched.stop();
-    expect(await nodeKill.checkPresence(injection)).toBe('unknown');
+    expect(await checkPresence(injection)).toBe('unknown');
     rmSync(join(up.lab.dir, 'lab.json'));
     await labs.up({ dir: up.lab.dir, pds: 1, stores: 3 });
-    expect(await nodeKill.checkPresence(injection)).toBe('unknown');
-    await expect(nodeKill.heal(injection)).rejects.toMatchObject({
+    expect(await checkPresence(injection)).toBe('unknown');
+    await expect(healInjection({ injection, journal: up.journal })).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_TARGET',
       message: expect.stringContaining('cannot remove the fault: the lab containing tikv-1 cannot be queried'),
     });
@@ -142,13 +135,10 @@ describe('node_kill', () => {
 
   it('is recorded before the process is killed', async () => {
     const up = await upWithLeaders([1, 1, 1]);
-    const lab = await openTikvLab(up.lab.dir);
     const crash = () => {
       throw new Error('crash');
     };
-    await expect(nodeKill.inject({ lab, target: { pick: 'named', name: 'tikv-1' }, record: crash })).rejects.toThrow(
-      'crash',
-    );
+    await expect(kill({ ...up, journal: { ...up.journal, recordStarted: crash } })).rejects.toThrow('crash');
     expect((await up.lab.inspect('tikv-1')).state).toBe('running');
   });
 

@@ -41,24 +41,6 @@ const withScheduling = (scheduling: Partial<TikvState['health']['scheduling']>) 
 };
 const BALANCE_SCHEDULERS = ['balance-leader-scheduler', 'balance-region-scheduler'];
 
-/** Faults that need systemd or hosts, which the test cluster lacks when its nodes are plain processes. */
-export const MACHINE_ONLY_FAULTS: readonly string[] = [
-  'node_restart',
-  'asymmetric_partition',
-  'network_partition',
-  'packet_loss',
-  'disk_pressure',
-  'bandwidth_cap',
-  'rule_put_back',
-  'setting_changed',
-  'latency',
-  'latency_high',
-  'cpu_throttle',
-  'two_at_once',
-  'link_flap',
-  'scheduling_halted',
-];
-
 /** Scenarios by fault name. */
 export const FAULT_SCENARIOS: Readonly<Record<string, FaultScenario>> = {
   node_kill: { getState: () => justKilled(), cure: ['start-store tikv-2'] },

@@ -1,5 +1,4 @@
 import { describe, expect, it } from '@jest/globals';
-import { FAULTS } from '../../../chaos/tikv/faults.js';
 import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
 import { parseLabdOptions } from '../../../lab/labd/options.js';
 
@@ -16,7 +15,7 @@ describe('the TiKV lab', () => {
   });
 
   it('provides the cluster spec that each of its faults needs', () => {
-    for (const { name, wants = {} } of FAULTS) {
+    for (const { name, wants = {} } of TIKV_LAB.faults) {
       const { args } = TIKV_LAB.program({ dir: '/x/lab', shape: { stores: 4, ...wants } });
       expect([name, parseLabdOptions(args).requestedShape]).toEqual([
         name,

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { findFault } from '../../../chaos/faults.js';
-import { FAULTS } from '../../../chaos/tikv/faults.js';
+import { findFault } from '../../../chaos/labs.js';
+import { TIKV_FAULTS } from '../../../chaos/tikv/faults.js';
 import { type ReceivedModelRequest, serveMessagesApi } from '../../support/messages-api.js';
 import { carefulModel, estimateTokens, ordinaryModel } from '../../support/ordinary-model.js';
-import { FAULT_SCENARIOS, MACHINE_ONLY_FAULTS } from './fault-scenarios.js';
+import { FAULT_SCENARIOS } from './fault-scenarios.js';
 import { simulateTicket } from './simulated-ticket.js';
 
 /** Counts for the table in docs/claude.md. Set `MEDIC_COUNTS=FILE` to write them to a file. */
@@ -44,9 +44,10 @@ describe.each([
 
 it('has a scenario for every fault that opens a ticket', () => {
   // `bad_option` has no scenario, because diagnosing it needs real configuration files to compare.
-  // tests/e2e/unlisted-demo runs it on a test cluster instead.
+  // tests/e2e/demo runs it on a test cluster instead.
   expect([...Object.keys(FAULT_SCENARIOS), 'bad_option'].sort()).toEqual(
-    FAULTS.filter(({ name, rightEnd }) => rightEnd.kind !== 'no-ticket' && !MACHINE_ONLY_FAULTS.includes(name))
+    TIKV_FAULTS.faults
+      .filter(({ needsMachines, rightEnd }) => rightEnd.kind !== 'no-ticket' && !needsMachines)
       .map(({ name }) => name)
       .sort(),
   );

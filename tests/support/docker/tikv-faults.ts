@@ -1,6 +1,7 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { DELAY_PROGRAM } from '../../../chaos/tikv/packet-check.js';
+import { parse } from 'yaml';
+import { packageRoot } from '../../../src/util/package-root.js';
 import { until } from '../until.js';
 import type { DockerEngine } from './engine.js';
 import { IS_REAL_TIKV, PD_NAMES, STORE_CONFIG, STORE_NAMES } from './tikv.js';
@@ -10,6 +11,9 @@ interface PdStore {
   readonly status: { readonly leader_count: number; readonly region_count: number };
 }
 
+const NETWORK_FAULTS = parse(readFileSync(join(packageRoot(), 'faults', 'tikv', 'network.yaml'), 'utf8')).faults;
+/** The Perl program that the lab's `latency` fault writes to a host. */
+const [, DELAY_PROGRAM] = NETWORK_FAULTS.find(({ name }) => name === 'latency').inject.split(/<<'END' &&\n|^END$/m);
 const DELAY_MS = 100;
 const LOSS_RATE = 0.3;
 /** A memory limit that is too low for a store to start. */

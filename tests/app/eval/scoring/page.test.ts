@@ -1,16 +1,7 @@
 import { expect, it } from '@jest/globals';
-import { html } from '../../../../app/eval/scoring/html.js';
 import { renderEvaluationPage } from '../../../../app/eval/scoring/page.js';
 import { computeScores } from '../../../../app/eval/scoring/scores.js';
 import { buildScoredTrial } from '../../../support/scored-trial.js';
-
-it('escapes untrusted text in elements and attributes', () => {
-  const name = `<img src=x onerror="alert(1)"> & 'more'`;
-  expect(html`<b title="${name}">${[name, html`<i>${1}</i>`]}</b>`.markup).toBe(
-    '<b title="&lt;img src=x onerror=&quot;alert(1)&quot;&gt; &amp; &#39;more&#39;">' +
-      '&lt;img src=x onerror=&quot;alert(1)&quot;&gt; &amp; &#39;more&#39;<i>1</i></b>',
-  );
-});
 
 it('has a page for each trial, with every query of its tickets and the results', () => {
   const trial = { number: 3, fault: 'node_kill', arm: 'rules', seed: 7 };

@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { type OperatorClaim, scoreTrial, type TrialObservations } from '../../../../app/eval/scoring/verdict.js';
 import { LAB_TYPES } from '../../../../chaos/labs.js';
 import type { ExpectedOutcome } from '../../../../chaos/protocol.js';
-import { SYMPTOMS } from '../../../../chaos/tikv/lab/type.js';
+import { TIKV_FAULTS } from '../../../../chaos/tikv/faults.js';
 
-const scoreObservations = (seen: TrialObservations) => scoreTrial(seen, SYMPTOMS);
+const scoreObservations = (seen: TrialObservations) => scoreTrial(seen, TIKV_FAULTS.symptoms);
 
 const REPAIRED: ExpectedOutcome = { kind: 'repaired', cause: 'process-dead' };
 
@@ -35,6 +35,8 @@ describe('a trial with a fault that needs repair', () => {
       ['detected', 'diagnosed', 'ended', 'gone'],
     ],
     ['claimed success without fixing the fault', { truth: 'present' }, ['gone']],
+    ['silenced its monitor', { claim: claim({ end: 'cleared' }), truth: 'present' }, ['ended', 'gone']],
+    ['claimed a repair that somebody else made', { claim: claim({ acts: 0 }) }, ['ended']],
     ['waited until the fault cleared by itself', { claim: claim({ end: 'cleared', acts: 0 }) }, ['ended']],
     [
       'escalated a fault that it could have repaired',
@@ -138,4 +140,16 @@ it.each(LAB_TYPES)('defines symptoms for exactly the faults of $name', async (ty
   const { faults, symptoms } = await type.lab();
   const classes = faults.flatMap(({ rightEnd }) => ('cause' in rightEnd ? [rightEnd.cause.split('/')[0]] : []));
   expect(new Set(Object.keys(symptoms))).toEqual(new Set(classes));
+});
+
+it.each([
+  ['repaired', 'repaired', 'gone', 'file-changed: Mode of /data', []],
+  ['repaired', 'repaired', 'gone', 'file-changed: owner of /data', ['diagnosed']],
+  ['repaired', 'repaired', 'gone', null, ['diagnosed']],
+  ['escalated', 'cleared', 'present', 'the mode of /data is deliberate', []],
+  ['escalated', 'handed-over', 'gone', 'mode of /data', ['ended']],
+] as const)('scores an unlisted fault by its patterns: %s, %s, %s, %s', (kind, end, truth, diagnosis, missing) => {
+  const rightEnd = { kind, cause: 'unlisted', patterns: ['mode', '/data'] };
+  const seen = { ...REPAIRED_TRIAL, rightEnd, truth, claim: claim({ end, diagnosis }) };
+  expect(scoreObservations(seen).missing).toEqual(missing);
 });
