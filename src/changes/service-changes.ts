@@ -9,7 +9,7 @@ import type { OpenSubject } from '../subject/type.js';
 const TIMEOUT_MS = 15_000;
 
 /** The node to change through the service's API, with the service's adapter and the current cluster state. */
-export interface ServiceTarget extends Pick<OpenSubject, 'subject' | 'observer'> {
+interface ServiceTarget extends Pick<OpenSubject, 'subject' | 'observer'> {
   readonly state: unknown;
   readonly target: Target;
 }
