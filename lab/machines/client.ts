@@ -98,8 +98,9 @@ const UNIT_PROPERTIES = [
 async function fetchNodeReport(dir: string, node: NodePlan): Promise<NodeReport> {
   const { unit } = getDeployment(node);
   const shown = await runInMachine(dir, node.name, ['env', 'TZ=UTC', 'systemctl', 'show', unit, '-p', UNIT_PROPERTIES]);
-  const status = parseUnitStatus(shown, unit, () => null);
-  if (typeof status === 'string') throw new MedicError('MEDIC_LAB_FAILED', `${node.name}: ${status}`);
+  const parsed = parseUnitStatus(shown, unit, () => null);
+  if (!parsed.ok) throw new MedicError('MEDIC_LAB_FAILED', `${node.name}: ${parsed.why}`);
+  const status = parsed.value;
   const pid = status.pid === null ? null : (toHostPid(findInitPid(dir, node.name) ?? 0, status.pid) ?? null);
   const processInfo = pid === null ? undefined : readProcessStatus(pid);
   return {

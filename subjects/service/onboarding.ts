@@ -2,6 +2,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, ok, unreachable } from '../../src/domain/finding.js';
 import { instant } from '../../src/domain/ids.js';
 import { gap, known } from '../../src/domain/monitor/reading.js';
+import { DEFAULT_WATCH } from '../../src/domain/profile.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { runAndCollect } from '../../src/host/collect.js';
 import type { Host } from '../../src/host/host.js';
@@ -10,7 +11,6 @@ import { HOST_QUERY_TIMEOUT_MS } from '../shared/processes/observe.js';
 import { formatPath } from './commands.js';
 import { buildLayout } from './layout.js';
 import { probeConnection } from './observe/port.js';
-import { PROFILES } from './profiles.js';
 import type { ServiceSettings } from './settings.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
 
@@ -65,7 +65,7 @@ async function checkPorts({ name, nodes, minUp }: ServiceLayout): Promise<Findin
   const failures = await Promise.all(
     nodes.map(async ({ name: node, hostname, port, address }) => {
       const connection =
-        port === undefined ? null : await probeConnection(hostname, port, PROFILES.real.watch.requestMs);
+        port === undefined ? null : await probeConnection(hostname, port, DEFAULT_WATCH.real.requestMs);
       return connection && connection.kind !== 'open' ? [`${node} at ${address}: ${connection.reason}`] : [];
     }),
   );

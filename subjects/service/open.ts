@@ -1,4 +1,5 @@
 import type { Target } from '../../src/domain/ids.js';
+import { DEFAULT_WATCH } from '../../src/domain/profile.js';
 import { parseAddress } from '../../src/subject/address.js';
 import type { OpenDeps, OpenSubject, SubjectRules } from '../../src/subject/type.js';
 import { inspectHosts } from '../shared/host-diagnostics/observe-for-tickets.js';
@@ -10,7 +11,6 @@ import { HOST_VIEW } from './modes.js';
 import { createServiceObserver } from './observe/observer.js';
 import { observePods } from './observe/pod-observer.js';
 import { listMembers } from './processes.js';
-import { PROFILES } from './profiles.js';
 import type { ServiceSettings } from './settings.js';
 import { listStartGuards } from './state/unsafe-start.js';
 import type { ServiceLayout, ServiceState } from './state.js';
@@ -20,7 +20,7 @@ import { createServiceSubject } from './subject.js';
 export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: PodDirectory): OpenSubject<ServiceState> {
   const layout = buildLayout(settings);
   const observer = createServiceObserver(layout, deps);
-  const { sampleMs } = PROFILES[deps.profile].watch;
+  const { sampleMs } = DEFAULT_WATCH[deps.profile];
   const observe = pods
     ? observePods(settings, pods, deps)
     : inspectHosts<ServiceState>(observer.observe, HOST_VIEW, { ...deps, sampleMs, listMembers });

@@ -1,6 +1,6 @@
+import { DEFAULT_WATCH } from '../../src/domain/profile.js';
 import type { SubjectType } from '../../src/subject/type.js';
 import { openSubject } from '../shared/open-subject.js';
-import { PROFILES } from './profiles.js';
 import type { ServiceSettings } from './settings.js';
 import type { ServiceState } from './state.js';
 import { validateService } from './validate.js';
@@ -9,7 +9,7 @@ import { validateService } from './validate.js';
 export const SERVICE_TYPE: SubjectType<ServiceSettings> = {
   name: 'service',
   title: 'Service',
-  watch: { real: PROFILES.real.watch, fast: PROFILES.fast.watch },
+  watch: DEFAULT_WATCH,
   settings: async () => (await import('./settings.js')).SERVICE_SETTINGS,
   validate: validateService,
   onboarding: async () => (await import('./onboarding.js')).SERVICE_ONBOARDING,

@@ -1,9 +1,8 @@
 import type { Call } from '../../src/domain/diagnosis/query.js';
-import type { Target } from '../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
+import { describeProcessResponse } from '../shared/processes/describe-response.js';
 import type { ProcessManager } from '../shared/processes/manager.js';
-import { describeProcessStatus, type ProcessStatus } from '../shared/processes/status.js';
 
 /** The fields of PD's responses that are shown. Any may be missing, because PD omits zero values. */
 interface PdBody {
@@ -30,17 +29,7 @@ export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
     if (call.kind === 'http') return call.method === 'GET' ? describeHttp(call.api, call.path, body) : null;
-    const answer = manager.parseOutput(call, body);
-    switch (answer?.kind) {
-      case 'status':
-        return describeNode(answer.node, answer.status);
-      case 'statuses':
-        return describeNodes([...answer.statuses]);
-      case 'log':
-        return describeLog(answer.end.lines);
-      case undefined:
-        return null;
-    }
+    return describeProcessResponse(manager, call, body, describeLog);
   };
 
 function describeHttp(api: string, path: string, body: string): string | null {
@@ -48,22 +37,6 @@ function describeHttp(api: string, path: string, body: string): string | null {
   if (path === '/pd/api/v1/members') return describeMembers(parsePdBody(body));
   if (path === '/pd/api/v1/stores') return describeStores(parsePdBody(body));
   return path.startsWith('/pd/api/v1/store/') ? describeStore(parsePdBody(body)) : null;
-}
-
-/** Describes one node's process status, for example `tikv-2 exited with code 137, no stop was requested`. */
-const describeNode = (node: Target, status: ProcessStatus | string): string =>
-  typeof status === 'string' ? status : `${node} ${describeProcessStatus(status)}`;
-
-/**
- * Summarizes the process status of several nodes, for example `7 nodes, 6 running; tikv-2 exited with code 137, not on
- * request`.
- */
-function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string])[]): string {
-  const others = nodes.filter(([, status]) => typeof status === 'string' || status.state !== 'running');
-  return [
-    `${formatCountWithNoun(nodes.length, 'node')}, ${nodes.length - others.length} running`,
-    ...others.map(([node, status]) => describeNode(node, status)),
-  ].join('; ');
 }
 
 /** Summarizes a log, for example `20 lines, last line at 15:47:05: "became leader at term 1"`. */

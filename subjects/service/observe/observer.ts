@@ -1,5 +1,6 @@
 import { instant, type Target } from '../../../src/domain/ids.js';
 import { known, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
+import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
@@ -8,10 +9,15 @@ import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/
 import { hasDied, type ProcessStatus } from '../../shared/processes/status.js';
 import { formatPath } from '../commands.js';
 import { createProcessManager, listUnits } from '../processes.js';
-import { PROFILES } from '../profiles.js';
 import { describeOutage } from '../state/nodes.js';
 import type { Connection, NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
 import { probeConnection } from './port.js';
+
+/**
+ * `hostPollMs` is the interval between status queries, each an SSH login, on a host whose nodes look healthy. `stableMs`
+ * is how long a process must run before it no longer counts as restarting.
+ */
+const TIMINGS = { real: { hostPollMs: 15_000, stableMs: 60_000 }, fast: { hostPollMs: 5_000, stableMs: 12_000 } };
 
 /** A node's automatic restarts, as counted between samples. */
 interface RestartHistory {
@@ -51,7 +57,7 @@ export type ServiceObserverDeps = Pick<OpenDeps, 'hosts' | 'profile' | 'now'>;
  */
 export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserverDeps): SubjectObserver<ServiceState> {
   const { hosts, now, profile } = deps;
-  const { hostPollMs, stableMs } = PROFILES[profile];
+  const { hostPollMs, stableMs } = TIMINGS[profile];
   const latest = new Map<Target, ServiceNode>();
   const restarts = new Map<Target, RestartHistory>();
 
@@ -125,7 +131,7 @@ export async function probeNode(
 ): Promise<Reading<Connection>> {
   const origin = { at: instant(now()), source: 'TCP probe' };
   if (port === undefined) return unavailableGap('no `port` is set', origin);
-  return known(await probeConnection(hostname, port, PROFILES[profile].watch.requestMs), origin);
+  return known(await probeConnection(hostname, port, DEFAULT_WATCH[profile].requestMs), origin);
 }
 
 /** Finds a node's data directories that are certainly missing or empty, and those that Medic could not list. */

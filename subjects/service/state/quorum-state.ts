@@ -1,5 +1,6 @@
 import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
+import { createEqualityFact } from '../../../src/policy/approval-facts.js';
 import type { Member, QuorumState } from '../../../src/policy/quorum-state.js';
 import { getDownFlag } from '../../shared/processes/status.js';
 import type { ServiceNode, ServiceState } from '../state.js';
@@ -43,13 +44,14 @@ function toMember(state: ServiceState, node: ServiceNode): Member {
  */
 export function getIdentityFacts(state: ServiceState, target: Target): readonly ApprovalFact[] {
   const node = findNode(state, target);
-  if (!node) return [buildFact('target', target)];
+  if (!node) return [createEqualityFact('target', target)];
   const { role, address, hostname, process } = node;
   return [
-    buildFact('target', `${target} (${role}, ${address ?? hostname})`),
-    buildFact('process', process.known ? `${process.value.state}, started ${process.value.startedAt}` : 'unknown'),
-    ...(process.known ? [buildFact('stopped by request', String(process.value.stoppedByRequest))] : []),
+    createEqualityFact('target', `${target} (${role}, ${address ?? hostname})`),
+    createEqualityFact(
+      'process',
+      process.known ? `${process.value.state}, started ${process.value.startedAt}` : 'unknown',
+    ),
+    ...(process.known ? [createEqualityFact('stopped by request', String(process.value.stoppedByRequest))] : []),
   ];
 }
-
-const buildFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });

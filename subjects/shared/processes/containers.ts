@@ -1,69 +1,36 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
-import { buildContainerClassifiers, RESUME_COMMAND, RESUME_FROM_VIEW } from './containers/classifiers.js';
+import { RESUME_COMMAND, RESUME_FROM_VIEW } from './containers/classifiers.js';
 import { getContainerStatus, parseContainers } from './containers/show.js';
 import { buildProcessStatesCommand } from './kernel.js';
-import { type ProcessCommands, type ProcessManager, type Service, splitNonEmptyLines } from './manager.js';
+import type { ProcessCommands, Runner, Service } from './manager.js';
 
-export interface ContainerManagerOptions {
-  /** Returns the currently known containers that run nodes. */
-  readonly services: () => readonly Service[];
-  /**
-   * The programs that the containers run, as `ps` names them. `ps` is needed because a container engine does not know
-   * which processes received SIGSTOP.
-   */
-  readonly programs: readonly string[];
-}
-
-/** Creates a process manager for Docker and Podman containers, which accept the same commands. */
-export function createContainerManager({ services: listServices, programs }: ContainerManagerOptions): ProcessManager {
-  const services = () => listServices().map((service) => ({ ...service, ...service.machine, ownHost: service.host }));
-  const show = (containers: readonly Service[]) =>
-    `${buildProcessStatesCommand(programs)}; ${getEngineCommand(containers[0])} inspect --type container --format '${INSPECT_FORMAT}' ${containers.map(({ name }) => name).join(' ')}`;
-  const commandsFor = (service: Service & { readonly ownHost: string }): ProcessCommands => {
-    const { host, name, machine, ownHost } = service;
-    const engine = getEngineCommand(service);
-    const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
+/** Runs Docker and Podman containers, which accept the same commands. */
+export function createContainerRunner(programs: readonly string[]): Runner {
+  const getEngine = (service: Service | undefined) => getEngineCommand(service && { ...service, ...service.machine });
+  const showAll = (containers: readonly Service[]) =>
+    `${buildProcessStatesCommand(programs)}; ${getEngine(containers[0])} inspect --type container --format '${INSPECT_FORMAT}' ${containers.map(({ name }) => name).join(' ')}`;
+  const commands = (service: Service): ProcessCommands => {
+    const { host, name, machine } = service;
+    const engine = getEngine(service);
+    const on = (command: string): ShellCall => ({ kind: 'shell', host: machine?.host ?? host, command });
     return {
-      status: on(show([service])),
+      status: on(showAll([service])),
       log: on(`${engine} logs --tail 20 ${name}`),
       start: on(`${engine} start ${name}`),
       // The container may have been paused by the container engine or suspended by a signal. Try `unpause` first, and
       // send SIGCONT if that fails. `unpause` fails harmlessly if the engine did not pause the container.
       resume: machine
-        ? { kind: 'shell', host: ownHost, command: `${service.engine} unpause ${name} || ${RESUME_FROM_VIEW}` }
+        ? { kind: 'shell', host, command: `${service.engine} unpause ${name} || ${RESUME_FROM_VIEW}` }
         : on(`${engine} unpause ${name} || ${engine} ${buildResumeArguments(name)}`),
       stop: on(`${engine} stop ${name}`),
     };
   };
-  const containersOn = (host: string) => services().filter((service) => service.host === host);
   return {
-    commands(node) {
-      const service = services().find((one) => one.node === node);
-      return service ? commandsFor(service) : null;
-    },
-    listStatusQueries: () =>
-      [...new Set(services().map(({ host }) => host))].map((host) => ({
-        kind: 'shell',
-        host,
-        command: show(containersOn(host)),
-      })),
-    listExampleQueries: () =>
-      [...new Set(services().map(getEngineCommand))].flatMap((engine) => [
-        `${engine} ps --all`,
-        `${engine} logs --tail 50 CONTAINER`,
-      ]),
-    parseOutput({ host, command }, output) {
-      const here = containersOn(host);
-      if (here.some((service) => commandsFor(service).log.command === command))
-        return { kind: 'log', end: { lines: splitNonEmptyLines(output), restarts: 0 } };
-      const one = here.find((service) => commandsFor(service).status.command === command);
-      if (!one && (here.length === 0 || command !== show(here))) return null;
-      const parsedContainers = parseContainers(output);
-      if (one) return { kind: 'status', node: one.node, status: getContainerStatus(parsedContainers, one.name) };
-      const statuses = here.map(({ node, name }) => [node, getContainerStatus(parsedContainers, name)] as const);
-      return { kind: 'statuses', statuses: new Map(statuses) };
-    },
-    rows: buildContainerClassifiers(listServices),
+    commands,
+    showAll,
+    parseStatus: (output, name) => getContainerStatus(parseContainers(output), name),
+    isLogCommand: (service, command) => commands(service).log.command === command,
+    listExamples: (service) => [`${getEngine(service)} ps --all`, `${getEngine(service)} logs --tail 50 CONTAINER`],
   };
 }
 

@@ -1,6 +1,8 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { type Instant, instant, type Target } from '../../../src/domain/ids.js';
-import type { Argv, CommandClass } from '../../../src/policy/classifier.js';
+import { success } from '../../../src/domain/result.js';
+import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
+import { type Argv, type CommandClass, READ } from '../../../src/policy/classifier.js';
 import { classifyNodeStart, classifyNodeStop } from './effects.js';
 import { type ProcessManager, type ProcessQueryResult, splitNonEmptyLines } from './manager.js';
 import type { ProcessStatus } from './status.js';
@@ -24,7 +26,7 @@ export const LABCTL: ProcessManager = {
   }),
   listStatusQueries: () => [buildLabHostCall('labctl ps --json')],
   listExampleQueries: () => ['labctl ps --json', 'labctl inspect NODE', 'labctl logs NODE --tail 50'],
-  parseOutput: parseOutput,
+  parseOutput,
   rows: [{ program: 'labctl', classify }],
 };
 
@@ -33,11 +35,13 @@ function parseOutput({ command }: ShellCall, output: string): ProcessQueryResult
   if (program !== 'labctl') return null;
   if (verb === 'logs') return { kind: 'log', end: { lines: splitNonEmptyLines(output), restarts: 0 } };
   if (verb === 'ps') {
-    const statuses = parseNodeStatuses(tryParseJson(output));
-    return statuses && { kind: 'statuses', statuses };
+    const statuses = parseNodeStatuses(parseJsonOrUndefined(output));
+    return (
+      statuses && { kind: 'statuses', statuses: new Map([...statuses].map(([node, one]) => [node, success(one)])) }
+    );
   }
-  const [found] = verb === 'inspect' ? (parseNodeStatuses([tryParseJson(output)]) ?? []) : [];
-  return found ? { kind: 'status', node: found[0], status: found[1] } : null;
+  const [found] = verb === 'inspect' ? (parseNodeStatuses([parseJsonOrUndefined(output)]) ?? []) : [];
+  return found ? { kind: 'status', node: found[0], status: success(found[1]) } : null;
 }
 
 /**
@@ -82,15 +86,6 @@ function parseTimestamp(value: unknown): Instant | null {
   return Number.isNaN(at) ? null : instant(at);
 }
 
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
-
-const READ: CommandClass = { kind: 'read' };
 const NODE_NAME = /^[a-z]+-\d{1,3}$/;
 
 /**

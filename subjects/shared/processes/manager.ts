@@ -1,5 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
+import type { Result } from '../../../src/domain/result.js';
 import type { CommandClassifier } from '../../../src/policy/classifier.js';
 import type { ProcessStatus } from './status.js';
 
@@ -26,6 +27,16 @@ export interface ProcessManager {
   readonly rows: readonly CommandClassifier[];
 }
 
+/** What differs between systemd and the container engines. */
+export interface Runner {
+  commands(service: Service): ProcessCommands;
+  /** Builds the status command for all the services on one host. */
+  showAll(services: readonly Service[]): string;
+  parseStatus(output: string, name: string): Result<ProcessStatus>;
+  isLogCommand(service: Service, command: string): boolean;
+  listExamples(service: Service): readonly string[];
+}
+
 /** The shell commands for one node's process. */
 export interface ProcessCommands {
   readonly status: ShellCall;
@@ -37,10 +48,9 @@ export interface ProcessCommands {
   readonly stop: ShellCall;
 }
 
-/** Parsed output of a query. A string in place of a status explains why the status is unknown. */
 export type ProcessQueryResult =
-  | { readonly kind: 'status'; readonly node: Target; readonly status: ProcessStatus | string }
-  | { readonly kind: 'statuses'; readonly statuses: ReadonlyMap<Target, ProcessStatus | string> }
+  | { readonly kind: 'status'; readonly node: Target; readonly status: Result<ProcessStatus> }
+  | { readonly kind: 'statuses'; readonly statuses: ReadonlyMap<Target, Result<ProcessStatus>> }
   | { readonly kind: 'log'; readonly end: LogTail };
 
 export interface LogTail {

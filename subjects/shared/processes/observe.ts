@@ -59,9 +59,9 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
   const answer = manager.parseOutput(question, output);
   return (node) => {
     const status = extractStatus(answer, node);
-    if (status !== undefined && typeof status !== 'string') return known(status, seen);
+    if (status?.ok) return known(status.value, seen);
     const ended = `the status command exited with code ${outcome.exitCode}: ${output.trim().slice(0, 120)}`;
-    return gap(outcome.exitCode === 0 ? (status ?? "the host's response could not be parsed") : ended, seen);
+    return gap(outcome.exitCode === 0 ? (status?.why ?? "the host's response could not be parsed") : ended, seen);
   };
 }
 
@@ -69,7 +69,7 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
  * Extracts a node's status from the result of either a single-node query or an all-nodes query. On a host with only one
  * node, the two queries may be the same command, so its output may be parsed as either kind.
  */
-function extractStatus(answer: ProcessQueryResult | null, node: Target): ProcessStatus | string | undefined {
+function extractStatus(answer: ProcessQueryResult | null, node: Target) {
   if (answer?.kind === 'statuses') return answer.statuses.get(node);
   return answer?.kind === 'status' && answer.node === node ? answer.status : undefined;
 }

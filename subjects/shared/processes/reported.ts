@@ -33,8 +33,8 @@ export function getReportedStatus<P>(
   const { value, ...asked } = parseHostResponse(facts, manager, question);
   if (value?.kind !== 'status') return { ...asked, value: null };
   const { status } = value;
-  if (typeof status === 'string') return { ...asked, value: null, why: `the host returned no status (${status})` };
-  return { ...asked, value: status };
+  if (!status.ok) return { ...asked, value: null, why: `the host returned no status (${status.why})` };
+  return { ...asked, value: status.value };
 }
 
 /** Returns the process statuses of all nodes, as reported by the single host that runs them. */
@@ -45,9 +45,7 @@ export function getReportedStatuses<P>(
 ): ReportedFact<ReadonlyMap<Target, ProcessStatus>> {
   const { value, ...asked } = parseHostResponse(facts, manager, question);
   if (value?.kind !== 'statuses') return { ...asked, value: null };
-  const known = [...value.statuses].flatMap(([node, status]) =>
-    typeof status === 'string' ? [] : [[node, status] as const],
-  );
+  const known = [...value.statuses].flatMap(([node, status]) => (status.ok ? [[node, status.value] as const] : []));
   return { ...asked, value: new Map(known) };
 }
 

@@ -51,6 +51,8 @@ export function describeProcessStatus(status: ProcessStatus): string {
 export const getDownFlag = (status: Reading<ProcessStatus>): { readonly isDown?: true } =>
   status.known && status.value.state !== 'running' ? { isDown: true } : {};
 
+export const NOT_EXITED = { stoppedByRequest: false, finishedAt: null, exitCode: null, signal: null } as const;
+
 export const isRunning = ({ state }: ProcessStatus): boolean => state === 'running';
 
 /** Checks whether a process exited without being asked to. A node that an operator stopped must stay down. */

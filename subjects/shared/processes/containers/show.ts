@@ -1,7 +1,8 @@
 import { type Instant, instant } from '../../../../src/domain/ids.js';
+import { failure, type Result, success } from '../../../../src/domain/result.js';
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
 import { getSignalName, parseProcessStates } from '../kernel.js';
-import type { ProcessStatus } from '../status.js';
+import { NOT_EXITED, type ProcessStatus } from '../status.js';
 
 /** The container fields that the status query requests. Docker and Podman use the same names. */
 interface Container {
@@ -50,22 +51,21 @@ function parseTimestamp(text: string): Instant | null {
   return at > 0 ? instant(at) : null;
 }
 
-/** Returns a container's process status, or a string that explains why it is unknown. */
-export function getContainerStatus({ containers, letters }: ContainerListing, name: string): ProcessStatus | string {
+export function getContainerStatus({ containers, letters }: ContainerListing, name: string): Result<ProcessStatus> {
   const container = containers.find((one) => one.name === name);
-  if (!container) return `container ${name} does not exist`;
+  if (!container) return failure(`container ${name} does not exist`);
   const { Status, Pid, ExitCode } = container.state;
   const startedAt = parseTimestamp(container.state.StartedAt);
   const failedStart = getFailedStart(container);
-  if (failedStart) return failedStart;
-  if (startedAt === null) return "the node's container was never started";
+  if (failedStart) return success(failedStart);
+  if (startedAt === null) return failure("the node's container was never started");
   const ran = { startedAt, starts: 1 + container.restarts };
   if (Status === 'running' || Status === 'paused') {
     const state = Status === 'paused' || letters.get(Pid)?.startsWith('T') ? 'paused' : 'running';
-    return { ...ran, state, pid: Pid, stoppedByRequest: false, finishedAt: null, exitCode: null, signal: null };
+    return success({ ...ran, state, pid: Pid, ...NOT_EXITED });
   }
-  if (!EXITED_STATES.includes(Status)) return `the node's container is in the ${Status} state`;
-  return {
+  if (!EXITED_STATES.includes(Status)) return failure(`the node's container is in the ${Status} state`);
+  return success({
     ...ran,
     state: 'exited',
     pid: null,
@@ -74,7 +74,7 @@ export function getContainerStatus({ containers, letters }: ContainerListing, na
     signal: ExitCode > 128 && ExitCode < LOST_EXIT_CODE ? getSignalName(ExitCode - 128) : null,
     stoppedByRequest: Status !== 'restarting' && wasStopped(container),
     ...(Status === 'restarting' ? { startsAgain: true } : {}),
-  };
+  });
 }
 
 /** The exit codes for an error in the engine, and for a command that cannot be run or found. */

@@ -1,6 +1,7 @@
 import { type Instant, instant } from '../../../../src/domain/ids.js';
+import { failure, type Result, success } from '../../../../src/domain/result.js';
 import { getSignalName, parseProcessStates } from '../kernel.js';
-import type { ProcessStatus } from '../status.js';
+import { NOT_EXITED, type ProcessStatus } from '../status.js';
 
 /**
  * Derives the path of a process's own log file from its unit's command line. Returns `null` if the command line does
@@ -10,17 +11,17 @@ export type LogFileResolver = (started: { readonly command: string; readonly fol
 
 /**
  * Parses one unit's status. The output has a `ps` line for each process, followed by the `systemctl show` properties of
- * each unit, separated by blank lines. Returns a string with the reason if the status is unknown.
+ * each unit, separated by blank lines.
  */
-export function parseUnitStatus(output: string, name: string, resolveLogFile: LogFileResolver): ProcessStatus | string {
+export function parseUnitStatus(output: string, name: string, resolveLogFile: LogFileResolver): Result<ProcessStatus> {
   const blocks = output
     .split(/\n\n+/)
     .map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(toPropertyEntry)));
   const properties = blocks.find((block) => block.get('Id')?.replace(/\.service$/, '') === name);
-  if (!properties) return `systemctl returned no status for ${name}`;
+  if (!properties) return failure(`systemctl returned no status for ${name}`);
   const status = buildStatus(properties, parseProcessStates(output));
-  const logFile = typeof status === 'string' ? null : findLogFile(properties, resolveLogFile);
-  return typeof status === 'string' || logFile === null ? status : { ...status, logFile };
+  const logFile = findLogFile(properties, resolveLogFile);
+  return status.ok && logFile !== null ? success({ ...status.value, logFile }) : status;
 }
 
 const toPropertyEntry = ([, name = '', value = '']: RegExpExecArray): [string, string] => [name, value.trim()];
@@ -31,31 +32,22 @@ type Properties = ReadonlyMap<string, string>;
  * Builds a status from unit properties. If a unit is not enabled, systemd forgets its exit status once it has been
  * stopped, so the unit looks as if it had never run.
  */
-function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, string>): ProcessStatus | string {
+function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, string>): Result<ProcessStatus> {
   const load = properties.get('LoadState');
-  if (load !== 'loaded') return `the load state of the node's systemd unit is ${load ?? 'unknown'}`;
+  if (load !== 'loaded') return failure(`the load state of the node's systemd unit is ${load ?? 'unknown'}`);
   const startedAt = parseTimestamp(properties, 'ExecMainStartTimestamp');
   const failedStart = startedAt === null ? getFailedStart(properties) : null;
-  if (failedStart) return failedStart;
+  if (failedStart) return success(failedStart);
   if (startedAt === null)
-    return "systemd has no record of the node's unit running: the unit was stopped manually or never started";
+    return failure("systemd has no record of the node's unit running: the unit was stopped manually or never started");
   const pid = Number(properties.get('MainPID') ?? 0);
   const ran = { startedAt, starts: countStarts(properties) };
   if (pid !== 0) {
     const state = stateCodes.get(pid)?.startsWith('T') ? 'paused' : 'running';
     const isStarting = state === 'running' && properties.get('ActiveState') === 'activating';
-    return {
-      ...ran,
-      state,
-      pid,
-      stoppedByRequest: false,
-      finishedAt: null,
-      exitCode: null,
-      signal: null,
-      ...(isStarting && { isStarting }),
-    };
+    return success({ ...ran, state, pid, ...NOT_EXITED, ...(isStarting && { isStarting }) });
   }
-  return {
+  return success({
     ...ran,
     ...getExitStatus(properties),
     state: 'exited',
@@ -65,7 +57,7 @@ function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, str
       : { stoppedByRequest: wasStopped(properties) }),
     finishedAt: parseTimestamp(properties, 'ExecMainExitTimestamp'),
     ...(properties.get('ActiveState') === 'activating' ? { startsAgain: true } : {}),
-  };
+  });
 }
 
 /** The unit property that holds the time at which systemd last began to start the unit. */

@@ -135,7 +135,7 @@ describe('a container', () => {
       ...more,
     };
     const answer = MANAGER.parseOutput(question, `  149 Tsl\n${JSON.stringify(line)}\n`);
-    return answer?.kind === 'status' ? answer.status : answer;
+    return answer?.kind === 'status' ? (answer.status.value ?? answer.status.why) : answer;
   };
   const withPolicy = (Name: string, MaximumRetryCount = 0) => ({ policy: { Name, MaximumRetryCount } });
 
@@ -201,6 +201,6 @@ describe('a container', () => {
       "the node's container was never started",
     );
     const answer = MANAGER.parseOutput(question, 'Error: inspecting object: no such container tikv-20160');
-    expect(answer).toMatchObject({ kind: 'status', status: 'container tikv-20160 does not exist' });
+    expect(answer).toMatchObject({ kind: 'status', status: { why: 'container tikv-20160 does not exist' } });
   });
 });

@@ -21,7 +21,7 @@ const createStatusParser = (name: string) => {
   const manager = createServicesManager(() => [service(name)]);
   return (output: string) => {
     const answer = manager.parseOutput(manager.commands(name)!.status, output);
-    return answer?.kind === 'status' ? answer.status : answer;
+    return answer?.kind === 'status' ? (answer.status.value ?? answer.status.why) : answer;
   };
 };
 
@@ -79,8 +79,8 @@ describe('units created by TiUP', () => {
     ['tikv-20163', { state: 'paused' }],
     ['tikv-20164', { state: 'exited', stoppedByRequest: true }],
   ])('restart automatically unless an operator stopped them: %s', (name, seen) => {
-    expect(parsedStatuses.get(name)).toMatchObject(seen);
-    expect('startsAgain' in parsedStatuses.get(name)).toBe('startsAgain' in seen);
+    expect(parsedStatuses.get(name).value).toMatchObject(seen);
+    expect('startsAgain' in parsedStatuses.get(name).value).toBe('startsAgain' in seen);
   });
 
   it('include the TiFlash process in the status query where there is one, to detect a frozen TiFlash', () => {
@@ -90,7 +90,7 @@ describe('units created by TiUP', () => {
   });
 
   it('write their logs to their deployment directory', () => {
-    const { logFile } = parsedStatuses.get('tikv-20160');
+    const { logFile } = parsedStatuses.get('tikv-20160').value;
     expect(logFile).toBe('/tidb-deploy/tikv-20160/log/tikv.log');
     const { log } = createServicesManager(() => [service('tikv-20160', { logFile })]).commands('tikv-20160')!;
     expect(log.command).toBe(`tail -n 20 ${logFile}; journalctl -q -n 20 --no-pager -u tikv-20160`);
@@ -113,9 +113,7 @@ describe('units created by TiUP', () => {
       .replace(/argv\[\]=\S+ -c \S+/, () => `argv[]=${command}`)
       .replace('WorkingDirectory=', 'WorkingDirectory=/srv/tikv');
     const again = manager.parseOutput(question!, shown);
-    expect(again?.kind === 'statuses' && again.statuses.get('tikv-20160')).toMatchObject({ state: 'running' });
-    expect(again?.kind === 'statuses' && (again.statuses.get('tikv-20160') as { logFile?: string }).logFile).toBe(
-      logFile,
-    );
+    const { value } = again.statuses.get('tikv-20160');
+    expect([value.state, value.logFile]).toEqual(['running', logFile]);
   });
 });
