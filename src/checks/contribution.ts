@@ -1,5 +1,6 @@
 import type { Call } from '../domain/diagnosis/query.js';
-import type { Contribution, TicketFacts } from '../subject/contribution.js';
+import type { Contribution } from '../subject/contribution.js';
+import type { TicketFacts } from '../subject/failure-mode.js';
 import type { HealthCheck } from '../subject/health-check.js';
 import type { Members } from '../subject/members.js';
 import { buildHealthCheck, listCheckGaps } from './health-checks.js';

@@ -3,8 +3,7 @@ import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { QuorumState } from '../policy/quorum-state.js';
 import type { NamedAction } from './action.js';
-import type { Assessment, CandidateCause, Facts } from './candidate.js';
-import type { FailureMode, Inquiry, Symptom } from './failure-mode.js';
+import type { FailureMode, HypothesisRefinements, Symptom, TicketFacts } from './failure-mode.js';
 import type { HealthCheck } from './health-check.js';
 import type { Members } from './members.js';
 import type { Operations } from './operations.js';
@@ -35,10 +34,8 @@ export interface Contribution<P> extends Partial<Members<P> & Sources<P> & Queri
   readonly storage?: { write(state: P): unknown; read(stored: unknown): unknown };
 }
 
-export type TicketFacts<P> = Pick<Inquiry<P>, 'service' | 'state' | 'violations'>;
-
 /** The only ways in which one contribution can affect what the others add. */
-interface Refinements<P> {
+interface Refinements<P> extends HypothesisRefinements<P> {
   /** Returns the check as it is to run, or `null` to switch it off. */
   tuneCheck?(check: HealthCheck<P>): HealthCheck<P> | null;
   /** Returns the reason why an action cannot run on a target, whatever its precondition says. */
@@ -47,15 +44,4 @@ interface Refinements<P> {
   refineIdentity?(facts: readonly ApprovalFact[], state: P, target: Target): readonly ApprovalFact[];
   /** Receives the initial queries of the earlier contributions. */
   refineQueries?(queries: readonly Call[], ticket: TicketFacts<P>): readonly Call[];
-  /** Returns hypotheses to take the place of those for the matched symptom, or `null` to leave them. */
-  overrule?(inquiry: Inquiry<P>): readonly CandidateCause<P>[] | null;
-  /** Returns a hypothesis with this contribution's evidence weighed in, which can overturn the hypothesis's own. */
-  refineCandidate?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): CandidateCause<P>;
-  /** Offers weaker evidence for a hypothesis, which is used only if its own evidence leaves it open. */
-  findFallback?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): Fallback<P> | null;
-}
-
-export interface Fallback<P> {
-  readonly queries: readonly Call[];
-  assess(open: Assessment, facts: Facts<P>): Assessment;
 }

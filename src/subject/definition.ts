@@ -3,21 +3,15 @@ import type { Violation } from '../domain/monitor/violation.js';
 import { parseStoredState } from '../domain/stored-text.js';
 import type { NamedAction } from './action.js';
 import type { Contribution } from './contribution.js';
-import type { FailureMode, Symptom } from './failure-mode.js';
+import type { DiagnosedService, Symptom } from './failure-mode.js';
 import type { HealthCheck } from './health-check.js';
-import type { Members } from './members.js';
 import type { Operations } from './operations.js';
 import type { Queries } from './queries.js';
 import type { Sources } from './sources.js';
 
 /** Everything that Medic knows about one service: a flat list of contributions, and their combined parts. */
-export interface ServiceDefinition<P> extends Members<P>, Sources<P>, Queries<P>, Operations<P> {
-  readonly name: string;
+export interface ServiceDefinition<P> extends DiagnosedService<P>, Sources<P>, Queries<P>, Operations<P> {
   readonly contributions: readonly Contribution<P>[];
-  readonly checks: readonly HealthCheck<P>[];
-  /** In order of priority. */
-  readonly symptoms: readonly Symptom<P>[];
-  readonly modes: readonly FailureMode<P>[];
   /** The IDs of the modes for which `isUpstream` is set. */
   readonly upstream: readonly string[];
   readonly rulesVersion: string;

@@ -3,8 +3,7 @@ import type { Call } from '../domain/diagnosis/query.js';
 import { listRootViolations } from '../domain/monitor/consequences.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { CandidateCause } from './candidate.js';
-import type { TicketFacts } from './contribution.js';
-import type { FailureMode, Inquiry, Lead, Symptom } from './failure-mode.js';
+import type { FailureMode, Inquiry, Lead, Symptom, TicketFacts } from './failure-mode.js';
 
 /**
  * Returns the first symptom that matches the violations. Violations that are side effects of others are considered only

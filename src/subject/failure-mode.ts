@@ -1,10 +1,11 @@
 import type { Cause } from '../domain/diagnosis/cause.js';
+import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { NamedAction } from './action.js';
-import type { CandidateCause } from './candidate.js';
-import type { ServiceDefinition } from './definition.js';
+import type { Assessment, CandidateCause, Facts } from './candidate.js';
 import type { CheckVerdict, HealthCheck } from './health-check.js';
+import type { Members } from './members.js';
 
 /** One way in which a service fails: its symptom, evidence, cause, repair and proof. All its functions are pure. */
 export interface FailureMode<P> {
@@ -58,12 +59,39 @@ export interface Lead {
 }
 
 export interface Inquiry<P> extends Lead {
-  readonly service: ServiceDefinition<P>;
+  readonly service: DiagnosedService<P>;
   /** It selects hypotheses and fills in their queries. A hypothesis is assessed on the `Facts` that it is given later. */
   readonly state: P;
   readonly violations: readonly Violation[];
   /** The hypotheses that were listed before this mode was asked. */
   readonly rivals: readonly CandidateCause<P>[];
+}
+
+export type TicketFacts<P> = Pick<Inquiry<P>, 'service' | 'state' | 'violations'>;
+
+/** The part of a service's definition that a diagnosis can use. */
+export interface DiagnosedService<P> extends Members<P> {
+  readonly name: string;
+  readonly checks: readonly HealthCheck<P>[];
+  /** In order of priority. */
+  readonly symptoms: readonly Symptom<P>[];
+  readonly modes: readonly FailureMode<P>[];
+  readonly contributions: readonly HypothesisRefinements<P>[];
+}
+
+/** How a contribution can affect the hypotheses of other contributions' modes. */
+export interface HypothesisRefinements<P> {
+  /** Returns hypotheses to take the place of those for the matched symptom, or `null` to leave them. */
+  overrule?(inquiry: Inquiry<P>): readonly CandidateCause<P>[] | null;
+  /** Returns a hypothesis with this contribution's evidence weighed in, which can overturn the hypothesis's own. */
+  refineCandidate?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): CandidateCause<P>;
+  /** Offers weaker evidence for a hypothesis, which is used only if its own evidence leaves it open. */
+  findFallback?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): Fallback<P> | null;
+}
+
+export interface Fallback<P> {
+  readonly queries: readonly Call[];
+  assess(open: Assessment, facts: Facts<P>): Assessment;
 }
 
 /**

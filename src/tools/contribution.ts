@@ -3,7 +3,7 @@ import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { HttpClassifier } from '../policy/classifier.js';
 import type { HttpClientRules } from '../policy/classifiers/curl.js';
 import { attach } from '../subject/attach.js';
-import type { TicketFacts } from '../subject/contribution.js';
+import type { TicketFacts } from '../subject/failure-mode.js';
 import type { OpenSubject } from '../subject/type.js';
 import { findSignals } from './signals.js';
 import type { Tool } from './tool.js';

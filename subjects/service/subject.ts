@@ -1,7 +1,6 @@
 import type { Call } from '../../src/domain/diagnosis/query.js';
-import type { TicketFacts } from '../../src/subject/contribution.js';
 import { defineService, type ServiceDefinition } from '../../src/subject/definition.js';
-import type { Symptom } from '../../src/subject/failure-mode.js';
+import type { Symptom, TicketFacts } from '../../src/subject/failure-mode.js';
 import { contributeHosts } from '../shared/host-diagnostics/contribution.js';
 import { contributeProcesses } from '../shared/processes/contribution.js';
 import { describeProcessResponse } from '../shared/processes/describe-response.js';

@@ -2,7 +2,7 @@ import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/candidate.js';
-import type { TicketFacts } from '../../../src/subject/contribution.js';
+import type { TicketFacts } from '../../../src/subject/failure-mode.js';
 import { lowerMedian } from '../../../src/util/statistics.js';
 import { describeNetworkQuality, getNetworkQuality } from '../../shared/host-diagnostics/network-quality.js';
 import { getHostState } from '../../shared/host-diagnostics/view.js';
