@@ -115,7 +115,7 @@ async function openService(
     now: Date.now,
   };
   const open = await type.open(subject, { ...deps, profile: 'real', hosts: new Map() });
-  return openChecks(open, set, { ...deps, watch: type.watch.real, repairable: new Set(), self: OFFLINE_SELF });
+  return openChecks(open, set, { ...deps, watch: type.watch.real, self: OFFLINE_SELF });
 }
 
 /** Returns a function that takes samples as the monitor does, and resolves to the last cluster state. */

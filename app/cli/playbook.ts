@@ -19,6 +19,7 @@ import { getTargetNode, type NamedAction } from '../../src/subject/action.js';
 import { buildActionStep, expandPlan, findAction } from '../../src/subject/plan.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
+import { listCheckOwners, loadPlaybookSource } from '../config/checks.js';
 import { openHosts } from '../config/hosts.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig } from '../config/medic.js';
@@ -178,10 +179,10 @@ export async function dryRunPlaybook(name: string, options: DryRunOptions, scree
 
 async function dryRunSteps(
   fleetSubject: FleetSubject,
-  { name, target, home }: DryRunOptions & { name: string },
+  { name, target, ...places }: DryRunOptions & { name: string },
   screen: Screen,
 ) {
-  const open = await openSubjectForDryRun(fleetSubject, home, screen);
+  const open = await openSubjectForDryRun(fleetSubject, { target, ...places }, screen);
   try {
     if (!open.subject.playbooks?.some((playbook) => playbook.name === name))
       throw new MedicError(
@@ -231,9 +232,15 @@ export function printDryRunStep(step: DryRunStepResult, number: number, screen: 
   if (failure) out(`   ${failure}`);
 }
 
-async function openSubjectForDryRun(fleetSubject: FleetSubject, home: string, { err: warn }: Screen) {
+async function openSubjectForDryRun(
+  fleetSubject: FleetSubject,
+  { home, config }: DryRunOptions,
+  { err: warn }: Screen,
+) {
   const { env } = process;
-  const open = await getSubjectType(fleetSubject.type).open(fleetSubject, {
+  const type = getSubjectType(fleetSubject.type);
+  const source = await loadPlaybookSource({ type, subject: fleetSubject }, resolveConfigFile(config));
+  const open = await type.open(fleetSubject, {
     profile: 'real',
     hosts: openHosts(fleetSubject.hosts, env),
     env,
@@ -241,11 +248,7 @@ async function openSubjectForDryRun(fleetSubject: FleetSubject, home: string, { 
     now: Date.now,
     memory: openJsonStore(home, `subjects/${fleetSubject.name}.json`),
   });
-  return attachPlaybooks(
-    open,
-    { type: fleetSubject.type, folder: fleetSubject.playbooks },
-    { hosts: fleetSubject.hosts, env, warn },
-  );
+  return attachPlaybooks(open, source, { hosts: fleetSubject.hosts, env, warn });
 }
 
 const shortHash = (sha256: string): string => sha256.slice(0, 12);
@@ -255,16 +258,20 @@ const shortHash = (sha256: string): string => sha256.slice(0, 12);
  * has no services, returns the learned and the bundled playbooks.
  */
 async function loadAllPlaybooks({ config, home }: PlaybookOptions): Promise<readonly LoadedPlaybook[]> {
-  const { subjects } = await loadMedicConfig(resolveConfigFile(config), await knownNames());
-  const playbookSources =
-    subjects.length > 0 ? subjects : SUBJECT_TYPES.map(({ name }) => ({ type: name, playbooks: undefined }));
-  const found = await Promise.all(
-    playbookSources.map(({ type, playbooks }) => installedPlaybooks({ type, folder: playbooks })),
-  );
+  const file = resolveConfigFile(config);
+  const { subjects } = await loadMedicConfig(file, await knownNames());
+  const otherTypes = subjects.length > 0 ? [] : SUBJECT_TYPES;
+  const sources = await Promise.all([
+    ...listCheckOwners(subjects).map((owner) => loadPlaybookSource(owner, file)),
+    ...otherTypes.map((type) => loadPlaybookSource({ type }, null)),
+  ]);
+  const found = await Promise.all(sources.map(installedPlaybooks));
   const learned =
     home !== undefined && existsSync(getPlaybookFolder(home)) ? await loadPlaybooks(getPlaybookFolder(home)) : [];
   return [
-    ...new Map([...learned.filter(isProbed), ...found.flat()].map((playbook) => [playbook.file, playbook])).values(),
+    ...new Map(
+      [...learned.filter(isProbed), ...found.flat()].map((playbook) => [`${playbook.file} ${playbook.name}`, playbook]),
+    ).values(),
   ];
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LAB_TYPES } from '../../chaos/labs.js';
-import type { CheckSet, Mistake } from '../../src/checks/definition.js';
+import { type CheckSet, listInlinePlaybooks, type Mistake } from '../../src/checks/definition.js';
 import { type Entry, type LoadContext, selectEntry } from '../../src/checks/load/entry.js';
 import { collectEntries } from '../../src/checks/load/files.js';
 import { compileCheckSet } from '../../src/checks/load/load.js';
@@ -12,6 +12,7 @@ import type { SelfScope } from '../../src/policy/classifiers/self.js';
 import type { KnownType } from '../../src/subject/type.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import { getSubjectType, listSourceProtocols } from '../../subjects/registry.js';
+import { installedPlaybooks, type PlaybookSource } from './playbooks.js';
 import type { FleetSubject } from './subject.js';
 
 /** What a set of health checks monitors: a service in medic.yaml, or a lab. */
@@ -57,8 +58,15 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
     owner.subject && entries.sources.length > 0
       ? await getSubjectType(owner.subject.type).rules(owner.subject, NO_STATE)
       : { commandClassifiers: knowledge.commandClassifiers, httpClassifiers: knowledge.httpClassifiers, endpoints: {} };
+  const type = owner.type.name;
+  // An invalid playbook is reported by the code that uses it.
+  const own =
+    owner.subject?.playbooks && (await installedPlaybooks({ type, folder: owner.subject.playbooks }).catch(() => null));
   const context: LoadContext = {
     ...support,
+    type,
+    actions: knowledge.actions.map(({ name }) => name),
+    playbooks: own || (await installedPlaybooks({ type, folder: undefined })),
     placeholders: support.placeholders ?? DEFAULT_PLACEHOLDERS,
     codedChecks: support.codedChecks ?? knowledge.checks,
     causes: knowledge.modes.map(({ id }) => id),
@@ -110,3 +118,10 @@ async function findRoot(
     return useStartupEntries(`The file cannot be loaded: ${error.message}`);
   }
 }
+
+/** Returns where a service's playbooks come from, including those that are written inside its checks. */
+export const loadPlaybookSource = async (owner: CheckOwner, configFile: string | null): Promise<PlaybookSource> => ({
+  type: owner.type.name,
+  folder: owner.subject?.playbooks,
+  inline: listInlinePlaybooks(await loadSubjectChecks(owner, configFile)),
+});

@@ -1,5 +1,11 @@
 import * as z from 'zod';
-import { buildChecksFileSchema, CHECK_FIELDS, CheckSchema } from '../../src/checks/schema.js';
+import {
+  buildChecksFileSchema,
+  CHECK_FIELDS,
+  CheckSchema,
+  DEFERRED_REPAIR,
+  RepairSchema,
+} from '../../src/checks/schema.js';
 import { PlaybookSchema } from '../../src/config/playbook.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { listSourceProtocols } from '../../subjects/registry.js';
@@ -33,7 +39,8 @@ const DEFERRED = new Map<z.core.$ZodType, z.ZodType>([
 export async function loadJsonSchema(name: SchemaName, configFile: string | null): Promise<object> {
   if (name === 'medic' && configFile !== null)
     await loadConfigModules({ path: configFile, text: (await readConfigText(configFile)).text });
-  return convert(SCHEMAS[name]());
+  const repair = { ...convert(z.union([z.string(), RepairSchema])), $schema: undefined };
+  return { ...convert(SCHEMAS[name]()), ...(name !== 'playbook' && { definitions: { repair } }) };
 }
 
 function convert(schema: z.ZodType): object {
@@ -44,6 +51,7 @@ function convert(schema: z.ZodType): object {
     unrepresentable: 'any',
     override: ({ zodSchema, jsonSchema }) => {
       const actual = DEFERRED.get(zodSchema);
+      if (zodSchema === DEFERRED_REPAIR) jsonSchema.allOf = [{ $ref: '#/definitions/repair' }];
       if (actual) Object.assign(jsonSchema, convert(actual), { $schema: undefined });
     },
   });

@@ -17,17 +17,25 @@ export interface PlaybookSource {
   readonly type: string;
   /** Folder of the team's own playbooks. If omitted, only the built-in ones are used. */
   readonly folder: string | undefined;
+  /** The playbooks that are written inside the service's checks. */
+  readonly inline?: readonly LoadedPlaybook[];
 }
 
 /**
  * Returns the playbooks for a service type, with the team's own first. A team playbook replaces a built-in one of the
  * same name.
  */
-export async function installedPlaybooks({ type, folder }: PlaybookSource): Promise<readonly LoadedPlaybook[]> {
+export async function installedPlaybooks({
+  type,
+  folder,
+  inline = [],
+}: PlaybookSource): Promise<readonly LoadedPlaybook[]> {
   const own = folder === undefined ? [] : await loadPlaybooks(folder);
   const shipped = await loadBuiltInPlaybooks();
   const names = new Set(own.map(({ name }) => name));
-  return [...own, ...shipped.filter(({ name }) => !names.has(name))].filter(({ subjects }) => subjects.includes(type));
+  const isKept = ({ name }: LoadedPlaybook) => !names.has(name);
+  const all = [...inline.filter(isKept), ...own, ...shipped.filter(isKept)];
+  return all.filter(({ subjects }) => subjects.includes(type));
 }
 
 let builtInCache: Promise<readonly LoadedPlaybook[]> | undefined;
@@ -42,7 +50,7 @@ function loadBuiltInPlaybooks(): Promise<readonly LoadedPlaybook[]> {
 }
 
 /**
- * The part of a ticket's cluster state that records the team's playbooks, so that a what-if run can use them. Playbooks
+ * The part of a ticket's cluster state that records the team's and the inline playbooks, so that a what-if run can use them. Playbooks
  * that need Ansible are not recorded.
  */
 export interface WithRecordedPlaybooks {
@@ -103,9 +111,9 @@ export async function attachPlaybooks(
   if (left.length > 0)
     deps.warn(`Ansible was not found, so these playbooks are disabled: ${left.map(({ name }) => name).join(', ')}`);
   const ready = await Promise.all(usable.map((playbook) => preparePlaybook(playbook, deps)));
-  const playbooks = usable.flatMap(({ projects, file: _, ...playbook }) =>
-    playbook.isShipped || projects.size > 0 ? [] : [playbook],
-  );
+  const playbooks = usable
+    .filter((one) => one.projects.size === 0 && (!one.isShipped || playbookSource.inline?.includes(one)))
+    .map(({ projects: _projects, file: _file, ...playbook }) => playbook);
   return attach(open, {
     contribution: contributePlaybooks(ready, open.subject),
     hosts: new Map(ansible ? [[OWN_HOST, createAnsibleHost(ansible, deps.env)]] : []),

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import pLimit from 'p-limit';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
-import { formatMistake } from '../../src/checks/definition.js';
-import { type ChecksDeps, openChecks } from '../../src/checks/open.js';
+import { type CheckSet, formatMistake, listInlinePlaybooks } from '../../src/checks/definition.js';
+import { openChecks } from '../../src/checks/open.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
 import type { WatchTimings } from '../../src/domain/profile.js';
 import { openDrift } from '../../src/drift/open.js';
@@ -19,9 +19,9 @@ import { getSubjectTools, openTools } from '../../src/tools/open.js';
 import type { Env } from '../../src/util/env.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import type { TicketTimes } from '../../workflows/contract.js';
-import { type CheckOwner, loadSubjectChecks } from '../config/checks.js';
+import { loadSubjectChecks } from '../config/checks.js';
 import { openHosts } from '../config/hosts.js';
-import { attachPlaybooks, installedPlaybooks } from '../config/playbooks.js';
+import { attachPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
 import { openJsonStore } from './json-store.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
@@ -103,9 +103,11 @@ async function attachAll(
 ): Promise<OpenedSubject> {
   const watch = type.watch[settings.profile];
   const deps = { ...shared, settings, stateDir: settings.stateDir, watch, hosts: subject?.hosts ?? [] };
-  let open = await attachChecks(own, { type, subject }, deps);
+  const checks = await loadSubjectChecks({ type, subject }, settings.configFile);
+  const playbooks = { type: type.name, folder: subject?.playbooks, inline: listInlinePlaybooks(checks) };
+  let open = await attachChecks(own, checks, subject, deps);
   open = await attachSource(open, subject ? subject.source : own.source, deps);
-  open = await attachPlaybooks(open, { type: type.name, folder: subject?.playbooks }, deps);
+  open = await attachPlaybooks(open, playbooks, deps);
   open = attachDrift(open, subject?.snapshotInterval, deps);
   open = attachTools(open, subject ? openTools(getSubjectTools(subject), deps.env) : []);
   return {
@@ -155,29 +157,18 @@ export const getTimings = (watch: WatchTimings, waits: WorkerSettings['waits']):
   ...waits,
 });
 
-interface AttachChecksDeps extends Pick<ChecksDeps, 'watch' | 'env' | 'now' | 'warn' | 'isOnDemand' | 'pacer'> {
-  readonly settings: WorkerSettings;
-}
-
-/**
- * Loads a service's YAML health checks and adds them to its built-in checks. Invalid entries are skipped with a
- * warning.
- */
-async function attachChecks(
+function attachChecks(
   open: OpenSubject,
-  owner: CheckOwner,
-  { settings, ...deps }: AttachChecksDeps,
+  set: CheckSet,
+  subject: FleetSubject | undefined,
+  { settings, ...deps }: Deps & Pick<OpenedSubject, 'watch'> & { readonly settings: WorkerSettings },
 ): Promise<OpenSubject> {
-  const set = await loadSubjectChecks(owner, settings.configFile);
   for (const mistake of set.mistakes) deps.warn(`skipped because of a configuration error: ${formatMistake(mistake)}`);
-  const folder = owner.subject?.playbooks;
-  const playbooks = set.checks.length === 0 ? [] : await installedPlaybooks({ type: owner.type.name, folder });
   return openChecks(open, set, {
     ...deps,
     memory: openJsonStore(settings.stateDir, `subjects/${open.subject.name}.checks.json`),
-    repairable: new Set(playbooks.flatMap(({ cures, probe }) => (probe ? [] : cures))),
     watched: settings.subjects.length,
-    prometheus: owner.subject?.tools?.prometheus,
+    prometheus: subject?.tools?.prometheus,
     self: buildSelfScope(settings),
   });
 }

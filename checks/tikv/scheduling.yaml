@@ -59,6 +59,7 @@ checks:
     advice: >-
       Unless maintenance needs the pause, resume the checker: POST {"delay":0} to /pd/api/v1/checker/rule or
       /pd/api/v1/checker/replica.
+    repair: resume-replica-repair
 
   - id: replica-repair-disabled
     title: PD's settings keep it from replacing lost replicas

@@ -118,6 +118,7 @@ checks:
     advice: >-
       Level-0 files pile up until the store throttles writes, and deleted data is never removed. Unless an import needs
       this setting, set disable-auto-compactions to false on the store and in its configuration file.
+    repair: restore-compaction
 
   # Many defaults depend on memory, CPU count or version, so only stores that match on all three are compared.
   - id: store-config-differs

@@ -4,9 +4,9 @@ import type { TicketFacts } from '../subject/failure-mode.js';
 import type { HealthCheck } from '../subject/health-check.js';
 import type { Members } from '../subject/members.js';
 import { buildHealthCheck, listCheckGaps } from './health-checks.js';
-import { buildCheckMode, buildFailingCheckSymptom, listFailingChecks } from './modes.js';
+import { buildCheckMode, buildFailingCheckSymptom, listFailingChecks, listSuspectedModes } from './modes.js';
 import { type ChecksState, getChecksState } from './outcome.js';
-import { buildCheckQuery, CHECK_CLASSIFIERS, CHECKS_API, isCheckQuery } from './query.js';
+import { buildCheckQuery, CHECK_CLASSIFIERS, CHECKS_API, isCheckQuery, parseCheckResponse } from './query.js';
 import { tuneCheck } from './tuning.js';
 
 const RULES_VERSION = 'checks-3';
@@ -20,7 +20,7 @@ query's \`node\` field to choose the node.`;
  * on a recorded state, without the check files.
  */
 export function contributeChecks(
-  { results, tuned = [] }: Pick<ChecksState, 'results' | 'tuned'>,
+  { results, modes = [], tuned = [] }: Pick<ChecksState, 'results' | 'modes' | 'tuned'>,
   members: Pick<Members<unknown>, 'expectations'>,
 ): Contribution<unknown> {
   const overrides: Contribution<unknown> = {
@@ -28,19 +28,23 @@ export function contributeChecks(
     tuneCheck: (check) => tuneCheck(check, tuned),
     missingSources: listCheckGaps,
   };
-  if (results.length === 0) return overrides;
+  const all = [...results, ...modes];
+  if (all.length === 0) return overrides;
   return {
     ...overrides,
     rulesVersion: RULES_VERSION,
     checks: results.map((result) => ignoreStoppedNodes(buildHealthCheck(result), members)),
-    symptoms: [buildFailingCheckSymptom(new Set(results.map(({ id }) => id)))],
-    modes: results.map(buildCheckMode),
+    symptoms: [buildFailingCheckSymptom(all)],
+    modes: all.map(buildCheckMode),
     httpClassifiers: CHECK_CLASSIFIERS,
     tools: [CHECKS_API],
     initialQueries: listCheckQueries,
-    summary: (state) => [summarizeChecks(state)],
+    summary: (state) => (results.length > 0 ? [summarizeChecks(state)] : []),
     ownsCall: isCheckQuery,
-    describeResponse: (_, body) => body.split('\n', 1)[0] ?? null,
+    describeResponse(_, body) {
+      const result = parseCheckResponse(body);
+      return result ? `${result.verdict} on ${result.target}: ${result.details}` : body;
+    },
     condenseResponse: () => null,
     maskResponse: (_, body) => body,
     promptContext: PROMPT_CONTEXT,
@@ -61,10 +65,11 @@ const ignoreStoppedNodes = (
   },
 });
 
-const listCheckQueries = ({ violations, state }: TicketFacts<unknown>): readonly Call[] =>
-  [...new Set(violations.flatMap(({ target }) => target ?? []))].flatMap((target) =>
-    listFailingChecks(state, { target, violations }).map(({ check }) => buildCheckQuery(check.id, target)),
-  );
+function listCheckQueries(ticket: TicketFacts<unknown>): readonly Call[] {
+  const targets = new Set(ticket.violations.flatMap(({ target }) => target ?? []));
+  const failing = [...targets].flatMap((target) => listFailingChecks({ ...ticket, target }));
+  return [...failing, ...listSuspectedModes(ticket)].map(({ check, target }) => buildCheckQuery(check.id, target));
+}
 
 const MAX_NAMED_CHECKS = 3;
 

@@ -2,6 +2,7 @@ import type { TlsTexts } from '../config/tls-files.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Reading } from '../domain/monitor/reading.js';
 import type { Risk, Severity } from '../domain/monitor/violation.js';
+import type { LoadedPlaybook } from '../playbooks/load.js';
 import type { HealthCheck } from '../subject/health-check.js';
 import type { SubjectNode } from '../subject/members.js';
 import type { Expression, Term } from './expression/scope.js';
@@ -121,6 +122,14 @@ export interface Check {
   readonly risk?: Risk;
   /** The IDs of other checks that also fail as a consequence of the problem that this check detects. */
   readonly explains?: readonly string[];
+  /** The checks whose failure this condition can cause. If set, the condition opens no ticket itself. */
+  readonly symptom?: readonly string[];
+  /** True if the check has a `repair`, or a playbook lists it under `cures`. */
+  readonly hasRepair?: boolean;
+  /** The name of the playbook in `repair`. */
+  readonly repair?: string;
+  /** That playbook, if the check contains it. */
+  readonly playbook?: LoadedPlaybook;
   readonly forMs: number;
   readonly scope: 'node' | 'cluster';
   /** The node roles that the check applies to. If omitted, the check covers every node. */
@@ -177,6 +186,12 @@ export const formatMistake = ({ file, line, column, message }: Mistake): string 
 export const isShipped = ({ origin }: Pick<Check, 'origin'>): boolean => origin === 'shipped';
 
 export const listEnabledChecks = ({ checks }: CheckSet): readonly Check[] => checks.filter(({ enabled }) => enabled);
+
+export const listInlinePlaybooks = (set: CheckSet): readonly LoadedPlaybook[] =>
+  listEnabledChecks(set).flatMap(({ playbook }) => playbook ?? []);
+
+/** A `symptom` spares the polling, unless the condition needs earlier samples or the values of other nodes. */
+export const isPolled = ({ symptom, terms }: Check): boolean => symptom === undefined || terms.length > 0;
 
 export const coversNode = ({ roles }: { readonly roles?: readonly string[] }, node: SubjectNode | null): boolean =>
   node === null || (roles?.includes(node.role) ?? true);

@@ -4,7 +4,7 @@ import { type Check, coversNode, isShipped, type ShownExpression } from './defin
 import { type Expression, MAX_STEPS, type Scope, type Term } from './expression/scope.js';
 import { describeType, formatValue, Unknown } from './expression/value.js';
 import { type HistoryBudget, MAX_HISTORY_SERIES, truncateWindow } from './expression/window.js';
-import { CLUSTER } from './outcome.js';
+import { CLUSTER, type VERDICTS } from './outcome.js';
 import type { SourceReading } from './sources/reading.js';
 import {
   catchUnknown,
@@ -24,17 +24,11 @@ export interface Round {
   getReading(source: string, node: SubjectNode | null): SourceReading;
 }
 
-export const VERDICTS = ['passing', 'pending', 'failing', 'unknown'] as const;
-
 /** The result of one check on one node, or on the cluster as a whole. */
 export interface Evaluation {
   readonly target: Target;
   /** The node that was checked, or `null` for the whole cluster. */
   readonly node: SubjectNode | null;
-  /**
-   * The check's status. `pending` means that the failure condition is true, but has not yet lasted for the check's
-   * `for` duration.
-   */
   readonly verdict: (typeof VERDICTS)[number];
   readonly unknown?: Unknown;
   /** True if the check has not passed on this target since the evaluator was created. */
@@ -263,11 +257,7 @@ class CheckRound implements TermContext {
   private show(expression: ShownExpression, node: SubjectNode | null): ShownValue {
     const value = this.evaluate(expression, node);
     const text = value instanceof Unknown ? value : catchUnknown(() => formatValue(value));
-    return {
-      expression: expression.text,
-      ...(expression.label !== undefined && { label: expression.label }),
-      value: typeof text === 'string' ? text : 'unknown',
-    };
+    return { expression: expression.text, label: expression.label, value: typeof text === 'string' ? text : 'unknown' };
   }
 
   private getHistory(node: SubjectNode | null): TargetHistory {

@@ -1,5 +1,6 @@
 import type { Target } from '../domain/ids.js';
 import type { CheckResult } from '../domain/monitor/violation.js';
+import { PLACEHOLDER } from '../playbooks/fill.js';
 import type { CheckVerdict, HealthCheck } from '../subject/health-check.js';
 import type { MissingSource } from '../subject/sources.js';
 import {
@@ -16,19 +17,22 @@ const resultsById = new WeakMap<ChecksState, ReadonlyMap<string, RecordedCheck>>
 export function findRecordedCheck(state: unknown, id: string): RecordedCheck | undefined {
   const checks = getChecksState(state);
   if (!checks) return undefined;
-  const index = resultsById.get(checks) ?? new Map(checks.results.map((result) => [result.id, result]));
+  const index =
+    resultsById.get(checks) ??
+    new Map([...checks.results, ...(checks.modes ?? [])].map((result) => [result.id, result]));
   resultsById.set(checks, index);
   return index.get(id);
 }
 
-function listTargets(state: unknown, { scope, roles }: RecordedCheck): readonly Target[] {
+function listTargets(state: unknown, { scope, roles, targets }: RecordedCheck): readonly Target[] {
+  if (targets) return targets;
   if (scope === 'cluster') return [CLUSTER];
   const nodes = Object.entries(getChecksState(state)?.nodes ?? {});
   return nodes.filter(([, role]) => roles?.includes(role) ?? true).map(([name]) => name);
 }
 
-export const getGenericTitle = ({ id, title = id }: RecordedCheck): string =>
-  title.replace(/\{\{\s*node\s*\}\}/g, 'a node').replace(/\{\{\s*(\w+)\s*\}\}/g, '$1');
+export const getGenericTitle = ({ id, title = id }: RecordedCheck, node = 'a node'): string =>
+  title.replace(PLACEHOLDER, (_, name: string) => (name === 'node' ? node : name));
 
 /**
  * Adapts a check defined in YAML to the `HealthCheck` interface. The check has already been evaluated, so the adapter

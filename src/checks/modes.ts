@@ -1,24 +1,47 @@
 import { isExclusive } from '../domain/dispatch/cause-groups.js';
-import type { Target } from '../domain/ids.js';
+import { CLUSTER, type Target } from '../domain/ids.js';
 import { fingerprint, isMoreSevere, type Violation } from '../domain/monitor/violation.js';
 import type { Assessment, CandidateCause, Facts } from '../subject/candidate.js';
 import { findSymptom } from '../subject/diagnosis.js';
 import type { FailureMode, Inquiry, Lead, Symptom } from '../subject/failure-mode.js';
 import { checkPasses, getGenericTitle } from './health-checks.js';
 import { getChecksState, type RecordedCheck, type RecordedFailure } from './outcome.js';
-import { buildCheckQuery, isFailingResponse } from './query.js';
+import { buildCheckQuery, parseCheckResponse } from './query.js';
 
 type Candidate = CandidateCause<unknown>;
+type Investigation = Pick<Inquiry<unknown>, 'state' | 'target' | 'violations'>;
+
+/** A YAML check or failure mode that may be the cause of a ticket. */
+interface Suspect {
+  readonly check: RecordedCheck;
+  readonly target: Target;
+  /** Omitted if the cluster state does not show the condition to be true. */
+  readonly failure?: RecordedFailure;
+}
 
 const FAILING_CHECK = 'failing-check';
 
-/** Matches a ticket about a YAML check that no symptom of the service itself covers. */
-export const buildFailingCheckSymptom = (ids: ReadonlySet<string>): Symptom<unknown> => ({
-  name: FAILING_CHECK,
-  matches: (violations) =>
-    violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
-  leadsTo: (inquiry) => (isExclusive(inquiry.violations) ? [] : findOwnSymptom(inquiry, ids)),
-});
+/**
+ * Matches a ticket that no symptom of the service itself covers, if it is about a YAML check or about a check that a
+ * YAML failure mode explains.
+ */
+export function buildFailingCheckSymptom(checks: readonly RecordedCheck[]): Symptom<unknown> {
+  const ids = new Set(checks.flatMap(({ id, symptom }) => (symptom ? [] : id)));
+  const explained = new Set(checks.flatMap(({ symptom = [] }) => symptom));
+  return {
+    name: FAILING_CHECK,
+    matches(violations) {
+      const found = violations.find(
+        ({ invariant, target }) => (target && ids.has(invariant)) || explained.has(invariant),
+      );
+      return found ? (found.target ?? CLUSTER) : null;
+    },
+    leadsTo: (inquiry) =>
+      isExclusive(inquiry.violations)
+        ? []
+        : findOwnSymptom(inquiry, ids).filter((one) => one.symptom !== FAILING_CHECK),
+  };
+}
 
 /** Runs the service's own checks on the current state, because a new failure may not be on the ticket yet. */
 function findOwnSymptom(inquiry: Inquiry<unknown>, ids: ReadonlySet<string>): readonly Lead[] {
@@ -39,157 +62,173 @@ function findOwnSymptom(inquiry: Inquiry<unknown>, ids: ReadonlySet<string>): re
   return lead ? [lead] : [];
 }
 
-/** Makes a failing YAML check a cause that a ticket can name if nothing deeper is found. */
-export const buildCheckMode = (check: RecordedCheck): FailureMode<unknown> => ({
+export const buildCheckMode = (check: RecordedCheck, index: number): FailureMode<unknown> => ({
   id: check.id,
   title: getGenericTitle(check),
   explains: 'any',
-  diagnose(inquiry) {
-    const failing = listFailingChecks(inquiry.state, inquiry);
-    // A worker restart resets a check's `for` timer, so the check that opened the ticket may be pending again.
-    const isPending = failing.length === 0 && inquiry.symptom === FAILING_CHECK;
-    const all = isPending ? listFailingChecks(inquiry.state, inquiry, 'pending') : failing;
-    // The failing checks are ranked against each other, so the first one lists them all.
-    if (all[0]?.check.id !== check.id) return [];
-    return [...all.map((one) => buildCheckCandidate(one, all, inquiry.rivals)), buildBriefFailureCandidate(all[0])];
-  },
+  // The checks are ranked against each other, so the first one lists them all.
+  diagnose: (inquiry) => (index === 0 ? listCheckCandidates(inquiry) : []),
+  playbook: check.repair,
   isGone: (state, target) => checkPasses(state, check.id, target),
 });
 
-/** The node or cluster under investigation, and the health check failures recorded on its ticket. */
-interface Investigation {
-  readonly target: Target;
-  readonly violations?: readonly Violation[];
+function listCheckCandidates(inquiry: Inquiry<unknown>): readonly Candidate[] {
+  const failing = listFailingChecks(inquiry);
+  // A worker restart resets a check's `for` timer, so the check that opened the ticket may be pending again.
+  const checks = failing.length === 0 && inquiry.symptom === FAILING_CHECK ? listFailingChecks(inquiry, true) : failing;
+  const modes = listSuspectedModes(inquiry, checks);
+  const causes = modes.map((one) => buildModeCandidate(one, modes, inquiry.rivals));
+  const first = checks[0] ?? modes.find(({ failure }) => failure);
+  return [
+    ...causes,
+    ...checks.map((one) => buildCheckCandidate(one, checks, [...causes, ...inquiry.rivals])),
+    ...(first ? [buildBriefFailureCandidate(first)] : []),
+  ];
 }
 
 /** Checks whether the failure of check `id` on the target is a side effect of another failure on the same ticket. */
-const isConsequence = (id: string, { target, violations = [] }: Investigation): boolean =>
+const isConsequence = (id: string, { target, violations }: Investigation): boolean =>
   violations.some(
     (one) =>
       one.invariant === id && one.target === target && violations.some((cause) => cause.fingerprint === one.causedBy),
   );
 
-/**
- * Checks whether a failing check may be considered as the cause of a ticket's problem. A check that detects a latent
- * risk, or that covers the whole cluster, is considered only if its failure is one of the violations listed on the
- * ticket.
- */
+/** A check that detects a risk, or that covers the whole cluster, can be the cause only of a ticket that lists it. */
 function canBeCause({ id, severity, risk, scope }: RecordedCheck, investigation: Investigation): boolean {
-  const { violations = [] } = investigation;
+  const { violations } = investigation;
   if (severity === 'info' || isConsequence(id, investigation)) return false;
   const mustBeOnTicket =
     risk !== undefined || isExclusive(violations) || (scope === 'cluster' && violations.length > 0);
   return !mustBeOnTicket || violations.some(({ invariant }) => invariant === id);
 }
 
-interface FailingCheck {
-  readonly check: RecordedCheck;
-  readonly failure: RecordedFailure;
-}
+const MAX_SUSPECTS = 4;
 
-const MAX_CHECK_CANDIDATES = 4;
+/** Puts true conditions first, then those that have a repair, then the more severe. */
+const rank = <T extends Suspect>(suspects: readonly T[]): readonly T[] =>
+  suspects
+    .toSorted(
+      ({ check: a, failure: first }, { check: b, failure: second }) =>
+        Number(!first) - Number(!second) ||
+        Number(!a.hasRepair) - Number(!b.hasRepair) ||
+        Number(isMoreSevere(b.severity, a.severity)) - Number(isMoreSevere(a.severity, b.severity)),
+    )
+    .slice(0, MAX_SUSPECTS);
 
-/**
- * Lists the checks that fail on a target. Checks that have a repair playbook come first, and the list is then ordered
- * by severity.
- */
-export function listFailingChecks(
-  state: unknown,
-  investigation: Investigation,
-  verdict: 'failing' | 'pending' = 'failing',
-): readonly FailingCheck[] {
-  const { target } = investigation;
+export function listFailingChecks(investigation: Investigation, isPending = false): readonly Required<Suspect>[] {
+  const { state, target } = investigation;
   const found = (getChecksState(state)?.results ?? []).flatMap((check) => {
-    const failure = check[verdict]?.find((one) => one.target === target && (verdict === 'failing' || one.sinceStart));
-    return failure && canBeCause(check, investigation) ? [{ check, failure }] : [];
+    const failures = isPending ? check.pending?.filter(({ sinceStart }) => sinceStart) : check.failing;
+    const failure = failures?.find((one) => one.target === target);
+    return failure && canBeCause(check, investigation) ? { check, target, failure } : [];
   });
-  const compare = ({ check: a }: FailingCheck, { check: b }: FailingCheck) =>
-    Number(b.hasRepair ?? false) - Number(a.hasRepair ?? false) ||
-    Number(isMoreSevere(b.severity, a.severity)) - Number(isMoreSevere(a.severity, b.severity));
-  return found.sort(compare).slice(0, MAX_CHECK_CANDIDATES);
+  return rank(found);
 }
 
-/**
- * Confidence that the highest-ranked failing check is the cause. Used if the check fails again on fresh data and the
- * built-in diagnosis rules find no deeper cause.
- */
-const LEADING_CONFIDENCE = 0.85;
+/** Lists the modes whose symptom is on the ticket or among `failing`, each on the target where it is most likely. */
+export function listSuspectedModes(
+  { state, violations }: Omit<Investigation, 'target'>,
+  failing: readonly Suspect[] = [],
+): readonly Suspect[] {
+  const { modes = [], nodes = {} } = getChecksState(state) ?? {};
+  const symptoms = [...violations, ...failing.map(({ check, target }) => ({ invariant: check.id, target }))];
+  const found = modes.flatMap((check): Suspect[] => {
+    const { symptom = [], targets = [], failing = [], unknown = [] } = check;
+    const places = symptoms.filter(({ invariant }) => symptom.includes(invariant)).map(({ target }) => target);
+    const target = [...[...failing, ...unknown].map((one) => one.target), ...targets].find((one) =>
+      places.some((place) => canExplain(one, place, nodes)),
+    );
+    return target === undefined ? [] : [{ check, target, failure: failing.find((one) => one.target === target) }];
+  });
+  return rank(found);
+}
+
+/** A cause on a node can explain a symptom anywhere but on another node. */
+export const canExplain = (cause: Target, symptom: Target | null, nodes: Readonly<Record<Target, string>>): boolean =>
+  cause === symptom || cause === CLUSTER || !Object.hasOwn(nodes, symptom ?? CLUSTER);
+
+/** A YAML failure mode is written for one particular fault, so it ranks above the service's more general causes. */
+const MODE_CONFIDENCE = 0.98;
+const CHECK_CONFIDENCE = 0.85;
 const FURTHER_CONFIDENCE = 0.3;
 const OPEN = { status: 'open', confidence: 0.2, for: [], against: [] } as const;
 const REFUTED = { status: 'refuted', confidence: 0.05, for: [] } as const;
 
 /** Returns what a fresh evaluation of the check found, or `null` if it found nothing definite. */
-function getFreshResult({ check, failure }: FailingCheck, { getResponse }: Facts<unknown>) {
-  const response = getResponse(buildCheckQuery(check.id, failure.target));
-  if (response?.evidence.exit !== 200 || response.body.startsWith('unknown')) return null;
-  return { id: response.evidence.id, isFailing: isFailingResponse(response.body) };
+function getFreshResult({ check, target }: Suspect, { getResponse }: Facts<unknown>) {
+  const response = getResponse(buildCheckQuery(check.id, target));
+  const result = response?.evidence.exit === 200 ? parseCheckResponse(response.body) : undefined;
+  if (!response || !result || result.verdict === 'unknown') return null;
+  return { id: response.evidence.id, isFailing: result.verdict !== 'passing', details: result.details };
 }
 
-/**
- * Checks whether a cause from the built-in diagnosis rules outranks a failing YAML check. It does if the evidence
- * supports it, or if more time or evidence is needed to decide.
- */
+const isFirstToFail = (suspect: Suspect, all: readonly Suspect[], facts: Facts<unknown>): boolean =>
+  all.find((one) => getFreshResult(one, facts)?.isFailing) === suspect;
+
+const describeSuspect = ({ check: { id }, target, failure }: Suspect) => ({
+  cause: { class: id, target },
+  queries: [buildCheckQuery(id, target)],
+  advice: failure?.advice ?? `Run \`medic check run ${id}\` to see the current values, then find out why they changed.`,
+});
+
+function buildModeCandidate(suspect: Suspect, all: readonly Suspect[], rivals: readonly Candidate[]): Candidate {
+  const { check, target, failure } = suspect;
+  const deliberate = rivals.filter(({ outcome, isNeeded }) => outcome || isNeeded);
+  return {
+    ...describeSuspect(suspect),
+    claim: getGenericTitle(check, target),
+    ...(failure && { explainsOthers: true }),
+    assess(facts) {
+      const fresh = getFreshResult(suspect, facts);
+      if (!fresh) return { ...OPEN, because: 'its condition could not be evaluated' };
+      const because = `its condition is ${fresh.isFailing}${fresh.details && `: ${fresh.details}`}`;
+      if (!fresh.isFailing) return { ...REFUTED, against: [fresh.id], because };
+      const isLeading =
+        isFirstToFail(suspect, all, facts) && !deliberate.some((one) => one.assess(facts).status === 'supported');
+      const confidence = isLeading ? MODE_CONFIDENCE : FURTHER_CONFIDENCE;
+      return { status: 'supported', confidence, for: [fresh.id], against: [], because: failure?.reason ?? because };
+    },
+  };
+}
+
+/** Another cause outranks a failing check if it is supported, or if more time or evidence is needed to decide. */
 function takesPrecedence({ status, tooEarly, returnsWithinMs, decidedBy }: Assessment): boolean {
   const isUndecided = tooEarly === true || returnsWithinMs !== undefined || decidedBy !== undefined;
   return status === 'supported' || (status === 'open' && isUndecided);
 }
 
 function buildCheckCandidate(
-  failing: FailingCheck,
-  all: readonly FailingCheck[],
-  own: readonly Candidate[],
+  suspect: Required<Suspect>,
+  all: readonly Suspect[],
+  rivals: readonly Candidate[],
 ): Candidate {
-  const { check, failure } = failing;
+  const { message, reason: because = message } = suspect.failure;
   return {
-    cause: { class: check.id, target: failure.target },
-    claim: `the check ${check.id} fails on ${failure.target}`,
-    queries: [buildCheckQuery(check.id, failure.target)],
+    ...describeSuspect(suspect),
+    claim: `the check ${suspect.check.id} fails on ${suspect.target}`,
     isSymptom: true,
-    advice:
-      failure.advice ??
-      `Run \`medic check run ${check.id}\` to see the current values, then find out why they changed.`,
     assess(facts) {
-      const fresh = getFreshResult(failing, facts);
-      if (!fresh) return { ...OPEN, because: `${describeFailure(failure)}; the check could not be evaluated again` };
+      const fresh = getFreshResult(suspect, facts);
+      if (!fresh) return { ...OPEN, because: `${because}; the check could not be evaluated again` };
       if (!fresh.isFailing) return { ...REFUTED, against: [fresh.id], because: 'the check passes now' };
-      const other = own.find((candidate) => takesPrecedence(candidate.assess(facts)));
-      if (other)
-        return { ...OPEN, for: [fresh.id], because: `${failure.message}, which ${other.cause.class} could explain` };
-      const isLeading = all.find((one) => getFreshResult(one, facts)?.isFailing) === failing;
-      return {
-        status: 'supported',
-        confidence: isLeading ? LEADING_CONFIDENCE : FURTHER_CONFIDENCE,
-        for: [fresh.id, facts.stateId],
-        against: [],
-        because: describeFailure(failure),
-      };
+      const other = rivals.find((candidate) => takesPrecedence(candidate.assess(facts)));
+      if (other) return { ...OPEN, for: [fresh.id], because: `${message}, which ${other.cause.class} could explain` };
+      const confidence = isFirstToFail(suspect, all, facts) ? CHECK_CONFIDENCE : FURTHER_CONFIDENCE;
+      return { status: 'supported', confidence, for: [fresh.id, facts.stateId], against: [], because };
     },
   };
 }
 
-const describeFailure = ({ message, reason }: RecordedFailure): string => reason ?? message;
-
-const BRIEF_FAILURE = 'brief-failure';
-
-/**
- * Builds the hypothesis that the check failed only briefly and has since recovered. This hypothesis must be ruled out
- * before a repair.
- */
-function buildBriefFailureCandidate(failing: FailingCheck): Candidate {
-  const { check, failure } = failing;
-  return {
-    cause: { class: BRIEF_FAILURE, target: failure.target },
-    claim: `the check ${check.id} failed only briefly`,
-    queries: [buildCheckQuery(check.id, failure.target)],
-    assess(facts) {
-      const fresh = getFreshResult(failing, facts);
-      if (fresh?.isFailing)
-        return { ...REFUTED, against: [fresh.id], because: 'the check still fails on fresh values' };
-      return {
-        ...OPEN,
-        for: fresh ? [fresh.id] : [],
-        because: fresh ? 'the check passes now' : 'the check has not been evaluated on fresh values',
-      };
-    },
-  };
-}
+/** This hypothesis must be ruled out before a repair. */
+const buildBriefFailureCandidate = (suspect: Suspect): Candidate => ({
+  cause: { class: 'brief-failure', target: suspect.target },
+  claim: `the check ${suspect.check.id} failed only briefly`,
+  queries: [buildCheckQuery(suspect.check.id, suspect.target)],
+  assess(facts) {
+    const fresh = getFreshResult(suspect, facts);
+    if (!fresh) return { ...OPEN, because: 'the check has not been evaluated on fresh values' };
+    return fresh.isFailing
+      ? { ...REFUTED, against: [fresh.id], because: 'the check still fails on fresh values' }
+      : { ...OPEN, for: [fresh.id], because: 'the check passes now' };
+  },
+});

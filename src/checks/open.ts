@@ -4,12 +4,21 @@ import { attach } from '../subject/attach.js';
 import type { CauseUnderVerification, HttpResult, SubjectObserver } from '../subject/observer.js';
 import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
 import { contributeChecks } from './contribution.js';
-import { type Check, type CheckSet, formatMistake, isShipped, listEnabledChecks } from './definition.js';
-import { createEvaluator, type Evaluator } from './evaluator.js';
+import {
+  type Check,
+  type CheckSet,
+  coversNode,
+  formatMistake,
+  isPolled,
+  isShipped,
+  listEnabledChecks,
+} from './definition.js';
+import { createEvaluator, type Evaluator, type Round } from './evaluator.js';
 import { type KnownTargets, loadKnownTargets } from './known-targets.js';
-import { type ChecksState, CLUSTER, type RecordedTuning } from './outcome.js';
-import { formatCheckResponse } from './query.js';
-import { describeEvaluation, recordCheck, recordDefinition } from './record.js';
+import { canExplain } from './modes.js';
+import { type ChecksState, CLUSTER, type RecordedCheck, type RecordedTuning } from './outcome.js';
+import type { CheckResponse } from './query.js';
+import { describeEvaluation, type RecordContext, recordCheck, recordDefinitions } from './record.js';
 import { createRedactor, type Redactor } from './redactor.js';
 import { createRotation, type Rotation } from './rotation.js';
 import { createSampler, type FreshnessRule, type Sampler, type SamplerDeps } from './sampler.js';
@@ -19,8 +28,6 @@ import { createTuningRecorder, tuneCheck } from './tuning.js';
 export interface ChecksDeps extends Omit<SamplerDeps, 'open'> {
   readonly watch: Pick<WatchTimings, 'sampleMs' | 'requestMs'>;
   readonly memory: SubjectStateStore;
-  /** The IDs of the checks whose failures a playbook can repair. */
-  readonly repairable: ReadonlySet<string>;
   readonly warn: (why: string) => void;
   /**
    * Set if a person is waiting for the result. The evaluation then waits for every source to be read, and ignores each
@@ -37,9 +44,8 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
   const checks = listEnabledChecks(set);
   if (checks.length + set.tunings.length + set.mistakes.length === 0) return open;
   const monitor = new CheckMonitor(open, set, await loadKnownTargets(checks, deps.memory), deps);
-  const results = checks.map((check) => recordDefinition(check, deps.repairable));
   return attach(open, {
-    contribution: contributeChecks({ results, tuned: set.tunings }, open.subject),
+    contribution: contributeChecks(recordDefinitions(set), open.subject),
     observe: (...args) => monitor.observe(...args),
     answer: (call) => monitor.query(call.path.slice(1), call.node),
     close: () => monitor.close(),
@@ -55,19 +61,25 @@ const MAX_REMEMBERED_VERIFICATIONS = 100;
  */
 const MAX_NODES_READ_AT_ONCE = 50;
 
+interface Read {
+  readonly source: string;
+  readonly target: Target;
+}
+
+const listReads = (check: Check, target: Target): readonly Read[] =>
+  listSourceUses(check).map(({ source }) => ({ source, target }));
+
 /** Adds YAML checks to a service's monitoring, by reading their data sources and evaluating them in each sample. */
 class CheckMonitor {
   private readonly checks: readonly Check[];
+  private readonly modes: readonly Check[];
   private readonly sampler: Sampler;
   private readonly evaluator: Evaluator;
   private readonly redactor: Redactor;
   private readonly rotation: Rotation;
   private readonly recordTunings: (state: unknown, nowMs: number) => readonly RecordedTuning[];
-  /** For each repair being verified: when this worker began verifying it, and which data sources to read again. */
-  private readonly verifications = new Map<
-    string,
-    { readonly fromMs: number; readonly sources: ReadonlySet<string> }
-  >();
+  /** For each repair being verified, a rule that rejects readings from before this worker began to verify it. */
+  private readonly verifications = new Map<string, FreshnessRule>();
   private last: ChecksState | null = null;
 
   constructor(
@@ -76,8 +88,10 @@ class CheckMonitor {
     private readonly known: KnownTargets,
     private readonly deps: ChecksDeps,
   ) {
-    this.checks = listEnabledChecks(set);
-    this.sampler = createSampler(set, planSources(set, this.checks), { ...deps, open });
+    const enabled = listEnabledChecks(set);
+    this.checks = enabled.filter(({ symptom }) => !symptom);
+    this.modes = enabled.filter(({ symptom }) => symptom);
+    this.sampler = createSampler(set, planSources(set, enabled), { ...deps, open });
     this.evaluator = createEvaluator({ ignoresFor: deps.isOnDemand, suggestsNames: deps.isOnDemand });
     this.redactor = createRedactor(set.sources.values(), deps.env, deps.now);
     this.rotation = createRotation({ sampleMs: deps.watch.sampleMs, watched: deps.watched });
@@ -104,35 +118,35 @@ class CheckMonitor {
     // Read again to include any nodes that first appeared in the new cluster state.
     await this.sampler.read({ waitMs: isOnDemand ? waitMs : waitMs - (now() - startedAtMs) });
     const decisive = tier === 'placement' ? await this.readDecisiveSources(state, startedAtMs) : undefined;
-    this.last = this.evaluateAll(state, { verified, decisive }, cause);
+    const context = this.createRecordContext(state, verified !== undefined);
+    const usable: FreshnessRule = (...read) => Math.max(verified?.(...read) ?? 0, decisive?.(...read) ?? 0);
+    const checks = this.evaluateChecks(state, this.sampler.getRound(usable), context, cause);
+    this.last = checks;
+    const listTargets = (mode: Check) =>
+      tier === 'placement' ? this.listSuspectedTargets(mode, state, checks, cause) : [];
+    const modes = await this.evaluateModes(listTargets, usable, context);
     await this.known
       .save()
       .catch((error: Error) => this.deps.warn(`cannot store the state of the checks: ${error.message}`));
-    return { ...(state as object), checks: this.last };
+    return { ...(state as object), checks: modes.length > 0 ? { ...checks, modes } : checks };
   }
 
   /** Evaluates one check on demand. */
   async query(id: string, target: Target | undefined): Promise<HttpResult> {
-    const check = this.checks.find((one) => one.id === id);
+    const check = [...this.checks, ...this.modes].find((one) => one.id === id);
     if (!check) return { status: 404, body: 'there is no YAML check with this ID', node: null };
     if (!this.last) await this.observe('vitals');
-    const isAsked = (node: Target | null) => node === null || check.scope === 'cluster' || (target ?? node) === node;
-    const sources = new Set(listSourceUses(check).map(({ source }) => source));
     // Reuse recent readings, so that repeated queries read a source at most once per sample interval.
-    const oldestMs = this.deps.now() - this.deps.watch.sampleMs;
-    const freshness: FreshnessRule = (source, node) =>
-      sources.has(source) && isAsked(node) && (check.scope === 'node' || this.canReadAll(node)) ? oldestMs : 0;
+    const asked = check.scope === 'cluster' ? CLUSTER : (target ?? CLUSTER);
+    const freshness = this.requireReads(listReads(check, asked), this.deps.now() - this.deps.watch.sampleMs);
     await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness });
-    const reports = this.evaluator
+    const results = this.evaluator
       .evaluate(check, this.sampler.getRound(freshness))
-      .filter(({ node }) => isAsked(node?.name ?? null))
-      .map((one) => ({ ...one, details: describeEvaluation(one, this.redactor) }));
-    if (reports.length === 0) return { status: 404, body: `the check ${id} does not apply to this node`, node: null };
-    const notes = [
-      `fails when: ${check.when.text}`,
-      ...(check.advice === undefined ? [] : [`advice: ${check.advice}`]),
-    ];
-    return { status: 200, body: formatCheckResponse(reports, notes), node: target ?? null };
+      .filter((one) => asked === CLUSTER || one.target === asked)
+      .map((one) => ({ verdict: one.verdict, target: one.target, details: describeEvaluation(one, this.redactor) }));
+    if (results.length === 0) return { status: 404, body: `the check ${id} does not apply to this node`, node: null };
+    const response: CheckResponse = { results, failsWhen: check.when.text, advice: check.advice };
+    return { status: 200, body: JSON.stringify(response, null, 2), node: target ?? null };
   }
 
   close(): Promise<void> {
@@ -140,45 +154,26 @@ class CheckMonitor {
   }
 
   /**
-   * On the first sample of a verification, resets the time windows of the checks that are failing on the targets being
-   * verified. Otherwise, the windows would contain data from the incident until long after the repair.
-   *
-   * @returns A rule that rejects any reading of those targets that was taken before the repair.
+   * On the first sample of a verification, restarts the time windows that would otherwise hold data from the incident.
+   * The sources to read again are those of the cause, of the failing checks and of all the team's own checks.
    */
   private startVerification(cause: CauseUnderVerification): FreshnessRule {
-    const targets = [cause.target, ...(cause.targets ?? []), CLUSTER];
     const key = `${cause.class} ${cause.target} ${cause.since}`;
-    const { fromMs, sources } = this.verifications.get(key) ?? {
-      fromMs: this.deps.now(),
-      sources: this.listVerifiedSources(cause),
-    };
-    if (!this.verifications.has(key)) {
-      if (this.verifications.size >= MAX_REMEMBERED_VERIFICATIONS) this.verifications.clear();
-      this.verifications.set(key, { fromMs, sources });
-      for (const { check, target } of this.listTrueConditions())
-        if (targets.includes(target)) this.evaluator.restartWindows(check, target, fromMs);
-    }
-    const isVerified = (node: Target | null) =>
-      targets.includes(node ?? CLUSTER) || (cause.target === CLUSTER && this.canReadAll(node));
-    return (source, node) => (sources.has(source) && isVerified(node) ? fromMs : 0);
-  }
-
-  /**
-   * Lists the data sources that must be read again to verify a repair: those of the team's own checks, of the built-in
-   * check that reported the problem, and of any built-in check that is currently failing.
-   */
-  private listVerifiedSources(cause: CauseUnderVerification): ReadonlySet<string> {
-    const failing = new Set(this.listTrueConditions().map(({ check }) => check));
-    const checks = this.checks.filter((check) => !isShipped(check) || check.id === cause.class || failing.has(check));
-    return new Set(checks.flatMap(listSourceUses).map(({ source }) => source));
-  }
-
-  /**
-   * Checks whether a data source on this node may be read ahead of its schedule for a cluster-wide check. This is
-   * allowed in a small cluster. It is always allowed if the source itself is cluster-wide (`node` is `null`).
-   */
-  private canReadAll(node: Target | null): boolean {
-    return node === null || this.sampler.getRound().nodes.length <= MAX_NODES_READ_AT_ONCE;
+    const started = this.verifications.get(key);
+    if (started) return started;
+    const fromMs = this.deps.now();
+    const targets = [cause.target, ...(cause.targets ?? []).filter((target) => target !== CLUSTER)];
+    const modes = this.modes.filter(({ id }) => id === cause.class).map((check) => ({ check, target: cause.target }));
+    const failing = [...this.listTrueConditions(), ...modes];
+    for (const { check, target } of failing)
+      if (target === CLUSTER || targets.includes(target)) this.evaluator.restartWindows(check, target, fromMs);
+    const others = this.checks.filter((check) => !isShipped(check) || check.id === cause.class);
+    const checks = [...new Set([...failing.map(({ check }) => check), ...others])];
+    const reads = checks.flatMap((check) => targets.flatMap((target) => listReads(check, target)));
+    const rule = this.requireReads(reads, fromMs);
+    if (this.verifications.size >= MAX_REMEMBERED_VERIFICATIONS) this.verifications.clear();
+    this.verifications.set(key, rule);
+    return rule;
   }
 
   /**
@@ -186,17 +181,21 @@ class CheckMonitor {
    * being verified.
    */
   private requireFreshReadings(nowMs: number, verified: FreshnessRule | undefined): FreshnessRule {
-    const needed = new Set(
-      this.listTrueConditions().flatMap(({ check, target }) =>
-        listSourceUses(check).flatMap(({ source }) => [`${source} ${target}`, `${source} ${null}`]),
-      ),
-    );
+    const oldestMs = nowMs - this.deps.watch.sampleMs / 2;
+    const reads = this.listTrueConditions().flatMap(({ check, target }) => listReads(check, target));
+    const failing = this.requireReads(reads, oldestMs);
     return (source, node) => {
       const verifiedFromMs = verified?.(source, node) ?? 0;
-      const isNeeded = needed.has(`${source} ${node}`) || (needed.has(`${source} ${CLUSTER}`) && this.canReadAll(node));
-      if (!isNeeded && verifiedFromMs === 0 && !this.deps.isOnDemand) return 0;
-      return Math.max(verifiedFromMs, nowMs - this.deps.watch.sampleMs / 2);
+      return verifiedFromMs > 0 || this.deps.isOnDemand ? Math.max(verifiedFromMs, oldestMs) : failing(source, node);
     };
+  }
+
+  /** Returns a rule that rejects readings from before `oldestMs`, for these sources and targets only. */
+  private requireReads(reads: readonly Read[], oldestMs: number, maxNodes = MAX_NODES_READ_AT_ONCE): FreshnessRule {
+    const needed = new Set(reads.flatMap(({ source, target }) => [`${source} ${target}`, `${source} ${null}`]));
+    const canReadAll = () => this.sampler.getRound().nodes.length <= maxNodes;
+    return (source, node) =>
+      needed.has(`${source} ${node}`) || (needed.has(`${source} ${CLUSTER}`) && canReadAll()) ? oldestMs : 0;
   }
 
   /**
@@ -205,20 +204,14 @@ class CheckMonitor {
    * @returns A rule that rejects any reading of those sources from before `fromMs`.
    */
   private async readDecisiveSources(state: unknown, fromMs: number): Promise<FreshnessRule | undefined> {
-    const definitions = this.checks.map((check) => recordDefinition(check, this.deps.repairable));
-    const uses = (this.open.listDecisiveChecks?.(state, definitions) ?? []).flatMap(({ id, target }) =>
-      this.checks
-        .filter((check) => check.id === id)
-        // A call such as `peers()` reads other nodes than the target.
-        .flatMap(({ when }) =>
-          when.uses.map(({ source }) => ({ source, on: when.terms.length > 0 ? CLUSTER : target })),
-        ),
-    );
-    if (uses.length === 0) return undefined;
-    const freshness: FreshnessRule = (source, node) =>
-      uses.some((use) => use.source === source && (node === null || use.on === CLUSTER || use.on === node))
-        ? fromMs
-        : 0;
+    const definitions = recordDefinitions(this.set).results;
+    const reads = (this.open.listDecisiveChecks?.(state, definitions) ?? []).flatMap(({ id, target }) => {
+      const { uses = [], terms = [] } = this.checks.find((check) => check.id === id)?.when ?? {};
+      // A call such as `peers()` reads other nodes than the target.
+      return uses.map(({ source }) => ({ source, target: terms.length > 0 ? CLUSTER : target }));
+    });
+    if (reads.length === 0) return undefined;
+    const freshness = this.requireReads(reads, fromMs, Number.POSITIVE_INFINITY);
     // A read that was already in progress may have begun too early. The second pass replaces it.
     await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness, awaitsOnlyStale: true });
     await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness, awaitsOnlyStale: true });
@@ -232,24 +225,14 @@ class CheckMonitor {
     });
   }
 
-  private evaluateAll(
+  private evaluateChecks(
     state: unknown,
-    { verified, decisive }: { readonly verified?: FreshnessRule; readonly decisive?: FreshnessRule },
+    round: Round,
+    context: RecordContext,
     cause?: CauseUnderVerification,
   ): ChecksState {
-    const round = this.sampler.getRound((...read) => Math.max(verified?.(...read) ?? 0, decisive?.(...read) ?? 0));
     const tuned = this.recordTunings(state, round.nowMs);
     const nodes = Object.fromEntries(round.nodes.map(({ name, role }) => [name, role]));
-    let failingTargets: ReadonlySet<Target | null> | undefined;
-    const context = {
-      redactor: this.redactor,
-      sources: this.set.sources,
-      isVerifying: verified !== undefined,
-      repairable: this.deps.repairable,
-      wasEverKnown: this.known.has,
-      hasPassed: this.known.hasPassed,
-      getFailingTargets: () => (failingTargets ??= this.findFailingTargets(state)),
-    };
     this.rotation.advance(round);
     const results = this.checks.map((check, index) => {
       const mustBeFresh = this.deps.isOnDemand || check.id === cause?.class;
@@ -265,11 +248,54 @@ class CheckMonitor {
     return { nodes, results, ...(tuned.length > 0 && { tuned }), ...(mistakes.length > 0 && { mistakes }) };
   }
 
-  private findFailingTargets(state: unknown): ReadonlySet<Target | null> {
-    const checks = this.open.subject.checks
-      .flatMap((check) => tuneCheck(check, this.set.tunings) ?? [])
-      .filter(({ use }) => use === 'files');
-    return new Set(checks.flatMap((check) => check.check(state).broken.map(({ target }) => target)));
+  /** Lists the targets on which a mode could be causing a failure, or the one on which its repair is being verified. */
+  private listSuspectedTargets(
+    mode: Check,
+    state: unknown,
+    { nodes }: ChecksState,
+    cause?: CauseUnderVerification,
+  ): readonly Target[] {
+    if (cause) return cause.class === mode.id ? [cause.target] : [];
+    const places = [
+      ...this.open.subject.checks.flatMap(({ name, check }) =>
+        mode.symptom?.includes(name) ? check(state).broken : [],
+      ),
+      ...this.listTrueConditions().filter(({ check }) => mode.symptom?.includes(check.id)),
+    ];
+    const covered = this.sampler.getRound().nodes.flatMap((node) => (coversNode(mode, node) ? node.name : []));
+    return (mode.scope === 'cluster' ? [CLUSTER] : covered)
+      .filter((one) => places.some(({ target }) => canExplain(one, target, nodes)))
+      .slice(0, MAX_NODES_READ_AT_ONCE);
+  }
+
+  private async evaluateModes(
+    listTargets: (mode: Check) => readonly Target[],
+    usable: FreshnessRule,
+    context: RecordContext,
+  ): Promise<readonly RecordedCheck[]> {
+    const { now, watch } = this.deps;
+    const suspects = this.modes.map((mode) => ({ mode, targets: listTargets(mode) }));
+    const reads = suspects.flatMap(({ mode, targets }) => targets.flatMap((target) => listReads(mode, target)));
+    const freshness = this.requireReads(reads, now() - watch.sampleMs / 2);
+    if (reads.length > 0) await this.sampler.read({ waitMs: watch.requestMs, freshness, awaitsOnlyStale: true });
+    const round = this.sampler.getRound(usable);
+    return suspects.map(({ mode, targets }) => {
+      // A polled mode is evaluated in every sample, which fills its time windows.
+      const all = targets.length > 0 || isPolled(mode) ? this.evaluator.evaluate(mode, round) : [];
+      const asked = all.filter(({ target }) => targets.includes(target));
+      return { ...recordCheck(mode, asked, context), targets: asked.map(({ target }) => target) };
+    });
+  }
+
+  private createRecordContext(state: unknown, isVerifying: boolean): RecordContext {
+    const { redactor, known, set, open } = this;
+    const listFailingTargets = () =>
+      open.subject.checks
+        .flatMap((check) => tuneCheck(check, set.tunings) ?? [])
+        .flatMap(({ use, check }) => (use === 'files' ? check(state).broken.map(({ target }) => target) : []));
+    let failingTargets: ReadonlySet<Target | null> | undefined;
+    const getFailingTargets = () => (failingTargets ??= new Set(listFailingTargets()));
+    return { redactor, known, sources: set.sources, isVerifying, getFailingTargets };
   }
 }
 

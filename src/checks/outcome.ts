@@ -3,7 +3,8 @@ import type { Risk, Severity } from '../domain/monitor/violation.js';
 
 export { CLUSTER } from '../domain/ids.js';
 
-export type OutcomeVerdict = 'failing' | 'passing' | 'unknown';
+/** `pending` means that the condition is true, but has not yet lasted for the check's `for` duration. */
+export const VERDICTS = ['passing', 'pending', 'failing', 'unknown'] as const;
 
 /** One YAML check on one node, or on the whole cluster. */
 export interface CheckOnTarget {
@@ -11,18 +12,13 @@ export interface CheckOnTarget {
   readonly target: Target;
 }
 
-/** The verdict of one YAML check for one node. */
-export interface CheckOutcome {
-  readonly id: string;
-  readonly severity: Severity;
-  readonly verdict: OutcomeVerdict;
-}
-
 /** The results of a service's YAML checks in one sample. The cluster state stores them under the key `checks`. */
 export interface ChecksState {
   /** The role of each node that was checked, by node name. */
   readonly nodes: Readonly<Record<Target, string>>;
   readonly results: readonly RecordedCheck[];
+  /** The failure modes that have a `symptom`. They open no ticket, and have results only in a ticket's samples. */
+  readonly modes?: readonly RecordedCheck[];
   /** The user's overrides for health checks that are written in code rather than YAML. */
   readonly tuned?: readonly RecordedTuning[];
   /** The configuration errors that caused checks or sources to be skipped. */
@@ -44,6 +40,11 @@ export interface RecordedCheck {
   readonly title?: string;
   /** Set if a playbook exists to repair the failure that the check detects. */
   readonly hasRepair?: true;
+  /** The playbook that the check names or contains. */
+  readonly repair?: string;
+  readonly symptom?: readonly string[];
+  /** For a failure mode with a `symptom`, the only targets on which it was evaluated. */
+  readonly targets?: readonly Target[];
   readonly risk?: Risk;
   /** The IDs of other checks that also fail as a consequence of the problem that this check detects. */
   readonly explains?: readonly string[];
@@ -127,21 +128,16 @@ export const getChecksState = (state: unknown): ChecksState | undefined =>
  * Returns the verdict of each YAML check that applies to a node. The list is empty if the state has no such checks. A
  * check whose condition is true, but has not yet lasted for its `for` duration, is unknown.
  */
-export function getCheckOutcomes(state: unknown, node: Target): readonly CheckOutcome[] {
-  const checks = getChecksState(state);
-  const role = checks?.nodes[node];
-  if (checks === undefined || role === undefined) return [];
-  const isNode = ({ target }: { readonly target: Target }) => target === node;
-  return checks.results
-    .filter(({ scope, roles }) => scope !== 'cluster' && (roles?.includes(role) ?? true))
-    .filter((check) => !isUncovered(check, node))
-    .map(({ id, severity, failing = [], preexisting = [], pending = [], unknown = [] }) => ({
-      id,
-      severity,
-      verdict: [...failing, ...preexisting].some(isNode)
-        ? 'failing'
-        : [...pending, ...unknown].some(isNode)
-          ? 'unknown'
-          : 'passing',
-    }));
+export function getCheckOutcomes(state: unknown, node: Target) {
+  const { results = [], nodes = {} } = getChecksState(state) ?? {};
+  const role = nodes[node];
+  if (role === undefined) return [];
+  const has = (...lists: (readonly { readonly target: Target }[] | undefined)[]) =>
+    lists.some((list) => list?.some(({ target }) => target === node));
+  return results
+    .filter((check) => check.scope !== 'cluster' && (check.roles?.includes(role) ?? true) && !isUncovered(check, node))
+    .map(({ id, severity, failing, preexisting, pending, unknown }) => {
+      const verdict = has(failing, preexisting) ? 'failing' : has(pending, unknown) ? 'unknown' : 'passing';
+      return { id, severity, verdict } as const;
+    });
 }

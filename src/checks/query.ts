@@ -1,7 +1,9 @@
+import * as z from 'zod';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { type HttpClassifier, READ } from '../policy/classifier.js';
-import type { Evaluation } from './evaluator.js';
+import { VERDICTS } from './outcome.js';
 
 /** Name of the internal API that re-evaluates a check during an investigation. It accepts only a check and a node. */
 export const CHECKS_API = 'checks';
@@ -25,16 +27,19 @@ export const CHECK_CLASSIFIERS: readonly HttpClassifier[] = (['GET', 'POST', 'PU
   }),
 );
 
-export interface CheckReport {
-  readonly target: Target;
-  readonly verdict: Evaluation['verdict'];
-  /** The values of the check's `show` expressions, or the reason that the verdict is unknown. */
-  readonly details: string;
+const Response = z.object({
+  results: z.array(z.object({ verdict: z.enum(VERDICTS), target: z.string(), details: z.string() })),
+  failsWhen: z.string().optional(),
+  advice: z.string().optional(),
+});
+
+export type CheckResponse = z.infer<typeof Response>;
+
+/** The first line of a response that version 0.2 stored as evidence. */
+const RELEASED_RESPONSE = /^(?<verdict>\w+) on (?<target>.+?): (?<details>.*)/;
+
+/** Returns the result for the first target in a response. */
+export function parseCheckResponse(body: string): CheckResponse['results'][number] | undefined {
+  const response = parseJsonOrUndefined(body) ?? { results: [RELEASED_RESPONSE.exec(body)?.groups] };
+  return Response.safeParse(response).data?.results[0];
 }
-
-/** Formats the response to a query. It starts with one line for each target. */
-export const formatCheckResponse = (reports: readonly CheckReport[], notes: readonly string[]): string =>
-  [...reports.map(({ verdict, target, details }) => `${verdict} on ${target}: ${details}`), ...notes].join('\n');
-
-/** Checks whether the response to a health check query for one target reports a failure, even an unconfirmed one. */
-export const isFailingResponse = (body: string): boolean => /^(?:failing|pending) /.test(body);

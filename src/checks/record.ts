@@ -1,8 +1,9 @@
 import { instant, type Target } from '../domain/ids.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { fillPlaceholders } from '../playbooks/fill.js';
-import { type Check, type CheckSet, getPlaceholderValues, isShipped } from './definition.js';
+import { type Check, type CheckSet, getPlaceholderValues, isShipped, listEnabledChecks } from './definition.js';
 import type { Evaluation } from './evaluator.js';
+import type { KnownTargets } from './known-targets.js';
 import {
   CLUSTER,
   type RecordedCheck,
@@ -16,10 +17,7 @@ export interface RecordContext {
   readonly redactor: Redactor;
   readonly sources: CheckSet['sources'];
   readonly isVerifying: boolean;
-  /** The IDs of the checks whose failures a playbook can repair. */
-  readonly repairable: ReadonlySet<string>;
-  wasEverKnown(check: Check, evaluation: Evaluation): boolean;
-  hasPassed(check: Check, evaluation: Evaluation): boolean;
+  readonly known: KnownTargets;
   /** Returns the targets that fail a health check that is written in code rather than YAML. */
   getFailingTargets(): ReadonlySet<Target | null>;
 }
@@ -29,10 +27,9 @@ const MAX_REASON_LENGTH = 300;
 
 /** Returns the values of a check's `show` expressions, each redacted and on one line. */
 export const listShownValues = (evaluation: Evaluation, redactor: Redactor) =>
-  evaluation.getShownValues().map(({ expression, label, value }) => ({
-    expression,
-    ...(label !== undefined && { label }),
-    value: toOneLine(redactor.redactField(expression, value), MAX_VALUE_LENGTH),
+  evaluation.getShownValues().map((shown) => ({
+    ...shown,
+    value: toOneLine(redactor.redactField(shown.expression, shown.value), MAX_VALUE_LENGTH),
   }));
 
 /**
@@ -46,18 +43,33 @@ export function describeEvaluation(evaluation: Evaluation, redactor: Redactor): 
   return values.map(({ expression, label = expression, value }) => `${label} = ${value}`).join(', ');
 }
 
-/** Returns a check's definition in the form that the cluster state stores. */
-export const recordDefinition = (
-  { id, title, severity, scope, roles, risk, explains }: Check,
-  repairable: ReadonlySet<string>,
-): RecordedCheck => ({
+/** Returns the enabled checks and the overrides in the form that the cluster state stores, without any results. */
+export function recordDefinitions(set: CheckSet) {
+  const all = listEnabledChecks(set).map(recordDefinition);
+  return { results: all.filter((one) => !one.symptom), modes: all.filter((one) => one.symptom), tuned: set.tunings };
+}
+
+const recordDefinition = ({
+  id,
+  title,
+  severity,
+  scope,
+  roles,
+  risk,
+  explains,
+  symptom,
+  repair,
+  hasRepair,
+}: Check): RecordedCheck => ({
   id,
   title,
   severity,
   ...(scope === 'cluster' ? { scope } : roles && { roles }),
   ...(risk && { risk }),
   ...(explains && { explains }),
-  ...(repairable.has(id) && { hasRepair: true }),
+  ...(symptom && { symptom }),
+  ...(repair && { repair }),
+  ...(hasRepair && { hasRepair }),
 });
 
 /**
@@ -68,7 +80,7 @@ const definitions = new WeakMap<Check, RecordedCheck>();
 
 /** Returns a check's results in the form that the cluster state stores. */
 export function recordCheck(check: Check, evaluations: readonly Evaluation[], context: RecordContext): RecordedCheck {
-  const definition = definitions.get(check) ?? recordDefinition(check, context.repairable);
+  const definition = definitions.get(check) ?? recordDefinition(check);
   definitions.set(check, definition);
   if (evaluations.every(({ verdict }) => verdict === 'passing')) {
     const readAtMs = check.explains && check.scope === 'cluster' ? evaluations[0]?.getReadAtMs() : undefined;
@@ -77,12 +89,12 @@ export function recordCheck(check: Check, evaluations: readonly Evaluation[], co
       : definition;
   }
   const select = (verdict: Evaluation['verdict']) => evaluations.filter((one) => one.verdict === verdict);
-  const isNew = (one: Evaluation) => check.risk !== 'latent' || context.hasPassed(check, one);
+  const isNew = (one: Evaluation) => check.risk !== 'latent' || context.known.hasPassed(check, one);
   const record = (failures: readonly Evaluation[]) => failures.map((one) => recordFailure(check, one, context));
   const failing = record(select('failing').filter(isNew));
   const pending = record(select('pending').filter(isNew));
   const preexisting = record([...select('failing'), ...select('pending')].filter((one) => !isNew(one)));
-  const isGap = (one: Evaluation) => isShipped(check) && !context.wasEverKnown(check, one);
+  const isGap = (one: Evaluation) => isShipped(check) && !context.known.has(check, one);
   const gaps = select('unknown').filter(isGap);
   const unknown = select('unknown')
     .filter((one) => !isGap(one))
@@ -128,7 +140,7 @@ function describeCondition({ when, params }: Check): string | null {
 function recordFailure(check: Check, evaluation: Evaluation, context: RecordContext): RecordedFailure {
   const { title, advice } = check;
   const { redactor } = context;
-  const mayHaveTicket = !isShipped(check) || context.wasEverKnown(check, evaluation);
+  const mayHaveTicket = !isShipped(check) || context.known.has(check, evaluation);
   const condition = describeCondition(check);
   const { target, node, verdict, hasNeverPassed } = evaluation;
   const fill = (text: string) => toOneLine(fillPlaceholders(text, getPlaceholderValues(node)), text.length + 200);
@@ -155,7 +167,7 @@ function recordUnknown(check: Check, evaluation: Evaluation, context: RecordCont
     // failure already covers the target, so mark the missing data as `explained` to avoid a second ticket.
     kind: kind === 'missing' && isShipped(check) && !context.isVerifying ? 'explained' : kind,
     ...(unknown?.source !== undefined && { source: unknown.source }),
-    ...(!context.wasEverKnown(check, evaluation) && { neverKnown: true }),
+    ...(!context.known.has(check, evaluation) && { neverKnown: true }),
   };
 }
 

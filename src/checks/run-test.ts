@@ -1,11 +1,13 @@
 import type { YamlPath } from '../config/yaml-source.js';
+import { instant } from '../domain/ids.js';
 import type { SubjectNode } from '../subject/members.js';
-import type { CheckSet } from './definition.js';
+import type { Check, CheckSet } from './definition.js';
 import { createEvaluator, type Evaluation, type Round } from './evaluator.js';
 import { suggestName } from './expression/translation.js';
 import { describeEvaluation } from './record.js';
 import type { Redactor } from './redactor.js';
-import { type CheckTest, fromSample } from './samples.js';
+import { type CheckTest, fromSample, toSample, type WrittenTest } from './samples.js';
+import { listReadTargets, type PlannedSource } from './sources/plan.js';
 import { failed, type SourceResult } from './sources/reading.js';
 
 /** An expectation that was not met, or a mistake in the test. */
@@ -41,7 +43,7 @@ export function* evaluateSamples(test: CheckTest, set: CheckSet) {
   const responses = new Map<string, SourceResult>();
   for (const [index, sample] of test.samples.entries()) {
     const nowMs = Date.parse(test.start ?? DEFAULT_START) + sample.at;
-    const mistakes = storeResponses(responses, { sample, nodes, set });
+    const mistakes = storeResponses(responses, sample, nodes, set);
     if (sample.at <= (test.samples[index - 1]?.at ?? -1))
       mistakes.push({ path: ['at'], message: '`at` must be later than in the previous sample.' });
     const getReading: Round['getReading'] = (source, node) => {
@@ -70,13 +72,12 @@ function listNodes({ roles, samples }: CheckTest, { checks }: CheckSet): readonl
 
 const getKey = (source: string, node: SubjectNode | null): string => `${source} ${node?.name ?? ''}`;
 
-interface SampleInput {
-  readonly sample: Sample;
-  readonly nodes: readonly SubjectNode[];
-  readonly set: CheckSet;
-}
-
-function storeResponses(responses: Map<string, SourceResult>, { sample, nodes, set }: SampleInput): TestFailure[] {
+function storeResponses(
+  responses: Map<string, SourceResult>,
+  sample: Sample,
+  nodes: readonly SubjectNode[],
+  set: CheckSet,
+): TestFailure[] {
   return [null, ...nodes].flatMap((node) =>
     Object.entries(node ? (sample.nodes[node.name] ?? {}) : sample.cluster).flatMap(([name, written]) => {
       const path = node ? ['nodes', node.name, name] : ['cluster', name];
@@ -89,11 +90,8 @@ function storeResponses(responses: Map<string, SourceResult>, { sample, nodes, s
         responses.set(getKey(name, node), fromSample(written, source, node));
         return [];
       } catch {
-        return {
-          path,
-          message:
-            "Expected a response in the source's format, or a mapping with the keys `$status`, `$body`, `$latency` or `$error`.",
-        };
+        const envelope = 'a mapping with the keys `$status`, `$body`, `$latency` or `$error`';
+        return { path, message: `Expected a response in the source's format, or ${envelope}.` };
       }
     }),
   );
@@ -120,10 +118,47 @@ function compareVerdicts(
       if (!found) return { path, message: `${id} does not apply to ${target}.` };
       if (found.verdict === verdict) return [];
       const details = describeEvaluation(found, redactor);
-      return {
-        path,
-        message: `Expected ${id} to be ${verdict} on ${target}, but it is ${found.verdict}${details && ` (${details})`}.`,
-      };
+      const actual = `${found.verdict}${details && ` (${details})`}`;
+      return { path, message: `Expected ${id} to be ${verdict} on ${target}, but it is ${actual}.` };
     });
   });
+}
+
+/** Converts live readings to a sample. Its `at` is in epoch milliseconds until `buildRecordedTest` converts it. */
+export function recordSample(
+  { nodes, nowMs, getReading }: Round,
+  plan: readonly PlannedSource[],
+  redactor: Redactor,
+): Sample {
+  const record = (node: SubjectNode | null) => {
+    const sources = plan.filter((planned) => listReadTargets(planned, node ? [node] : []).includes(node));
+    return Object.fromEntries(
+      sources.map(({ source: { name } }) => [name, toSample(getReading(name, node), redactor)]),
+    );
+  };
+  const responses = Object.fromEntries(nodes.map((node) => [node.name, record(node)]));
+  return { at: nowMs, nodes: responses, cluster: record(null), expect: {} };
+}
+
+/** Builds a test from recorded samples. Its last sample expects the verdicts that the checks reach on those samples. */
+export function buildRecordedTest(
+  recorded: Pick<CheckTest, 'subject' | 'roles' | 'samples'>,
+  set: CheckSet,
+  checks: readonly Check[],
+): WrittenTest {
+  const startMs = recorded.samples[0]?.at ?? 0;
+  const samples = recorded.samples.map((sample) => ({ ...sample, at: sample.at - startMs }));
+  const test = { name: `recorded at ${instant(startMs)}`, start: instant(startMs), ...recorded, samples };
+  const { results } = [...evaluateSamples(test, set)].at(-1) ?? {};
+  const expected = checks.flatMap(({ id }) => {
+    const verdicts = (results?.get(id) ?? []).map(({ target, verdict }) => [target, verdict] as const);
+    return verdicts.length === 0 ? [] : [[id, Object.fromEntries(verdicts)] as const];
+  });
+  const written = samples.map(({ at, nodes, cluster }, index) => ({
+    at: `${at / 1000}s`,
+    nodes,
+    ...(Object.keys(cluster).length > 0 && { cluster }),
+    ...(index === samples.length - 1 && { expect: Object.fromEntries(expected) }),
+  }));
+  return { ...test, samples: written };
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { Duration } from '../config/duration.js';
+import { PlaybookSchema } from '../config/playbook.js';
 import { SecretSource } from '../config/secret-source.js';
 import { tlsSettingsSchema } from '../config/tls-settings.js';
 
@@ -89,6 +90,19 @@ const CheckId = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,62}$/, { error: 'must be lower-case words joined by `-`, like `no-leader`' });
 
+/** A playbook inside a check. The check supplies the playbook's other settings. */
+export const RepairSchema = z
+  .strictObject(PlaybookSchema.shape)
+  .pick({ name: true, title: true, refutedBy: true, effect: true, risk: true, parameters: true, steps: true })
+  .partial({ name: true, refutedBy: true, effect: true })
+  .describe('a repair');
+
+/** Validated separately, because a union would report a mistake deep in a step as a mistake in the whole repair. */
+export const DEFERRED_REPAIR = z
+  .unknown()
+  .optional()
+  .describe('The name of a playbook, or a playbook written in place.');
+
 export const CheckSchema = z
   .strictObject({
     id: CheckId.describe('The name of the check. An entry without `when` tunes the existing check with this ID.'),
@@ -130,6 +144,15 @@ export const CheckSchema = z
       .describe(
         'The IDs of checks that fail as a result of this one. Their failures are added to the ticket for this check.',
       ),
+    symptom: z
+      .union([CheckId.transform((id) => [id]), z.array(CheckId).min(1).max(50)], {
+        error: 'must be the ID of a check, or a list of at most 50',
+      })
+      .optional()
+      .describe(
+        'The checks whose failure this condition can cause. It then opens no ticket itself, and is tested as a cause when one of them fails.',
+      ),
+    repair: DEFERRED_REPAIR,
     enabled: z.boolean().optional().describe('Set to false to turn the check off.'),
   })
   .describe('a check');
@@ -139,12 +162,13 @@ export type CheckEntry = z.infer<typeof CheckSchema>;
 const SOURCES_DESCRIPTION = 'Named data sources, such as URLs or commands, that checks can read.';
 const CHECKS_DESCRIPTION = 'Checks, and the paths of files or folders that contain more of them.';
 
-/** Builds the schema of a file of checks. */
+/** Builds the schema of a file that lists checks, or that is itself one check. */
 export const buildChecksFileSchema = (protocols: Protocols) =>
   z
     .strictObject({
       sources: z.record(z.string(), buildSourceSchema(protocols)).optional().describe(SOURCES_DESCRIPTION),
       checks: z.array(CheckSchema).optional().describe('The checks.'),
+      ...CheckSchema.partial().shape,
     })
     .describe('a checks file');
 

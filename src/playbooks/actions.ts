@@ -30,7 +30,7 @@ export interface PreparedPlaybook {
   readonly plays?: ReadonlyMap<string, PreparedPlay>;
 }
 
-type Service<P> = Pick<ServiceDefinition<P>, 'name' | 'actions' | 'nodes' | 'getParameters'>;
+type Service<P> = Pick<ServiceDefinition<P>, 'name' | 'actions' | 'modes' | 'nodes' | 'getParameters'>;
 
 /**
  * Makes each playbook step an action named `PLAYBOOK/N`, under the same rules as a built-in action. A playbook with a
@@ -52,7 +52,9 @@ export const contributePlaybooks = <P>(ready: readonly PreparedPlaybook[], servi
       : {
           name,
           title,
-          cures,
+          cures: [
+            ...new Set([...cures, ...service.modes.flatMap(({ id, playbook }) => (playbook === name ? id : []))]),
+          ],
           effect,
           risk,
           sha256,

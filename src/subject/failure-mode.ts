@@ -25,6 +25,8 @@ export interface FailureMode<P> {
   diagnose?(inquiry: Inquiry<P>): ModeCandidate<P> | readonly ModeCandidate<P>[];
   /** The actions that the repair uses. Declaring an action is what offers it to the model. */
   readonly actions?: readonly NamedAction<P>[];
+  /** The name of a playbook that repairs this cause, whether or not its `cures` lists it. */
+  readonly playbook?: string;
   /** Checks whether the cause is gone after a repair, using every source that Medic has access to. */
   isGone(state: P, target: Target): CheckVerdict;
   /**
@@ -49,6 +51,8 @@ export interface Symptom<P> {
    * no `Symptom` has is allowed: it simply selects the modes that explain it.
    */
   leadsTo?(inquiry: Inquiry<P>): readonly Lead[];
+  /** The symptoms that `leadsTo` can return, so that `medic check modes` can list them without a cluster state. */
+  readonly canLeadTo?: readonly string[];
   /** Lists hypotheses that belong to no failure mode, such as that the problem was only brief. */
   alternatives?(inquiry: Inquiry<P>): readonly CandidateCause<P>[];
 }

@@ -60,6 +60,7 @@ const seenByClients: Symptom<LimiterState> = {
   name: 'seen-by-clients',
   matches: (violations) =>
     violations.some(({ invariant }) => CLIENT_CHECKS.some(({ name }) => name === invariant)) ? CLUSTER : null,
+  canLeadTo: ['node-silent', 'bad-decisions', 'slow'],
   leadsTo({ state }) {
     const silent = state.redis.servers.find(isUnresponsive);
     if (silent) return [{ symptom: 'node-silent', target: silent.name }];

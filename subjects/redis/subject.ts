@@ -62,6 +62,7 @@ export const AVAILABILITY: Knowledge<RedisState> = {
     { ...defineSymptom<RedisState>('node-silent', ['answers', 'has-primary']), leadsTo: suspectNetwork },
     {
       ...defineSymptom<RedisState>('slots-uncovered', ['slots-covered']),
+      canLeadTo: ['node-silent'],
       // Usually, the primary that owned the slots and all of its replicas are down.
       leadsTo: ({ target }) => (target === CLUSTER ? [] : [{ symptom: 'node-silent', target }]),
     },

@@ -19,6 +19,8 @@ import {
 } from './state/trends.js';
 import type { Store, TikvState } from './state.js';
 
+const STORE_LEADS = ['store-failing', 'store-degraded', 'store-gone'];
+
 /**
  * What starts a diagnosis, in order of priority. Most symptoms lead to one of these narrower ones, which a failure mode
  * can name in `explains`:
@@ -40,15 +42,18 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
       const fromPd = findTarget(violations, 'pd-quorum') === null ? ['store-up'] : [];
       return findTarget(violations, 'store-reachable', 'store-serves', ...fromPd);
     },
+    canLeadTo: STORE_LEADS,
     leadsTo: ({ state, target }) => suspectStore(state, target),
   },
   {
     name: 'together',
     matches: (violations) => (areManyStoresDown(violations) ? 'cluster' : null),
+    canLeadTo: ['heartbeats-missing'],
     leadsTo: () => [{ symptom: 'heartbeats-missing', target: 'cluster' }],
   },
   {
     ...defineSymptom('pd-trouble', ['pd-cluster-id', 'pd-quorum', 'pd-leader', 'pd-members']),
+    canLeadTo: ['pd-group-failing', 'pd-cluster-id', 'pd-member-failing', 'pd-member-missing'],
     leadsTo: ({ state, target }) =>
       target === 'pd' ? suspectPdGroup(state) : [{ symptom: 'pd-member-failing', target }],
   },
@@ -57,6 +62,7 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
     matches: (violations) =>
       findTarget(violations, 'store-not-slow', 'peers-fast', 'answers-quick', 'leaders-fast') ??
       findFailingStoreWithSpace(violations),
+    canLeadTo: STORE_LEADS,
     leadsTo({ state, target }) {
       // Stores that are slow together are assumed to be slow for the same reason.
       const slowest = findStoreWithMost(state, 1, (name) => getValueOrNull(getSlowScoreRise(state, name))?.to ?? 0);
@@ -65,6 +71,7 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
   },
   {
     ...defineSymptom('moved-leaders', ['leaders-spread', 'leaders-stay', 'orders-as-shipped']),
+    canLeadTo: ['leaders-misplaced', ...STORE_LEADS],
     leadsTo: ({ state, target }) => [SCHEDULING, ...(findStore(state, target) ? suspectStore(state, target) : [])],
     alternatives: ({ state, target }) => [
       ...(findStore(state, target) ? [] : listUpstreamCandidates(state)),
@@ -74,12 +81,14 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
   defineSymptom('full-disk', ['store-has-space']),
   {
     ...defineSymptom('lost-peers', ['regions-no-down-peer', 'regions-no-pending-peer']),
+    canLeadTo: STORE_LEADS,
     leadsTo: ({ state, target }) => suspectStore(state, target),
   },
   {
     name: 'symptoms-only',
     matches: (violations) =>
       violations.length > 0 && violations.every(({ target }) => target === null) ? 'cluster' : null,
+    canLeadTo: ['leaders-misplaced', ...STORE_LEADS],
     leadsTo({ state }) {
       const store = findOutlierStore(state);
       if (store === null) return [SCHEDULING];

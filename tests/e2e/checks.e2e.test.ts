@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
@@ -18,21 +18,21 @@ beforeAll(async () => {
     errors += existsSync(repaired) ? 0 : 1;
     response.end(`errors_total ${errors}\n`);
   });
-  mkdirSync(join(folder, 'playbooks'));
   writeFileSync(
-    join(folder, 'playbooks', 'stop-errors.yaml'),
-    `version: 1
-name: stop-errors
-title: stop the errors
-subjects: [service]
-cures: [has-errors]
-refutedBy: a counter that stays the same
-effect: there are no more errors
-risk: none
-steps:
-  - run: touch ${repaired}
-    describe: create the marker
-    undo: { run: rm ${repaired} }
+    join(folder, 'marker-missing.yaml'),
+    `id: marker-missing
+title: "{{node}} has lost its marker"
+symptom: has-errors
+sources:
+  marker: { command: ls ${repaired} }
+when: status(marker) != 0
+repair:
+  title: create the marker
+  risk: none
+  steps:
+    - run: touch ${repaired}
+      describe: create the marker
+      undo: { run: rm ${repaired} }
 `,
   );
   writeFileSync(
@@ -43,12 +43,12 @@ subjects:
     type: service
     environment: test
     autonomy: ask
-    playbooks: ./playbooks
     hosts: [{ name: web-1, address: 127.0.0.1, transport: local }]
     port: ${new URL(server.origin).port}
     sources:
       metrics: { prometheus: "http://{{address}}/metrics" }
     checks:
+      - ./marker-missing.yaml
       - { id: broken, when: metrcs.x > 1 }
       - { id: never-known, when: metrics.absent > 1 }
       - id: has-errors
@@ -65,8 +65,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 }, 120_000);
 
-it('repairs and verifies a windowed check with a playbook, and replays the ticket', async () => {
-  const ticket = await medic.waitForProposal('web', { class: 'has-errors', target: 'web-1' });
+it('repairs the failure mode behind a windowed check, verifies both, and replays the ticket', async () => {
+  const ticket = await medic.waitForProposal('web', { class: 'marker-missing', target: 'web-1' });
   expect((await medic.cli('status')).stdout).toMatch(/skipped because of configuration errors.*never-known/s);
   await medic.approveUntil(ticket, 'resolved');
   const whatIf = await medic.cli('whatif', ticket, '--at', '1', '--reasoner', 'rules');

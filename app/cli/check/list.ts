@@ -7,7 +7,7 @@ import { type CheckOptions, listMistakes, loadChosenChecks, type SubjectChecks }
 
 /** Implements `medic check list`. Exits with 3 if a health check file is invalid. */
 export async function listChecks(options: CheckOptions, screen: Screen): Promise<number> {
-  const loaded = await loadChosenChecks(options, screen);
+  const loaded = await loadChosenChecks(options, screen, { allowsTypes: true });
   const checks = loaded.flatMap(describeChecks);
   const mistakes = listMistakes(loaded);
   if (options.json) printJson(screen, 'checks', { checks, mistakes });
@@ -15,10 +15,10 @@ export async function listChecks(options: CheckOptions, screen: Screen): Promise
     printTable(screen, {
       heads: ['SUBJECT', 'CHECK', 'SEVERITY', 'FOR', 'FROM', 'TITLE'],
       cut: ['FROM'],
-      rows: checks.map(({ subject, id, enabled, severity, forMs, from, title, params }) => [
+      rows: checks.map(({ subject, id, enabled, severity, forMs, from, title, params, symptom }) => [
         subject,
         id,
-        enabled ? (severity ?? 'default') : 'disabled',
+        enabled ? (symptom ? '-' : (severity ?? 'default')) : 'disabled',
         forMs === 0 ? '-' : formatAge(forMs),
         from.startsWith('/') ? relative('.', from) : from,
         [title, ...Object.entries(params).map(([name, value]) => `[${name}: ${JSON.stringify(value)}]`)].join(' '),
@@ -28,26 +28,23 @@ export async function listChecks(options: CheckOptions, screen: Screen): Promise
 }
 
 function describeChecks({ name: subject, set }: SubjectChecks) {
+  const builtIn = { from: 'built-in', roles: null, params: {}, when: null, symptom: null, repair: null };
   const coded = set.codedChecks.map(({ name: id, title, use }) => {
     const { enabled = true, severity, forMs = 0 } = set.tunings.find((tuning) => tuning.id === id) ?? {};
-    // A check that is implemented in code, rather than YAML, may have no fixed severity to show, because it chooses a
-    // severity for each failure.
-    const shownSeverity = severity ?? (use === 'evidence' ? 'info' : null);
+    // A check in code has no fixed severity, because it chooses one for each failure.
     return {
       subject,
       id,
       title,
       enabled,
-      severity: shownSeverity,
+      severity: severity ?? (use === 'evidence' ? 'info' : null),
       forMs,
-      from: 'built-in',
-      roles: null,
-      params: {},
-      when: null,
+      ...builtIn,
     };
   });
-  const written = set.checks.map(({ id, title, enabled, severity, forMs, origin, roles = null, params, when }) => {
-    return { subject, id, title, enabled, severity, forMs, from: origin, roles, params, when: when.text };
+  const written = set.checks.map(({ id, title, enabled, severity, forMs, origin: from, params, when, ...check }) => {
+    const { roles = null, symptom = null, repair = null } = check;
+    return { subject, id, title, enabled, severity, forMs, from, roles, params, when: when.text, symptom, repair };
   });
   return [...coded, ...written];
 }

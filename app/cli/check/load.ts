@@ -6,7 +6,7 @@ import type { PlannedSource } from '../../../src/checks/sources/plan.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { SubjectNode } from '../../../src/subject/members.js';
 import type { OpenSubject } from '../../../src/subject/type.js';
-import { getSubjectType } from '../../../subjects/registry.js';
+import { getSubjectType, listKnownTypes } from '../../../subjects/registry.js';
 import {
   type CheckOwner,
   getOwnerName,
@@ -35,24 +35,31 @@ export interface SubjectChecks {
 }
 
 /**
- * Loads the health checks of the chosen services. If medic.yaml has no services, loads those of Medic's practice
- * environment (the lab). Prints any errors in the check files.
+ * Loads the checks of the chosen services, or of the lab if medic.yaml has none, and prints the mistakes in their files.
+ *
+ * @param allowsTypes - Set by a command that needs no connection, so that `subject` can also name a type of service.
  */
-export async function loadChosenChecks(options: CheckOptions, screen: Screen): Promise<readonly SubjectChecks[]> {
+export async function loadChosenChecks(
+  options: CheckOptions,
+  screen: Screen,
+  { allowsTypes = false } = {},
+): Promise<readonly SubjectChecks[]> {
   const file = resolveConfigFile(options.config);
   const { subjects, warnings = [] } = await loadMedicConfig(file);
   for (const warning of warnings) screen.err(`warning: ${warning}`);
-  // If no lab (practice environment) is found, `listCheckOwners` falls back to the first of `LAB_TYPES`.
   const lab = subjects.length > 0 ? undefined : await detectLabType(resolveLabDir(options.home)).catch(() => undefined);
   const owners = listCheckOwners(subjects, lab);
-  const chosen = owners.filter((owner) => (options.subject ?? getOwnerName(owner)) === getOwnerName(owner));
-  if (chosen.length === 0) {
-    const next = `Specify one of ${owners.map(getOwnerName).join(', ')}.`;
+  const types = allowsTypes ? listKnownTypes().map((type) => ({ type })) : [];
+  const named = [...owners, ...types].find((owner) => getOwnerName(owner) === options.subject);
+  if (options.subject !== undefined && !named) {
+    const next = `Specify one of ${[...new Set([...owners, ...types].map(getOwnerName))].join(', ')}.`;
     throw new MedicError('MEDIC_SUBJECT_UNKNOWN', `there is no service named ${options.subject}`, next);
   }
   const loaded: SubjectChecks[] = [];
-  for (const owner of chosen)
-    loaded.push({ name: getOwnerName(owner), owner, set: await loadSubjectChecks(owner, file) });
+  for (const owner of named ? [named] : owners) {
+    const set = await loadSubjectChecks(owner, owners.includes(owner) ? file : null);
+    loaded.push({ name: getOwnerName(owner), owner, set });
+  }
   const lines = loaded.flatMap(({ set }) =>
     set.mistakes.map((mistake) => `${mistake.code}  ${formatMistake(mistake)}`),
   );
@@ -88,14 +95,8 @@ export async function withLiveSubject<T>(
   const { env } = process;
   const open = await openOwner(owner, home, screen);
   const prometheus = owner.subject?.tools?.prometheus;
-  const sampler = createSampler(set, plan, {
-    open,
-    prometheus,
-    self: OFFLINE_SELF,
-    env,
-    now: Date.now,
-    watch: owner.type.watch.real,
-  });
+  const deps = { open, prometheus, self: OFFLINE_SELF, env, now: Date.now, watch: owner.type.watch.real };
+  const sampler = createSampler(set, plan, deps);
   const redactor = createRedactor(set.sources.values(), env, Date.now);
   try {
     await redactor.refresh();
@@ -112,21 +113,9 @@ export async function withLiveSubject<T>(
 }
 
 async function openOwner({ subject }: CheckOwner, home: string, { err: warn }: Screen): Promise<OpenSubject> {
-  const { env } = process;
-  if (!subject) {
-    const dir = resolveLabDir(home);
-    return (await detectLabType(dir)).openLab(dir, { profile: 'real', now: Date.now, isOnDemand: true });
-  }
+  const deps = { profile: 'real', env: process.env, warn, now: Date.now, isOnDemand: true } as const;
+  if (!subject) return (await detectLabType(resolveLabDir(home))).openLab(resolveLabDir(home), deps);
   // Writes are discarded, because only a worker may change a service's stored state.
   const memory = { ...openJsonStore(home, `subjects/${subject.name}.json`), write: async () => {} };
-  const hosts = openHosts(subject.hosts, env);
-  return getSubjectType(subject.type).open(subject, {
-    profile: 'real',
-    hosts,
-    env,
-    memory,
-    warn,
-    now: Date.now,
-    isOnDemand: true,
-  });
+  return getSubjectType(subject.type).open(subject, { ...deps, memory, hosts: openHosts(subject.hosts, deps.env) });
 }

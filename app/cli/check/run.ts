@@ -6,7 +6,7 @@ import { type Check, type CheckSet, isShipped, listEnabledChecks } from '../../.
 import { createEvaluator, type Evaluation } from '../../../src/checks/evaluator.js';
 import { suggestName } from '../../../src/checks/expression/translation.js';
 import { describeEvaluation, listShownValues } from '../../../src/checks/record.js';
-import { createSampleRecorder } from '../../../src/checks/sample-recorder.js';
+import { buildRecordedTest, recordSample } from '../../../src/checks/run-test.js';
 import { planSources } from '../../../src/checks/sources/plan.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { EXIT } from '../exit-codes.js';
@@ -43,10 +43,7 @@ export async function runChecks(id: string | undefined, options: RunOptions, scr
   const loaded = await loadChosenChecks(options, screen);
   const mistakes = listMistakes(loaded);
   const chosen = loaded
-    .map((one) => ({
-      ...one,
-      checks: selectChecks(one.set, id, options),
-    }))
+    .map((one) => ({ ...one, checks: selectChecks(one.set, id, options) }))
     .filter(({ checks }) => checks.length > 0);
   if (chosen.length === 0 && mistakes.length === 0) throw noChecksError(id, loaded);
   const runs = await Promise.all(chosen.map((subject) => runSubject(subject, options, screen)));
@@ -61,12 +58,8 @@ export async function runChecks(id: string | undefined, options: RunOptions, scr
       heads: ['SUBJECT', 'CHECK', 'NODE', 'VERDICT', 'VALUES'],
       rows: results.map(({ subject, check, target, verdict, details }) => [subject, check, target, verdict, details]),
     });
-  if (options.save !== undefined && runs.length > 0)
-    await saveTests(
-      options.save,
-      runs.map(({ test }) => test),
-      screen,
-    );
+  const tests = runs.map(({ test }) => test);
+  if (options.save !== undefined && tests.length > 0) await saveTests(options.save, tests, screen);
   if (results.some(({ isUnreachable }) => isUnreachable)) return EXIT.connection;
   return mistakes.length > 0 || results.some(({ verdict }) => verdict !== 'passing') ? EXIT.findings : EXIT.ok;
 }
@@ -87,8 +80,7 @@ function noChecksError(id: string | undefined, loaded: readonly SubjectChecks[])
   return new MedicError('MEDIC_USAGE', `there is no YAML check named ${id}`, suggestName(id, ids));
 }
 
-const hasWindow = ({ when, show }: Check): boolean =>
-  [when, ...show].some(({ terms }) => terms.some(({ windowMs }) => windowMs > 0));
+const hasWindow = ({ terms }: Check): boolean => terms.some(({ windowMs }) => windowMs > 0);
 
 function runSubject(
   subject: SubjectChecks & { readonly checks: readonly Check[] },
@@ -101,23 +93,25 @@ function runSubject(
   if (samples > 1) screen.err(`${name}: taking ${samples} samples, ${interval / 1000} s apart`);
   return withLiveSubject(subject, { home, plan, screen }, async (live) => {
     const evaluator = createEvaluator({ ignoresFor: true, suggestsNames: true });
-    const recorder = createSampleRecorder({ subject: name, set, checks, plan, redactor: live.redactor });
+    const recorded = [];
+    const roles: Record<string, string> = {};
     for (let sample = 1; ; sample++) {
       await live.observe();
       await live.readAll();
       const round = live.sampler.getRound();
-      if (options.save !== undefined) recorder.add(round);
-      const results = checks.flatMap((check) =>
-        describeResults({ name, check }, evaluator.evaluate(check, round), live),
-      );
-      if (sample === samples) return { results, test: recorder.getTest() };
+      for (const node of round.nodes) roles[node.name] = node.role;
+      if (options.save !== undefined) recorded.push(recordSample(round, plan, live.redactor));
+      const results = checks.flatMap((check) => describeResults(name, check, evaluator.evaluate(check, round), live));
+      if (sample === samples)
+        return { results, test: buildRecordedTest({ subject: name, roles, samples: recorded }, set, checks) };
       await pause(interval);
     }
   });
 }
 
 function describeResults(
-  { name: subject, check: { id: check, roles } }: { readonly name: string; readonly check: Check },
+  subject: string,
+  { id: check, roles }: Check,
   evaluations: readonly Evaluation[],
   { redactor, sampler }: LiveSubject,
 ) {
@@ -138,10 +132,8 @@ function describeResults(
 }
 
 async function saveTests(file: string, tests: readonly unknown[], screen: Screen): Promise<void> {
-  await writeFile(file, stringify({ tests }, { lineWidth: 0, aliasDuplicateObjects: false }), {
-    flag: 'wx',
-    mode: 0o600,
-  }).catch((error: Error) => {
+  const text = stringify({ tests }, { lineWidth: 0, aliasDuplicateObjects: false });
+  await writeFile(file, text, { flag: 'wx', mode: 0o600 }).catch((error: Error) => {
     throw new MedicError('MEDIC_USAGE', `cannot write ${file}: ${error.message}`, 'Choose another file for --save.');
   });
   screen.err(

@@ -13,7 +13,7 @@ import { type CheckOptions, listMistakes, loadChosenChecks, type SubjectChecks }
 
 /** Implements `medic check test`. Exits with 3 if a test fails or a check definition is invalid. */
 export async function testChecks(paths: readonly string[], options: CheckOptions, screen: Screen): Promise<number> {
-  const loaded = await loadChosenChecks(options, screen);
+  const loaded = await loadChosenChecks(options, screen, { allowsTypes: true });
   const files = (await Promise.all(paths.map(findTestFiles))).flat();
   const tests = (await Promise.all(files.map((file) => runFile(file, loaded, options)))).flat();
   if (tests.length === 0) throw new MedicError('MEDIC_USAGE', `there are no tests for the service ${options.subject}`);
@@ -48,14 +48,9 @@ async function runFile(file: string, loaded: readonly SubjectChecks[], options: 
     const { name, subject = names.length === 1 ? names[0] : undefined } = test;
     if (options.subject !== undefined && subject !== options.subject) return [];
     const set = loaded.find((one) => one.name === subject)?.set;
-    const found = set
-      ? runCheckTest(test, set, redactor)
-      : [
-          {
-            path: ['subject'],
-            message: `\`subject\` must name a service that is defined in medic.yaml. ${suggestName(subject ?? '', names)}`,
-          },
-        ];
+    const unknown = () =>
+      `\`subject\` must name a service that is defined in medic.yaml. ${suggestName(subject ?? '', names)}`;
+    const found = set ? runCheckTest(test, set, redactor) : [{ path: ['subject'], message: unknown() }];
     const failures = found.map(({ path, message }) => ({ ...yaml.getPosition(['tests', index, ...path]), message }));
     return [{ name, file, subject: subject ?? null, passed: failures.length === 0, failures }];
   });

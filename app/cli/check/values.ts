@@ -45,12 +45,8 @@ export async function showValues(text: string | undefined, options: ValuesOption
       ...source,
       values: source.values.filter(({ expression }) => normalize(expression).includes(normalize(text ?? ''))),
     }));
-  if (options.json)
-    printJson(
-      screen,
-      'check-values',
-      sources.map(({ isUnavailable: _, ...source }) => source),
-    );
+  const json = sources.map(({ isUnavailable: _, ...source }) => source);
+  if (options.json) printJson(screen, 'check-values', json);
   for (const { source, values, ...place } of sources) {
     if (options.json || values.length === 0) continue;
     screen.out(screen.paint.bold(`# ${source} of ${formatPlace(place)}`));
@@ -62,10 +58,8 @@ export async function showValues(text: string | undefined, options: ValuesOption
   const needed = new Map(loaded.map(({ name, set }) => [name, listTeamSources(set)]));
   const isNothingRead = unread.length > 0 && unread.length === sources.length;
   const isNeeded = ({ subject, source }: SourceStatus) => isNothingRead || needed.get(subject)?.has(source);
-  printUnreadSources(
-    unread.filter((source) => !source.isUnavailable || isNeeded(source)),
-    screen,
-  );
+  const reported = unread.filter((source) => !source.isUnavailable || isNeeded(source));
+  printUnreadSources(reported, screen);
   if (unread.some(isNeeded)) return EXIT.connection;
   return listMistakes(loaded).length > 0 ? EXIT.findings : EXIT.ok;
 }

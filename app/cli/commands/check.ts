@@ -12,7 +12,6 @@ import {
 const subjectOption = () => new Option('--subject <name>', 'Use only this service from medic.yaml');
 const nodeOption = () => new Option('--node <name>', 'Only this node');
 
-/** Registers `check list`, `run`, `values` and `test`. */
 export function addCheckCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const check = parent.command('check').description('List, try and test health checks, including your own');
   check
@@ -25,6 +24,16 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
     .action(async (options) => {
       const { listChecks } = await import('../check/list.js');
       done(await listChecks(options, screen));
+    });
+  check
+    .command('modes [service]')
+    .description('List the failure modes of each service, or of a type of service, with their symptoms and repairs')
+    .addOption(configOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(async (subject, options) => {
+      const { listModes } = await import('../check/modes.js');
+      done(await listModes({ ...options, subject }, screen));
     });
   check
     .command('run [id]')

@@ -138,7 +138,6 @@ async function coverageFinding(subject: FleetSubject, configFile: string | null)
   const open = await openChecks(found, checks, {
     ...deps,
     watch: type.watch.real,
-    repairable: new Set(),
     prometheus: subject.tools?.prometheus,
     self: OFFLINE_SELF,
   });

@@ -35,13 +35,19 @@ export function compileCheck(entry: Entry, settings: CheckSettings, context: Che
   const key = JSON.stringify([entry.file, settings, context.disabledFiles, sourceRoles]);
   const check = shippedChecks.get(key) ?? buildCheck(entry, settings, context);
   shippedChecks.set(key, check);
-  // Return a copy, because other modules use the check object as a map key for each service's own state.
-  return { ...check };
+  return check;
 }
 
 function buildCheck(entry: Entry, settings: CheckSettings, context: CheckContext): Check {
   const isOffByDefault = entry.origin === 'shipped' && context.disabledFiles?.includes(basename(entry.file));
   const { id, params = {}, severity = 'medium', enabled = !isOffByDefault } = settings;
+  const unused = (['severity', 'for', 'risk', 'explains'] as const).find((key) => settings[key] !== undefined);
+  if (settings.symptom && unused)
+    rejectEntry(
+      entry,
+      [unused],
+      `\`${unused}\` does not apply with \`symptom\`, because the symptom opens the ticket.`,
+    );
   const vocabulary = {
     // For a built-in check, time windows are not validated against polling intervals, because a team may set an
     // interval that is longer than the check's window. The window then uses the last two readings.
@@ -68,26 +74,23 @@ function buildCheck(entry: Entry, settings: CheckSettings, context: CheckContext
     rejectEntry(entry, perNode === 0 ? ['when'] : ['show', perNode - 1], message);
   }
   const placeholders = [...(scope === 'node' ? ['node', 'role', ...context.placeholders] : []), ...Object.keys(params)];
+  const values = Object.fromEntries(Object.entries(params).map(([name, value]) => [name, `${value}`]));
   const fillParams = (key: 'title' | 'advice', text: string) => {
     validatePlaceholders(entry, key, text, placeholders);
-    return fillPlaceholders(
-      text,
-      Object.fromEntries(Object.entries(params).map(([name, value]) => [name, `${value}`])),
-    );
+    return fillPlaceholders(text, values);
   };
+  const { title = `${scope === 'node' ? '{{node}}' : 'The cluster'} fails the check ${id}` } = settings;
   return {
     id,
-    title: fillParams(
-      'title',
-      settings.title ?? `${scope === 'node' ? '{{node}}' : 'The cluster'} fails the check ${id}`,
-    ),
+    title: fillParams('title', title),
     advice: settings.advice === undefined ? undefined : fillParams('advice', settings.advice),
     severity,
     risk: settings.risk,
     explains: settings.explains,
+    symptom: settings.symptom,
     forMs: settings.for ?? 0,
     scope,
-    roles: resolveRoles(entry, { roles: settings.roles, when }, context),
+    roles: resolveRoles(entry, settings.roles, when, context),
     params,
     when,
     show,
@@ -126,7 +129,8 @@ const buildDefaultShow = (when: string, vocabulary: Vocabulary): readonly Expres
  */
 function resolveRoles(
   entry: Entry,
-  { roles, when }: { readonly roles: readonly string[] | undefined; readonly when: Expression },
+  roles: readonly string[] | undefined,
+  when: Expression,
   context: CheckContext,
 ): readonly string[] | undefined {
   validateRoles(entry, roles, context);

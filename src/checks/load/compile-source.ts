@@ -3,11 +3,18 @@ import { parseQuery } from '../../domain/diagnosis/query.js';
 import { OWN_HOST } from '../../host/own-host.js';
 import { parseAddress } from '../../subject/address.js';
 import type { RequestVariant, Source } from '../definition.js';
-import { suggestName } from '../expression/translation.js';
 import { buildSourceSchema, SOURCE_KINDS, type SourceEntry } from '../schema.js';
 import { fillTemplate } from '../sources/placeholders.js';
 import { findObjection } from '../sources/read-only.js';
-import { type Entry, type LoadContext, parseEntry, rejectEntry, validatePlaceholders, validateRoles } from './entry.js';
+import {
+  type Entry,
+  type LoadContext,
+  parseEntry,
+  rejectEntry,
+  requireKnown,
+  validatePlaceholders,
+  validateRoles,
+} from './entry.js';
 
 type Kind = RequestVariant['kind'];
 
@@ -124,8 +131,7 @@ function validateCommand(command: string, { entry, settings: { on, readOnly, sco
   const hosts = context.hosts && [...context.hosts, OWN_HOST];
   if (on === undefined && scope === 'cluster')
     rejectEntry(entry, ['command'], 'A command with `scope: cluster` needs `on`, which names the host to run it on.');
-  if (on !== undefined && hosts && !hosts.includes(on))
-    rejectEntry(entry, ['on'], `\`${on}\` is not one of the service's hosts. ${suggestName(on, hosts)}`);
+  if (on !== undefined && hosts) requireKnown(entry, ['on'], on, "one of the service's hosts", hosts);
   if (readOnly && entry.origin === 'included')
     rejectEntry(
       entry,
@@ -150,8 +156,7 @@ function validateApiRequest(text: string, { entry, context: { rules } }: Validat
       '`api` must be a request like `pd GET /pd/api/v1/config` or `redis {{node}} GET /INFO`.',
     );
   const apis = [...new Set(rules.httpClassifiers.map(({ api }) => api))];
-  if (!apis.includes(call.api))
-    rejectEntry(entry, ['api'], `\`${call.api}\` is not an API of this service. ${suggestName(call.api, apis)}`);
+  requireKnown(entry, ['api'], call.api, 'an API of this service', apis);
   const objection = findObjection(call, rules, false);
   if (objection) rejectEntry(entry, ['api'], `${objection.reason}. A data source must be read-only.`);
 }

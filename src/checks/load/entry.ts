@@ -1,5 +1,6 @@
 import type * as z from 'zod';
-import type { ConfigIssue, Position } from '../../config/config-issue.js';
+import type { ConfigIssue } from '../../config/config-issue.js';
+import type { PlaybookDefinition } from '../../config/playbook.js';
 import { validateYaml } from '../../config/yaml-file.js';
 import { selectYaml, type YamlPath, type YamlSource } from '../../config/yaml-source.js';
 import { PLACEHOLDER } from '../../playbooks/fill.js';
@@ -18,9 +19,14 @@ export interface Entry {
 
 /** What the check loader knows about a service without connecting to it. */
 export interface LoadContext extends CheckSupport {
+  /** The service's type, such as `tikv`. */
+  readonly type: string;
   readonly placeholders: readonly string[];
   readonly codedChecks: CheckSet['codedChecks'];
   readonly causes: readonly string[];
+  readonly actions: readonly string[];
+  /** The playbooks that have their own file. */
+  readonly playbooks: readonly Pick<PlaybookDefinition, 'name' | 'cures' | 'probe'>[];
   readonly rules: ClassificationRules;
   /** The names of the service's hosts. Omitted for a local test cluster. */
   readonly hosts?: readonly string[];
@@ -37,6 +43,9 @@ export class InvalidEntry extends Error {
 
 export const selectEntry = (entry: Entry, path: YamlPath): Entry => ({ ...entry, yaml: selectYaml(entry.yaml, path) });
 
+/** Replaces an entry's value, and keeps the positions of the keys that were written. */
+export const withValue = (entry: Entry, value: unknown): Entry => ({ ...entry, yaml: { ...entry.yaml, value } });
+
 export const toMistake = (file: string, { code, at, message }: ConfigIssue): Mistake => ({
   code,
   file,
@@ -44,16 +53,19 @@ export const toMistake = (file: string, { code, at, message }: ConfigIssue): Mis
   message,
 });
 
-export const buildMistake = ({ file }: Entry, at: Position, message: string): Mistake =>
-  toMistake(file, { code: 'MEDIC_CONFIG_INVALID', at, message });
+/** `offset` is a position within the text of the value at `path`. */
+export function buildMistake({ file, yaml }: Entry, path: YamlPath, message: string, offset?: number): Mistake {
+  const at = offset === undefined ? yaml.getPosition(path) : yaml.getTextPosition(path, offset);
+  return { code: 'MEDIC_CONFIG_INVALID', file, ...at, message };
+}
 
-/**
- * Throws `InvalidEntry` for the entry's value at `path`, so that the entry is skipped. `offset` is a position within
- * that value's text.
- */
 export function rejectEntry(entry: Entry, path: YamlPath, message: string, offset?: number): never {
-  const at = offset === undefined ? entry.yaml.getPosition(path) : entry.yaml.getTextPosition(path, offset);
-  throw new InvalidEntry([buildMistake(entry, at, message)]);
+  throw new InvalidEntry([buildMistake(entry, path, message, offset)]);
+}
+
+/** Rejects a name that is not in `known`, and suggests the closest one. */
+export function requireKnown(entry: Entry, path: YamlPath, name: string, what: string, known: readonly string[]): void {
+  if (!known.includes(name)) rejectEntry(entry, path, `\`${name}\` is not ${what}. ${suggestName(name, known)}`);
 }
 
 /** Runs `load`. If it throws `InvalidEntry`, appends the errors to `mistakes` and returns `undefined`. */
@@ -61,10 +73,13 @@ export function collectMistakes<T>(mistakes: Mistake[], load: () => T): T | unde
   try {
     return load();
   } catch (error) {
-    if (!(error instanceof InvalidEntry)) throw error;
-    mistakes.push(...error.mistakes);
-    return undefined;
+    return keepMistakes(mistakes, error);
   }
+}
+
+export function keepMistakes(mistakes: Mistake[], error: unknown): undefined {
+  if (!(error instanceof InvalidEntry)) throw error;
+  mistakes.push(...error.mistakes);
 }
 
 export function parseEntry<S extends z.ZodType>(entry: Entry, schema: S): z.output<S> {
@@ -77,8 +92,7 @@ export function parseEntry<S extends z.ZodType>(entry: Entry, schema: S): z.outp
 
 export function validateRoles(entry: Entry, roles: readonly string[] | undefined, { roles: known }: LoadContext): void {
   for (const [index, role] of roles?.entries() ?? [])
-    if (known && !known.includes(role))
-      rejectEntry(entry, ['roles', index], `\`${role}\` is not a role of this service. ${suggestName(role, known)}`);
+    if (known) requireKnown(entry, ['roles', index], role, 'a role of this service', known);
 }
 
 /** Checks that the text at `key` uses only known placeholders. */

@@ -9,12 +9,12 @@ import type { Mistake } from '../definition.js';
 import { suggestName } from '../expression/translation.js';
 import { isMapping } from '../expression/value.js';
 import { CHECK_FIELDS } from '../schema.js';
-import { buildMistake, type Entry, selectEntry, toMistake } from './entry.js';
+import { buildMistake, type Entry, selectEntry, toMistake, withValue } from './entry.js';
 
 /** The source and check definitions from all of a service's check files, before they are validated. */
 export interface Entries {
   readonly sources: { readonly name: string; readonly entry: Entry }[];
-  readonly checks: Entry[];
+  readonly checks: { readonly entry: Entry }[];
   readonly mistakes: Mistake[];
   readonly files: Set<string>;
 }
@@ -37,7 +37,7 @@ export async function collectEntries(root: Entry | null, shipped: readonly strin
 async function addMapping(entries: Entries, mapping: Entry): Promise<void> {
   const { sources, checks } = mapping.yaml.value as Record<string, unknown>;
   const reject = (key: string, expected: string) =>
-    entries.mistakes.push(buildMistake(mapping, mapping.yaml.getPosition([key]), `\`${key}\` must be ${expected}.`));
+    entries.mistakes.push(buildMistake(mapping, [key], `\`${key}\` must be ${expected}.`));
   if (isMapping(sources))
     for (const name of Object.keys(sources))
       entries.sources.push({ name, entry: selectEntry(mapping, ['sources', name]) });
@@ -51,14 +51,14 @@ async function addMapping(entries: Entries, mapping: Entry): Promise<void> {
 /** Adds one item of a `checks` list. In medic.yaml, a string item is the path of a file or folder to load. */
 async function addItem(entries: Entries, item: Entry): Promise<void> {
   const { value } = item.yaml;
-  if (typeof value !== 'string' || item.origin !== 'config') return void entries.checks.push(item);
+  if (typeof value !== 'string' || item.origin !== 'config') return void entries.checks.push({ entry: item });
   const path = value.startsWith('~/') ? join(homedir(), value.slice(2)) : resolve(dirname(item.file), value);
   try {
     for (const file of await listFiles(path)) await addFile(entries, file, 'included');
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? 'there is no such file or folder' : message;
-    const mistake = buildMistake(item, item.yaml.getPosition([]), `Cannot read the checks in ${path}: ${reason}.`);
+    const mistake = buildMistake(item, [], `Cannot read the checks in ${path}: ${reason}.`);
     entries.mistakes.push({ ...mistake, code: 'MEDIC_CONFIG_UNREADABLE' });
   }
 }
@@ -87,27 +87,29 @@ async function addFile(entries: Entries, file: string, origin: Entry['origin']):
   try {
     const yaml = shippedFiles.get(file) ?? readYaml(file);
     if (origin === 'shipped') shippedFiles.set(file, yaml);
-    const mapping = { file, origin, yaml: await yaml };
-    entries.mistakes.push(...listLayoutMistakes(mapping));
-    if (isMapping(mapping.yaml.value)) await addMapping(entries, mapping);
+    await addDocument(entries, { file, origin, yaml: await yaml });
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
     entries.mistakes.push(...toMistakes(error, file));
   }
 }
 
-function listLayoutMistakes(mapping: Entry): Mistake[] {
-  const { value, getPosition, getKeyPosition } = mapping.yaml;
-  if (value === null) return [];
-  if (!isMapping(value) || 'id' in value)
-    return [buildMistake(mapping, getPosition([]), 'A checks file must list its checks under the key `checks`.')];
-  const keys = Object.keys(CHECK_FIELDS);
-  return Object.keys(value)
-    .filter((key) => !keys.includes(key))
-    .map((key) => {
-      const message = `\`${key}\` is not a setting of a checks file. ${suggestName(key, keys)}`;
-      return { ...buildMistake(mapping, getKeyPosition([], key), message), code: 'MEDIC_CONFIG_UNKNOWN_KEY' };
-    });
+/** A file lists its checks under `checks`, or is itself one check. Either way, it can define `sources`. */
+async function addDocument(entries: Entries, document: Entry): Promise<void> {
+  const { file, yaml } = document;
+  if (yaml.value === null) return;
+  if (!isMapping(yaml.value))
+    return void entries.mistakes.push(
+      buildMistake(document, [], 'A checks file must be one check, or list its checks under the key `checks`.'),
+    );
+  const { sources: _sources, checks: _checks, ...rest } = yaml.value;
+  if ('id' in rest || 'when' in rest) entries.checks.push({ entry: withValue(document, rest) });
+  else
+    for (const key of Object.keys(rest)) {
+      const message = `\`${key}\` is not a setting of a checks file. ${suggestName(key, Object.keys(CHECK_FIELDS))}`;
+      entries.mistakes.push({ code: 'MEDIC_CONFIG_UNKNOWN_KEY', file, ...yaml.getKeyPosition([], key), message });
+    }
+  await addMapping(entries, document);
 }
 
 function toMistakes(error: MedicError, file: string): Mistake[] {

@@ -1,5 +1,5 @@
 import type { SubjectNode } from '../../subject/members.js';
-import { type Check, type CheckSet, coversNode, findVariant, type Source } from '../definition.js';
+import { type Check, type CheckSet, coversNode, findVariant, isPolled, type Source } from '../definition.js';
 import type { SourceNeeds } from './parse-body.js';
 
 /** A source to poll, and the parts of its response that the checks use. */
@@ -7,18 +7,22 @@ export interface PlannedSource extends SourceNeeds {
   readonly source: Source;
   /** The roles of the nodes on which to read the source. If omitted, it is read on every node that has the source. */
   readonly roles?: readonly string[];
+  /** If it returns false, the source is read on that node only when an investigation asks for it. */
+  isPolledOn?(node: SubjectNode | null): boolean;
 }
 
 export const listSourceUses = ({ when, show }: Check) => [when, ...show].flatMap(({ uses }) => uses);
 
 /** Lists the sources that the checks use. No other source is read. */
 export function planSources({ sources }: CheckSet, checks: readonly Check[]): readonly PlannedSource[] {
-  const all = checks.flatMap((check) => listSourceUses(check).map((use) => ({ ...use, roles: check.roles })));
+  const all = checks.flatMap((check) => listSourceUses(check).map((use) => ({ ...use, roles: check.roles, check })));
   return [...sources.values()].flatMap((source) => {
     const uses = all.filter((use) => use.source === source.name);
     if (uses.length === 0) return [];
+    const polled = uses.filter(({ check }) => isPolled(check));
     return {
       source,
+      isPolledOn: (node: SubjectNode | null) => polled.some((use) => coversNode(use, node)),
       roles: uses.every(({ roles }) => roles) ? [...new Set(uses.flatMap(({ roles = [] }) => roles))] : undefined,
       fields: new Set(uses.flatMap(({ field }) => field ?? [])),
       needsText: uses.some(({ needsText }) => needsText),

@@ -131,7 +131,7 @@ export function createPoller(options: PollerOptions): Poller {
           if (!variant || variant.kind === 'state') return;
           const slot = getSlot(polled, node);
           const isTooOld = (slot.reading?.atMs ?? 0) < (getOldestMs?.(name, node?.name ?? null) ?? 0);
-          if (isTooOld || isDue(slot, nowMs))
+          if (isTooOld || (isDue(slot, nowMs) && (polled.planned.isPolledOn?.(node) ?? true)))
             requestRead(
               polled,
               slot,

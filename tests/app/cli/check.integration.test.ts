@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
@@ -10,7 +10,7 @@ import { getSubjectType } from '../../../subjects/registry.js';
 import { withServers } from '../../subjects/redis/servers.js';
 import { createCommandRunner } from './command-runner.js';
 
-const runCommand = createCommandRunner(['check/list', 'check/run', 'check/values', 'check/test']);
+const runCommand = createCommandRunner(['check/list', 'check/modes', 'check/run', 'check/values', 'check/test']);
 const root = mkdtempSync(join(tmpdir(), 'medic-check-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
@@ -100,6 +100,44 @@ it('lists the valid checks beside a broken one, and fails', async () => {
       ]),
       mistakes: [{ code: 'MEDIC_CONFIG_UNKNOWN_KEY', file, line: 11 }],
     },
+  });
+});
+
+type Mode = { cause: string; checks: string[] | null; actions: string[]; playbooks: string[] };
+const listModes = (value: unknown): Mode[] =>
+  (value as { services: { contributions: { modes: Mode[] }[] }[] }).services
+    .flatMap(({ contributions }) => contributions)
+    .flatMap(({ modes }) => modes);
+
+it("lists a team's failure modes with their symptoms and repairs", async () => {
+  const repair = '{ title: fix, risk: none, steps: [{ action: start-server }] }';
+  const more = `      - { id: filled, symptom: [many-keys, answers], when: info.db0.keys > 9, repair: ${repair} }
+      - { id: drained, when: info.db0.keys < 1, repair: drain }\n    playbooks: ./playbooks\n`;
+  const { folder, check } = createInstallation(redisConfig('127.0.0.1:1', more));
+  const texts = 'title: a, refutedBy: b, effect: c, risk: d, steps: [{ check: uptime }]';
+  mkdirSync(join(folder, 'playbooks'));
+  writeFileSync(
+    join(folder, 'playbooks', 'drain.yaml'),
+    `{ version: 1, name: drain, subjects: [redis], cures: [idle], ${texts} }`,
+  );
+  const { code, value } = await check('modes');
+  expect(code).toBe(0);
+  expect(listModes(value).filter(({ cause }) => ['many-keys', 'filled', 'drained'].includes(cause))).toMatchObject([
+    { cause: 'many-keys', checks: ['many-keys'], actions: [], playbooks: [] },
+    { cause: 'drained', checks: ['drained'], playbooks: ['drain'] },
+    { cause: 'filled', checks: ['many-keys', 'answers'], playbooks: ['filled'] },
+  ]);
+});
+
+it.each([
+  ['tikv', 'store-up', 'start-store'],
+  ['redis', 'answers', 'start-server'],
+  ['rate-limiter', 'node-answers', 'start-node'],
+])('lists the failure modes of the type %s, which medic.yaml does not use', async (type, symptom, action) => {
+  const modes = listModes((await createInstallation('version: 1').check('modes', type)).value);
+  expect(modes.find(({ cause }) => cause === 'process-dead')).toMatchObject({
+    checks: expect.arrayContaining([symptom]),
+    actions: expect.arrayContaining([action]),
   });
 });
 

@@ -18,6 +18,9 @@ export const APP_CLASSIFIERS: readonly HttpClassifier[] = [
 ];
 
 const CONTEXT: LoadContext = {
+  type: 'app',
+  actions: ['start-node'],
+  playbooks: [{ name: 'lower', cures: ['repairable'] }],
   roles: ['primary', 'replica'],
   placeholders: ['address', 'hostname', 'port', 'host'],
   codedChecks: [{ name: 'responds', title: 'every node responds', use: 'files' }],

@@ -15,16 +15,32 @@ const GOOD = '  - { id: good, when: metrics.x > 1 }\n';
  * Loads a file that contains one mistake, whose position is marked with `§`. Asserts that the mistake is reported there
  * and that the valid check in the file is still loaded.
  */
-async function expectMistake(marked: string, message: string): Promise<void> {
+async function expectMistake(marked: string, message: string, loaded = ['good']): Promise<void> {
   const before = marked.slice(0, marked.indexOf('§')).split('\n');
   const set = await loadChecks(marked.replace('§', ''));
   const position = { line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
   expect(set.mistakes).toMatchObject([{ file: 'medic.yaml', ...position, message: expect.stringContaining(message) }]);
-  expect(set.checks.map(({ id }) => id)).toEqual(['good']);
+  expect(set.checks.map(({ id }) => id)).toEqual(loaded);
 }
+
+const repairWith = (step: string) => `when: lag > 1\n    repair: { title: fix, risk: none, steps: [${step}] }`;
+
+describe('a mistake in a repair', () => {
+  it.each([
+    ['when: lag > 1\n    repair: §lowr', 'Did you mean `lower`?'],
+    [repairWith('{ action: §start-nod }'), 'Did you mean `start-node`?'],
+    [repairWith('{ check: uptime, §timout: 5s }'), 'Did you mean `timeout`?'],
+    [repairWith('§{ run: reboot, describe: reboot }'), 'needs an `undo`'],
+    [repairWith('{ check: "ls {{dir}}" }').replace('[', '§['), 'unknown placeholder'],
+    [repairWith('{ check: uptime }').replace('title', 'name: §lower, title'), 'There is already a playbook'],
+  ])('is reported, and leaves the check running: %s', (text, message) =>
+    expectMistake(`${SOURCES}checks:\n${GOOD}  - id: kept\n    ${text}\n`, message, ['good', 'kept']),
+  );
+});
 
 describe('a mistake in a check', () => {
   it.each([
+    ['when: lag > 1\n    symptom: good\n    severity: §high', 'does not apply with `symptom`'],
     ['when: metrics.x > 1 && §metrcs.y > 1', 'Did you mean `metrics`?'],
     ['when: "metrics.x > 1 && §rat(metrics.y, \'1m\') > 1"', 'Did you mean `rate`?'],
     [
@@ -141,6 +157,21 @@ describe('files of checks', () => {
       ['MEDIC_CONFIG_SYNTAX', 'd.yaml', 3, 12, expect.stringContaining('must be in quotes')],
       ['MEDIC_CONFIG_UNKNOWN_KEY', 'e.yaml', 1, 1, expect.stringContaining('Did you mean `checks`?')],
     ]);
+  });
+
+  it("can be one failure mode each, whose playbook's hash depends only on the repair", async () => {
+    async function load(advice: string, command: string) {
+      const mode = `id: stuck\nsources: { queue: { command: cat /run/queue } }\nsymptom: [responds, respond]\nwhen: queue > 1
+advice: ${advice}\nrepair: { title: fix, risk: none, steps: [{ check: ${command} }] }`;
+      return loadChecks('checks: [./checks]', { file: join(writeFolder({ 'stuck.yaml': mode }), 'medic.yaml') });
+    }
+    const sets = [await load('Wait.', 'uptime'), await load('Hurry.', 'uptime'), await load('Wait.', 'date')];
+    expect(sets[0]).toMatchObject({
+      checks: [{ id: 'stuck', playbook: { name: 'stuck', subjects: ['app'], cures: ['stuck'] } }],
+      mistakes: [{ line: 3, column: 21, message: expect.stringContaining('Did you mean `responds`?') }],
+    });
+    const [first, ...others] = sets.map(({ checks }) => checks[0]?.playbook?.sha256);
+    expect(others.map((hash) => hash === first)).toEqual([true, false]);
   });
 
   it('cannot declare a command read-only, which only medic.yaml can do', async () => {

@@ -4,7 +4,7 @@ import { contributeChecks } from '../../../src/checks/contribution.js';
 import { recordPasses } from '../../../src/checks/known-targets.js';
 import { openChecks } from '../../../src/checks/open.js';
 import { getCheckOutcomes, getChecksState } from '../../../src/checks/outcome.js';
-import { buildCheckQuery } from '../../../src/checks/query.js';
+import { buildCheckQuery, parseCheckResponse } from '../../../src/checks/query.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { evidenceId, instant } from '../../../src/domain/ids.js';
 import { groupByCause } from '../../../src/domain/monitor/consequences.js';
@@ -106,7 +106,6 @@ async function startMonitor(world: World, checks: string, source = '', origin?: 
   const open = await openChecks(world.inner, set, {
     watch: WATCH,
     memory: { read: async () => world.stored, write: async (stored) => void Object.assign(world, { stored }) },
-    repairable: new Set(['repairable']),
     self: NO_SELF,
     env: {},
     now: () => world.nowMs,
@@ -264,13 +263,13 @@ describe('monitoring with YAML checks', () => {
   });
 });
 
-describe('verification', () => {
-  async function verify(world: World, open: OpenSubject, id: string) {
-    world.nowMs += WATCH.sampleMs;
-    const state = await open.observer.observe('placement', undefined, { class: id, target: 'a', since: instant(0) });
-    return open.subject.modes.find((cause) => cause.id === id)?.isGone(state, 'a').verdict;
-  }
+async function verify(world: World, open: OpenSubject, id: string) {
+  world.nowMs += WATCH.sampleMs;
+  const state = await open.observer.observe('placement', undefined, { class: id, target: 'a', since: instant(0) });
+  return open.subject.modes.find((cause) => cause.id === id)?.isGone(state, 'a').verdict;
+}
 
+describe('verification', () => {
   it('reads a rarely polled source again, instead of trusting the last reading', async () => {
     const world = createWorld({ a: 1, b: 1 });
     const { run, open } = await startMonitor(world, MEDIUM, ', every: 1h');
@@ -350,6 +349,76 @@ describe('diagnosis', () => {
         'brief-failure',
       ]);
     expect(active).toHaveLength(3);
+  });
+
+  it('reads the response to a query that version 0.2 stored', () => {
+    expect(parseCheckResponse('pending on a:1: data = 9\nfails when: data > 5')).toEqual({
+      verdict: 'pending',
+      target: 'a:1',
+      details: 'data = 9',
+    });
+    expect(parseCheckResponse('there is no YAML check with this ID')).toBeUndefined();
+  });
+
+  describe('a failure mode with a symptom', () => {
+    const source = ' }, why: { api: "app {{node}} GET /why"';
+    const mode = (symptom: string, when = 'why > 8') =>
+      `{ id: stuck, title: "{{node}} is stuck", symptom: ${symptom}, when: "${when}", advice: "Free {{node}}." }`;
+
+    it('opens no ticket, and does not read its sources until the symptom is investigated', async () => {
+      const world = createWorld({ a: 9, b: 9 });
+      const { run, open } = await startMonitor(world, mode('responds'), source);
+      expect((await run(10)).active).toEqual([]);
+      await open.observer.observe('placement');
+      expect(world.reads).toBe(0);
+      world.dead = ['b'];
+      await open.observer.observe('placement');
+      expect(world.reads).toBe(1);
+    });
+
+    it.each([
+      [9, { status: 'supported', advice: 'Free a.' }, 'open'],
+      [7, { status: 'refuted' }, 'supported'],
+    ])('outranks the failing check only if its condition is true (%d)', async (a, expected, status) => {
+      const world = createWorld({ a, b: 1 });
+      const { run, open } = await startMonitor(world, `${MEDIUM}, ${mode('high')}`, source);
+      expect(await diagnose(world, open, (await run(5)).active)).toMatchObject([
+        { cause: 'stuck', ...expected },
+        { cause: 'high', status },
+        { cause: 'brief-failure', status: 'refuted' },
+      ]);
+    });
+
+    it.each([
+      [{ a: 9 }, { status: 'supported', confidence: 0.98 }],
+      [{ b: 9 }, { status: 'open' }],
+    ])('competes with the causes of a built-in check, and stays open without data (%j)', async (values, expected) => {
+      const world = Object.assign(createWorld(values), { dead: ['a'] });
+      const { run, open } = await startMonitor(world, mode('[responds]'), source);
+      const hypotheses = await diagnose(world, open, (await run(5)).active);
+      expect(hypotheses.slice(0, 2)).toMatchObject([{ cause: 'process-dead' }, { cause: 'stuck', ...expected }]);
+    });
+
+    it('finds the node behind a symptom of the whole cluster, using earlier samples', async () => {
+      const world = createWorld({ a: 6, b: 1 });
+      const checks = `{ id: high, when: "max(nodes(data)) > 5" }, ${mode('high', "delta(why, '1m') > 0")}`;
+      const { run, open } = await startMonitor(world, checks, source);
+      await run(3);
+      world.values.b = 2;
+      const [first] = await diagnose(world, open, (await run(3)).active);
+      expect(first).toMatchObject({ cause: 'stuck', status: 'supported', advice: 'Free b.' });
+    });
+
+    it('is gone only once a reading from after the repair shows its condition to be false', async () => {
+      const world = createWorld({ a: 9 });
+      const { run, open } = await startMonitor(world, mode('responds'), source);
+      expect(open.subject.modes[0]?.isGone((await run(1)).state, 'a').verdict).toBe('unknown');
+      expect(await verify(world, open, 'stuck')).toBe('no');
+      world.values = {};
+      expect(await verify(world, open, 'stuck')).toBe('unknown');
+      world.values = { a: 1 };
+      expect(await verify(world, open, 'stuck')).toBe('yes');
+    });
   });
 
   it("prefers the service's built-in cause, even before the ticket has that symptom", async () => {
