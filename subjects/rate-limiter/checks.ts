@@ -1,8 +1,7 @@
 import type { Severity } from '../../src/domain/monitor/violation.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { HealthCheck } from '../../src/subject/health-check.js';
-import type { Finding } from '../shared/verdicts/check.js';
-import { broken, buildCheck, checkEach, LATE, PASSED, UNKNOWN } from '../shared/verdicts/check.js';
+import { broken, buildCheck, checkEach, type Finding, LATE, PASSED, UNKNOWN } from '../shared/verdicts/check.js';
 import type { ClientReport, LimiterNode, LimiterState } from './state.js';
 
 export const nodeRespondsCheck: HealthCheck<LimiterState> = {

@@ -1,8 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isUnavailable } from '../../src/domain/monitor/reading.js';
 import { parseAddress } from '../../src/subject/address.js';
-import type { Finding } from '../shared/verdicts/check.js';
-import { broken, checkEach, PASSED, UNKNOWN, unknownWithout } from '../shared/verdicts/check.js';
+import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../shared/verdicts/check.js';
 import type { RedisCheck } from './diagnosis.js';
 import { getLastInfo, getLimits, isUnresponsive, listPrimaries, listWithoutHostAccess } from './state/lookup.js';
 import { getWriteRefusal } from './state/refusals.js';

@@ -1,9 +1,9 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
-import type { HttpClassifier } from '../../src/policy/classifier.js';
 import {
   type Argv,
   type CommandClass,
   type CommandClassifier,
+  type HttpClassifier,
   restrictedQuery,
   UNKNOWN_MUTATION,
 } from '../../src/policy/classifier.js';

@@ -1,5 +1,4 @@
-import type { DetectedMode, Problem } from '../../src/subject/detected-mode.js';
-import { defineDetectedMode } from '../../src/subject/detected-mode.js';
+import { type DetectedMode, defineDetectedMode, type Problem } from '../../src/subject/detected-mode.js';
 import { whenPassing } from './diagnosis.js';
 import { getDurationMs, predatesMedic } from './state/durations.js';
 import { getSampleMs } from './state/lookup.js';

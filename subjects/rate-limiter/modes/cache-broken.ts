@@ -1,15 +1,13 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { defineAction } from '../../../src/subject/action.js';
 import type { RepairPlan } from '../../../src/subject/candidate.js';
-import type { CheckVerdict } from '../../../src/subject/health-check.js';
-import { verifyCheck } from '../../../src/subject/health-check.js';
+import { type CheckVerdict, verifyCheck } from '../../../src/subject/health-check.js';
 import { cite } from '../../redis/diagnosis.js';
 import { CLUSTER } from '../../redis/state/lookup.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { decisionLatencyCheck } from '../checks.js';
-import type { LimiterMode } from '../diagnosis.js';
-import { describeRedisLoad, listStatusQueries } from '../diagnosis.js';
+import { describeRedisLoad, type LimiterMode, listStatusQueries } from '../diagnosis.js';
 import { findNode, getNodeStatus, isCacheFull, listFullCaches } from '../state/lookup.js';
 import type { LimiterState } from '../state.js';
 

@@ -2,8 +2,7 @@ import { cite } from '../../redis/diagnosis.js';
 import { CLUSTER } from '../../redis/state/lookup.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
-import type { LimiterMode } from '../diagnosis.js';
-import { listStatusQueries } from '../diagnosis.js';
+import { type LimiterMode, listStatusQueries } from '../diagnosis.js';
 import { describeClockSkew, findNode, getNodeStatus, hasClockSkew, listRespondingNodes } from '../state/lookup.js';
 import type { LimiterState } from '../state.js';
 

@@ -1,5 +1,4 @@
-import type { Problem } from '../../../src/subject/detected-mode.js';
-import { defineDetectedMode } from '../../../src/subject/detected-mode.js';
+import { defineDetectedMode, type Problem } from '../../../src/subject/detected-mode.js';
 import { buildRedisCall } from '../../redis/commands.js';
 import type { LimiterState } from '../state.js';
 

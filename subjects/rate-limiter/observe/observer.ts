@@ -1,9 +1,6 @@
-import type { Target } from '../../../src/domain/ids.js';
-import { instant } from '../../../src/domain/ids.js';
-import type { ProfileName } from '../../../src/domain/profile.js';
-import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
-import type { SubjectObserver } from '../../../src/subject/observer.js';
-import { noResponse } from '../../../src/subject/observer.js';
+import { instant, type Target } from '../../../src/domain/ids.js';
+import { DEFAULT_WATCH, type ProfileName } from '../../../src/domain/profile.js';
+import { noResponse, type SubjectObserver } from '../../../src/subject/observer.js';
 import type { RedisState } from '../../redis/state.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { LimiterState } from '../state.js';

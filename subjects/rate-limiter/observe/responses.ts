@@ -1,12 +1,10 @@
 import * as z from 'zod';
 import { instant } from '../../../src/domain/ids.js';
-import type { Reading } from '../../../src/domain/monitor/reading.js';
-import { gap, known } from '../../../src/domain/monitor/reading.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { failure, type Result, success } from '../../../src/domain/result.js';
 import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
-import type { HttpResult } from '../../../src/subject/observer.js';
-import { noResponse } from '../../../src/subject/observer.js';
+import { type HttpResult, noResponse } from '../../../src/subject/observer.js';
 import type { ClientReport, NodeStatus, NoResponse } from '../state.js';
 
 const StatusSchema = z.object({

@@ -1,7 +1,6 @@
 import { broken, checkEach, PASSED, unknownWithout } from '../../shared/verdicts/check.js';
 import { acceptsWritesCheck } from '../checks.js';
-import type { RedisCheck, RedisMode } from '../diagnosis.js';
-import { askServer, whenPassing } from '../diagnosis.js';
+import { askServer, type RedisCheck, type RedisMode, whenPassing } from '../diagnosis.js';
 import { getLastInfo } from '../state/lookup.js';
 import type { Server } from '../state.js';
 

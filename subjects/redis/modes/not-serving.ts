@@ -3,8 +3,7 @@ import type { Assessment, Facts } from '../../../src/subject/candidate.js';
 import { refuted, supported } from '../../shared/verdicts/assessment.js';
 import { respondsCheck } from '../checks.js';
 import { buildRedisCall } from '../commands.js';
-import type { RedisMode } from '../diagnosis.js';
-import { askNode, isBusyError, whenPassing } from '../diagnosis.js';
+import { askNode, isBusyError, type RedisMode, whenPassing } from '../diagnosis.js';
 import { findServer } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 

@@ -1,6 +1,5 @@
 import { buildRedisCall } from '../commands.js';
-import type { RedisProblem } from '../detection.js';
-import { defineRedisMode } from '../detection.js';
+import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { formatList } from '../state/format.js';
 import { CLUSTER, getLastInfo } from '../state/lookup.js';
 import type { OpenSlot, RedisState, Server } from '../state.js';

@@ -4,12 +4,10 @@ import { defineAction } from '../../../src/subject/action.js';
 import type { Assessment, RepairPlan } from '../../../src/subject/candidate.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
-import type { Finding } from '../../shared/verdicts/check.js';
-import { broken, checkEach, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { allOf, no, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
-import type { RedisCheck, RedisMode } from '../diagnosis.js';
-import { cite, whenPassing } from '../diagnosis.js';
+import { cite, type RedisCheck, type RedisMode, whenPassing } from '../diagnosis.js';
 import { findBestReplica, getFailoverStatus, isPromotable } from '../state/failover.js';
 import {
   findServer,
@@ -138,19 +136,18 @@ function isSetWithoutSlots(state: RedisState, set: Target): boolean {
 function checkPrimary(state: RedisState, set: Target): Finding {
   const failover = getFailoverStatus(state, set);
   if (failover.kind === 'none' || isSetWithoutSlots(state, set)) return PASSED;
-  const [first, ...others] = listServersInSet(state, set);
-  if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
+  const servers = listServersInSet(state, set);
+  const [first] = servers;
+  if (first && servers.every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
   // A server that has never responded to Medic could still be a working primary. Count that server as lost only if it
   // has no connected replica.
   const isLost = (server: Server) =>
     isUnresponsive(server) && (getLastInfo(server) !== null || !listFollowers(state, server).some(isLinkUp));
-  const isUnsure =
-    listServersInSet(state, set).some((server) => !server.info.known && !isLost(server)) ||
-    !listServersInSet(state, set).some(getLastInfo);
+  const isUnsure = servers.some((server) => !server.info.known && !isLost(server)) || !servers.some(getLastInfo);
   if (isUnsure || failover.kind === 'awaited') return UNKNOWN;
   return broken(
     'critical',
-    `none of the ${listServersInSet(state, set).length} servers of the replica set ${set} is accepting writes: ${failover.why}`,
+    `none of the ${servers.length} servers of the replica set ${set} is accepting writes: ${failover.why}`,
   );
 }
 

@@ -1,6 +1,5 @@
 import { buildRedisCall } from '../commands.js';
-import type { RedisProblem } from '../detection.js';
-import { defineRedisMode } from '../detection.js';
+import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { listEvents } from '../state/durations.js';
 import { formatList } from '../state/format.js';
 import { CLUSTER, findServer, listReplicaSets, listSentinelViews } from '../state/lookup.js';

@@ -1,6 +1,5 @@
 import { acceptsWritesCheck } from '../checks.js';
-import type { RedisMode } from '../diagnosis.js';
-import { askServer, whenPassing } from '../diagnosis.js';
+import { askServer, type RedisMode, whenPassing } from '../diagnosis.js';
 import { getLastInfo } from '../state/lookup.js';
 import { getWriteRefusal } from '../state/refusals.js';
 

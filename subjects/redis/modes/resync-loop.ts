@@ -6,9 +6,7 @@ import { broken, checkEach, PASSED, unknownWithout } from '../../shared/verdicts
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { replicationCheck } from '../checks.js';
 import { buildRedisCall } from '../commands.js';
-import type { RedisCheck, RedisMode } from '../diagnosis.js';
-import { askServer, whenPassing } from '../diagnosis.js';
-import type { ReplicaBufferLimit } from '../state/buffer-limit.js';
+import { askServer, type RedisCheck, type RedisMode, whenPassing } from '../diagnosis.js';
 import {
   describeBufferLimit,
   formatBufferLimit,
@@ -16,6 +14,7 @@ import {
   getLowestLimitBytes,
   getRaisedBufferLimit,
   getReplicaBufferLimit,
+  type ReplicaBufferLimit,
   wasBufferLimitRaised,
 } from '../state/buffer-limit.js';
 import { formatBytes } from '../state/format.js';

@@ -1,10 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { buildRedisCall } from '../commands.js';
-import type { RedisProblem } from '../detection.js';
-import { defineRedisMode } from '../detection.js';
+import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { formatList } from '../state/format.js';
-import type { SentinelView } from '../state/lookup.js';
-import { CLUSTER, findServer, isResponding, listAllSentinelViews } from '../state/lookup.js';
+import { CLUSTER, findServer, isResponding, listAllSentinelViews, type SentinelView } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 
 /**
@@ -19,19 +17,10 @@ export const sentinelCutOff = defineRedisMode({
   title: 'a Sentinel cannot reach or log in to a working server',
   check: { name: 'sentinels-connected', title: 'the Sentinels can reach every working server' },
   reads: 'sentinels',
-  find(state) {
-    const views = listAllSentinelViews(state);
-    const servers = new Set(views.flatMap(listDownServers));
-    return [...servers]
+  find: (state) =>
+    [...new Set(listAllSentinelViews(state).flatMap(listDownServers))]
       .filter((server) => isWorking(state, server))
-      .flatMap((server) =>
-        buildProblem(
-          state,
-          server,
-          views.filter((view) => listDownServers(view).includes(server)),
-        ),
-      );
-  },
+      .flatMap((server) => buildProblem(state, server)),
 });
 
 const listDownServers = ({ flags, primary, downReplicas = [] }: SentinelView): readonly Target[] => [
@@ -53,7 +42,8 @@ function isWorking(state: RedisState, name: Target): boolean {
   );
 }
 
-function buildProblem(state: RedisState, server: Target, views: readonly SentinelView[]): readonly RedisProblem[] {
+function buildProblem(state: RedisState, server: Target): readonly RedisProblem[] {
+  const views = listAllSentinelViews(state).filter((view) => listDownServers(view).includes(server));
   const [view] = views;
   if (!view) return [];
   const isPrimary = view.primary === server;

@@ -4,10 +4,8 @@ import type { RepairPlan } from '../../../src/subject/candidate.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
-import type { RedisProblem } from '../detection.js';
-import { defineRedisMode } from '../detection.js';
+import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { formatList } from '../state/format.js';
-import type { SentinelView } from '../state/lookup.js';
 import {
   CLUSTER,
   findNode,
@@ -16,6 +14,7 @@ import {
   listPrimaries,
   listServersInSet,
   listWithoutHostAccess,
+  type SentinelView,
 } from '../state/lookup.js';
 import { canElectLeader, countVotes, describeVotes, groupViewsByName } from '../state/sentinel-votes.js';
 import type { RedisState } from '../state.js';

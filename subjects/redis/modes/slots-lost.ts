@@ -1,11 +1,9 @@
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Assessment } from '../../../src/subject/candidate.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import type { Finding } from '../../shared/verdicts/check.js';
-import { broken, buildCheck, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { buildRedisCall } from '../commands.js';
-import type { RedisCheck, RedisMode } from '../diagnosis.js';
-import { cite, whenPassing } from '../diagnosis.js';
+import { cite, type RedisCheck, type RedisMode, whenPassing } from '../diagnosis.js';
 import { getFailoverStatus } from '../state/failover.js';
 import {
   getAgeMs,

@@ -3,8 +3,7 @@ import type { Inquiry, ModeCandidate } from '../../../src/subject/failure-mode.j
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { broken, checkEach, LATE, PASSED, unknownWithout } from '../../shared/verdicts/check.js';
 import { buildRedisCall } from '../commands.js';
-import type { RedisCheck, RedisMode } from '../diagnosis.js';
-import { askNode, cite, isBusyError, whenPassing } from '../diagnosis.js';
+import { askNode, cite, isBusyError, type RedisCheck, type RedisMode, whenPassing } from '../diagnosis.js';
 import { getLimits } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 

@@ -1,8 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { buildRedisCall } from '../commands.js';
-import type { RedisProblem } from '../detection.js';
-import { defineRedisMode } from '../detection.js';
+import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { formatList } from '../state/format.js';
 import {
   CLUSTER,

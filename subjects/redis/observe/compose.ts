@@ -30,21 +30,18 @@ type DiscoveredNode = Omit<NodeObservation, 'kind'> &
     readonly isStranger: boolean;
   };
 
-export interface NamingOptions {
-  readonly given: readonly string[];
-  readonly getNodeName: (address: string) => Target;
-  /** Every node address that has appeared so far in another node's report, such as a primary's list of replicas. */
-  readonly named: ReadonlySet<string>;
-}
-
 /**
  * Merges the observations into distinct nodes. A server may have several addresses, such as a virtual address that
  * follows the primary. Each server is identified by the address that other nodes report for it, because that address
  * does not move to another server.
+ *
+ * @param named - Every address that has appeared so far in another node's report.
  */
 export function mergeNodeObservations(
   observations: readonly NodeObservation[],
-  { given, getNodeName, named }: NamingOptions,
+  given: readonly string[],
+  named: ReadonlySet<string>,
+  getNodeName: (address: string) => Target,
 ): DiscoveredNodes {
   const mentions = observations.flatMap(({ names }) => names);
   const followed = new Map(mentions.flatMap(({ address, follows }) => (follows ? [[address, follows]] : [])));

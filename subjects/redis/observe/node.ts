@@ -122,8 +122,6 @@ export function createNodePoller(
   let usualMs = Number.POSITIVE_INFINITY;
   let silentSince: Instant | null = null;
   const seen = () => ({ at: instant(clock()), source: address });
-  const sendCommand = async (signal: AbortSignal | undefined, ...commandArgs: string[]) =>
-    connection.send(commandArgs, { signal });
 
   function getReachability(reply: Reply): Reachability {
     if (reply.kind === 'silence') {
@@ -154,15 +152,15 @@ export function createNodePoller(
   }
 
   async function observeClients(signal?: AbortSignal): Promise<Reading<readonly ClientBuffer[]>> {
-    const reply = await sendCommand(signal, 'CLIENT', 'LIST');
+    const reply = await connection.send(['CLIENT', 'LIST'], { signal });
     if (reply.kind !== 'value') return gap(getReplyError(reply) ?? '', seen());
     return known(listLargestClients(String(reply.value)), seen());
   }
 
   async function observeCluster(signal?: AbortSignal): Promise<Pick<NodeObservation, 'cluster' | 'clusterView'>> {
     const [info, nodes] = await Promise.all([
-      sendCommand(signal, 'CLUSTER', 'INFO'),
-      sendCommand(signal, 'CLUSTER', 'NODES'),
+      connection.send(['CLUSTER', 'INFO'], { signal }),
+      connection.send(['CLUSTER', 'NODES'], { signal }),
     ]);
     if (info.kind !== 'value' || nodes.kind !== 'value')
       return { cluster: gap(getReplyError(info) ?? getReplyError(nodes) ?? '', seen()) };
@@ -172,7 +170,7 @@ export function createNodePoller(
 
   async function observeSentinel(fields: InfoFields, signal?: AbortSignal) {
     const isTilted = fields.get('sentinel_tilt') === '1';
-    const reply = await sendCommand(signal, 'SENTINEL', 'MASTERS');
+    const reply = await connection.send(['SENTINEL', 'MASTERS'], { signal });
     if (reply.kind !== 'value') return { isTilted, watched: gap(getReplyError(reply) ?? '', seen()) };
     const sets = await Promise.all(parseSentinelMasters(reply.value, address).map((set) => addMembers(set, signal)));
     const watched = sets.filter((set) => set !== null);
@@ -191,8 +189,8 @@ export function createNodePoller(
    */
   async function addMembers(set: MonitoredSetByAddress, signal?: AbortSignal): Promise<MonitoredSetByAddress | null> {
     const [replicas, sentinels] = await Promise.all([
-      sendCommand(signal, 'SENTINEL', 'REPLICAS', set.name),
-      sendCommand(signal, 'SENTINEL', 'SENTINELS', set.name),
+      connection.send(['SENTINEL', 'REPLICAS', set.name], { signal }),
+      connection.send(['SENTINEL', 'SENTINELS', set.name], { signal }),
     ]);
     if (replicas.kind === 'silence' || sentinels.kind === 'silence') return null;
     const parse = (reply: Reply, follows?: string) =>
@@ -203,7 +201,7 @@ export function createNodePoller(
   return {
     connection,
     async poll(tier, signal) {
-      const reply = await sendCommand(signal, 'INFO');
+      const reply = await connection.send(['INFO'], { signal });
       const reach = getReachability(reply);
       const fields = reply.kind === 'value' ? parseInfoFields(String(reply.value)) : null;
       if (fields) kind = getServerMode(fields) === 'sentinel' ? 'sentinel' : 'server';

@@ -1,7 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
-import type { ProfileName } from '../../../src/domain/profile.js';
-import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
+import { DEFAULT_WATCH, type ProfileName } from '../../../src/domain/profile.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { HttpResult, ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
 import { noResponse } from '../../../src/subject/observer.js';
@@ -15,8 +14,7 @@ import { createRedisConnection, type RedisAccess } from './connection.js';
 import { createHistoryRecorder } from './history.js';
 import { createNodePoller, type NodeObservation, type StoredNode } from './node.js';
 import { createReplicaSetGrouper } from './replica-sets.js';
-import type { Roster } from './roster.js';
-import { createRoster } from './roster.js';
+import { createRoster, type Roster } from './roster.js';
 
 /** Runs a query or repair on the named node, or on any responding node if none is named. Never throws. */
 async function sendCommand(
@@ -100,7 +98,7 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
       const at = instant(clock());
       const observations = await roster.poll(tier, signal);
       updateNamedAddresses(named, observations);
-      const found = mergeNodeObservations(observations, { given, getNodeName, named });
+      const found = mergeNodeObservations(observations, given, named, getNodeName);
       const lookupStatus = await queryHosts(found.nodes, tier, signal);
       const slower = slowdown.worst();
       const sets = groupReplicaSets(listReplicationMembers(found));

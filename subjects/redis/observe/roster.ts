@@ -14,14 +14,6 @@ export interface RosterOptions {
   readonly clock: () => number;
 }
 
-/** The known nodes, which are the configured addresses and every node that they report. */
-export interface Roster {
-  /** Queries all known nodes, and then any nodes that are newly discovered. */
-  poll(tier: ObservationTier, signal?: AbortSignal): Promise<readonly NodeObservation[]>;
-  node(address: string): NodePoller | undefined;
-  close(): void;
-}
-
 /**
  * Maximum number of discovery rounds. Several rounds are needed because Sentinels report servers, servers report their
  * replicas, and replicas may have replicas of their own.
@@ -30,7 +22,10 @@ const MAX_DISCOVERY_ROUNDS = 6;
 /** Maximum number of nodes. A larger deployment cannot be polled every few seconds. */
 const MAX_NODES = 1_000;
 
-export function createRoster(options: RosterOptions): Roster {
+export type Roster = ReturnType<typeof createRoster>;
+
+/** Tracks the known nodes, which are the configured addresses and every node that they report. */
+export function createRoster(options: RosterOptions) {
   const { given, kept, createPoller, clock, relocate = (address) => address } = options;
   const nodes = new Map<string, NodePoller>();
   let previous: readonly NodeObservation[] = [];
@@ -60,8 +55,9 @@ export function createRoster(options: RosterOptions): Roster {
   }
 
   return {
-    node: (address) => nodes.get(address),
-    async poll(tier, signal) {
+    node: (address: string) => nodes.get(address),
+    /** Queries all known nodes, and then any nodes that are newly discovered. */
+    async poll(tier: ObservationTier, signal?: AbortSignal) {
       followMovedNodes();
       const observations = new Map<string, NodeObservation>();
       for (let round = 0; round < MAX_DISCOVERY_ROUNDS; round += 1) {

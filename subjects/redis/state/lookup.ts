@@ -1,7 +1,6 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { ProfileName } from '../../../src/domain/profile.js';
-import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
+import { DEFAULT_WATCH, type ProfileName } from '../../../src/domain/profile.js';
 import { getTargetItem, getTargetNode } from '../../../src/subject/action.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import type { MonitoredSet, Reachability, RedisState, Sentinel, Server, ServerInfo, SettingChange } from '../state.js';

@@ -1,7 +1,6 @@
 import { groupBy } from '../../../src/util/group-by.js';
 import type { MonitoredSet, RedisState } from '../state.js';
-import type { SentinelView } from './lookup.js';
-import { listAllSentinelViews } from './lookup.js';
+import { listAllSentinelViews, type SentinelView } from './lookup.js';
 
 /** Groups the Sentinels' views by the name under which they monitor a primary. */
 export const groupViewsByName = (state: RedisState) =>

@@ -6,8 +6,7 @@ import { createKubernetesClient, type KubernetesClient } from '../../../src/kube
 import { parseAddress } from '../../../src/subject/address.js';
 import { attach } from '../../../src/subject/attach.js';
 import type { SubjectNode } from '../../../src/subject/members.js';
-import type { HttpResult } from '../../../src/subject/observer.js';
-import { noResponse } from '../../../src/subject/observer.js';
+import { type HttpResult, noResponse } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { contributePods } from './contribution.js';
 import { findPod, formatWorkload, listWorkloads } from './lookup.js';

@@ -1,12 +1,15 @@
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
-import type { Assessment } from '../../../../src/subject/candidate.js';
 import { open, refuted, supported } from '../../verdicts/assessment.js';
-import type { PodMode } from '../diagnosis.js';
-import { describeExit } from '../diagnosis.js';
-import type { PodFacts } from '../queries.js';
+import { describeExit, type PodMode } from '../diagnosis.js';
 import { describeConfigChange } from '../repair/describe.js';
 import { listChangedConfigMaps } from '../repair/plan.js';
 import type { ConfigChange } from '../state.js';
+
+/**
+ * Number of final log lines to search. A program that rejects its configuration logs the error just before it exits.
+ */
+const LAST_LINES = 5;
+const MIN_WORD_LENGTH = 3;
 
 export const badConfigMap: PodMode = {
   id: 'bad-configmap',
@@ -16,48 +19,39 @@ export const badConfigMap: PodMode = {
   action: 'restore-configmap',
   advise: ({ pod, workload, definition }) =>
     `Revert the change to the ConfigMap${workload.owner ? ` in ${definition}` : ''}, then restart pod ${pod.name}`,
-  assess: assessConfigMap,
+  /**
+   * Blames a ConfigMap that changed since the last successful pod start, provided that the last log lines mention what
+   * changed or the container logged nothing. A recent change alone is not enough evidence.
+   */
+  assess(facts) {
+    const { pod, workload, log, reportId } = facts;
+    const changed = listChangedConfigMaps(workload);
+    if (changed.length === 0) {
+      const unknown = workload.configMaps.find(({ current, goodHash }) => !current || !goodHash);
+      if (unknown) return open(0.2, `Medic cannot compare configmap/${unknown.name} with a known good version`);
+      return refuted('no ConfigMap has changed since a pod last started successfully', { against: [reportId] });
+    }
+    const messages = [
+      ...(log?.lines.slice(-LAST_LINES) ?? []),
+      ...(pod.health.kind === 'stuck' ? [pod.health.message] : []),
+    ];
+    const cited = { for: [reportId, log?.id ?? null] };
+    for (const configMap of changed) {
+      const words = configMap.changes.flatMap(listChangedWords);
+      const line = messages.findLast((message) => toWords(message).some((word) => words.includes(word)));
+      if (line)
+        return supported(
+          0.95,
+          `${describeConfigChange(configMap)}, and ${pod.name} reports "${toOneLine(line, 200)}"`,
+          cited,
+        );
+    }
+    const what = changed.map(describeConfigChange).join('; ');
+    return log?.lines.length === 0
+      ? supported(0.85, `${what}, and since then ${describeExit(facts)}`, cited)
+      : open(0.5, `${what}, but the log does not mention the change`, cited);
+  },
 };
-
-/**
- * Number of final log lines to search. A program that rejects its configuration logs the error just before it exits.
- */
-const LAST_LINES = 5;
-
-/**
- * Blames a ConfigMap that changed since the last successful pod start, provided that the last log lines mention what
- * changed or the container logged nothing. A recent change alone is not enough evidence.
- */
-function assessConfigMap(facts: PodFacts): Assessment {
-  const { pod, workload, log, reportId } = facts;
-  const changed = listChangedConfigMaps(workload);
-  if (changed.length === 0) {
-    const unknown = workload.configMaps.find(({ current, goodHash }) => !current || !goodHash);
-    if (unknown) return open(0.2, `Medic cannot compare configmap/${unknown.name} with a known good version`);
-    return refuted('no ConfigMap has changed since a pod last started successfully', { against: [reportId] });
-  }
-  const messages = [
-    ...(log?.lines.slice(-LAST_LINES) ?? []),
-    ...(pod.health.kind === 'stuck' ? [pod.health.message] : []),
-  ];
-  const cited = { for: [reportId, log?.id ?? null] };
-  for (const configMap of changed) {
-    const words = configMap.changes.flatMap(listChangedWords);
-    const line = messages.findLast((message) => toWords(message).some((word) => words.includes(word)));
-    if (line)
-      return supported(
-        0.95,
-        `${describeConfigChange(configMap)}, and ${pod.name} reports "${toOneLine(line, 200)}"`,
-        cited,
-      );
-  }
-  const what = changed.map(describeConfigChange).join('; ');
-  return log?.lines.length === 0
-    ? supported(0.85, `${what}, and since then ${describeExit(facts)}`, cited)
-    : open(0.5, `${what}, but the log does not mention the change`, cited);
-}
-
-const MIN_WORD_LENGTH = 3;
 
 const toWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(/\w+(?:[.-]\w+)*/g) ?? []).filter((word) => word.length >= MIN_WORD_LENGTH);

@@ -1,9 +1,14 @@
-import type { Assessment } from '../../../../src/subject/candidate.js';
 import { open, refuted, supported } from '../../verdicts/assessment.js';
-import type { PodMode } from '../diagnosis.js';
-import { describeExit, findRecentEvent, SYMPTOM, waitFor } from '../diagnosis.js';
+import { describeExit, findRecentEvent, type PodMode, SYMPTOM, waitFor } from '../diagnosis.js';
 import { describePod } from '../lookup.js';
-import type { PodFacts } from '../queries.js';
+
+/**
+ * Maximum age of a relevant probe event. The kubelet's longest back-off is 5 minutes, so a probe that causes a crash
+ * loop fails at least once within this time.
+ */
+const PROBE_EVENT_MS = 600_000;
+/** If a liveness probe failed within this time, the kubelet may still be about to restart the container. */
+const LIVENESS_EVENT_MS = 60_000;
 
 export const failingProbe: PodMode = {
   id: 'failing-probe',
@@ -15,7 +20,22 @@ export const failingProbe: PodMode = {
   canRepair: ({ health }) => health.kind === 'not-ready',
   advise: ({ describe, definition }) =>
     `Run ${describe} to see what the probe tests. If the program is only slow, raise the probe's timeout or threshold in ${definition}`,
-  assess: assessProbe,
+  assess(facts) {
+    const { pod, reportId, unreadable } = facts;
+    const find = (reason: string, pattern: RegExp) =>
+      findRecentEvent(facts, PROBE_EVENT_MS, (event) => event.reason === reason && pattern.test(event.message));
+    if (pod.health.kind === 'not-ready') {
+      const failure = find('Unhealthy', /^(Readiness|Startup) probe/);
+      return supported(0.8, `${describePod(pod)}${failure ? `: ${failure.message}` : ''}`, { for: [reportId] });
+    }
+    const kill = find('Killing', /failed (liveness|startup) probe/);
+    if (kill) {
+      const failure = find('Unhealthy', /^(Liveness|Startup) probe/) ?? kill;
+      return supported(0.85, `the kubelet keeps restarting pod ${pod.name}: ${failure.message}`, { for: [reportId] });
+    }
+    if (unreadable.length > 0) return open(0.2, unreadable.join('; '));
+    return refuted('the container has not been restarted for failing a probe', { against: [reportId] });
+  },
 };
 
 export const oomKilled: PodMode = {
@@ -54,46 +74,18 @@ export const podUnresponsive: PodMode = {
   action: 'restart-pod',
   advise: ({ pod }) =>
     `Check that Medic can reach the pod's network, then restart pod ${pod.name}. With a liveness probe, Kubernetes would restart the container automatically`,
-  assess: assessUnresponsive,
+  /**
+   * Assesses a pod that Kubernetes considers healthy, although the service in it is not responding. `problem` describes
+   * that symptom.
+   */
+  assess(facts, problem) {
+    const { pod, reportId } = facts;
+    const failure = findRecentEvent(facts, LIVENESS_EVENT_MS, ({ message }) => message.startsWith('Liveness probe'));
+    if (failure) return waitFor(`the kubelet is about to restart the container: ${failure.message}`, facts);
+    if (pod.health.kind === 'ready' && !pod.health.isStable)
+      return waitFor(`pod ${pod.name} has only just started`, facts);
+    return supported(0.7, `${problem}, although ${describePod(pod)} and Kubernetes is not restarting it`, {
+      for: [reportId],
+    });
+  },
 };
-
-/**
- * Maximum age of a relevant probe event. The kubelet's longest back-off is 5 minutes, so a probe that causes a crash
- * loop fails at least once within this time.
- */
-const PROBE_EVENT_MS = 600_000;
-
-function assessProbe(facts: PodFacts): Assessment {
-  const { pod, reportId, unreadable } = facts;
-  const find = (reason: string, pattern: RegExp) =>
-    findRecentEvent(facts, PROBE_EVENT_MS, (event) => event.reason === reason && pattern.test(event.message));
-  if (pod.health.kind === 'not-ready') {
-    const failure = find('Unhealthy', /^(Readiness|Startup) probe/);
-    return supported(0.8, `${describePod(pod)}${failure ? `: ${failure.message}` : ''}`, { for: [reportId] });
-  }
-  const kill = find('Killing', /failed (liveness|startup) probe/);
-  if (kill) {
-    const failure = find('Unhealthy', /^(Liveness|Startup) probe/) ?? kill;
-    return supported(0.85, `the kubelet keeps restarting pod ${pod.name}: ${failure.message}`, { for: [reportId] });
-  }
-  if (unreadable.length > 0) return open(0.2, unreadable.join('; '));
-  return refuted('the container has not been restarted for failing a probe', { against: [reportId] });
-}
-
-/** If a liveness probe failed within this time, the kubelet may still be about to restart the container. */
-const LIVENESS_EVENT_MS = 60_000;
-
-/**
- * Assesses a pod that Kubernetes considers healthy, although the service in it is not responding. `problem` describes
- * that symptom.
- */
-function assessUnresponsive(facts: PodFacts, problem: string): Assessment {
-  const { pod, reportId } = facts;
-  const failure = findRecentEvent(facts, LIVENESS_EVENT_MS, ({ message }) => message.startsWith('Liveness probe'));
-  if (failure) return waitFor(`the kubelet is about to restart the container: ${failure.message}`, facts);
-  if (pod.health.kind === 'ready' && !pod.health.isStable)
-    return waitFor(`pod ${pod.name} has only just started`, facts);
-  return supported(0.7, `${problem}, although ${describePod(pod)} and Kubernetes is not restarting it`, {
-    for: [reportId],
-  });
-}

@@ -1,7 +1,6 @@
 import type { Assessment } from '../../../../src/subject/candidate.js';
 import { refuted, supported } from '../../verdicts/assessment.js';
-import type { PodMode } from '../diagnosis.js';
-import { findRecentEvent, SYMPTOM, waitFor } from '../diagnosis.js';
+import { findRecentEvent, type PodMode, SYMPTOM, waitFor } from '../diagnosis.js';
 import { describePod } from '../lookup.js';
 import type { PodFacts } from '../queries.js';
 import type { PodEvent } from '../state.js';

@@ -1,12 +1,20 @@
-import type { Assessment } from '../../../../src/subject/candidate.js';
 import { open, refuted, supported } from '../../verdicts/assessment.js';
-import type { PodMode } from '../diagnosis.js';
-import { describeExit } from '../diagnosis.js';
+import { describeExit, type PodMode } from '../diagnosis.js';
 import { describePod, formatWorkload, isProblem } from '../lookup.js';
-import type { PodFacts } from '../queries.js';
 import { listTemplateChanges } from '../repair/describe.js';
 import { isRolloutStuck } from '../repair/plan.js';
 import type { PodHealth } from '../state.js';
+
+/**
+ * The pod template fields that can cause each kind of problem. For a kind that is not listed, any field except the
+ * `restartedAt` annotation can be the cause.
+ */
+const RELEVANT_FIELDS: Partial<Record<PodHealth['kind'], RegExp>> = {
+  image: /\.image$|\.imagePull/,
+  unschedulable:
+    /\.resources\.|\.hostPort$|^spec\.(nodeSelector|affinity|tolerations|topologySpread|volumes|schedulerName|priority)/,
+};
+const RESTART_STAMP = /^metadata\.annotations\..*restartedAt$/;
 
 export const stuckRollout: PodMode = {
   id: 'stuck-rollout',
@@ -15,7 +23,12 @@ export const stuckRollout: PodMode = {
   behind: isRolloutStuck,
   action: 'restart-pod',
   advise: ({ kubectl, pod }) => `Replace the pod with ${kubectl(`delete pod ${pod.name}`)}`,
-  assess: assessStuckRollout,
+  assess(facts) {
+    const { pod, workload, reportId } = facts;
+    if (!isRolloutStuck(facts)) return refuted(`${pod.name} runs the current revision`, { against: [reportId] });
+    const because = `${formatWorkload(workload)} was corrected in revision ${workload.revision}, but has not replaced ${pod.name}, which is on ${pod.revision}; ${describePod(pod)}`;
+    return supported(0.95, because, { for: [reportId] });
+  },
 };
 
 export const badRollout: PodMode = {
@@ -28,43 +41,22 @@ export const badRollout: PodMode = {
     workload.owner
       ? `Revert the last change to ${definition}`
       : `Roll back with ${kubectl(`rollout undo ${definition}`)}, or deploy a corrected revision`,
-  assess: assessRollout,
+  /**
+   * Blames the latest revision if no pod has stayed healthy on that revision and the revision changed a field that can
+   * cause the problem.
+   */
+  assess(facts) {
+    const { pod, workload, reportId } = facts;
+    const { revision, goodRevision, templateChanges } = workload;
+    const [name, cited] = [formatWorkload(workload), { against: [reportId] }];
+    if (!goodRevision || !revision) return open(0.2, `no revision of ${name} is known to have been healthy`, cited);
+    if (revision === goodRevision)
+      return refuted(`${name} is at revision ${revision}, which is its last known good revision`, cited);
+    if (pod.uid && pod.revision !== revision) return refuted(`${pod.name} does not run the new revision`, cited);
+    const relevant = RELEVANT_FIELDS[pod.health.kind];
+    const changes = templateChanges.filter(({ path }) => relevant?.test(path) ?? !RESTART_STAMP.test(path));
+    if (changes.length === 0) return refuted(`no change in revision ${revision} could cause the problem`, cited);
+    const because = `${name} changed ${listTemplateChanges(changes)}, and since then ${describeExit(facts)}`;
+    return supported(0.9, because, { for: [reportId, facts.log?.id ?? null] });
+  },
 };
-
-/**
- * The pod template fields that can cause each kind of problem. For a kind that is not listed, any field except the
- * `restartedAt` annotation can be the cause.
- */
-const RELEVANT_FIELDS: Partial<Record<PodHealth['kind'], RegExp>> = {
-  image: /\.image$|\.imagePull/,
-  unschedulable:
-    /\.resources\.|\.hostPort$|^spec\.(nodeSelector|affinity|tolerations|topologySpread|volumes|schedulerName|priority)/,
-};
-
-const RESTART_STAMP = /^metadata\.annotations\..*restartedAt$/;
-
-/**
- * Blames the latest revision if no pod has stayed healthy on that revision and the revision changed a field that can
- * cause the problem.
- */
-function assessRollout(facts: PodFacts): Assessment {
-  const { pod, workload, reportId } = facts;
-  const { revision, goodRevision, templateChanges } = workload;
-  const [name, cited] = [formatWorkload(workload), { against: [reportId] }];
-  if (!goodRevision || !revision) return open(0.2, `no revision of ${name} is known to have been healthy`, cited);
-  if (revision === goodRevision)
-    return refuted(`${name} is at revision ${revision}, which is its last known good revision`, cited);
-  if (pod.uid && pod.revision !== revision) return refuted(`${pod.name} does not run the new revision`, cited);
-  const relevant = RELEVANT_FIELDS[pod.health.kind];
-  const changes = templateChanges.filter(({ path }) => relevant?.test(path) ?? !RESTART_STAMP.test(path));
-  if (changes.length === 0) return refuted(`no change in revision ${revision} could cause the problem`, cited);
-  const because = `${name} changed ${listTemplateChanges(changes)}, and since then ${describeExit(facts)}`;
-  return supported(0.9, because, { for: [reportId, facts.log?.id ?? null] });
-}
-
-function assessStuckRollout(facts: PodFacts): Assessment {
-  const { pod, workload, reportId } = facts;
-  if (!isRolloutStuck(facts)) return refuted(`${pod.name} runs the current revision`, { against: [reportId] });
-  const because = `${formatWorkload(workload)} was corrected in revision ${workload.revision}, but has not replaced ${pod.name}, which is on ${pod.revision}; ${describePod(pod)}`;
-  return supported(0.95, because, { for: [reportId] });
-}

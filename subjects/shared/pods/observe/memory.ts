@@ -20,22 +20,13 @@ export interface PodMemory {
   readonly addresses: Readonly<Record<string, string>>;
 }
 
-export interface PodMemoryStore {
-  /** Returns the value from the last read or write. */
-  current(): PodMemory;
-  /** Reads the value again, because another worker may have changed it. */
-  reload(): Promise<PodMemory>;
-  /** Applies a change to the stored value. */
-  update(change: (memory: PodMemory) => PodMemory): Promise<void>;
-}
-
 const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps: {}, addresses: {} };
 
 /**
  * Opens the data that Medic keeps about a service's pods, such as their last healthy revisions. If `store` is
  * undefined, nothing is saved, and the data is lost when Medic exits.
  */
-export function openPodMemory(store: SubjectStateStore | undefined): PodMemoryStore {
+export function openPodMemory(store: SubjectStateStore | undefined) {
   const inOrder = pLimit(1);
   let memory = EMPTY;
   const load = async () => {
@@ -44,8 +35,9 @@ export function openPodMemory(store: SubjectStateStore | undefined): PodMemorySt
   };
   return {
     current: () => memory,
+    /** Another worker may have changed the stored value. */
     reload: () => inOrder(load),
-    update: (change) =>
+    update: (change: (memory: PodMemory) => PodMemory) =>
       inOrder(async () => {
         const changed = change(await load());
         await store?.write(changed);
@@ -53,3 +45,5 @@ export function openPodMemory(store: SubjectStateStore | undefined): PodMemorySt
       }),
   };
 }
+
+export type PodMemoryStore = ReturnType<typeof openPodMemory>;

@@ -1,8 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { V1ConfigMap, V1ObjectMeta } from '@kubernetes/client-node';
 import { getObject, KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
-import type { HttpResult } from '../../../../src/subject/observer.js';
-import { noResponse } from '../../../../src/subject/observer.js';
+import { type HttpResult, noResponse } from '../../../../src/subject/observer.js';
 import { formatWorkload } from '../lookup.js';
 import { getConfigMapKey, getContent } from '../observe/config-maps.js';
 import type { PodMemoryStore } from '../observe/memory.js';
