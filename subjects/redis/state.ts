@@ -111,6 +111,9 @@ export type Reachability =
   | { readonly kind: 'refuses'; readonly why: string }
   | { readonly kind: 'silent'; readonly why: string; readonly since: Instant };
 
+/** The `why` of a silent node on whose port nothing listens. Stored states contain this value. */
+export const CONNECTION_REFUSED = 'connection refused';
+
 /** Parsed `INFO` output. */
 export interface ServerInfo {
   readonly software: 'redis' | 'valkey';

@@ -14,7 +14,7 @@ import { getProcessManager } from '../processes.js';
 import { getFailoverStatus } from '../state/failover.js';
 import { findNode, findServer, getProcessStatus } from '../state/lookup.js';
 import { explainUnsafeStart } from '../state/persistence.js';
-import type { Reachability, RedisState } from '../state.js';
+import { CONNECTION_REFUSED, type Reachability, type RedisState } from '../state.js';
 
 /** The servers and Sentinels. */
 export const NODES: NodeView<RedisState> = {
@@ -31,7 +31,7 @@ export const NODES: NodeView<RedisState> = {
 function toContact(reach: Reachability | null): Contact {
   if (!reach) return 'unknown';
   if (reach.kind !== 'silent') return reach.kind === 'answers' ? 'serves' : 'rejects';
-  return reach.why === 'connection refused' ? 'refused' : 'silent';
+  return reach.why === CONNECTION_REFUSED ? 'refused' : 'silent';
 }
 
 /** Describes Redis's processes, which may be part of a larger service: `redis` selects their part of its state. */

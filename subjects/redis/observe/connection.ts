@@ -1,6 +1,7 @@
 import { ErrorReply, RedisClient } from '@redis/client';
 import { responsiveNow, startTimeout, withTimeout } from '../../../src/host/responsive-clock.js';
 import { parseAddress } from '../../../src/subject/address.js';
+import { CONNECTION_REFUSED } from '../state.js';
 
 /** Credentials and TLS settings for a connection. Omitted parts are not used. */
 export interface RedisAccess {
@@ -154,7 +155,7 @@ function connectWithLogin({ address, timeoutMs }: ConnectionOptions, access: Red
 
 function describeConnectionError(error: unknown, timeoutMs: number): string {
   const { name, message, code } = error as NodeJS.ErrnoException;
-  if (code === 'ECONNREFUSED') return 'connection refused';
+  if (code === 'ECONNREFUSED') return CONNECTION_REFUSED;
   if (/Timeout|ClientClosed|DisconnectsClient/.test(`${name} ${(error as object).constructor.name}`))
     return `no response within ${timeoutMs} ms`;
   return message || (code ?? 'the connection was lost');
