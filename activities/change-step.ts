@@ -63,7 +63,7 @@ const RETRY_MS = 1_000;
  * the timer has expired and the host has had time to roll back. The verdict is `yes` if the change stays in effect, and
  * `unknown` if the host never responded.
  */
-async function confirmChange(host: Host, input: HostChangeInput): Promise<CheckVerdict> {
+export async function confirmChange(host: Host, input: HostChangeInput): Promise<CheckVerdict> {
   const signal = getCancellationSignal();
   const deadline = performance.now() + (input.site.confirmSeconds ?? 0) * 1_000 + ROLLBACK_GRACE_MS;
   for (;;) {
