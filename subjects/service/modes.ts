@@ -10,7 +10,7 @@ import { addClues, type Clue, refuted } from '../shared/verdicts/assessment.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/verdict.js';
 import { listDiskQueries, listLogQueries } from './commands.js';
 import { createProcessManager } from './processes.js';
-import { describeOutage, findNode } from './state/nodes.js';
+import { describeOutage, describePortProblem, describeProcessProblem, findNode } from './state/nodes.js';
 import { explainUnsafeStart, listGuards } from './state/unsafe-start.js';
 import type { ServiceState } from './state.js';
 
@@ -43,6 +43,9 @@ export const HOST_VIEW: HostView<ServiceState> = {
   network: { explains: ['port-unreachable'], lookalikes: ['cut-off'] },
   disk: { explains: ['node-down'], lookalikes: ['cut-off'] },
 };
+
+export const hasUnreachableProcess = ({ nodes }: ServiceState): boolean =>
+  nodes.some((node) => describePortProblem(node) !== null && describeProcessProblem(node) === null);
 
 export const PROCESS_ROLE: ProcessRole<ServiceState> = {
   ...NODES,

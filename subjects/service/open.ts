@@ -7,7 +7,7 @@ import { openRecording } from '../shared/open-subject.js';
 import type { PodDirectory } from '../shared/pods/observe/directory.js';
 import { SERVICE_API } from './command-classifiers.js';
 import { buildLayout } from './layout.js';
-import { HOST_VIEW } from './modes.js';
+import { HOST_VIEW, hasUnreachableProcess } from './modes.js';
 import { createServiceObserver } from './observe/observer.js';
 import { observePods } from './observe/pod-observer.js';
 import { listMembers } from './processes.js';
@@ -23,7 +23,12 @@ export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: Po
   const { sampleMs } = DEFAULT_WATCH[deps.profile];
   const observe = pods
     ? observePods(settings, pods, deps)
-    : inspectHosts<ServiceState>(observer.observe, HOST_VIEW, { ...deps, sampleMs, listMembers });
+    : inspectHosts<ServiceState>(observer.observe, HOST_VIEW, {
+        ...deps,
+        sampleMs,
+        listMembers,
+        isNeeded: hasUnreachableProcess,
+      });
   let latest: ServiceState | null = null;
   return {
     subject: createServiceSubject(layout, () => latest),

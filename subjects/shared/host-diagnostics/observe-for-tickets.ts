@@ -14,7 +14,12 @@ type Observe<P> = SubjectObserver<P>['observe'];
 export interface InspectionOptions<P> extends Pick<OpenDeps, 'hosts' | 'now'> {
   readonly sampleMs: number;
   listMembers(state: P): readonly Member[];
+  /** Checks whether a host could explain anything in this state. By default, every ticket has the hosts inspected. */
+  isNeeded?(state: P): boolean;
 }
+
+/** How long inspections go on after they were last needed, because a network fault can come and go. */
+const STAYS_NEEDED_MS = 5 * 60_000;
 
 /**
  * The cluster is read again only if the inspection ends at least this share of the age limit after the first read did.
@@ -29,10 +34,11 @@ const MIN_WAITING_SHARE = 0.25;
 export function inspectHosts<P extends HostsState>(
   observe: Observe<P>,
   view: HostView<P>,
-  { hosts, now, sampleMs, listMembers }: InspectionOptions<P>,
+  { hosts, now, sampleMs, listMembers, isNeeded = () => true }: InspectionOptions<P>,
 ): Observe<P> {
   const refused = new Set<string>();
   let last: P | null = null;
+  let neededUntilMs = Number.NEGATIVE_INFINITY;
   return async (tier, signal, proving) => {
     const read = async () => {
       last = await observe(tier, signal, proving);
@@ -40,7 +46,8 @@ export function inspectHosts<P extends HostsState>(
     };
     if (tier !== 'placement') return (await read()).state;
     const plan = (state: P) => {
-      const services = proving ? selectForVerification(view, state, proving) : (state.units ?? []);
+      const forTicket = isNeeded(state) || now() < neededUntilMs ? (state.units ?? []) : [];
+      const services = proving ? selectForVerification(view, state, proving) : forTicket;
       return { services, members: services.length > 0 ? listMembers(state) : [] };
     };
     const inspect = async (planned: ReturnType<typeof plan>) =>
@@ -58,6 +65,7 @@ export function inspectHosts<P extends HostsState>(
     const startedMs = now();
     const early = last && plan(last);
     const [first, foundEarly] = await Promise.all([read(), early && inspect(early)]);
+    if (isNeeded(first.state)) neededUntilMs = now() + STAYS_NEEDED_MS;
     const planned = plan(first.state);
     if (planned.services.length === 0) return first.state;
     const found = foundEarly && isDeepStrictEqual(early, planned) ? foundEarly : await inspect(planned);

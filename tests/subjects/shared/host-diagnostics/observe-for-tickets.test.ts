@@ -7,7 +7,7 @@ const NODES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 /** Observes a service on mock hosts, which print nothing. It has already been sampled once, at time 0. */
 async function setUp({ readMs = 0, inspectionMs = 0, silent = '' } = {}) {
-  const world = { nowMs: 0, nodes: NODES, queried: [] as string[] };
+  const world = { nowMs: 0, nodes: NODES, queried: [] as string[], isNeeded: true };
   const toHost = (name: string) => ({
     async run() {
       world.queried.push(name);
@@ -27,6 +27,7 @@ async function setUp({ readMs = 0, inspectionMs = 0, silent = '' } = {}) {
     now: () => world.nowMs,
     sampleMs: 5_000,
     listMembers: () => [],
+    isNeeded: () => world.isNeeded,
   });
   const routine = await observe('vitals');
   world.nowMs = 0;
@@ -39,6 +40,17 @@ describe('the inspection of hosts', () => {
     expect([world.queried, routine.hosts]).toEqual([[], undefined]);
     expect(Object.keys((await observe('placement')).hosts)).toEqual(NODES);
     expect(world.queried).toEqual(NODES);
+  });
+
+  it('runs only while the service needs it, and for five minutes after that', async () => {
+    const { world, observe } = await setUp();
+    const isInspected = async (nowMs: number, isNeeded: boolean) => {
+      Object.assign(world, { nowMs, isNeeded, queried: [] });
+      await observe('placement');
+      return world.queried.length > 0;
+    };
+    expect([await isInspected(0, false), await isInspected(0, true)]).toEqual([false, true]);
+    expect([await isInspected(299_000, false), await isInspected(300_000, false)]).toEqual([true, false]);
   });
 
   it('covers the members of the new state if they have changed', async () => {

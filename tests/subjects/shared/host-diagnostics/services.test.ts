@@ -7,11 +7,12 @@ import { assessCandidates } from '../../../../src/reasoner/rules/hypotheses.js';
 import { listCandidates } from '../../../../src/subject/diagnosis.js';
 import { listMembers } from '../../../../subjects/redis/modes/hosts.js';
 import { defineRedis, REDIS } from '../../../../subjects/redis/subject.js';
+import { hasUnreachableProcess } from '../../../../subjects/service/modes.js';
 import { listUnits } from '../../../../subjects/service/processes.js';
 import { createServiceSubject } from '../../../../subjects/service/subject.js';
 import { EMPTY_SELF_SCOPE } from '../../../support/empty-self-scope.js';
 import { buildRedisState, deadServer, sentinel, server } from '../../redis/states.js';
-import { buildState, NOW, REFUSED } from '../../service/states.js';
+import { buildState, DEAD, NOW, REFUSED } from '../../service/states.js';
 
 const ORIGIN = { at: NOW, source: 'test' };
 const RULE = 'INPUT -s 10.0.0.2/32 -j DROP';
@@ -158,6 +159,13 @@ describe("a YAML service's hosts", () => {
     const found = diagnose(service, onHost(timedOut, blocking('db-2', 'db-1')));
     expect(listSupported(found)).toEqual(['packet-filter/db-1']);
     expect(found['packet-filter/db-1'].steps).toMatchObject([{ action: 'delete-filter-rule' }]);
+  });
+
+  it('are inspected only if a running node cannot be reached', () => {
+    const needs = [{}, DEAD, { connection: timedOut }].map((node) =>
+      hasUnreachableProcess(buildState({ 'db-1': node })),
+    );
+    expect(needs).toEqual([false, false, true]);
   });
 
   it('are not blamed for a port on which nothing listens', () => {
