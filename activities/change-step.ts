@@ -49,7 +49,7 @@ export async function withConfirmation(
     .then(getOutcome)
     .catch(() => null);
   if (outcome && outcome.outcome !== 'ok') return outcome;
-  const { verdict, reason } = await confirmChange(host, input);
+  const { verdict, reason } = await confirmChange(host, input, getCancellationSignal());
   if (verdict === 'unknown') throw new Error(`${journal}: ${reason}`);
   return { outcome: verdict === 'yes' ? 'ok' : 'failed', exit: outcome?.exit ?? null, journal, reason, tail: '' };
 }
@@ -63,8 +63,7 @@ const RETRY_MS = 1_000;
  * the timer has expired and the host has had time to roll back. The verdict is `yes` if the change stays in effect, and
  * `unknown` if the host never responded.
  */
-export async function confirmChange(host: Host, input: HostChangeInput): Promise<CheckVerdict> {
-  const signal = getCancellationSignal();
+export async function confirmChange(host: Host, input: HostChangeInput, signal?: AbortSignal): Promise<CheckVerdict> {
   const deadline = performance.now() + (input.site.confirmSeconds ?? 0) * 1_000 + ROLLBACK_GRACE_MS;
   for (;;) {
     const { effect, problem } = await readEffect(host, input, signal);
