@@ -21,7 +21,7 @@ export function toShellOutcome(
     case 'ran':
       return completedShellOutcome(once.outcome, journal, known);
     case 'not-run':
-      return { outcome: 'refused', journal, reason: `nothing ran on ${host.name}: ${once.reason}`, changes: [] };
+      return refusedOutcome(journal, `nothing ran on ${host.name}: ${once.reason}`);
     case 'already':
       if (once.entry.state === 'finished') return completedShellOutcome(once.entry.outcome, journal, known);
       if (once.entry.state === 'none') return abandonedOutcome(journal);
@@ -31,13 +31,15 @@ export function toShellOutcome(
   }
 }
 
-/** Outcome of a step that was abandoned before it started. The ticket has moved on and never receives this result. */
-const abandonedOutcome = (journal: string): ActionOutcome => ({
+export const refusedOutcome = (journal: string, reason: string, changes: readonly string[] = []): ActionOutcome => ({
   outcome: 'refused',
   journal,
-  reason: 'the step was abandoned before it started',
-  changes: [],
+  reason,
+  changes,
 });
+
+/** Outcome of a step that was abandoned before it started. The ticket has moved on and never receives this result. */
+const abandonedOutcome = (journal: string) => refusedOutcome(journal, 'the step was abandoned before it started');
 
 function completedShellOutcome(outcome: StepOutcome, journal: string, known: readonly string[]): ActionOutcome {
   const { exitCode } = outcome;
@@ -83,7 +85,7 @@ export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutc
     case 'ran':
       return httpReplyOutcome(once.reply, journal);
     case 'not-run':
-      return { outcome: 'refused', journal, reason: `nothing was sent: ${once.reason}`, changes: [] };
+      return refusedOutcome(journal, `nothing was sent: ${once.reason}`);
     case 'already':
       if (once.entry.state === 'finished') return httpReplyOutcome(once.entry.reply, journal);
       if (once.entry.state === 'none') return abandonedOutcome(journal);
@@ -93,7 +95,7 @@ export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutc
 
 function httpReplyOutcome({ status, body, failure, sent }: HttpReply, journal: string): ActionOutcome {
   const failureText = failure ?? 'no response';
-  if (sent === false) return { outcome: 'refused', journal, reason: `nothing was sent: ${failureText}`, changes: [] };
+  if (sent === false) return refusedOutcome(journal, `nothing was sent: ${failureText}`);
   if (status === null) throw new Error(`${journal}: ${failureText}`);
   const tail = body.trim().slice(0, MAX_OUTPUT_CHARS);
   const isGood = status >= 200 && status < 300;

@@ -11,7 +11,7 @@ import { createJournal, formatJournalKey, type JournalKey, type StepOutcome } fr
 import { serializeRollback } from '../src/policy/approval-facts.js';
 import { evaluateStepPolicy } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
-import { joinOutput, MAX_OUTPUT_CHARS, toHttpOutcome, toShellOutcome } from './act-outcome.js';
+import { joinOutput, MAX_OUTPUT_CHARS, refusedOutcome, toHttpOutcome, toShellOutcome } from './act-outcome.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { checkSetting, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
@@ -58,12 +58,7 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
   const subjectContext = getSubjectContext(deps.subjectContexts, getActionSubject(input));
   const key = { run: getCurrentRunId(), proposal: input.proposal, step: input.step, try: input.try };
   const journal = formatJournalKey(key);
-  const refused = (reason: string, changes: readonly string[] = []): ActionOutcome => ({
-    outcome: 'refused',
-    journal,
-    reason,
-    changes,
-  });
+  const refused = (reason: string, changes?: readonly string[]) => refusedOutcome(journal, reason, changes);
 
   const leftMs = Date.parse(input.lease.until) - deps.now();
   if (leftMs < input.plan.timeoutMs)

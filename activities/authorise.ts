@@ -64,20 +64,9 @@ const toRefusal = ({ code, reason }: Extract<ApprovalValidation, { ok: false }>)
   ({ kind: 'refused', code, reason }) as const;
 
 async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): Promise<ApprovalContext> {
-  const { proposal, ruling, basisHash } = input;
-  const { authority, approvalRequest } = await loadApprovalRequest(deps, {
-    subject: getTicketSubject(input.ticket),
-    ruling,
-    steps: proposal.steps,
-  });
-  return {
-    authority,
-    approvalRequest,
-    run: getCurrentRunId(),
-    proposal: proposal.id,
-    basisHash,
-    now: instant(deps.now()),
-  };
+  const { ticket, proposal, ruling, basisHash } = input;
+  const request = await loadApprovalRequest(deps, { subject: getTicketSubject(ticket), ruling, steps: proposal.steps });
+  return { ...request, run: getCurrentRunId(), proposal: proposal.id, basisHash, now: instant(deps.now()) };
 }
 
 async function authoriseDecision(

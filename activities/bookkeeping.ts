@@ -1,7 +1,7 @@
 import type { WaitsConfig } from '../src/config/waits.js';
 import { getActionSubject, getTicketSubject, instant, ticketWorkflowId } from '../src/domain/ids.js';
 import { fromStoredTicket } from '../src/domain/stored-keys.js';
-import type { Ticket, TicketSettings } from '../src/domain/ticket/ticket.js';
+import type { TicketSettings } from '../src/domain/ticket/ticket.js';
 import type { Archive } from '../src/evidence/archive.js';
 import type { BookkeepingActivities, TicketNotice } from '../workflows/activity-contract.js';
 import type { DispatcherPort } from '../workflows/contract.js';
@@ -71,25 +71,22 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
         ...(unused && { unused: journalKey(run, unused) }),
       });
     },
-    async archive({ ticket, report }) {
-      return {
-        path: await withStorageErrors(archive.save(await buildArchiveRecord(deps, fromStoredTicket(ticket), report))),
+    async archive({ ticket: stored, report }) {
+      const ticket = fromStoredTicket(stored);
+      const run = getCurrentRunId();
+      const record = {
+        ticket,
+        closedAt: instant(deps.now()),
+        phase: ticket.phase,
+        trail: ticket.trail.events,
+        report,
+        history: await deps.fetchHistory(ticketWorkflowId(ticket.id), run),
+        run,
       };
+      return { path: await withStorageErrors(archive.save(record)) };
     },
     async notify(notice) {
       await deps.sendNotice({ ...notice, event: getCurrentEventId() });
     },
-  };
-}
-
-async function buildArchiveRecord({ fetchHistory, now }: BookkeepingDeps, ticket: Ticket, report: string) {
-  return {
-    ticket,
-    closedAt: instant(now()),
-    phase: ticket.phase,
-    trail: ticket.trail.events,
-    report,
-    history: await fetchHistory(ticketWorkflowId(ticket.id), getCurrentRunId()),
-    run: getCurrentRunId(),
   };
 }

@@ -26,18 +26,18 @@ export function listUpstreamCauses({ subjectContext, rules, facts, steps }: Capa
   const sick = new Set(
     listViolations(subjectContext.subject, facts.clusterState, facts.at).map(({ target }) => target),
   );
-  return steps.some((step) => isCapacityStep({ subjectContext, rules, step, sick })) ? upstream : [];
+  return steps.some((step) => isCapacityStep(subjectContext, rules, step, (target) => !sick.has(target)))
+    ? upstream
+    : [];
 }
 
-interface StepCapacityInput extends Pick<CapacityCheckInput, 'subjectContext' | 'rules'> {
-  readonly step: Step;
-  /** Targets that have a violation. */
-  readonly sick: ReadonlySet<Target | null>;
-}
-
-function isCapacityStep({ subjectContext, rules, step, sick }: StepCapacityInput): boolean {
-  const isHealthy = (target: Target) => !sick.has(target);
-  const declared = findAction(subjectContext.subject, step.action)?.capacity;
+function isCapacityStep(
+  { subject }: SubjectContext,
+  rules: ClassificationRules,
+  step: Step,
+  isHealthy: (target: Target) => boolean,
+): boolean {
+  const declared = findAction(subject, step.action)?.capacity;
   if (declared === 'always') return true;
   if (step.change?.site) {
     const { change, site } = step.change;

@@ -6,6 +6,7 @@ import {
   type StepPolicyDecision,
 } from '../src/domain/approval/proposal.js';
 import { maskSecrets, sanitizeForDisplay } from '../src/domain/text/clean.js';
+import { truncateText } from '../src/domain/text/plain-text.js';
 import { explainMissingExitCode, runAndCollect } from '../src/host/collect.js';
 import type { SubjectContext } from './subject-context.js';
 
@@ -84,7 +85,7 @@ function parseDryRunOutput(output: string): readonly string[] {
     .split(/\\u000d\n|\n/)
     .map((line) => line.replace(/ \*{3,}$/, '').replace(/ => \{.*$/, ''))
     .filter((line) => line.trim() !== '' && !/^(Using |PLAY RECAP|\S+\s+: ok=)/.test(line))
-    .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH - 1)}…` : line));
+    .map((line) => truncateText(line, MAX_LINE_LENGTH));
   if (lines.length <= MAX_LINES) return lines;
   return [...lines.slice(0, MAX_LINES), `… and ${lines.length - MAX_LINES} more lines`];
 }

@@ -36,5 +36,5 @@ export const listIncompleteChecks = <P>(subject: ServiceDefinition<P>, state: P)
     .map((healthCheck) => healthCheck.check(state))
     .filter((check) => !isFullyEvaluated(check));
 
-const listTicketingChecks = <P>(subject: ServiceDefinition<P>) =>
+export const listTicketingChecks = <P>(subject: ServiceDefinition<P>) =>
   subject.checks.filter((healthCheck) => healthCheck.use === 'files');

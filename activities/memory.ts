@@ -1,10 +1,13 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { NonDefaultSetting } from '../src/domain/diagnosis/memory.js';
+import { serializeCall } from '../src/domain/diagnosis/query.js';
+import { buildDiffCall, type Comparison } from '../src/domain/drift/comparison.js';
+import { describeFatalError } from '../src/domain/drift/recorded.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
 import { fromStoredTicket } from '../src/domain/stored-keys.js';
+import { getTicketTarget, type Ticket } from '../src/domain/ticket/ticket.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
-import { findFatalError } from '../src/knowledge/fatal-error.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import { draftPlaybook } from '../src/playbooks/draft.js';
 import { saveDraft } from '../src/playbooks/folder.js';
@@ -67,4 +70,24 @@ function rethrowMemoryError(error: unknown): never {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code !== 'EACCES' && code !== 'EROFS' && code !== 'EPERM') throw error;
   throw ApplicationFailure.create({ type: code, message, nonRetryable: true });
+}
+
+/**
+ * Returns the first fatal error found for the ticket's node. Searches the results of the ticket's `diff` queries, which
+ * compare the node with its healthy state.
+ */
+async function findFatalError(
+  ticket: Ticket,
+  readBody: (evidence: Evidence) => Promise<string>,
+): Promise<string | undefined> {
+  const wanted = serializeCall(buildDiffCall(getTicketTarget(ticket) ?? ''));
+  for (const one of ticket.evidence.filter(
+    ({ call, exit }) => call && exit === 200 && serializeCall(call) === wanted,
+  )) {
+    const error = await readBody(one)
+      .then((body) => describeFatalError(JSON.parse(body) as Comparison))
+      .catch(() => null);
+    if (error !== null) return error;
+  }
+  return undefined;
 }

@@ -1,6 +1,7 @@
 import type { Approval } from '../src/domain/approval/approval.js';
 import type { PolicyDecision } from '../src/domain/approval/proposal.js';
-import { getActionSubject, type Instant, instant } from '../src/domain/ids.js';
+import { getActionSubject, instant } from '../src/domain/ids.js';
+import { addMs } from '../src/domain/ticket/waits.js';
 import { getApprovalRequirement } from '../src/policy/authority.js';
 import {
   type ApprovalContext,
@@ -31,22 +32,16 @@ export async function getRefusalReason(
   if (input.run !== undefined && input.run !== getCurrentRunId())
     return "the ticket's Temporal workflow was reset after the plan was approved";
   const approvalInput = { subject: getActionSubject(input), ruling: policyDecision.kind, steps: [input.plan] };
-  const { authority, approvalRequest } = await loadApprovalRequest(deps, approvalInput);
-  const factsHash = hashApprovalFacts(input.basis);
+  const request = await loadApprovalRequest(deps, approvalInput);
+  const { proposal, approvedBy } = input;
+  const basisHash = hashApprovalFacts(input.basis);
   // An approval also covers the rollback, even if the approval has since expired.
   const now = input.undoes ?? instant(deps.now());
-  const approvalContext: ApprovalContext = {
-    authority,
-    approvalRequest,
-    run: getCurrentRunId(),
-    proposal: input.proposal,
-    basisHash: factsHash,
-    now,
-  };
-  return describeMissingApprovals(
-    approvalContext,
-    input.approvals ?? [buildLegacyApproval(input, { basisHash: factsHash, now })],
-  );
+  // Workflows started by Medic 0.1 did not pass the full approval record to the activity.
+  const approvals = input.approvals ?? [
+    { proposal, answer: 'approve', by: approvedBy ?? '', note: '', basisHash, expiresAt: addMs(now, 1_000) },
+  ];
+  return describeMissingApprovals({ ...request, run: getCurrentRunId(), proposal, basisHash, now }, approvals);
 }
 
 async function describeMissingApprovals(
@@ -62,16 +57,4 @@ async function describeMissingApprovals(
   }
   const { people } = getApprovalRequirement(approvalContext.authority, approvalContext.approvalRequest);
   return [...lost, `the plan has ${validApprovals.length} of ${people} required approvals`].join('; ');
-}
-
-/**
- * Builds an approval record for a workflow started by Medic 0.1. Those workflows did not pass the full record to the
- * activity.
- */
-function buildLegacyApproval(
-  { proposal, approvedBy }: ActionInput,
-  { basisHash, now }: { readonly basisHash: string; readonly now: Instant },
-): Approval {
-  const expiresAt = instant(Date.parse(now) + 1_000);
-  return { proposal, answer: 'approve', by: approvedBy ?? '', note: '', basisHash, expiresAt };
 }

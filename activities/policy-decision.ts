@@ -57,13 +57,9 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
   { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
   rule: (facts: ObservedState) => Promise<R>,
 ): Promise<R> {
-  const observeState = async (): Promise<ObservedState> => ({
-    clusterState: await context.observer.observe('placement', signal),
-    at: instant(now()),
-  });
   const until = now() + MISSING_READING_WAIT_MS;
   for (let observationCount = 1; ; observationCount += 1) {
-    const facts = await observeState();
+    const facts = { clusterState: await context.observer.observe('placement', signal), at: instant(now()) };
     const evaluation = await rule(facts);
     if (
       !hasRetryableGap(context.subject.quorum(facts.clusterState)) ||
@@ -112,14 +108,19 @@ export async function buildPolicyInput(
   const isUndo = request.phase === 'undoing';
   const { clusterState } = request.facts;
   const { target, change } = request.step;
+  const { action: name } = request.step;
+  const approval = policyFile.preApproved.find((p) => p.action === getPolicyActionName(name) && p.agent === scope.name);
   // A rollback does not count as another run of the action.
-  const runs = isUndo
-    ? 0
-    : await countRecentActions(dispatcher, context, policyFile, {
-        step: request.step,
-        agent: scope.name,
-        except: request.key,
-      });
+  const runs =
+    isUndo || !approval || name === null
+      ? 0
+      : await dispatcher.countRecentRuns({
+          subject: context.subject.name,
+          action: name,
+          target,
+          withinMs: approval.max.withinMs,
+          except: request.key,
+        });
   return {
     step: request.step,
     playbook: action?.playbookStep?.sha256,
@@ -164,22 +165,4 @@ export async function loadApprovalRequest(
   const [{ environment, autonomy }, authority] = await Promise.all([deps.policy(subject), deps.authority()]);
   const inForce = getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
   return { authority, approvalRequest: { subject, environment, autonomy: inForce, ruling, steps } };
-}
-
-async function countRecentActions(
-  dispatcher: PolicyDecisionDeps['dispatcher'],
-  context: SubjectContext,
-  policy: PolicyFile,
-  { step, agent, except }: { readonly step: Step; readonly agent: string; readonly except?: string },
-): Promise<number> {
-  const approval = policy.preApproved.find((p) => p.action === getPolicyActionName(step.action) && p.agent === agent);
-  if (!approval || step.action === null) return 0;
-  const { withinMs } = approval.max;
-  return dispatcher.countRecentRuns({
-    subject: context.subject.name,
-    action: step.action,
-    target: step.target,
-    withinMs,
-    except,
-  });
 }

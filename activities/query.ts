@@ -2,8 +2,9 @@ import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import { notAvailable, type QueryFailure } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
-import type { Call } from '../src/domain/diagnosis/query.js';
+import type { Call, HttpCall, ShellCall } from '../src/domain/diagnosis/query.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
+import type { Violation } from '../src/domain/monitor/violation.js';
 import { redact } from '../src/domain/text/redact.js';
 import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
 import { describeEvidence } from '../src/evidence/describe.js';
@@ -86,6 +87,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         durationMs: deps.now() - began,
         body: serializeState(context.subject, clusterState),
       });
+      const initialQueries = chooseInitialQueries(context, broken, clusterState, expects);
       return {
         run: getCurrentRunId(),
         evidence: { ...evidence, line: lines.join(' · ').slice(0, 200), head: '', tail: '' },
@@ -94,10 +96,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         broken,
         unknown: listUnknownChecks(context.subject, clusterState),
         expected: context.subject.expectations?.(clusterState) ?? [],
-        firstLooks: chooseInitialQueries(context, { violations: broken, clusterState, expects }).slice(
-          0,
-          MAX_CALLS_PER_QUERY,
-        ),
+        firstLooks: initialQueries.slice(0, MAX_CALLS_PER_QUERY),
       };
     },
   };
@@ -110,11 +109,9 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
  */
 function chooseInitialQueries(
   { subject, reasoner }: SubjectContext,
-  {
-    violations,
-    clusterState,
-    expects,
-  }: Omit<Parameters<typeof listExpectedCauseQueries>[1], 'expects'> & { readonly expects?: string },
+  violations: readonly Violation[],
+  clusterState: unknown,
+  expects: string | undefined,
 ): readonly Call[] {
   const isKnown = expects !== undefined && reasoner.name === 'rules';
   const expected = isKnown ? listExpectedCauseQueries(subject, { violations, clusterState, expects }) : null;
@@ -138,11 +135,7 @@ type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit
 const runQuery = (deps: QueryDeps, context: SubjectContext, call: Call): Promise<QueryResponse> =>
   call.kind === 'shell' ? runShellQuery(deps, context, call) : runHttpQuery(deps, context, call);
 
-async function runHttpQuery(
-  deps: QueryDeps,
-  context: SubjectContext,
-  call: Extract<Call, { kind: 'http' }>,
-): Promise<QueryResponse> {
+async function runHttpQuery(deps: QueryDeps, context: SubjectContext, call: HttpCall): Promise<QueryResponse> {
   const refused = deps.getRefusalReason(context, call);
   if (refused) return failedResponse(call.node ?? call.api, refused);
   const { node, status, body, failure, unavailable, connection } = await context.observer.http(
@@ -152,11 +145,7 @@ async function runHttpQuery(
   return { host: node ?? call.node ?? call.api, exit: status, body, failure, unavailable, connection };
 }
 
-async function runShellQuery(
-  deps: QueryDeps,
-  context: SubjectContext,
-  call: Extract<Call, { kind: 'shell' }>,
-): Promise<QueryResponse> {
+async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: ShellCall): Promise<QueryResponse> {
   const host = context.hosts.get(call.host);
   if (!host && context.noHostReason)
     return { host: call.host, exit: null, body: '', ...notAvailable(context.noHostReason) };

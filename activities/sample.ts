@@ -2,17 +2,12 @@ import { describeProbeSample, type ProbeRun } from '../src/domain/diagnosis/prob
 import { getActionSubject, type Instant, instant, msBetween, type Target } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import { type CheckResult, fingerprint, type Violation } from '../src/domain/monitor/violation.js';
-import {
-  isInTicketScope,
-  isPossibleSideEffect,
-  type SymptomKey,
-  type TicketScope,
-} from '../src/domain/ticket/ticket-scope.js';
+import { isInTicketScope, type SymptomKey, type TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { VerificationSample } from '../src/domain/ticket/verification.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { QueryActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
-import { listFailingFingerprints, listIncompleteChecks, listViolations } from './health.js';
+import { listFailingFingerprints, listIncompleteChecks, listUnknownChecks, listViolations } from './health.js';
 import type { ProbeRunner } from './probe.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
@@ -146,7 +141,7 @@ function preferOwn(fingerprints: readonly string[], node: string): readonly stri
 function hasAnyRecovered({ subject }: SubjectContext, state: unknown, before: readonly string[]): boolean {
   if (before.length === 0) return false;
   const failing = listFailingFingerprints(subject, state);
-  const incomplete = listIncompleteChecks(subject, state).map(({ invariant }) => invariant);
+  const incomplete = listUnknownChecks(subject, state);
   const isIncomplete = (one: string) => incomplete.some((name) => one.startsWith(fingerprint(subject.name, name, '')));
   return before.some((one) => !failing.includes(one) && !isIncomplete(one));
 }
@@ -162,7 +157,7 @@ function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScop
   if (violation.risk) return concern.onlyChecks === true && isInTicketScope(concern, violation);
   if (isInTicketScope(concern, violation)) return true;
   const isOrdered = subject.checks.some(({ name, configOnly }) => configOnly && name === violation.invariant);
-  return !isOrdered && isPossibleSideEffect(concern, violation);
+  return !isOrdered && !concern.before.includes(violation.fingerprint);
 }
 
 /**

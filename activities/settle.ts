@@ -2,7 +2,7 @@ import type { Step } from '../src/domain/approval/proposal.js';
 import { getActionSubject } from '../src/domain/ids.js';
 import { negateVerdict } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
-import { createJournal, formatJournalKey, type JournalEntry, type JournalKey } from '../src/host/journal.js';
+import { createJournal, formatJournalKey, type JournalEntry } from '../src/host/journal.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import { checkActionEffect, findAction } from '../src/subject/plan.js';
 import type { QueryActivities, StepReconciliation } from '../workflows/activity-contract.js';
@@ -28,10 +28,13 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
       const journalMethod = isGivenUp ? 'close' : 'read';
       const subjectContext = getSubjectContext(deps.subjectContexts, getActionSubject({ ticket, subject }));
       const key = { run: getCurrentRunId(), proposal, step, try: attempt };
-      const found = await (plan.call.kind === 'shell'
-        ? readHostJournal({ deps, subjectContext, key, journalMethod, host: plan.call.host })
-        : interpretHttpEntry(await deps.httpJournal[journalMethod](key)));
-      const done = await checkStepEffect(subjectContext, plan, { found, isUndo: typeof attempt === 'string' });
+      const host = plan.call.kind === 'shell' ? subjectContext.hosts.get(plan.call.host) : undefined;
+      const onHost = host && createJournal({ host, dir: deps.journalDir });
+      const found =
+        plan.call.kind === 'shell'
+          ? interpretHostEntry((await onHost?.[journalMethod](key, getCancellationSignal())) ?? { state: 'none' })
+          : interpretHttpEntry(await deps.httpJournal[journalMethod](key));
+      const done = await checkStepEffect(subjectContext, plan, found, typeof attempt === 'string');
       const { says, isAccepted: _, ...entry } = found;
       return {
         journal: formatJournalKey(key),
@@ -49,30 +52,14 @@ interface JournalResult extends Pick<StepReconciliation, 'entry' | 'exit'> {
   readonly isAccepted?: boolean;
 }
 
-interface HostJournalOptions {
-  readonly deps: SettleDeps;
-  readonly subjectContext: SubjectContext;
-  readonly key: JournalKey;
-  readonly journalMethod: 'read' | 'close';
-  readonly host: string;
-}
-
-async function readHostJournal({
-  deps,
-  subjectContext,
-  key,
-  journalMethod,
-  host: name,
-}: HostJournalOptions): Promise<JournalResult> {
-  const host = subjectContext.hosts.get(name);
-  const entry: JournalEntry = host
-    ? await createJournal({ host, dir: deps.journalDir })[journalMethod](key, getCancellationSignal())
-    : { state: 'none' };
-  return {
-    entry: entry.state === 'started' ? (entry.running ? 'running' : 'finished') : entry.state,
-    exit: entry.state === 'finished' ? entry.outcome.exitCode : null,
-    says: describeJournalEntry(entry),
-  };
+function interpretHostEntry(entry: JournalEntry): JournalResult {
+  if (entry.state === 'none') return { entry: 'none', exit: null, says: 'the command never started' };
+  if (entry.state === 'started')
+    return entry.running
+      ? { entry: 'running', exit: null, says: 'the command is still running' }
+      : { entry: 'finished', exit: null, says: 'the command started, but its outcome is not known' };
+  const exit = entry.outcome.exitCode;
+  return { entry: 'finished', exit, says: `the command exited with code ${exit}` };
 }
 
 /**
@@ -92,12 +79,6 @@ function interpretHttpEntry(entry: HttpEntry): JournalResult {
   };
 }
 
-interface EffectCheckOptions {
-  readonly found: JournalResult;
-  /** True if the step being checked is the rollback of a plan step. */
-  readonly isUndo: boolean;
-}
-
 const ACCEPTED: CheckVerdict = { verdict: 'yes', reason: 'the service accepted the call' };
 
 /**
@@ -107,7 +88,8 @@ const ACCEPTED: CheckVerdict = { verdict: 'yes', reason: 'the service accepted t
 async function checkStepEffect(
   context: SubjectContext,
   plan: Step,
-  { found, isUndo }: EffectCheckOptions,
+  found: JournalResult,
+  isUndo: boolean,
 ): Promise<CheckVerdict> {
   if (plan.change) {
     if (found.entry === 'running') return verdictFromExit(found);
@@ -138,15 +120,4 @@ function verdictFromExit({ entry, exit }: JournalResult): CheckVerdict {
   return exit === 0
     ? { verdict: 'yes', reason: 'the command exited with code 0, which is all that this step requires' }
     : { verdict: 'no', reason: 'the step did not succeed' };
-}
-
-function describeJournalEntry(entry: JournalEntry): string {
-  switch (entry.state) {
-    case 'none':
-      return 'the command never started';
-    case 'started':
-      return entry.running ? 'the command is still running' : 'the command started, but its outcome is not known';
-    case 'finished':
-      return `the command exited with code ${entry.outcome.exitCode}`;
-  }
 }

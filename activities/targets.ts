@@ -6,11 +6,7 @@ import { getSubjectContext, type SubjectContexts } from './subject-context.js';
  * Creates the activity that lists a service's current member names, which are the valid targets of a maintenance
  * window.
  */
-export function createTargetsActivities({
-  subjectContexts,
-}: {
-  readonly subjectContexts: SubjectContexts;
-}): Pick<QueryActivities, 'targets'> {
+export function createTargetsActivities(subjectContexts: SubjectContexts): Pick<QueryActivities, 'targets'> {
   return {
     async targets({ subject: name }) {
       const { subject, observer } = getSubjectContext(subjectContexts, name);

@@ -16,6 +16,7 @@ import { listMissingSources } from '../src/subject/coverage.js';
 import type { MissingSource } from '../src/subject/sources.js';
 import type { WatchActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
+import { listTicketingChecks } from './health.js';
 import { startHeartbeat } from './heartbeats.js';
 import { getSubjectContext, type SubjectContext } from './subject-context.js';
 import { createReporter, type ReporterDeps, type ReportMemory } from './watch-reports.js';
@@ -168,7 +169,7 @@ interface Sample {
  */
 function createSampler(deps: WatchDeps, subjectContext: SubjectContext, memory: SubjectMemory) {
   const subject = subjectContext.subject.name;
-  const definitions = subjectContext.subject.checks.filter(({ use }) => use === 'files');
+  const definitions = listTicketingChecks(subjectContext.subject);
   const sendReport = createReporter(deps, subjectContext.subject, memory);
   let state = INITIAL_WATCH_STATE;
   return async (confirming?: readonly string[]): Promise<Sample> => {

@@ -4,13 +4,6 @@ import { checkQuorum, findTightestMargin, type QuorumInput, type QuorumResult } 
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { splitWords } from './assumed-violations.js';
 
-/** The nodes that a user's question asks about taking out of service. */
-interface NamedNodes {
-  readonly nodes: readonly Target[];
-  /** Parts of the question that seem to name nodes, but match none. */
-  readonly unresolved: readonly string[];
-}
-
 interface Node {
   readonly id: Target;
   /** The node's name, aliases and address, in lower case. */
@@ -28,13 +21,14 @@ const NODE_REFERENCE_PATTERN =
  * Finds the nodes that a question names. Every named node counts, so "restart tikv-1 while tikv-2 is down" assumes that
  * both are out of service.
  */
-function findNamedNodes<P>(text: string, subject: ServiceDefinition<P>, state: P): NamedNodes {
+function findNamedNodes<P>(text: string, subject: ServiceDefinition<P>, state: P) {
   const all = listNodes(subject, state);
   const parts = text.split(SEPARATOR).map((part) => ({ part: part.trim(), found: matchNodes(part, all) }));
   const named = parts.flatMap(({ found }) => found);
   const hosts = named.flatMap((node) => node.hosts).filter((host) => affectsWholeHost(text, host));
   return {
     nodes: all.filter((node) => named.includes(node) || node.hosts.some((h) => hosts.includes(h))).map(({ id }) => id),
+    // Parts of the question that seem to name nodes, but match none.
     unresolved: parts
       .filter(({ part, found }) => found.length === 0 && NODE_REFERENCE_PATTERN.test(part))
       .map(({ part }) => part),

@@ -3,7 +3,7 @@ import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { createQueryActivities } from '../../activities/query.js';
+import { createQueryActivities, type QueryDeps } from '../../activities/query.js';
 import { createReasoningActivities } from '../../activities/reasoning.js';
 import { getSubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
@@ -47,14 +47,12 @@ export interface ReasonerSetup {
   readonly budget: BudgetPort;
 }
 
+const rejectPaidCall = () => Promise.reject(new Error('the built-in rules make no paid model calls'));
+
 const RULES_REASONER_SETUP: ReasonerSetup = {
   reasoner: { kind: 'rules' },
   budget: { reserve: rejectPaidCall, settle: rejectPaidCall },
 };
-
-function rejectPaidCall(): Promise<never> {
-  return Promise.reject(new Error('the built-in rules make no paid model calls'));
-}
 
 /**
  * A session that answers a user's questions about the monitored services. It works with or without a running Medic
@@ -105,7 +103,7 @@ export async function withInquiry<T>(
       },
     );
     try {
-      return await useInquiry(createInquiry({ settings, subjectContexts, evidence, secrets }));
+      return await useInquiry(createInquiry(settings, { subjectContexts, evidence, secrets }));
     } finally {
       await close();
     }
@@ -114,18 +112,16 @@ export async function withInquiry<T>(
   }
 }
 
-interface InquiryDeps extends Pick<Inquiry, 'subjectContexts' | 'evidence'> {
-  readonly settings: WorkerSettings;
-  readonly secrets: readonly string[];
-}
-
 /**
  * The first read of a service's cluster state is repeated until every health check has a result, up to this many reads
  * in total. The last reading is used even if some results are still unknown.
  */
 const MAX_OBSERVATIONS = 4;
 
-function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
+function createInquiry(
+  settings: WorkerSettings,
+  deps: Pick<QueryDeps, 'subjectContexts' | 'evidence' | 'secrets'>,
+): Inquiry {
   const { look, lookAtPicture } = createQueryActivities({
     ...deps,
     now: Date.now,

@@ -10,7 +10,7 @@ import { ApplicationFailure, type Workflow } from '@temporalio/common';
 import pLimit from 'p-limit';
 import type { Ceilings } from '../../src/domain/budget/ceilings.js';
 import type { Ledger } from '../../src/domain/budget/ledger-state.js';
-import type { BudgetPort, ReserveResult, Settlement } from '../../src/domain/budget/reservation.js';
+import type { BudgetPort, Settlement } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { getBackoffMs } from '../../src/util/backoff.js';
 import {
@@ -55,33 +55,26 @@ const BACKOFF = { firstMs: 200, maxMs: 5_000 };
  */
 export function createBudgetClient(options: BudgetClientOptions): BudgetPort {
   const turns = pLimit(MAX_UPDATES_IN_FLIGHT);
-  const sendUpdate = <Answer, Body>(message: Message<Body>): Promise<Answer> =>
-    turns(() => sendWithRetry(options, message));
+  const sendUpdate = <Answer>(name: string, id: string, body: ReserveRequest | Settlement) =>
+    turns(() => sendWithRetry<Answer>(options, { name, id, body }));
 
   return {
-    async reserve(reservation) {
-      const body: ReserveRequest = { reservation, ceilings: await options.ceilings() };
-      return sendUpdate<ReserveResult, ReserveRequest>({
-        name: MESSAGES.reserve,
-        id: `${reservation.id}.reserve`,
-        body,
-      });
-    },
+    reserve: async (reservation) =>
+      sendUpdate(MESSAGES.reserve, `${reservation.id}.reserve`, { reservation, ceilings: await options.ceilings() }),
     async settle(settlement) {
-      const id = `${settlement.id}.settle.${settlement.outcome.kind}`;
-      await sendUpdate<void, Settlement>({ name: MESSAGES.settle, id, body: settlement });
+      await sendUpdate(MESSAGES.settle, `${settlement.id}.settle.${settlement.outcome.kind}`, settlement);
     },
   };
 }
 
 /** One workflow update. `id` stays the same across retries. */
-interface Message<Body> {
+interface Message {
   readonly name: string;
   readonly id: string;
-  readonly body: Body;
+  readonly body: unknown;
 }
 
-async function sendWithRetry<Answer, Body>(options: BudgetClientOptions, message: Message<Body>): Promise<Answer> {
+async function sendWithRetry<Answer>(options: BudgetClientOptions, message: Message): Promise<Answer> {
   const { now, giveUpMs = TOTAL_TIMEOUT_MS } = options;
   const end = now() + giveUpMs;
   for (let tries = 1; ; tries += 1) {
@@ -96,28 +89,20 @@ async function sendWithRetry<Answer, Body>(options: BudgetClientOptions, message
   }
 }
 
-async function send<Answer, Body>(options: BudgetClientOptions, message: Message<Body>, end: number): Promise<Answer> {
-  const { client, now, tryMs = ATTEMPT_TIMEOUT_MS } = options;
+async function send<Answer>(options: BudgetClientOptions, { name, id, body }: Message, end: number): Promise<Answer> {
+  const { client, taskQueue, getInitialState, now, tryMs = ATTEMPT_TIMEOUT_MS } = options;
   const leftMs = Math.max(1, Math.min(tryMs, end - now()));
-  const { name, id, body } = message;
+  const update = { updateId: id, args: [body] as [unknown] };
   try {
     return await client.withDeadline(Date.now() + leftMs, () =>
-      client.workflow.getHandle(BUDGET_ID).executeUpdate<Answer, [Body]>(name, { updateId: id, args: [body] }),
+      client.workflow.getHandle(BUDGET_ID).executeUpdate<Answer, [unknown]>(name, update),
     );
   } catch (error) {
     if (!(error instanceof WorkflowNotFoundError)) throw error;
-    return await sendWithStart(options, message, leftMs);
   }
-}
-
-async function sendWithStart<Answer, Body>(
-  { client, taskQueue, getInitialState }: BudgetClientOptions,
-  { name, id, body }: Message<Body>,
-  leftMs: number,
-): Promise<Answer> {
   const input: BudgetInput = (await getInitialState?.()) ?? {};
   // Create a new start operation for each attempt, because Temporal's client does not allow one to be reused.
-  const start = new WithStartWorkflowOperation(WORKFLOWS.budget, {
+  const startWorkflowOperation = new WithStartWorkflowOperation(WORKFLOWS.budget, {
     workflowId: BUDGET_ID,
     workflowIdConflictPolicy: 'USE_EXISTING',
     taskQueue,
@@ -125,11 +110,7 @@ async function sendWithStart<Answer, Body>(
     staticSummary: 'spending and limits for paid model calls',
   });
   return client.withDeadline(Date.now() + leftMs, () =>
-    client.workflow.executeUpdateWithStart<Workflow, Answer, [Body]>(name, {
-      updateId: id,
-      args: [body],
-      startWorkflowOperation: start,
-    }),
+    client.workflow.executeUpdateWithStart<Workflow, Answer, [unknown]>(name, { ...update, startWorkflowOperation }),
   );
 }
 
@@ -146,7 +127,7 @@ function toRefusalError(error: WorkflowUpdateFailedError): Error {
   return isShape ? new MedicError('MEDIC_BUDGET_SHAPE', error.cause.message) : error;
 }
 
-function unreachableError({ name, id }: Message<unknown>, error: unknown): MedicError {
+function unreachableError({ name, id }: Message, error: unknown): MedicError {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   const causeMessage = cause instanceof Error ? cause.message : String(cause);
   return new MedicError(

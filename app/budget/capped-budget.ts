@@ -19,14 +19,12 @@ export function capBudget(budget: BudgetPort, { micros, onRefused }: CapOptions)
   const refusal = ({ micros: asked }: Reservation) =>
     `not enough is left of the ${formatUsd(micros)} spending limit: ${formatUsd(inUse())} used, ${formatUsd(asked)} requested`;
 
-  async function tryReserve(request: Reservation): Promise<ReserveResult> {
-    if (inUse() + request.micros > micros) return { granted: false, ceiling: 'ticket', reason: refusal(request) };
-    return budget.reserve(request);
-  }
-
   return {
     async reserve(request) {
-      const answer = await tryReserve(request);
+      const answer: ReserveResult =
+        inUse() + request.micros > micros
+          ? { granted: false, ceiling: 'ticket', reason: refusal(request) }
+          : await budget.reserve(request);
       if (answer.granted) open.set(request.id, request.micros);
       else onRefused(answer.reason);
       return answer;

@@ -61,24 +61,23 @@ function applySpending(ledger: Ledger, spending: SpendingEntry): Ledger {
   return { ...next, ceilings: null };
 }
 
-export interface InstanceBudgetOptions {
-  readonly client: Client;
-  readonly taskQueue: string;
+interface BudgetFiles {
   /** Absolute path of the home directory, which contains the spending journal. */
   readonly home: string;
   readonly budgetFile: string;
   readonly now: () => number;
 }
 
+export interface InstanceBudgetOptions extends BudgetFiles {
+  readonly client: Client;
+  readonly taskQueue: string;
+}
+
 /**
  * Builds a budget view from the spending journal on disk, for use when the budget workflow is not responding. The
  * latest entries may be missing. Returns `null` if nothing was spent.
  */
-export async function readBudgetViewFromJournal({
-  home,
-  budgetFile,
-  now,
-}: Pick<InstanceBudgetOptions, 'home' | 'budgetFile' | 'now'>): Promise<BudgetView | null> {
+export async function readBudgetViewFromJournal({ home, budgetFile, now }: BudgetFiles): Promise<BudgetView | null> {
   const at = instant(now());
   const { carried } = await restoreBudgetFromJournal(createSpendingJournal({ home }), at);
   return carried ? buildBudgetView(carried.ledger, (await loadBudget(budgetFile)).ceilings, at) : null;
@@ -89,11 +88,7 @@ export async function readBudgetViewFromJournal({
  * against the spending journal on disk and recorded in it, so that their cost is included when the spending ledger is
  * later rebuilt from the journal.
  */
-export function createOfflineBudget({
-  home,
-  budgetFile,
-  now,
-}: Pick<InstanceBudgetOptions, 'home' | 'budgetFile' | 'now'>): BudgetPort {
+export function createOfflineBudget({ home, budgetFile, now }: BudgetFiles): BudgetPort {
   const journal = createSpendingJournal({ home });
   const decided: BudgetPort = {
     async reserve(reservation) {

@@ -1,4 +1,3 @@
-import { defaultPayloadConverter } from '@temporalio/common';
 import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
@@ -6,6 +5,7 @@ import type { Archive } from '../../src/evidence/archive.js';
 import type { RecordedReasonerResult } from '../../src/reasoner/recorded.js';
 import type { ReasonerActivities } from '../../workflows/activity-contract.js';
 import { type History, loadEarlierHistories, parseHistory } from '../client/history.js';
+import { decodePayload } from './whatif/recorded-run.js';
 
 type ReasoningActivityInput = Parameters<ReasonerActivities['think']>[0];
 
@@ -37,25 +37,15 @@ export function extractRecordedTurns(history: History): RecordedTurn[] {
   const digests = new Map(
     events.flatMap((event) => {
       const scheduled = event.activityTaskScheduledEventAttributes;
-      const [input] = scheduled?.input?.payloads ?? [];
-      if (scheduled?.activityType?.name !== 'think' || !input) return [];
-      return [
-        [String(event.eventId), defaultPayloadConverter.fromPayload<ReasoningActivityInput>(input).digest] as const,
-      ];
+      if (scheduled?.activityType?.name !== 'think') return [];
+      const input = decodePayload<ReasoningActivityInput>(scheduled.input?.payloads?.[0]);
+      return input ? [[String(event.eventId), input.digest] as const] : [];
     }),
   );
   return events.flatMap((event) => {
     const completed = event.activityTaskCompletedEventAttributes;
-    const reasonerInput = digests.get(String(completed?.scheduledEventId));
-    const [result] = completed?.result?.payloads ?? [];
-    return reasonerInput === undefined || !result
-      ? []
-      : [
-          {
-            turn: reasonerInput.turn,
-            digest: reasonerInput,
-            thought: defaultPayloadConverter.fromPayload<ReasonerResult>(result),
-          },
-        ];
+    const digest = digests.get(String(completed?.scheduledEventId));
+    const thought = digest && decodePayload<ReasonerResult>(completed?.result?.payloads?.[0]);
+    return digest && thought ? [{ turn: digest.turn, digest, thought }] : [];
   });
 }

@@ -61,21 +61,14 @@ const MAX_FACTS = 40;
 
 function listFacts({ findings, notChecked }: CheckReview): readonly string[] {
   const more = findings.length - MAX_FACTS;
-  return [
-    ...findings
-      .slice(0, MAX_FACTS)
-      .map(
-        ({ kind, severity, check, message }) =>
-          `${kind === 'failing' ? kind : `${kind} risk`}, ${severity}, ${check}: ${message}`,
-      ),
-    ...(more > 0 ? [`${more} less severe findings are omitted`] : []),
-    ...(notChecked.length > 0
-      ? [
-          `not checked: ${notChecked
-            .slice(0, MAX_FACTS)
-            .map(({ check }) => check)
-            .join(', ')}`,
-        ]
-      : []),
-  ];
+  const facts = findings
+    .slice(0, MAX_FACTS)
+    .map(
+      ({ kind, severity, check, message }) =>
+        `${kind === 'failing' ? kind : `${kind} risk`}, ${severity}, ${check}: ${message}`,
+    );
+  const unchecked = notChecked.slice(0, MAX_FACTS).map(({ check }) => check);
+  if (more > 0) facts.push(`${more} less severe findings are omitted`);
+  if (unchecked.length > 0) facts.push(`not checked: ${unchecked.join(', ')}`);
+  return facts;
 }

@@ -4,13 +4,13 @@ import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.j
 import {
   buildPlanSections,
   buildRationaleSections,
-  formatPlanTitle,
   markLineBreaks,
   markSectionLineBreaks,
   type Section as RenderedSection,
 } from '../../src/domain/render/card.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../../src/domain/render/narrative.js';
 import { buildOverviewParts } from '../../src/domain/render/overview.js';
+import { formatPlanTitle } from '../../src/domain/render/proposal-lines.js';
 import { describeCurrentSymptom } from '../../src/domain/render/symptom-lines.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { toStoredPending } from '../../src/domain/stored-keys.js';

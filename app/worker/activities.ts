@@ -4,7 +4,6 @@ import type { Logger } from 'pino';
 import { createActActivities } from '../../activities/act.js';
 import { createAuthoriseActivities } from '../../activities/authorise.js';
 import { createBookkeepingActivities } from '../../activities/bookkeeping.js';
-import { createBudgetActivities } from '../../activities/budget.js';
 import { createDeliverActivities } from '../../activities/deliver.js';
 import { createPolicyActivities } from '../../activities/evaluate-proposal.js';
 import { createExamineActivities } from '../../activities/examine.js';
@@ -16,6 +15,7 @@ import type { PolicyDecisionDeps } from '../../activities/policy-decision.js';
 import { createProbeActivities, createProbeRunner } from '../../activities/probe.js';
 import { createQueryActivities, type QueryDeps } from '../../activities/query.js';
 import { createReasoningActivities } from '../../activities/reasoning.js';
+import { getCurrentEventId } from '../../activities/run-id.js';
 import { createSampleActivities } from '../../activities/sample.js';
 import { createSettleActivities } from '../../activities/settle.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
@@ -180,14 +180,13 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       settings: deps.diary.listNonDefault,
       knowledge: createKnowledgeBase(deps.knowledgeFolder),
     }),
-    ...createBudgetActivities({
-      sendNotice: async ({ kind, text, event }) => {
-        log.warn({ budget: kind }, text);
-        const severity = kind === 'warning' ? 'medium' : 'high';
-        await selfMonitor.recordBudgetNotice();
-        await outbox.enqueue({ event, kind: 'budget', at: instant(now()), ticket: null, severity, text });
-      },
-    }),
+    async tellBudget({ kind, text }) {
+      const event = getCurrentEventId();
+      log.warn({ budget: kind }, text);
+      const severity = kind === 'warning' ? 'medium' : 'high';
+      await selfMonitor.recordBudgetNotice();
+      await outbox.enqueue({ event, kind: 'budget', at: instant(now()), ticket: null, severity, text });
+    },
     // Read medic.yaml afresh instead of using the cached config. While the file is unreadable, queued notifications
     // wait.
     ...createDeliverActivities({
@@ -208,7 +207,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         onPolicyDecision: metrics.recordPolicyDecision,
         secrets: deps.secrets,
       }),
-      ...createTargetsActivities({ subjectContexts }),
+      ...createTargetsActivities(subjectContexts),
       ...createPlaybookActivities({ subjectContexts, policy: policyDeps.policy }),
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
       ...createMeasureActivities({

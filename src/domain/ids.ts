@@ -34,13 +34,8 @@ export const msBetween = (from: Instant, to: Instant): number => Date.parse(to) 
 export const getTicketSubject = (ticket: TicketId): string => ticket.slice(0, ticket.lastIndexOf('/'));
 
 /** Returns the service that an action applies to, which may differ from the ticket's service. */
-export const getActionSubject = ({
-  ticket,
-  subject,
-}: {
-  readonly ticket: TicketId;
-  readonly subject?: string;
-}): string => subject ?? getTicketSubject(ticket);
+export const getActionSubject = (action: { readonly ticket: TicketId; readonly subject?: string }): string =>
+  action.subject ?? getTicketSubject(action.ticket);
 
 export const ticketWorkflowId = (ticket: TicketId): string => `ticket/${ticket}`;
 

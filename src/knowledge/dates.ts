@@ -26,7 +26,7 @@ export function parseHumanDate(text: string): ParsedDate {
 
 function parseDateWithTime([, year, month, day, hour, minute, second = '00', zone = 'Z']: RegExpExecArray): ParsedDate {
   const date = buildDate(year, month, day);
-  if (hour === undefined || date === null || date === 'ambiguous') return date;
+  if (hour === undefined || date === null) return date;
   const offset = /^(z|utc)$/i.test(zone) ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(-2)}`;
   const ms = Date.parse(`${date.at.slice(0, 10)}T${hour.padStart(2, '0')}:${minute}:${second}${offset}`);
   return Number.isNaN(ms) ? date : { at: instant(ms) };
@@ -49,7 +49,7 @@ function parseMonthNameDate(text: string): ParsedDate {
   return number ? buildDate(year, number, day) : null;
 }
 
-function buildDate(year?: string | number, month?: string | number, day?: string | number): ParsedDate {
+function buildDate(year?: string | number, month?: string | number, day?: string | number): { at: Instant } | null {
   const [y, m, d] = [Number(year), Number(month), Number(day)];
   const date = new Date(Date.UTC(y, m - 1, d));
   return date.getUTCMonth() === m - 1 && date.getUTCDate() === d ? { at: date.toISOString() } : null;
@@ -60,11 +60,10 @@ export function findDateInPath(path: string): Instant | null {
   const dates = [...path.matchAll(/(?<!\d)(?=(\d{4})[-_/]?(\d{2})[-_/]?(\d{2})(?!\d))/g)].map(([, y, m, d]) =>
     buildDate(y, m, d),
   );
-  const last = dates.findLast((date) => date !== null && date !== 'ambiguous');
-  return typeof last === 'object' && last !== null ? last.at : null;
+  return dates.findLast((date) => date !== null)?.at ?? null;
 }
 
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 
 /** Formats an age, such as `4 days ago`. */
 export function formatDaysAgo(at: Instant | null, now: Instant): string {

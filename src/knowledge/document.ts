@@ -153,13 +153,8 @@ const HEADINGS = [
   /^(\S.*)\n-{3,}[ \t]*$/m,
 ];
 
-function findTitle(body: string): string | null {
-  for (const heading of HEADINGS) {
-    const title = heading.exec(body)?.[1];
-    if (title !== undefined) return title;
-  }
-  return null;
-}
+const findTitle = (body: string): string | undefined =>
+  HEADINGS.map((heading) => heading.exec(body)?.[1]).find((title) => title !== undefined);
 
 /** Returns all values of a metadata field as one searchable string. */
 export const getMetadataText = ({ facts }: KnowledgeDocument, name: MetadataField): string =>

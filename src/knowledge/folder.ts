@@ -26,18 +26,12 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
     const found = await listDocumentFiles(folder);
     const complaints: string[] =
       found.length > MAX_FILES ? [`only ${MAX_FILES} of ${found.length} files were read`] : [];
-    const documents = await Promise.all(
-      found.slice(0, MAX_FILES).map((path) =>
-        some(async () => {
-          try {
-            return await read(folder, path);
-          } catch (error) {
-            complaints.push(`${path}: ${(error as Error).message}`);
-            return null;
-          }
-        }),
-      ),
-    );
+    const readOrComplain = (path: string) =>
+      read(folder, path).catch((error: Error) => {
+        complaints.push(`${path}: ${error.message}`);
+        return null;
+      });
+    const documents = await some.map(found.slice(0, MAX_FILES), readOrComplain);
     return { documents: documents.filter((one) => one !== null), complaints };
   };
 

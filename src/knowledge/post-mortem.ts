@@ -13,6 +13,7 @@ import { escapeMarkdown, formatInlineCode } from '../domain/text/markdown.js';
 import { describeManualFix } from '../domain/ticket/manual-fix.js';
 import { getIncidentStart, getTicketTarget, listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
+import { listClientSummaries } from '../domain/ticket/timeline.js';
 import { findUnsupportedClaims } from './claims.js';
 import { EMPTY_SECTION } from './document.js';
 
@@ -154,10 +155,7 @@ function describeImpact(ticket: Ticket): string[] {
   const { events } = ticket.trail;
   const from = getIncidentStart(ticket);
   const to = ticket.proof?.result === 'healthy' ? ticket.proof.at : (events.at(-1)?.at ?? from);
-  const clients = events.flatMap((event) => {
-    if (event.type === 'picture') return event.clients ?? [];
-    return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
-  });
+  const clients = listClientSummaries(ticket.trail);
   return [
     `${from} to ${to}: ${formatAge(msBetween(from, to))}, severity ${ticket.severity}.`,
     ...listAllViolations(ticket).map(({ invariant, message }) => `${invariant}: ${escapeMarkdown(message)}`),
@@ -223,14 +221,13 @@ function formatTimeline({ trail }: Ticket): string[] {
 function listFollowUps(ticket: Ticket, cause: Hypothesis | null): string[] {
   const { memory, applied } = ticket;
   const again = memory?.recurring.filter((one) => cause && formatCause(one.cause) === formatCause(cause.cause)) ?? [];
-  const left = applied.filter(({ inverse }) => inverse.kind === 'restore');
   return [
     ...again.map((one) => `Find a permanent fix: ${escapeMarkdown(describeRecurrence(one))}`),
     cause ? `Find out what led to this cause: ${escapeMarkdown(cause.claim)}.` : 'Find the cause.',
-    ...left.map(({ describe, inverse }) =>
+    ...applied.flatMap(({ describe, inverse }) =>
       inverse.kind === 'restore'
         ? `Should this change stay: ${escapeMarkdown(describe)}? Roll back with ${formatInlineCode(describeCall(inverse.call))}`
-        : '',
+        : [],
     ),
     ...(memory?.settings ?? []).map((one) => `Is this setting still needed: ${escapeMarkdown(formatSetting(one))}?`),
   ];

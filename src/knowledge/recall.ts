@@ -9,7 +9,7 @@ import {
 import { type Instant, msBetween, type Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import { toOneLine } from '../domain/text/plain-text.js';
-import { formatDaysAgo } from './dates.js';
+import { DAY_MS, formatDaysAgo } from './dates.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { getDocumentCause, type KnownCause } from './incident.js';
 import type { KnowledgeSearch } from './search.js';
@@ -33,7 +33,6 @@ const MAX_HITS = 5;
 const MAX_EXCERPT_LENGTH = 300;
 const MAX_DETAIL_LENGTH = 160;
 const MAX_SHARED_WORDS = 4;
-const DAY_MS = 86_400_000;
 /** Minimum similarity, relative to the best match. Documents below it are considered unrelated. */
 const MIN_SIMILARITY = 0.25;
 

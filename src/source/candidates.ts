@@ -1,5 +1,6 @@
 import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
+import type { EvidenceId } from '../domain/ids.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
 import type { Assessment, CandidateCause, Facts } from '../subject/candidate.js';
 import type { FailureMode } from '../subject/failure-mode.js';
@@ -49,18 +50,9 @@ function buildNewRevisionCandidate(
     if (log?.evidence.exit !== 0) return buildOpenAssessment('the deployed commits are not known');
     const id = log.evidence.id;
     if (log.body.trim() === '')
-      return {
-        ...REFUTED_ASSESSMENT,
-        against: [id],
-        because: `no commit between revisions ${good} and ${now} changes this service's files`,
-      };
+      return refute(id, `no commit between revisions ${good} and ${now} changes this service's files`);
     const since = getPreDeployFailureTime(change, deployed.provenMs);
-    if (since)
-      return {
-        ...REFUTED_ASSESSMENT,
-        against: [stateId],
-        because: `the problem began at ${since}, while ${good} was still running`,
-      };
+    if (since) return refute(stateId, `the problem began at ${since}, while ${good} was still running`);
     const other = others.find((one) => !one.isSymptom && one.assess(facts).status === 'supported');
     if (other)
       return { ...buildOpenAssessment(`${other.cause.class} explains the problem`), confidence: 0.2, for: [id] };
@@ -95,11 +87,7 @@ function buildOldRevisionCandidate({ deployed, change }: DeployContext): Candida
     assess: ({ stateId }) => {
       const since = getPreDeployFailureTime(change, deployed.provenMs);
       if (since) return { ...buildOpenAssessment(`a check has been failing since ${since}`), for: [stateId] };
-      return {
-        ...REFUTED_ASSESSMENT,
-        against: [stateId],
-        because: `the service was healthy on ${good} until ${change.good.wellAt}`,
-      };
+      return refute(stateId, `the service was healthy on ${good} until ${change.good.wellAt}`);
     },
   };
 }
@@ -109,7 +97,14 @@ const describeSchemaChange = ({ changed }: DeploymentState): string =>
     ? `. The deploy changed the schema (${changed.schema.join(', ')}), so a person must decide whether the older revision can still read the data`
     : '';
 
-const REFUTED_ASSESSMENT = { status: 'refuted', confidence: 0.05, for: [], against: [] } as const;
+const refute = (evidence: EvidenceId, because: string): Assessment => ({
+  status: 'refuted',
+  confidence: 0.05,
+  for: [],
+  against: [evidence],
+  because,
+});
+
 const buildOpenAssessment = (because: string): Assessment => ({
   status: 'open',
   confidence: 0.3,

@@ -2,6 +2,7 @@ import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import { negateVerdict } from '../domain/monitor/reading.js';
+import { escapeRegExp } from '../domain/text/plain-text.js';
 import { OWN_HOST } from '../host/own-host.js';
 import { fillPlaceholders } from '../playbooks/fill.js';
 import type { CommandClassifier } from '../policy/classifier.js';
@@ -90,5 +91,3 @@ export function buildDeployClassifier(template: string): CommandClassifier {
         : null,
   };
 }
-
-const escapeRegExp = (word: string): string => word.replace(/[.+^${}()|[\]\\*?]/g, String.raw`\$&`);

@@ -69,11 +69,8 @@ type Series = (labels: Partial<Record<Label, string>>, value: number) => void;
 function createRecorder(registry: Registry): (update: BufferedMetricUpdate) => void {
   const known = new Map<string, Series>();
   return ({ metric, value, attributes }) => {
-    let series = known.get(metric.name);
-    if (!series) {
-      series = createSeries(metric, registry);
-      known.set(metric.name, series);
-    }
+    const series = known.get(metric.name) ?? createSeries(metric, registry);
+    known.set(metric.name, series);
     series(getLabels(attributes), value);
   };
 }

@@ -121,7 +121,7 @@ async function getActivityResults(
     answer: null,
     onEvent: () => {},
     answers: {
-      resolveRecorded: answers.resolveRecorded,
+      resolveRecorded: (activityRequest) => answers.resolveRecorded(activityRequest),
       reply: async (activityRequest) => {
         const reply = await answers.reply(activityRequest);
         if (reply.kind === 'missing') throw new Error(`${activityRequest.name}: ${reply.what}`);

@@ -1,4 +1,5 @@
 import type { PolicyDecision } from '../../../src/domain/approval/proposal.js';
+import { formatStepKey } from '../../../src/domain/ticket/step-key.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { RecordedReasonerResult } from '../../../src/reasoner/recorded.js';
 import type {
@@ -7,7 +8,7 @@ import type {
   StateObservation,
 } from '../../../workflows/activity-contract.js';
 import { type RerunTurnsDeps, rerunTurns, type TurnComparison } from '../rerun-turns.js';
-import { getActivityResult, type RecordedActivity } from './recorded-activities.js';
+import { getActivityResult, listCompleted, type RecordedActivity } from './recorded-activities.js';
 import { getServiceType, listReasonerCalls, type Recording } from './recording.js';
 import { type ReevaluateDeps, reevaluateProposal } from './reevaluate.js';
 
@@ -35,24 +36,16 @@ export interface PastTicket {
 }
 
 /** Re-evaluates every policy decision in a ticket under another policy, using the facts from that time. */
-export async function backtestPolicy(
-  { recording, evidence }: PastTicket,
-  deps: ReevaluateDeps,
-): Promise<BacktestRow[]> {
+export async function backtestPolicy(past: PastTicket, deps: ReevaluateDeps): Promise<BacktestRow[]> {
   const rows: BacktestRow[] = [];
-  for (const evaluation of recording.facts.filter(
-    ({ name, outcome }) => name === 'judge' && outcome?.kind === 'completed',
-  ))
-    rows.push(await backtestDecision({ judged: evaluation, recording, evidence }, deps));
+  for (const judged of listCompleted(past.recording.facts, 'judge'))
+    rows.push(await backtestDecision(judged, past, deps));
   return rows;
 }
 
-interface PastPolicyDecision extends PastTicket {
-  readonly judged: RecordedActivity;
-}
-
 async function backtestDecision(
-  { judged, recording, evidence }: PastPolicyDecision,
+  judged: RecordedActivity,
+  { recording, evidence }: PastTicket,
   deps: ReevaluateDeps,
 ): Promise<BacktestRow> {
   const input = judged.input as PolicyEvaluationInput;
@@ -83,8 +76,7 @@ async function backtestDecision(
 const formatReason = ({ code, reason }: PolicyDecision): string => (code ? `${code} ${reason}` : reason);
 
 const findPrecedingState = (evaluation: RecordedActivity, { facts }: Recording): StateObservation | undefined => {
-  const before = facts.slice(0, facts.indexOf(evaluation));
-  const taken = before.findLast(({ name, outcome }) => name === 'lookAtPicture' && outcome?.kind === 'completed');
+  const taken = listCompleted(facts.slice(0, facts.indexOf(evaluation)), 'lookAtPicture').at(-1);
   return taken && getActivityResult<StateObservation>(taken);
 };
 
@@ -105,18 +97,15 @@ export async function backtestPrompt({ recording }: PastTicket, deps: RerunTurns
   return [...rows, ...others].sort((a, b) => a.turn - b.turn);
 }
 
-function promptRow({ turn, recorded, now, differs, note, usd }: TurnComparison): Omit<BacktestRow, 'ticket'> {
-  const describeStep = (step: TurnComparison['recorded']) => `${step.kind} ${step.target}`;
-  return {
-    turn,
-    what: 'next step',
-    recorded: describeStep(recorded),
-    now: now && describeStep(now),
-    differs: now !== null && differs,
-    reason: note,
-    usd,
-  };
-}
+const promptRow = ({ turn, recorded, now, differs, note, usd }: TurnComparison): Omit<BacktestRow, 'ticket'> => ({
+  turn,
+  what: 'next step',
+  recorded: formatStepKey(recorded),
+  now: now && formatStepKey(now),
+  differs: now !== null && differs,
+  reason: note,
+  usd,
+});
 
 const nonModelRow = ({ turn, thought }: RecordedReasonerResult): Omit<BacktestRow, 'ticket'> => ({
   turn,

@@ -203,12 +203,9 @@ class Playback {
   private async buildTaskJobs(task: Task): Promise<Job[]> {
     const jobs: Job[] = task.patches.map((patchId) => ({ notifyHasPatch: { patchId } }));
     jobs.push(...this.buildHintJobs());
-    for (const event of task.wokenBy.filter(({ workflowExecutionSignaledEventAttributes: signal }) => signal)) {
-      const signal = event.workflowExecutionSignaledEventAttributes;
-      jobs.push(
-        signalJob(signal?.signalName ?? '', this.substituteAnswer(signal?.signalName, signal?.input?.payloads)),
-      );
-    }
+    for (const { workflowExecutionSignaledEventAttributes: signal } of task.wokenBy)
+      if (signal)
+        jobs.push(signalJob(signal.signalName ?? '', this.substituteAnswer(signal.signalName, signal.input?.payloads)));
     for (const accepted of task.updates)
       jobs.push(updateJob({ ...accepted, args: this.substituteAnswer(accepted.name, accepted.args) }));
     for (const event of task.wokenBy) jobs.push(...(await this.buildEventJobs(event)));
@@ -303,12 +300,7 @@ class Playback {
     if (name !== MESSAGES.decide || answer === null || !this.isLive()) return given;
     const decision = decodePayload<Decision>(given[0] as never);
     if (!decision || decision.answer === answer) return given;
-    this.divergence ??= {
-      turn: this.turn,
-      what: `the decision on #${this.waiting}`,
-      recorded: `${decision.answer} by ${decision.by}`,
-      now: answer,
-    };
+    this.divergeOnDecision(`${decision.answer} by ${decision.by}`, answer);
     return [encodePayload({ ...decision, signature: undefined, ...buildWhatIfDecision(answer) }) as T];
   }
 
@@ -319,12 +311,11 @@ class Playback {
   private divergeIfUnanswered(later: readonly Task[]): void {
     const { answer } = this.options;
     if (answer === null || this.waiting === null || !this.isLive() || later.some(hasDecision)) return;
-    this.divergence ??= {
-      turn: this.turn,
-      what: `the decision on #${this.waiting}`,
-      recorded: 'no decision',
-      now: answer,
-    };
+    this.divergeOnDecision('no decision', answer);
+  }
+
+  private divergeOnDecision(recorded: string, now: string): void {
+    this.divergence ??= { turn: this.turn, what: `the decision on #${this.waiting}`, recorded, now };
   }
 
   /** Continues the workflow after it has diverged from the recording, until the ticket closes or cannot proceed. */

@@ -39,6 +39,9 @@ export const appendExecutedCall = (world: ExecutedCalls, { plan }: Pick<ActionIn
 export const getActivityResult = <T>({ outcome }: Pick<RecordedActivity, 'outcome'>): T | undefined =>
   outcome?.kind === 'completed' ? decodePayload<T>(outcome.result) : undefined;
 
+export const listCompleted = (facts: readonly RecordedActivity[], name: string): RecordedActivity[] =>
+  facts.filter((fact) => fact.name === name && fact.outcome?.kind === 'completed');
+
 /** Returns the ID of the evidence that the activity produces, or `null` if it produces none. */
 export const getEvidenceId = ({ name, input }: Pick<RecordedActivity, 'name' | 'input'>): EvidenceId | null =>
   name === 'look' || name === 'lookAtPicture' ? (input as { id: EvidenceId }).id : null;

@@ -25,6 +25,7 @@ import {
   getActivityResult,
   getEvidenceId,
   hasRun,
+  listCompleted,
   NO_EXECUTED_CALLS,
   type RecordedActivity,
 } from './recorded-activities.js';
@@ -68,13 +69,7 @@ export interface ResponderDeps {
  * same actions had run as in the what-if run. A query with no match in the recording is passed to `answerUnrecorded`.
  * Any other result with no match is reported as missing.
  */
-export function createRecordedResponder(deps: ResponderDeps): ActivityResponder {
-  const answers = new RecordedResponder(deps);
-  return {
-    resolveRecorded: (request) => answers.resolveRecorded(request),
-    reply: (request) => answers.reply(request),
-  };
-}
+export const createRecordedResponder = (deps: ResponderDeps): ActivityResponder => new RecordedResponder(deps);
 
 /** An activity result and any divergence from the recording, or a description of what is missing. */
 type LookupResult = { readonly value: unknown; readonly divergence?: Divergence } | { readonly missing: string };
@@ -209,14 +204,12 @@ class RecordedResponder {
   ): Promise<LookupResult> {
     const { rule } = this.deps;
     const evaluationInput = input as PolicyEvaluationInput;
+    const label = `#${evaluationInput.proposal.number}`;
     const past = recorded ?? this.findRecordedEvaluation(evaluationInput);
     if (past && rule.when === 'unrecorded') return { value: withProposal(past, evaluationInput, recorded) };
     const state = this.lastState;
     const hasBody = state !== null && (await this.deps.evidence.has(state.sha256));
-    if (!hasBody)
-      return {
-        missing: `a policy decision on #${evaluationInput.proposal.number}, which needs the full cluster state`,
-      };
+    if (!hasBody) return { missing: `a policy decision on ${label}, which needs the full cluster state` };
     const body = await this.deps.evidence.get(state.sha256);
     const { times, service } = this.deps;
     const evaluation = await rule.reevaluate({
@@ -227,15 +220,13 @@ class RecordedResponder {
       service,
       recorded: past ?? null,
     });
-    if (evaluation.kind === 'cannot-tell')
-      return { missing: `a policy decision on #${evaluationInput.proposal.number}: ${evaluation.why}` };
-    if (evaluation.caveat)
-      this.deps.note(`#${evaluationInput.proposal.number} is ${evaluation.judgement.ruling.kind} ${evaluation.caveat}`);
+    if (evaluation.kind === 'cannot-tell') return { missing: `a policy decision on ${label}: ${evaluation.why}` };
+    if (evaluation.caveat) this.deps.note(`${label} is ${evaluation.judgement.ruling.kind} ${evaluation.caveat}`);
     const judgement = withProposal(evaluation.judgement, evaluationInput, recorded);
     if (!past || past.ruling.kind === judgement.ruling.kind) return { value: judgement };
     const divergence = {
       turn,
-      what: `the policy decision on #${evaluationInput.proposal.number}`,
+      what: `the policy decision on ${label}`,
       recorded: describePolicyDecision(past),
       now: describePolicyDecision(judgement),
     };
@@ -246,15 +237,19 @@ class RecordedResponder {
    * Finds a recorded policy decision on the same steps. The actions that ran before that decision must match the
    * actions taken so far in the what-if run.
    */
-  private findRecordedEvaluation({ drafts }: PolicyEvaluationInput): PolicyEvaluation | undefined {
-    const then = this.deps.facts.find(
-      (fact) =>
-        fact.name === 'judge' &&
-        fact.world === this.world &&
-        toCanonicalJson((fact.input as PolicyEvaluationInput).drafts) === toCanonicalJson(drafts) &&
-        getActivityResult(fact) !== undefined,
+  private findRecordedEvaluation(input: PolicyEvaluationInput): PolicyEvaluation | undefined {
+    const then = this.listComparable('judge').find(
+      (fact) => isSameRequest('judge', input, fact.input) && getActivityResult(fact) !== undefined,
     );
     return then && getActivityResult<PolicyEvaluation>(then);
+  }
+
+  /** Lists the completed activities that ran after the same actions as this run has taken, and that made `call`. */
+  private listComparable(name: string, call?: Call): RecordedActivity[] {
+    return listCompleted(this.deps.facts, name).filter(
+      ({ world, input }) =>
+        world === this.world && (!call || serializeCall((input as { call: Call }).call) === serializeCall(call)),
+    );
   }
 
   /**
@@ -264,14 +259,7 @@ class RecordedResponder {
    */
   private findNearestResult({ name, input, turn }: ActivityRequest): LookupResult {
     const { id, call } = input as { id: EvidenceId; call?: Call };
-    const same = this.deps.facts.filter(
-      (fact) =>
-        fact.name === name &&
-        fact.world === this.world &&
-        fact.outcome?.kind === 'completed' &&
-        (!call || serializeCall((fact.input as { call: Call }).call) === serializeCall(call)),
-    );
-    const then = findNearestActivity(same, turn);
+    const then = findNearestActivity(this.listComparable(name, call), turn);
     const what = call ? describeCall(call) : 'the cluster state';
     if (!then) return { missing: this.world === NO_EXECUTED_CALLS ? what : `${what} after the actions taken` };
     if (then.turn !== turn) this.deps.note(`${what}: using the result recorded in turn ${then.turn}`);
@@ -287,28 +275,16 @@ class RecordedResponder {
    */
   private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;
-    const isRecorded = (call: Call) =>
-      this.deps.facts.some(
-        (fact) =>
-          fact.name === 'look' &&
-          fact.world === this.world &&
-          fact.outcome?.kind === 'completed' &&
-          serializeCall((fact.input as { call: Call }).call) === serializeCall(call),
-      );
+    const isRecorded = (call: Call) => this.listComparable('look', call).length > 0;
     return firstLooks.every(isRecorded)
       ? state
       : { ...(state as StateObservation), firstLooks: firstLooks.filter(isRecorded) };
   }
 
-  private async act({ plan }: ActionInput): Promise<LookupResult> {
-    const { call } = plan;
-    const then = this.deps.facts.find(
-      (fact) =>
-        fact.name === 'act' &&
-        fact.world === this.world &&
-        serializeCall((fact.input as ActionInput).plan.call) === serializeCall(call) &&
-        getActivityResult(fact) !== undefined &&
-        hasRun(fact),
+  private async act(input: ActionInput): Promise<LookupResult> {
+    const { call } = input.plan;
+    const then = this.listComparable('act').find(
+      (fact) => isSameRequest('act', input, fact.input) && getActivityResult(fact) !== undefined && hasRun(fact),
     );
     if (then) return { value: getActivityResult(then) };
     const dryRunText =
@@ -318,20 +294,14 @@ class RecordedResponder {
   }
 
   private sample(): LookupResult {
-    const samples = this.deps.facts.filter(
-      (fact) => fact.name === 'sample' && fact.world === this.world && fact.outcome?.kind === 'completed',
-    );
-    const next = samples[this.sampled.get(this.world) ?? 0];
+    const next = this.listComparable('sample')[this.sampled.get(this.world) ?? 0];
     return next
       ? { value: getActivityResult(next) }
       : { missing: 'a health check of the service after the actions ran' };
   }
 
   private getTurnOpening({ turn }: ActivityRequest): TurnOpened {
-    const openings = this.deps.facts.filter(
-      ({ name, outcome }) => name === 'openTurn' && outcome?.kind === 'completed',
-    );
-    const then = findNearestActivity(openings, turn + 1);
+    const then = findNearestActivity(listCompleted(this.deps.facts, 'openTurn'), turn + 1);
     return (then && getActivityResult<TurnOpened>(then)) ?? { run: 'whatif', others: [] };
   }
 

@@ -45,8 +45,6 @@ export interface AcceptedUpdate {
   readonly args: readonly Payload[];
 }
 
-const eventMs = ({ eventTime }: HistoryEvent): number => protoTimeToMs(eventTime);
-
 /** Converts a protobuf timestamp or duration to whole milliseconds, the unit that the workflow uses. */
 export const protoTimeToMs = (time: { seconds?: unknown; nanos?: number | null } | null | undefined): number =>
   readSeconds(time?.seconds) * 1_000 + Math.floor((time?.nanos ?? 0) / 1e6);
@@ -82,7 +80,7 @@ export function parseRecordedRun({ events }: History, source: string): RecordedR
     workflowId: started.workflowId ?? '',
     runId: started.originalExecutionRunId ?? '',
     input: started.input?.payloads ?? [],
-    startedAt: eventMs(all[0]),
+    startedAt: protoTimeToMs(all[0].eventTime),
     tasks: splitIntoTasks(all.slice(1)),
   };
 }
@@ -102,7 +100,7 @@ function splitIntoTasks(events: readonly HistoryEvent[]): Task[] {
     const outcome = between(end, completed[i + 1]?.start ?? Number.POSITIVE_INFINITY);
     return [
       {
-        at: eventMs(started),
+        at: protoTimeToMs(started.eventTime),
         historyLength: start,
         continueAsNewSuggested: started.workflowTaskStartedEventAttributes?.suggestContinueAsNew ?? false,
         wokenBy: between(completed[i - 1]?.start ?? 0, start).filter(isDeliveredToWorkflow),

@@ -69,7 +69,6 @@ export async function loadArchivedRecording(
  * the response, or `null` if the request failed or the recording ends before it finished.
  */
 export interface RecordedReasonerCall {
-  readonly activity: RecordedActivity;
   readonly input: Parameters<ReasonerActivities['think']>[0];
   readonly thought: ReasonerResult | null;
 }
@@ -78,7 +77,6 @@ export const listReasonerCalls = ({ facts }: Recording): RecordedReasonerCall[] 
   facts
     .filter(({ name }) => name === 'think')
     .map((activity) => ({
-      activity,
       input: activity.input as RecordedReasonerCall['input'],
       thought: getActivityResult<ReasonerResult>(activity) ?? null,
     }));

@@ -117,8 +117,10 @@ async function runPolicyActivity(
   const { judge } = createPolicyActivities({
     subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
     dispatcher: {
-      countRecentRuns: async (runFilter) =>
-        countActionRuns(filterActionsBefore((await deps.runs()).acts, at), runFilter, instant(at)),
+      async countRecentRuns(runFilter) {
+        const earlier = (await deps.runs()).acts.filter((act) => Date.parse(act.at) < at);
+        return countActionRuns(earlier, runFilter, instant(at));
+      },
     },
     policy: async () => deps.policy,
     agent: async () => deps.agent,
@@ -135,9 +137,6 @@ async function runPolicyActivity(
   });
   return runInActivityContext('rejudge', () => judge(input));
 }
-
-const filterActionsBefore = (acts: readonly ActionRecord[], at: number) =>
-  acts.filter((act) => Date.parse(act.at) < at);
 
 const SELF_SCOPE = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 

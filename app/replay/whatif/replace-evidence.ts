@@ -35,16 +35,13 @@ export interface ReplaceOptions {
  */
 export async function replaceEvidence(options: ReplaceOptions): Promise<ReplacedEvidence> {
   const replaced = new Map<EvidenceId, unknown>();
-  for (const [id, body] of options.bodies) replaced.set(id, await replaceOne(options, id, body));
+  for (const [id, body] of options.bodies) {
+    const activity = options.facts.find((fact) => getEvidenceId(fact) === id && fact.outcome?.kind === 'completed');
+    if (!activity) throw new MedicError('MEDIC_WHATIF_EVIDENCE', `${options.ticket} has no evidence ${id}`);
+    const replace = activity.name === 'look' ? replaceQueryResult : replaceClusterState;
+    replaced.set(id, await replace(options, activity, body));
+  }
   return replaced;
-}
-
-async function replaceOne(options: ReplaceOptions, id: EvidenceId, body: string): Promise<unknown> {
-  const activity = options.facts.find((fact) => getEvidenceId(fact) === id && fact.outcome?.kind === 'completed');
-  if (!activity) throw new MedicError('MEDIC_WHATIF_EVIDENCE', `${options.ticket} has no evidence ${id}`);
-  return activity.name === 'look'
-    ? replaceQueryResult(options, activity, body)
-    : replaceClusterState(options, activity, body);
 }
 
 async function replaceQueryResult(

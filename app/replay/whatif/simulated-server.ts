@@ -14,16 +14,11 @@ export interface PendingActivity {
   readonly recordedAs: number | null;
 }
 
-interface PendingTimer {
-  readonly seq: number;
+type PendingSignal = Pick<PendingActivity, 'seq' | 'recordedAs'>;
+
+interface PendingTimer extends PendingSignal {
   /** Time at which the timer fires, in milliseconds since the epoch. */
   readonly dueAt: number;
-  readonly recordedAs: number | null;
-}
-
-interface PendingSignal {
-  readonly seq: number;
-  readonly recordedAs: number | null;
 }
 
 /** The final result of an activity. */

@@ -1,7 +1,7 @@
 import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
-import { getStepKey, isSameStep, type StepKey } from '../../../src/domain/ticket/step-key.js';
+import { formatStepKey, getStepKey, isSameStep } from '../../../src/domain/ticket/step-key.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import { type RerunResult, rerunReasoner } from '../rerun-reasoner.js';
@@ -78,5 +78,3 @@ export function hasSameNextStep(a: ReasonerResult, b: ReasonerResult): boolean {
 }
 
 export const describeNextStep = ({ nextStep }: ReasonerResult): string => formatStepKey(getStepKey(nextStep));
-
-const formatStepKey = ({ kind, target }: StepKey): string => `${kind} ${target}`;

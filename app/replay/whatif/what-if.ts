@@ -108,13 +108,8 @@ async function playAndCollectEvents(
   answerOptions: Pick<PlaybackOptions, 'answers' | 'answer' | 'hint'>,
 ) {
   const events: TimelineEvent[] = [];
-  const end = await playRecording({
-    ...answerOptions,
-    turn,
-    scripts,
-    sandboxes,
-    onEvent: (event) => events.push(event),
-  });
+  const onEvent = (event: TimelineEvent) => events.push(event);
+  const end = await playRecording({ ...answerOptions, turn, scripts, sandboxes, onEvent });
   return { events, end };
 }
 

@@ -1,10 +1,7 @@
 import type { Objective } from './objective.js';
 
-/** The objectives that a service's owner sets for its deploys. */
-export interface DeployRule {
-  /** The repository and environment that a deploy must match. If omitted, any value matches. */
-  readonly repository?: string;
-  readonly environment?: string;
+/** The objectives that a service's owner sets for its deploys. An omitted repository or environment matches any. */
+export interface DeployRule extends DeployScope {
   /** Length of the measurement window, both before and after the deploy. */
   readonly afterMs: number;
   readonly objectives: readonly Objective[];
@@ -26,10 +23,7 @@ export function findDeployRule(deploy: DeployScope, rules: readonly DeployRule[]
     MATCH_FIELDS.every((name) => !rule[name] || isEqualIgnoringCase(rule[name], deploy[name])),
   );
   const countMatchFields = (rule: DeployRule) => MATCH_FIELDS.filter((name) => rule[name]).length;
-  return fitting.reduce<DeployRule | null>(
-    (best, rule) => (best && countMatchFields(best) >= countMatchFields(rule) ? best : rule),
-    null,
-  );
+  return fitting.sort((a, b) => countMatchFields(b) - countMatchFields(a))[0] ?? null;
 }
 
 const isEqualIgnoringCase = (a: string, b: string | undefined): boolean => a.toLowerCase() === b?.toLowerCase();

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../errors.js';
 import type { ProposalId } from '../ids.js';
+import { truncateText } from '../text/plain-text.js';
 import type { UserMessage } from './approval.js';
 import type { PolicyDecision, StepDraft } from './proposal.js';
 
@@ -29,14 +30,11 @@ export function describeAmendment({ steps, by, title, effect, risk }: Amendment)
     .map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : step.describe))
     .join(', ');
   return {
-    title: title ?? truncate(stepsText, MAX_CHARACTERS.title),
-    effect: effect ?? truncate(stepsText, MAX_CHARACTERS.effect),
+    title: title ?? truncateText(stepsText, MAX_CHARACTERS.title),
+    effect: effect ?? truncateText(stepsText, MAX_CHARACTERS.effect),
     risk: risk ?? `not stated by ${by}`,
   };
 }
-
-const truncate = (text: string, limit: number): string =>
-  text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
 
 /** The outcome of an amendment. */
 export type AmendmentResult =

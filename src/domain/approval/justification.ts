@@ -92,16 +92,15 @@ function checkRefutationTest(
     return [
       `the proposal cites ${testEvidence.id} as the query that tested its cause, but that evidence is ${testEvidence.call ? 'a query that got no response' : 'a cluster state, not a query'}`,
     ];
-  return [
-    ...(!hypothesis || listCitations(hypothesis).includes(testEvidence.id)
-      ? []
-      : [
-          `the proposal cites ${testEvidence.id} as the query that tested its cause, but hypothesis ${name} does not cite that query`,
-        ]),
-    ...(isBlank(test.wouldHaveRefuted)
-      ? [`the proposal does not say what result in ${testEvidence.id} would have refuted ${name}`]
-      : []),
-  ];
+  const { id } = testEvidence;
+  const missing: string[] = [];
+  if (hypothesis && !listCitations(hypothesis).includes(id))
+    missing.push(
+      `the proposal cites ${id} as the query that tested its cause, but hypothesis ${name} does not cite that query`,
+    );
+  if (isBlank(test.wouldHaveRefuted))
+    missing.push(`the proposal does not say what result in ${id} would have refuted ${name}`);
+  return missing;
 }
 
 /** Requires the proposal to name an alternative cause that was investigated. */

@@ -1,6 +1,7 @@
 import { toCanonicalJson } from '../canonical.js';
 import type { Change } from '../changes/change.js';
 import type { PreparedChange } from '../changes/prepared.js';
+import type { Cause } from '../diagnosis/cause.js';
 import type { Probe } from '../diagnosis/probe.js';
 import type { Call } from '../diagnosis/query.js';
 import type { EvidenceId, HypothesisId, Instant, ProposalId, Target } from '../ids.js';
@@ -13,7 +14,7 @@ export interface ProposalDraft {
    * The cause that the plan repairs. It must match an existing hypothesis or one that is submitted together with this
    * plan.
    */
-  readonly cause: { readonly class: string; readonly target: Target };
+  readonly cause: Cause;
   readonly evidence: readonly EvidenceId[];
   /**
    * The query that could have refuted the cause. Required unless the draft has a `probe`, which serves the same
@@ -44,7 +45,7 @@ export interface RefutationTest {
 
 /** Another hypothesis that was seriously considered, with evidence cited for or against it. */
 export interface AlternativeCause {
-  readonly cause: { readonly class: string; readonly target: Target };
+  readonly cause: Cause;
   /** The reason that this alternative was rejected. */
   readonly why: string;
 }
@@ -91,35 +92,18 @@ export interface Step {
 }
 
 /** A proposed repair plan. Users see its `number`, but an approval or denial must refer to its `id`. */
-export interface Proposal {
+export interface Proposal extends Omit<ProposalDraft, 'playbook' | 'steps'> {
   readonly id: ProposalId;
   readonly number: number;
   readonly at: Instant;
   readonly turn: number;
-  readonly title: string;
   /** The user who wrote the proposal. Omitted if the model or the rules did. */
   readonly by?: string;
   /** True if the user who wrote the proposal signed it. Older Medic versions did not record this field. */
   readonly signed?: boolean;
   readonly hypothesis: HypothesisId;
-  readonly cause: { readonly class: string; readonly target: Target };
-  readonly evidence: readonly EvidenceId[];
-  /**
-   * The query that could have refuted the cause. Omitted if the proposal has a probe instead. Proposals in old archives
-   * also lack this field.
-   */
-  readonly test?: RefutationTest;
-  /**
-   * The alternative cause that was considered. Omitted if the proposal has a probe instead. Proposals in old archives
-   * also lack this field.
-   */
-  readonly alternative?: AlternativeCause;
-  /** A read-only query that shows whether the fault is present. After the repair, it must no longer show the fault. */
-  readonly probe?: Probe;
   /** What the probe showed on the target and on a healthy peer before the repair. */
   readonly probeResult?: string;
-  readonly effect: string;
-  readonly risk: string;
   readonly steps: readonly Step[];
 }
 

@@ -23,27 +23,24 @@ export interface NoticeResult {
  * triggers one warning, and another only if its ceiling is raised. No warning is sent if the account has already been
  * reported as having reached its ceiling.
  */
-export const addBudgetWarnings = (
+export function addBudgetWarnings(
   totals: LedgerTotals,
   scopes: readonly AccountScope[],
   ceilings: Ceilings,
-): NoticeResult =>
-  scopes.reduce<NoticeResult>((accumulated, scope) => addAccountWarning(accumulated, scope, ceilings), {
-    books: totals,
-    notices: [],
-  });
-
-function addAccountWarning(noticeResult: NoticeResult, scope: AccountScope, ceilings: Ceilings): NoticeResult {
-  const account = getAccount(noticeResult.books, scope);
-  const ceiling = getCeiling(scope, ceilings);
-  if (!account || ceiling === null || !hasReachedWarning(account, ceiling, ceilings.warnAt)) return noticeResult;
-  if (ceiling <= Math.max(account.warned ?? 0, account.reached ?? 0)) return noticeResult;
-  const percent = Math.round(ceilings.warnAt * 100);
-  const text = `${percent}% of the ${formatUsd(ceiling)} budget for ${formatAccountName(scope)} has been spent: ${formatUsd(account.spent)}.`;
-  return {
-    books: updateAccount(noticeResult.books, scope, (a) => ({ ...a, warned: ceiling })),
-    notices: [...noticeResult.notices, { kind: 'warning', text }],
-  };
+): NoticeResult {
+  let books = totals;
+  const notices: BudgetNotice[] = [];
+  for (const scope of scopes) {
+    const account = getAccount(books, scope);
+    const ceiling = getCeiling(scope, ceilings);
+    if (!account || ceiling === null || !hasReachedWarning(account, ceiling, ceilings.warnAt)) continue;
+    if (ceiling <= Math.max(account.warned ?? 0, account.reached ?? 0)) continue;
+    const percent = Math.round(ceilings.warnAt * 100);
+    const text = `${percent}% of the ${formatUsd(ceiling)} budget for ${formatAccountName(scope)} has been spent: ${formatUsd(account.spent)}.`;
+    books = updateAccount(books, scope, (a) => ({ ...a, warned: ceiling }));
+    notices.push({ kind: 'warning', text });
+  }
+  return { books, notices };
 }
 
 /**

@@ -1,14 +1,7 @@
 import type { Instant } from '../ids.js';
 import type { BudgetNotice } from './budget-notice.js';
 import type { Ceilings } from './ceilings.js';
-import {
-  EMPTY_TOTALS,
-  type GrantedReservation,
-  getMonthKey,
-  type LedgerTotals,
-  type MonthAccount,
-  updateMonth,
-} from './ledger-totals.js';
+import { EMPTY_TOTALS, type GrantedReservation, getMonthKey, type LedgerTotals, updateMonth } from './ledger-totals.js';
 import type { CeilingKind, ReserveResult } from './reservation.js';
 
 /**
@@ -76,26 +69,16 @@ export function findOriginalResponse({ open, unknown, done, refused }: Ledger, i
   return isKnown ? { granted: true } : null;
 }
 
-type LifetimeCounters = Omit<LedgerCounts, 'refused'>;
-
-/** Increments the ledger's lifetime counters. */
-export function incrementCounters(ledger: Ledger, by: Partial<LifetimeCounters>): Ledger {
-  const entries = Object.entries(by) as [keyof LifetimeCounters, number][];
-  const added = Object.fromEntries(entries.map(([name, more]) => [name, ledger.counts[name] + more]));
-  return { ...ledger, counts: { ...ledger.counts, ...added } };
-}
-
 type MonthCounter = 'calls' | 'refused' | 'lost' | 'found' | 'overruns';
 
-/** Increments a month's counters. */
-export function incrementMonthCounters(
-  totals: LedgerTotals,
-  at: Instant,
-  by: Partial<Record<MonthCounter, number>>,
-): LedgerTotals {
-  const entries = Object.entries(by) as [MonthCounter, number][];
-  return updateMonth(totals, getMonthKey(at), (month: MonthAccount) => ({
-    ...month,
-    ...Object.fromEntries(entries.map(([name, more]) => [name, month[name] + more])),
-  }));
-}
+export const incrementCounter = (ledger: Ledger, name: Exclude<keyof LedgerCounts, 'refused'>): Ledger => ({
+  ...ledger,
+  counts: { ...ledger.counts, [name]: ledger.counts[name] + 1 },
+});
+
+export const incrementMonthCounter = (totals: LedgerTotals, at: Instant, name: MonthCounter): LedgerTotals =>
+  updateMonth(totals, getMonthKey(at), (month) => ({ ...month, [name]: month[name] + 1 }));
+
+/** Counts a call both in its month and in the lifetime counters. */
+export const countCall = (ledger: Ledger, at: Instant, name: 'lost' | 'found' | 'overruns'): Ledger =>
+  incrementCounter({ ...ledger, books: incrementMonthCounter(ledger.books, at, name) }, name);

@@ -2,9 +2,10 @@ import { type Instant, instant } from '../ids.js';
 import { addBudgetWarnings, recordCeilingReached } from './budget-notice.js';
 import { type Ceilings, describeBudgetRefusal, getCeiling } from './ceilings.js';
 import {
+  countCall,
   findOriginalResponse,
-  incrementCounters,
-  incrementMonthCounters,
+  incrementCounter,
+  incrementMonthCounter,
   type Ledger,
   type LedgerUpdate,
 } from './ledger-state.js';
@@ -83,7 +84,7 @@ export function settleReservation(ledger: Ledger, settlement: Settlement, now: I
   if (!held)
     return findOriginalResponse(ledger, id)
       ? expired
-      : { ...expired, ledger: incrementCounters(expired.ledger, { strays: 1 }) };
+      : { ...expired, ledger: incrementCounter(expired.ledger, 'strays') };
   const settled = open ? settleOpen(expired.ledger, open, settlement) : settleUnknown(expired.ledger, held, settlement);
   const { ledger: done, notices } = addWarnings(settled.ledger, [held], now);
   return { ledger: trimLedger(done, now), notices: [...expired.notices, ...settled.notices, ...notices] };
@@ -94,7 +95,8 @@ export function expireReservations(ledger: Ledger, now: Instant): LedgerUpdate {
   const latest = instant(Date.parse(now) - EXPIRY_MS);
   const late = ledger.open.filter(({ at }) => at <= latest);
   if (late.length === 0) return { ledger, notices: [] };
-  return trimLedgerUpdate(addWarnings(late.reduce(chargeWorstCase, ledger), late, now), now);
+  const warned = addWarnings(late.reduce(chargeWorstCase, ledger), late, now);
+  return { ledger: trimLedger(warned.ledger, now), notices: warned.notices };
 }
 
 /** Returns the time at which the next reservation expires, or `null` if none is open. */
@@ -113,7 +115,7 @@ function findRefusal({ books }: Ledger, held: GrantedReservation, ceilings: Ceil
     const account = getAccount(books, scope);
     const ceiling = getCeiling(scope, ceilings);
     if (!account || ceiling === null || account.spent + account.reserved + held.micros <= ceiling) continue;
-    return { scope, ceiling, reason: describeBudgetRefusal({ scope, account, ceiling, asked: held.micros }) };
+    return { scope, ceiling, reason: describeBudgetRefusal(scope, account, ceiling, held.micros) };
   }
   if (canOpenAgentAccount(books, held)) return null;
   const reason = `${MAX_AGENTS} agents have already made paid calls in ${getMonthKey(held.at)}, and the budget cannot track more agents`;
@@ -130,7 +132,7 @@ function refuseReservation(
   const { refused: before } = ledger.counts;
   const counts = { ...ledger.counts, refused: { ...before, [scope.kind]: before[scope.kind] + 1 } };
   return {
-    ledger: { ...ledger, refused, counts, books: incrementMonthCounters(books, at, { refused: 1 }) },
+    ledger: { ...ledger, refused, counts, books: incrementMonthCounter(books, at, 'refused') },
     notices,
     answer: { granted: false, ceiling: scope.kind, reason },
   };
@@ -141,10 +143,8 @@ function grantReservation(ledger: Ledger, held: GrantedReservation): LedgerUpdat
     (totals, scope) => updateAccount(totals, scope, (account) => ({ ...account, refusing: undefined })),
     ledger.books,
   );
-  const books = incrementMonthCounters(addToAccounts(free, held, { spent: 0, reserved: held.micros }), held.at, {
-    calls: 1,
-  });
-  return { ledger: incrementCounters({ ...ledger, books, open: [...ledger.open, held] }, { granted: 1 }), notices: [] };
+  const books = incrementMonthCounter(addToAccounts(free, held, { spent: 0, reserved: held.micros }), held.at, 'calls');
+  return { ledger: incrementCounter({ ...ledger, books, open: [...ledger.open, held] }, 'granted'), notices: [] };
 }
 
 function settleOpen(ledger: Ledger, held: GrantedReservation, { outcome }: Settlement): LedgerUpdate {
@@ -157,11 +157,7 @@ function settleOpen(ledger: Ledger, held: GrantedReservation, { outcome }: Settl
 function settleUnknown(ledger: Ledger, held: GrantedReservation, { outcome }: Settlement): LedgerUpdate {
   if (outcome.kind === 'unknown') return { ledger, notices: [] };
   const spent = outcome.kind === 'used' ? outcome.micros : 0;
-  const totals = incrementMonthCounters(ledger.books, held.at, { found: 1 });
-  const found = incrementCounters(
-    { ...ledger, books: totals, unknown: removeReservation(ledger.unknown, held) },
-    { found: 1 },
-  );
+  const found = countCall({ ...ledger, unknown: removeReservation(ledger.unknown, held) }, held.at, 'found');
   return finalizeReservation(found, held, { spent: spent - held.micros, reserved: 0 });
 }
 
@@ -169,16 +165,9 @@ function settleUnknown(ledger: Ledger, held: GrantedReservation, { outcome }: Se
  * Charges a model call at its worst-case cost, for use when Medic does not know whether the provider billed the call.
  */
 function chargeWorstCase(ledger: Ledger, held: GrantedReservation): Ledger {
-  const booked = addToAccounts(ledger.books, held, { spent: held.micros, reserved: -held.micros });
-  return incrementCounters(
-    {
-      ...ledger,
-      books: incrementMonthCounters(booked, held.at, { lost: 1 }),
-      open: removeReservation(ledger.open, held),
-      unknown: [...ledger.unknown, held],
-    },
-    { lost: 1 },
-  );
+  const books = addToAccounts(ledger.books, held, { spent: held.micros, reserved: -held.micros });
+  const open = removeReservation(ledger.open, held);
+  return countCall({ ...ledger, books, open, unknown: [...ledger.unknown, held] }, held.at, 'lost');
 }
 
 /**
@@ -194,13 +183,9 @@ function finalizeReservation(
   const excess = by.spent + by.reserved;
   if (excess <= 0) return { ledger: done, notices: [] };
   const isFirst = ledger.books.months[getMonthKey(held.at)]?.overruns === 0;
-  const counted = incrementCounters(
-    { ...done, books: incrementMonthCounters(done.books, held.at, { overruns: 1 }) },
-    { overruns: 1 },
-  );
   const cost = formatUsd(held.micros + excess);
   const text = `A model call for ticket ${held.ticket} cost ${cost}, more than its worst-case estimate of ${formatUsd(held.micros)}. The cost was recorded; the estimate was too low.`;
-  return { ledger: counted, notices: isFirst ? [{ kind: 'overrun', text }] : [] };
+  return { ledger: countCall(done, held.at, 'overruns'), notices: isFirst ? [{ kind: 'overrun', text }] : [] };
 }
 
 /**
@@ -215,11 +200,6 @@ function addWarnings(ledger: Ledger, touched: readonly GrantedReservation[], now
   const { books, notices } = addBudgetWarnings(ledger.books, scopes, ledger.ceilings);
   return { ledger: { ...ledger, books }, notices };
 }
-
-const trimLedgerUpdate = ({ ledger, notices }: LedgerUpdate, now: Instant): LedgerUpdate => ({
-  ledger: trimLedger(ledger, now),
-  notices,
-});
 
 function trimLedger(ledger: Ledger, now: Instant): Ledger {
   const early = ledger.open.slice(0, -MAX_ENTRIES.open).reduce(chargeWorstCase, ledger);

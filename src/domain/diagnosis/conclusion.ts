@@ -106,21 +106,17 @@ function validateExpected(
   const critical = broken.filter(({ severity }) => severity === 'critical');
   const targets = new Set(recognised.map((e) => e.target));
   const beyond = broken.filter((v) => v.target !== null && !targets.has(v.target) && v.severity !== 'critical');
-  const reasons = [
-    ...(own
-      ? []
-      : [
-          `cannot close as expected behaviour: the cluster state shows no ${EXPECTATION_NAMES[expectation]}${target ? ` for ${target}` : ''}`,
-        ]),
-    ...(critical.length > 0
-      ? [`cannot close as expected behaviour, because the violation is critical: ${joinMessages(critical)}`]
-      : []),
-    // List the violations that the cited condition (such as a planned stop) does not explain. Skip this objection if
-    // the condition was not found in the cluster state at all.
-    ...(own && beyond.length > 0
-      ? [`the ${EXPECTATION_NAMES[expectation]} does not explain: ${joinMessages(beyond)}`]
-      : []),
-  ];
+  const name = EXPECTATION_NAMES[expectation];
+  const reasons: string[] = [];
+  if (!own)
+    reasons.push(
+      `cannot close as expected behaviour: the cluster state shows no ${name}${target ? ` for ${target}` : ''}`,
+    );
+  if (critical.length > 0)
+    reasons.push(`cannot close as expected behaviour, because the violation is critical: ${joinMessages(critical)}`);
+  // List the violations that the cited condition (such as a planned stop) does not explain. Skip this objection if
+  // the condition was not found in the cluster state at all.
+  if (own && beyond.length > 0) reasons.push(`the ${name} does not explain: ${joinMessages(beyond)}`);
   return own && reasons.length === 0 ? accept(`${expectation}: ${own.reason}`) : refuse(reasons);
 }
 

@@ -1,7 +1,7 @@
 import type { EvidenceId } from '../ids.js';
 import { hypothesisId } from '../ids.js';
 import { type Cause, formatCause } from './cause.js';
-import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from './hypothesis.js';
+import type { Hypothesis, HypothesisUpdate } from './hypothesis.js';
 
 /**
  * Maximum number of hypotheses per ticket. The limit keeps the investigation focused and the model's input small,
@@ -35,43 +35,34 @@ export interface HypothesesChange {
 export function updateHypotheses(
   hypotheses: readonly Hypothesis[],
   updates: readonly HypothesisUpdate[],
-  context: HypothesesContext,
+  { turn, known }: HypothesesContext,
 ): HypothesesChange {
-  const change = updates.reduce<UpdateAccumulator>((current, update) => applyUpdate(current, update, context), {
-    hypotheses: hypotheses,
-    refused: new Map(),
-  });
-  const refused = [...change.refused].map(([reason, names]) =>
+  let current = hypotheses;
+  const namesByReason = new Map<string, string[]>();
+  for (const update of updates) {
+    const name = formatCause(update.cause);
+    const old = current.find((hypothesis) => formatCause(hypothesis.cause) === name);
+    const reason =
+      getRejectionReason(update, known) ?? (old || current.length < MAX_HYPOTHESES ? null : LIMIT_REACHED_MESSAGE);
+    if (reason) namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);
+    else {
+      const next = applyUpdate(old ?? { id: hypothesisId(current.length + 1), confidence: [] }, update, turn);
+      current = old ? current.map((h) => (h.id === old.id ? next : h)) : [...current, next];
+    }
+  }
+  const refused = [...namesByReason].map(([reason, names]) =>
     names.length === 1 ? `${names[0]} was not updated: ${reason}` : `${names.join(', ')} were not updated: ${reason}`,
   );
-  return { hypotheses: change.hypotheses, refused };
+  return { hypotheses: current, refused };
 }
 
-/**
- * The intermediate state of the hypotheses while updates are being applied. `refused` maps each rejection reason to the
- * names of the rejected causes.
- */
-interface UpdateAccumulator {
-  readonly hypotheses: readonly Hypothesis[];
-  readonly refused: ReadonlyMap<string, readonly string[]>;
-}
-
-function applyUpdate(
-  { hypotheses, refused }: UpdateAccumulator,
-  update: HypothesisUpdate,
-  { turn, known }: HypothesesContext,
-): UpdateAccumulator {
-  const name = formatCause(update.cause);
-  const old = hypotheses.find((hypothesis) => formatCause(hypothesis.cause) === name);
-  const reason =
-    getRejectionReason(update, known) ?? (old || hypotheses.length < MAX_HYPOTHESES ? null : LIMIT_REACHED_MESSAGE);
-  if (reason) return { hypotheses, refused: new Map([...refused, [reason, [...(refused.get(reason) ?? []), name]]]) };
-  const next: Hypothesis = {
-    id: old?.id ?? hypothesisId(hypotheses.length + 1),
+function applyUpdate(old: Pick<Hypothesis, 'id' | 'confidence'>, update: HypothesisUpdate, turn: number): Hypothesis {
+  return {
+    id: old.id,
     claim: update.claim,
     cause: update.cause,
-    status: toClaimableStatus(update.status),
-    confidence: [...(old?.confidence ?? []), { turn, value: clamp(update.confidence) }],
+    status: update.status === 'confirmed' ? 'supported' : update.status,
+    confidence: [...old.confidence, { turn, value: clamp(update.confidence) }],
     for: distinct(update.for),
     against: distinct(update.against),
     because: update.because,
@@ -79,7 +70,6 @@ function applyUpdate(
     ...(update.returnsWithinMs !== undefined && { returnsWithinMs: update.returnsWithinMs }),
     ...(update.playbook !== undefined && { playbook: update.playbook }),
   };
-  return { hypotheses: old ? hypotheses.map((h) => (h.id === old.id ? next : h)) : [...hypotheses, next], refused };
 }
 
 const LIMIT_REACHED_MESSAGE = `the limit of ${MAX_HYPOTHESES} hypotheses has been reached`;
@@ -91,23 +81,13 @@ const LIMIT_REACHED_MESSAGE = `the limit of ${MAX_HYPOTHESES} hypotheses has bee
 function getRejectionReason(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): string | null {
   const unknown = distinct([...update.for, ...update.against]).filter((id) => !known.has(id));
   if (unknown.length > 0) return `the update cites evidence that does not exist: ${unknown.join(', ')}`;
-  switch (toClaimableStatus(update.status)) {
-    case 'open':
-      return null;
-    case 'refuted':
-      return update.against.length > 0
-        ? null
-        : 'the update marks the hypothesis as refuted, but cites no evidence against it';
-    case 'supported':
-    case 'confirmed':
-      return update.for.length > 0
-        ? null
-        : 'the update marks the hypothesis as supported, but cites no evidence for it';
-  }
+  if (update.status === 'open') return null;
+  if (update.status === 'refuted')
+    return update.against.length > 0
+      ? null
+      : 'the update marks the hypothesis as refuted, but cites no evidence against it';
+  return update.for.length > 0 ? null : 'the update marks the hypothesis as supported, but cites no evidence for it';
 }
-
-const toClaimableStatus = (status: HypothesisStatus): HypothesisStatus =>
-  status === 'confirmed' ? 'supported' : status;
 
 const distinct = (ids: readonly EvidenceId[]): EvidenceId[] => [...new Set(ids)];
 
@@ -128,6 +108,9 @@ export function confirmCause(
       : h,
   );
 }
+
+/** Checks whether a hypothesis is open and has no evidence for or against it. */
+export const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
 export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;
 

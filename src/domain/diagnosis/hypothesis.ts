@@ -24,15 +24,6 @@ export interface Hypothesis {
 }
 
 /** An update to a hypothesis, made by the model or the rules. A new cause creates a new hypothesis. */
-export interface HypothesisUpdate {
-  readonly cause: Cause;
-  readonly claim: string;
-  readonly status: HypothesisStatus;
+export interface HypothesisUpdate extends Omit<Hypothesis, 'id' | 'confidence'> {
   readonly confidence: number;
-  readonly for: readonly EvidenceId[];
-  readonly against: readonly EvidenceId[];
-  readonly because: string;
-  readonly advice?: string;
-  readonly returnsWithinMs?: number;
-  readonly playbook?: string;
 }

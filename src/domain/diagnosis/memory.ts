@@ -118,19 +118,8 @@ export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledK
  * Formats a matching document as one line, such as `4 days ago process-dead/tikv-2, resolved: tikv-2 is not responding
  * (the same check failed; post-mortems/2026-12-20-tikv-1)`.
  */
-export function formatHit({
-  title,
-  age,
-  outcome,
-  cause,
-  because,
-  contradicted,
-  corrected,
-  name,
-  claim,
-  error,
-  repair,
-}: KnowledgeHit): string {
+export function formatHit(hit: KnowledgeHit): string {
+  const { title, age, outcome, cause, because, contradicted, corrected, name, claim, error, repair } = hit;
   const facts = [cause || 'no cause recorded', outcome, corrected ?? ''].filter((part) => part !== '').join(', ');
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
   const details = [claim, error && `error: ${error}`, repair && `repair: ${repair}`].filter(Boolean);

@@ -1,3 +1,4 @@
+import { escapeRegExp } from '../text/plain-text.js';
 import { type Call, decodeQueryValues, encodeQueryValues } from './query.js';
 
 /** The values that identify a node in a command or path, such as `{ node: 'db-1', port: '5432' }`. */
@@ -24,7 +25,7 @@ export function swapNodeValues(text: string, from: NodeValues, to: NodeValues): 
   const entries = Object.entries(from).filter(([key]) => to[key] !== undefined);
   if (entries.length === 0) return text;
   const values = entries.map(([, value]) => value).sort((a, b) => b.length - a.length);
-  const pattern = new RegExp(`(?<![A-Za-z0-9])(?:${values.map(escapePattern).join('|')})(?![A-Za-z0-9])`, 'g');
+  const pattern = new RegExp(`(?<![A-Za-z0-9])(?:${values.map(escapeRegExp).join('|')})(?![A-Za-z0-9])`, 'g');
   return text.replace(pattern, (found) => to[entries.find(([, value]) => value === found)?.[0] ?? ''] ?? found);
 }
 
@@ -38,5 +39,3 @@ export function swapNodeInCall(call: Call, from: NodeValues, to: NodeValues): Ca
   const path = encodeQueryValues(swap(readable));
   return { ...call, ...(call.node !== undefined && { node: swap(call.node) }), path };
 }
-
-const escapePattern = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');

@@ -1,5 +1,6 @@
 import type { ProposalDraft, StepDraft } from '../approval/proposal.js';
 import { toCanonicalJson } from '../canonical.js';
+import { truncateText } from '../text/plain-text.js';
 import { shortHash } from '../text/short-hash.js';
 import { formatCause } from './cause.js';
 import type { Evidence } from './evidence.js';
@@ -146,14 +147,13 @@ function recordEntries(progress: Progress, notes: readonly ProgressEntry[], what
   const noted = [...progress.noted.filter(({ key }) => !touched.has(key)), ...hashed].slice(-MAX_ENTRIES);
   if (hasNewInformation) return { ...progress, noted, ...NOT_IDLE };
   if (progress.excused) return { ...progress, noted };
-  const repeats = [...new Set([...progress.repeats, truncate(what)])].slice(-ESCALATE_AFTER_TURNS);
+  const repeats = [...new Set([...progress.repeats, truncateText(what, MAX_DESCRIPTION_LENGTH)])].slice(
+    -ESCALATE_AFTER_TURNS,
+  );
   return { ...progress, noted, idle: progress.idle + 1, repeats };
 }
 
 const MAX_DESCRIPTION_LENGTH = 200;
-
-const truncate = (text: string): string =>
-  text.length > MAX_DESCRIPTION_LENGTH ? `${text.slice(0, MAX_DESCRIPTION_LENGTH - 1)}…` : text;
 
 /** Identifies a result by its exit status, body hash and failure reason, ignoring its time and duration. */
 const getResultKey = (found: Evidence | null): string =>

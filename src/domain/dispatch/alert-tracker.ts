@@ -1,5 +1,5 @@
 import type { Target } from '../ids.js';
-import { ALERT_PREFIX, fingerprint, type Severity, type Violation } from '../monitor/violation.js';
+import { ALERT_PREFIX, findWorst, fingerprint, type Violation } from '../monitor/violation.js';
 import type { AlertReport } from './alert.js';
 
 /**
@@ -117,8 +117,6 @@ function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> 
   return line ? shown.set(line.fingerprint, line) : shown;
 }
 
-const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
-
 /**
  * Builds one violation that summarises the alerts that are not reported individually. A violation's message cannot
  * change once reported, so a new violation is issued whenever the count reaches another power of ten.
@@ -136,7 +134,7 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   return {
     invariant: checkName,
     target: getCommonTarget(others),
-    severity: SEVERITIES.find((severity) => others.some((one) => one.severity === severity)) ?? 'medium',
+    severity: findWorst(others)?.severity ?? 'medium',
     message: `${others.length} more alerts are firing: ${[...listed, ...more].join(', ')}`,
     fingerprint: fingerprint(subject, checkName, null),
     since: first.since,

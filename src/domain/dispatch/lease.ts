@@ -1,5 +1,6 @@
 import type { Instant, Target, TicketId } from '../ids.js';
 import { msBetween } from '../ids.js';
+import { addMs } from '../ticket/waits.js';
 import { type ActionRecord, type DispatcherState, getMaintenanceState, HOUR_MS, type Lease } from './dispatcher.js';
 import { findActiveWindow } from './maintenance.js';
 
@@ -33,7 +34,7 @@ export function grantLease(
 ): { dispatcher: DispatcherState; answer: LeaseResponse } {
   const refusal = findLeaseRefusal(dispatcher, request, now);
   if (refusal) return { dispatcher, answer: { granted: false, ...refusal } };
-  const until = new Date(Date.parse(now) + request.forMs).toISOString();
+  const until = addMs(now, request.forMs);
   const lease: Lease = { run: request.run, ticket: request.ticket, target: request.target, until };
   return {
     dispatcher: { ...dispatcher, lease, acts: recordAction(dispatcher.acts, request, now) },

@@ -157,26 +157,19 @@ function applyReportToWindow(
   const still = buildStillActivePredicate(report);
   const known = window.recorded.map((entry) => (still(entry.violation) ? entry : { ...entry, isActive: false }));
   const hasOwn = own.length > 0 || known.some(({ isActive, violation }) => isActive && violation.target !== null);
-  const symptoms = fresh.filter(({ target, severity }) => target === null && isSymptomOf(window, { hasOwn, severity }));
+  const symptoms = fresh.filter(
+    ({ target, severity }) => target === null && (window.target === null || (hasOwn && severity !== 'critical')),
+  );
   return { ...window, recorded: recordViolations(known, [...own, ...symptoms], report.at) };
 }
-
-const isSymptomOf = (
-  { target }: MaintenanceWindow,
-  { hasOwn, severity }: { readonly hasOwn: boolean; readonly severity: Violation['severity'] },
-): boolean => target === null || (hasOwn && severity !== 'critical');
 
 /**
  * Builds a predicate that checks whether a recorded violation is still active. As on a ticket, a violation ends when
  * the monitor reports it as cleared. It also ends when the monitor stops listing it in `active` or `suspect`, provided
  * that its health check has had data for enough consecutive samples.
  */
-function buildStillActivePredicate({
-  active,
-  suspect,
-  judged,
-  cleared = [],
-}: Report): (violation: Violation) => boolean {
+function buildStillActivePredicate(report: Report): (violation: Violation) => boolean {
+  const { active, suspect, judged, cleared = [] } = report;
   const held = new Set([...active.map(({ fingerprint }) => fingerprint), ...suspect]);
   return ({ fingerprint, invariant }) =>
     !cleared.includes(fingerprint) && (held.has(fingerprint) || !judged.includes(invariant));

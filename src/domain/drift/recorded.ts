@@ -1,6 +1,7 @@
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Call } from '../diagnosis/query.js';
 import type { EvidenceId, Target } from '../ids.js';
+import { truncateText } from '../text/plain-text.js';
 import { buildDiffCall, type Comparison } from './comparison.js';
 
 /** Access to a ticket's query results. */
@@ -60,7 +61,4 @@ const MAX_QUOTE_CHARS = 320;
 export const quoteError = (message: string): string =>
   shortenLine(message.replace(/^(\[[^\]"]*\] )+(?=\S)/, '').replace(WRAPPER, ''), MAX_QUOTE_CHARS);
 
-export function shortenLine(text: string, max: number): string {
-  const line = text.replace(/\s+/g, ' ').trim();
-  return line.length > max ? `${line.slice(0, max - 1)}…` : line;
-}
+export const shortenLine = (text: string, max: number): string => truncateText(text.replace(/\s+/g, ' ').trim(), max);

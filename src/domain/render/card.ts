@@ -14,7 +14,7 @@ import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { describeCall } from '../diagnosis/query.js';
 import type { TicketId } from '../ids.js';
 import { formatEvidenceLine } from './narrative.js';
-import { describeJustification, describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
+import { describeJustification, describeRollback, formatPlanTitle, formatPolicyDecision } from './proposal-lines.js';
 
 /*
  * Builds the content of the decision card (the screen that shows a proposal to an approver), except for time-dependent
@@ -98,9 +98,6 @@ export const buildPlanSections = ({ proposal, steps, basis, margin }: EvaluatedP
 /** Formats the title of an approval request, such as `PROPOSAL #2 start the store tikv-0 (by ana)`. */
 export const formatCardTitle = (proposal: Omit<Proposal, 'steps'>): string =>
   `PROPOSAL #${proposal.number}  ${formatPlanTitle(proposal)}`;
-
-export const formatPlanTitle = ({ title, by, signed }: Omit<Proposal, 'steps'>): string =>
-  `${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
 
 /** The card section that tells the approver about the automatic rollback, which is approved along with the plan. */
 const ROLLBACK_SECTION: Section = ['if worse', ['completed steps are rolled back automatically, in reverse order']];

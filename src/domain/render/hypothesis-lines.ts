@@ -1,4 +1,5 @@
 import { formatCause } from '../diagnosis/cause.js';
+import { isUntested } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { EvidenceId } from '../ids.js';
 
@@ -45,9 +46,6 @@ export function formatConfidenceHistory({ confidence }: Hypothesis): string {
   const shown = values.length <= MAX_VALUES ? values : [...values.slice(0, 1), '…', ...values.slice(1 - MAX_VALUES)];
   return shown.join(' → ');
 }
-
-/** Checks whether a hypothesis is open and has no evidence for or against it. */
-const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
 /** Formats the hypotheses of one investigation round. Untested ones share a line, because they have no details yet. */
 export function formatTurnHypotheses(hypotheses: readonly Hypothesis[]): string[] {

@@ -12,7 +12,13 @@ import type { TimelineEvent, TimelineEventData } from '../ticket/timeline.js';
 import type { VerificationSample } from '../ticket/verification.js';
 import { dots, formatMsAsSeconds } from './format-values.js';
 import { formatTurnHypotheses } from './hypothesis-lines.js';
-import { describeJustification, describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
+import {
+  describeJustification,
+  describeRollback,
+  formatAuthor,
+  formatPlanTitle,
+  formatPolicyDecision,
+} from './proposal-lines.js';
 
 /** One paragraph of the rendered timeline. The CLI wraps and colours it, and reports render it as a list. */
 export interface Paragraph {
@@ -36,6 +42,7 @@ export function renderTimelineEvent(event: TimelineEvent): Paragraph {
 }
 
 type PartialParagraph = Pick<Paragraph, 'tag' | 'lines'> & Partial<Paragraph>;
+type EventOf<Type> = Extract<TimelineEventData, { type: Type }>;
 
 function describeEventData(event: TimelineEventData): PartialParagraph {
   switch (event.type) {
@@ -92,7 +99,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
         lines: event.missing.map((missing) => `${OBJECTION_LABELS[event.about ?? 'proposal']}: ${missing}`),
       };
     case 'proposed':
-      return { tag: `plan #${event.proposal.number}`, ...describeProposal(event.proposal) };
+      return { tag: `plan #${event.proposal.number}`, lines: describeProposal(event.proposal) };
     case 'ruled':
       return {
         tag: 'policy',
@@ -192,7 +199,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
  * Names what made the diagnosis, including any model and prompt versions, such as `claude (claude-sonnet-5-5, system@1
  * on-call-triage@2)` or `rules`.
  */
-function formatReasoner({ reasoner, model, prompt }: Extract<TimelineEventData, { type: 'thought' }>): string {
+function formatReasoner({ reasoner, model, prompt }: EventOf<'thought'>): string {
   const by = [model, prompt].filter((part) => part !== null && part !== undefined);
   return by.length === 0 ? reasoner : `${reasoner} (${by.join(', ')})`;
 }
@@ -222,19 +229,14 @@ const UNEXPLAINED_TRANSITIONS: ReadonlySet<Transition> = new Set([
   'reopened',
 ]);
 
-function describeTransition({
-  from,
-  to,
-  why,
-  because,
-}: Extract<TimelineEventData, { type: 'moved' }>): PartialParagraph {
+function describeTransition({ from, to, why, because }: EventOf<'moved'>): PartialParagraph {
   const line = `${from} -> ${to}: ${because}`;
   return UNEXPLAINED_TRANSITIONS.has(why)
     ? { tag: 'phase', lines: [line] }
     : { tag: 'phase', lines: [], details: [line] };
 }
 
-function describeAction(event: Extract<TimelineEventData, { type: 'acted' }>): PartialParagraph {
+function describeAction(event: EventOf<'acted'>): PartialParagraph {
   const exit = event.exit === null ? '' : ` (exit ${event.exit})`;
   const reason = event.reason === '' || event.reason === `exit ${event.exit}` ? [] : [event.reason];
   return {
@@ -244,13 +246,7 @@ function describeAction(event: Extract<TimelineEventData, { type: 'acted' }>): P
   };
 }
 
-function describeUndo({
-  proposal,
-  step,
-  command,
-  outcome,
-  journal,
-}: Extract<TimelineEventData, { type: 'undid' }>): PartialParagraph {
+function describeUndo({ proposal, step, command, outcome, journal }: EventOf<'undid'>): PartialParagraph {
   const proposalPrefix = proposal === undefined ? '' : `#${proposal} `;
   return {
     tag: 'undo',
@@ -263,7 +259,7 @@ function describeUndo({
  * Formats a verification result. A healthy result shows only the reason and the duration, such as `6 of 6 samples
  * healthy; cause is gone (after 11.4 s)`.
  */
-function describeVerification({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
+function describeVerification({ result, reason, overMs }: EventOf<'proof'>): string {
   return result === 'healthy'
     ? `${reason} (after ${formatMsAsSeconds(overMs)})`
     : `${result} after ${formatMsAsSeconds(overMs)}: ${reason}`;
@@ -273,11 +269,7 @@ function describeVerification({ result, reason, overMs }: Extract<TimelineEventD
  * Formats a verification sample. The health of the service's clients goes in `lines` if this sample completes the
  * verification, and in `details` otherwise.
  */
-function describeSampleEvent({
-  sample,
-  inRow,
-  needed,
-}: Extract<TimelineEventData, { type: 'sampled' }>): PartialParagraph {
+function describeSampleEvent({ sample, inRow, needed }: EventOf<'sampled'>): PartialParagraph {
   const { lines, details = [] } = describeSample(sample, dots(inRow, needed));
   const clients = sample.clients === undefined ? [] : [sample.clients];
   return inRow < needed
@@ -311,41 +303,22 @@ export function formatEvidenceLine(evidence: Evidence): string {
   return `${id} ${call ? describeCall(call) : host} -> ${failure ?? line}${seenAt ? ` (see ${seenAt})` : ''}`;
 }
 
-function describeProposal({
-  title,
-  steps,
-  effect,
-  risk,
-  by,
-  signed,
-  ...grounds
-}: Proposal): Pick<PartialParagraph, 'lines'> {
-  return {
-    lines: [
-      by === undefined ? title : `${title} (by ${formatAuthor({ by, signed })})`,
-      ...describeJustification(grounds).map(({ name, text }) => `${name}: ${text}`),
-      ...steps.flatMap((step, i) => [
-        `step ${i + 1}: ${describeStep(step)} (undo: ${describeRollback(step)})`,
-        ...(step.change?.diff ?? []).map((line) => `  ${line}`),
-      ]),
-      `effect: ${effect}`,
-      `risk: ${risk}`,
-    ],
-  };
-}
+const describeProposal = (proposal: Proposal): string[] => [
+  formatPlanTitle(proposal),
+  ...describeJustification(proposal).map(({ name, text }) => `${name}: ${text}`),
+  ...proposal.steps.flatMap((step, i) => [
+    `step ${i + 1}: ${describeStep(step)} (undo: ${describeRollback(step)})`,
+    ...(step.change?.diff ?? []).map((line) => `  ${line}`),
+  ]),
+  `effect: ${proposal.effect}`,
+  `risk: ${proposal.risk}`,
+];
 
 const SIGNATURE_LABELS = { key: 'signed', passkey: 'signed with a passkey', slack: 'attested by Slack' } as const;
 
 /** Formats a user's response to a proposal, such as `#2 approve by ana (signed, 1 of 2): go`. */
-function formatProposalResponse({
-  proposal,
-  answer,
-  by,
-  note,
-  signed,
-  signedWith = 'key',
-  count,
-}: Extract<TimelineEventData, { type: 'decided' }>): string {
+function formatProposalResponse(event: EventOf<'decided'>): string {
+  const { proposal, answer, by, note, signed, signedWith = 'key', count } = event;
   const qualifiers = [
     ...(signed === undefined ? [] : [signed ? SIGNATURE_LABELS[signedWith] : 'unsigned']),
     ...(count && count.need > 1 ? [`${count.have} of ${count.need}`] : []),

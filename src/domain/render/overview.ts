@@ -4,7 +4,7 @@ import type { Step } from '../approval/proposal.js';
 import { describeStep } from '../changes/describe-step.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
-import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
+import { getConfidence, getLeadingHypothesis, isUntested } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeProbeGoal } from '../diagnosis/probe.js';
@@ -21,12 +21,12 @@ import { describeManualFix, findLastHandover } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
 import { listCurrentEvidence } from '../ticket/retry.js';
 import { getTicketTarget, type PendingProposal, type Ticket } from '../ticket/ticket.js';
-import { formatPlanTitle, markSectionLineBreaks, type Section } from './card.js';
+import { markSectionLineBreaks, type Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
 import { capitalise, dots, formatCountWithNoun, formatTicketUsage } from './format-values.js';
 import { formatEvidenceLine } from './narrative.js';
 import { canHintHelp, describeInterruptedPlan, formatRetryPrompt } from './next-commands.js';
-import { describeRollback, formatPolicyDecision } from './proposal-lines.js';
+import { describeRollback, formatPlanTitle, formatPolicyDecision } from './proposal-lines.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 
 /** Maximum number of lines per section. Any further lines are replaced by a count. */
@@ -110,7 +110,7 @@ function formatImpact({ trail, phase, symptomLog }: Ticket, now?: Instant): read
 function formatCauseLines({ hypotheses, trail, phase }: Ticket, now?: Instant): readonly string[] {
   const first = getLeadingHypothesis(hypotheses);
   if (!first) return hypotheses.length > 0 ? ['no known cause matches'] : [];
-  const others = hypotheses.filter((h) => h !== first && h.status !== 'refuted' && !isUnchecked(h));
+  const others = hypotheses.filter((h) => h !== first && h.status !== 'refuted' && !isUntested(h));
   const line = `${first.status === 'open' ? 'possibly ' : ''}${formatCauseConfidence(first)}: ${first.because}`;
   const diagnosedAt = isClosed(phase) ? undefined : trail.events.findLast(({ type }) => type === 'thought')?.at;
   return [
@@ -129,8 +129,6 @@ function listAdvice({ hypotheses, violations, phase, pending }: Ticket): readonl
   const all = [worst, getLeadingHypothesis(hypotheses)?.advice, ...others].filter((advice) => advice !== undefined);
   return [...new Set(all)].slice(0, MAX_SECTION_LINES);
 }
-
-const isUnchecked = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
 const formatCauseConfidence = (h: Hypothesis): string => `${formatCause(h.cause)} (${getConfidence(h).toFixed(2)})`;
 
@@ -166,7 +164,7 @@ function explainRefutedExit({ cause }: Hypothesis, hypotheses: readonly Hypothes
 /** Lists the possible causes that have no evidence for or against them, and why. Omits the most likely cause. */
 function formatUncheckedCauses({ hypotheses }: Ticket): readonly string[] {
   const leading = getLeadingHypothesis(hypotheses);
-  const unchecked = hypotheses.filter((h) => h !== leading && isUnchecked(h));
+  const unchecked = hypotheses.filter((h) => h !== leading && isUntested(h));
   return listCauses(unchecked, hypotheses, ({ because }) => because);
 }
 

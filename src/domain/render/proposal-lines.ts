@@ -6,6 +6,9 @@ import { describeProbeGoal } from '../diagnosis/probe.js';
 export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
   signed === false ? `${by}, unsigned` : `${by}`;
 
+export const formatPlanTitle = ({ title, by, signed }: Omit<Proposal, 'steps'>): string =>
+  `${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
+
 /**
  * Describes a proposal's justification, with one line for each of these parts that the proposal has:
  * - the query that tested the cause;
@@ -13,15 +16,10 @@ export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly si
  * - the result of the probe, a query that shows whether the cause is present;
  * - the probe result that verification requires.
  */
-export function describeJustification({
-  test,
-  alternative,
-  probe,
-  probeResult,
-}: Pick<Proposal, 'test' | 'alternative' | 'probe' | 'probeResult'>): {
-  readonly name: string;
-  readonly text: string;
-}[] {
+export function describeJustification(
+  proposal: Pick<Proposal, 'test' | 'alternative' | 'probe' | 'probeResult'>,
+): { readonly name: string; readonly text: string }[] {
+  const { test, alternative, probe, probeResult } = proposal;
   return [
     ...(test
       ? [{ name: 'test', text: `${test.evidence}; the cause would have been refuted by: ${test.wouldHaveRefuted}` }]

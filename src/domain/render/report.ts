@@ -3,6 +3,7 @@ import { msBetween } from '../ids.js';
 import { escapeMarkdown } from '../text/markdown.js';
 import type { Ticket } from '../ticket/ticket.js';
 import type { TimelineEvent } from '../ticket/timeline.js';
+import { listClientSummaries } from '../ticket/timeline.js';
 import type { Section } from './card.js';
 import { formatMsAsSeconds } from './format-values.js';
 import { formatHypotheses } from './hypothesis-lines.js';
@@ -92,11 +93,8 @@ export const formatSectionsAsMarkdown = (sections: readonly Section[]): string[]
  * Describes the health of the service's clients when the ticket was opened and when it ended. Returns no section if
  * there is no such data.
  */
-function buildClientSections({ trail: { events } }: Ticket): Section[] {
-  const clientSummaries = events.flatMap((event) => {
-    if (event.type === 'picture') return event.clients ?? [];
-    return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
-  });
+function buildClientSections({ trail }: Ticket): Section[] {
+  const clientSummaries = listClientSummaries(trail);
   const [first, last] = [clientSummaries[0], clientSummaries.at(-1)];
   return first === undefined || last === undefined
     ? []

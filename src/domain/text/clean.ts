@@ -1,3 +1,4 @@
+import { memoize } from '../memoize.js';
 import { escapeControls } from './plain-text.js';
 import { MASK, redact } from './redact.js';
 import { classifyName, isSecretValue } from './secrets/names.js';
@@ -36,16 +37,11 @@ function mapStrings(value: unknown, change: StringMapper, key: string | null = n
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, mapStrings(member, change, name)]));
 }
 
-const secretKeyCache = new Map<string, boolean>();
-/** Maximum size of `secretKeyCache`. It needs a limit because external data, such as labels, can contain any key. */
+/** The cache needs a limit because external data, such as labels, can contain any key. */
 const MAX_CACHED_KEYS = 1_000;
 
 /** Leaves out ambiguous names, such as `token` and `key`, because Medic's own records use them too. */
-function isSecretKey(key: string): boolean {
-  const known = secretKeyCache.get(key);
-  if (known !== undefined) return known;
+const isSecretKey = memoize((key: string) => {
   const kind = classifyName(key);
-  const answer = kind === 'password' || kind === 'secret';
-  if (secretKeyCache.size < MAX_CACHED_KEYS) secretKeyCache.set(key, answer);
-  return answer;
-}
+  return kind === 'password' || kind === 'secret';
+}, MAX_CACHED_KEYS);

@@ -15,10 +15,7 @@ export interface RetryRequest {
 /**
  * The latest `medic retry`. The turns (investigation rounds), evidence and proposals from before it are no longer used.
  */
-export interface AppliedRetry {
-  readonly by: string;
-  readonly note: string;
-  readonly at: Instant;
+export interface AppliedRetry extends ManualWork {
   /** Number of retries on this ticket, including this one. */
   readonly count: number;
   /** Number of investigation rounds, evidence items and proposals that the ticket had before the retry. */

@@ -16,11 +16,9 @@ export type TicketUsage = Limits;
 
 export const ZERO_USAGE: TicketUsage = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
 
-const LIMIT_NAMES = ['turns', 'looks', 'acts', 'tokens', 'usd', 'wallMs'] as const;
-
 /** Returns the remaining allowance for each limit, which is never negative. */
 export function getRemainingLimits(limits: Limits, spent: TicketUsage): Limits {
-  const left = (name: (typeof LIMIT_NAMES)[number]) => Math.max(0, limits[name] - spent[name]);
+  const left = (name: keyof Limits) => Math.max(0, limits[name] - spent[name]);
   return {
     turns: left('turns'),
     looks: left('looks'),

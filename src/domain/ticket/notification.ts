@@ -1,5 +1,6 @@
 import type { Instant, TicketId } from '../ids.js';
 import type { Severity } from '../monitor/violation.js';
+import { truncateText } from '../text/plain-text.js';
 
 /** The ticket events that trigger a notification. */
 export type NoticeKind = 'filed' | 'needs-you' | 'reminder' | 'escalated' | 'taken' | 'closed';
@@ -65,7 +66,7 @@ export function formatNotificationTitle({
   const first = getFirstLine(text).replace(/^#+ /, '').trim();
   // Do not add a prefix if the text already starts with the ticket ID, as a handoff summary does.
   const title = ticket !== null && first.startsWith(`${ticket} `) ? first : `${who}: ${first}`;
-  return title.length <= MAX_TITLE_CHARACTERS ? title : `${title.slice(0, MAX_TITLE_CHARACTERS - 1)}…`;
+  return truncateText(title, MAX_TITLE_CHARACTERS);
 }
 
 const getFirstLine = (text: string): string => text.split('\n').find((line) => line.trim() !== '') ?? '';

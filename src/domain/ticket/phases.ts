@@ -31,14 +31,7 @@ export type Transition = keyof typeof TRANSITIONS;
 
 const PRE_ACTION_PHASES = ['filed', 'investigating', 'proposing', 'awaiting-approval', 'escalated'] as const;
 /** Phases in which a user can close a ticket without interrupting a command. */
-const INTERRUPTIBLE_PHASES = [
-  'filed',
-  'investigating',
-  'proposing',
-  'awaiting-approval',
-  'verifying',
-  'escalated',
-] as const;
+const INTERRUPTIBLE_PHASES = OPEN_PHASES.filter((phase) => phase !== 'remediating' && phase !== 'undoing');
 
 export const TRANSITIONS = {
   dispatched: { from: ['filed'], to: 'investigating' },

@@ -42,4 +42,6 @@ function describeDraftStep(step: StepDraft): string {
   return `${step.kind === 'action' ? step.action : step.kind} ${step.target}`;
 }
 
+export const formatStepKey = ({ kind, target }: StepKey): string => `${kind} ${target}`;
+
 export const isSameStep = (a: StepKey, b: StepKey): boolean => a.kind === b.kind && a.target === b.target;

@@ -47,10 +47,6 @@ export function getCheckScope(
   };
 }
 
-/** Checks whether an action could have caused a violation, which is not the case if the violation existed before. */
-export const isPossibleSideEffect = ({ before }: TicketScope, { fingerprint }: Violation): boolean =>
-  !before.includes(fingerprint);
-
 /** A violation's health check and target. */
 export type SymptomKey = Pick<Violation, 'invariant' | 'target'>;
 

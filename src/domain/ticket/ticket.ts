@@ -325,12 +325,9 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
 }
 
 /** Returns all of a ticket's violations, first the active and then the cleared ones. */
-export const listAllViolations = ({
-  violations,
-  cleared,
-}: Pick<Ticket, 'violations' | 'cleared'>): readonly Violation[] => [
-  ...violations,
-  ...cleared.map(({ violation }) => violation),
+export const listAllViolations = (ticket: Pick<Ticket, 'violations' | 'cleared'>): readonly Violation[] => [
+  ...ticket.violations,
+  ...ticket.cleared.map(({ violation }) => violation),
 ];
 
 /**

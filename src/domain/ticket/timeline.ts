@@ -217,6 +217,13 @@ export interface Timeline {
 
 export const EMPTY_TIMELINE: Timeline = { events: [], nextSeq: 1 };
 
+/** Lists the summaries of the health of the service's clients, oldest first. */
+export const listClientSummaries = ({ events }: Timeline): string[] =>
+  events.flatMap((event) => {
+    if (event.type === 'picture') return event.clients ?? [];
+    return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
+  });
+
 /** Appends an event, and drops the oldest ones if the timeline is full. */
 export function appendTimelineEvent(
   timeline: Timeline,

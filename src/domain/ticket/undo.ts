@@ -2,6 +2,7 @@ import type { Inverse, Step } from '../approval/proposal.js';
 import { describeCall } from '../diagnosis/query.js';
 import type { Instant } from '../ids.js';
 import type { AppliedStep, StepAuthorization, Ticket } from './ticket.js';
+import type { TimelineEvent } from './timeline.js';
 
 /**
  * Records a step that ran. Also records the plan's authorisation, unless an earlier step of the same plan already did.
@@ -10,30 +11,16 @@ export function recordAppliedStep(
   { applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>,
   { permit, step, number, at }: { permit: StepAuthorization; step: Step; number: number; at: Instant },
 ): Pick<Ticket, 'applied' | 'permits'> {
-  const { id } = permit.proposal;
-  const isKnown = permits.some(({ proposal }) => proposal.id === id);
+  const { proposal, approvalFacts, rate, approvedBy, approvals, run } = permit;
+  const { id } = proposal;
+  const isKnown = permits.some((known) => known.proposal.id === id);
+  // Copy only the authorisation fields, because a pending proposal contains far more.
+  const plan = { id, number: proposal.number, cause: proposal.cause };
   return {
     applied: [...applied, { ...step, ran: { proposal: id, step: number, at } }],
-    permits: isKnown ? permits : [...permits, pickAuthorization(permit)],
+    permits: isKnown ? permits : [...permits, { proposal: plan, approvalFacts, rate, approvedBy, approvals, run }],
   };
 }
-
-/** Copies only the authorisation fields, because a pending proposal contains far more. */
-const pickAuthorization = ({
-  proposal: { id, number, cause },
-  approvalFacts,
-  rate,
-  approvedBy,
-  approvals,
-  run,
-}: StepAuthorization): StepAuthorization => ({
-  proposal: { id, number, cause },
-  approvalFacts,
-  rate,
-  approvedBy,
-  approvals,
-  run,
-});
 
 /** Builds the step that rolls back an applied step. */
 export const buildRollbackStep = (
@@ -64,8 +51,7 @@ export const listPlansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'appli
  */
 export function countKeptSteps(ticket: Pick<Ticket, 'trail' | 'applied' | 'permits' | 'proposals'>): number {
   const { trail, applied, permits = [] } = ticket;
-  const moved = trail.events.findLast((event) => event.type === 'moved' && event.to === 'undoing');
-  if (moved?.type !== 'moved' || moved.why !== 'ineffective') return countRepairSteps(ticket);
+  if (findRollbackStart(trail.events)?.why !== 'ineffective') return countRepairSteps(ticket);
   const number = permits.at(-1)?.proposal.number;
   const ids = permits.filter(({ proposal }) => proposal.number === number).map(({ proposal }) => proposal.id);
   return applied.filter(({ ran }) => !ran || !ids.includes(ran.proposal)).length;
@@ -90,10 +76,11 @@ export const markUndone = (
   proposals.map((past) => (plans.includes(past.number) ? { ...past, end: 'undone', note } : past));
 
 /** Returns the reason that a ticket's repair is being rolled back. */
-export function getRollbackReason({ trail }: Pick<Ticket, 'trail'>): string {
-  const moved = trail.events.findLast((event) => event.type === 'moved' && event.to === 'undoing');
-  return moved?.type === 'moved' ? moved.because : '';
-}
+export const getRollbackReason = ({ trail }: Pick<Ticket, 'trail'>): string =>
+  findRollbackStart(trail.events)?.because ?? '';
+
+const findRollbackStart = (events: readonly TimelineEvent[]) =>
+  events.filter((event) => event.type === 'moved').findLast(({ to }) => to === 'undoing');
 
 /**
  * Lists the commands and requests with which an operator can roll back the applied steps, last step first. Returns an

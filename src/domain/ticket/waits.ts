@@ -30,12 +30,8 @@ export interface WaitSchedule {
  * Returns the next reminder, the remaining escalation levels and the expiry, earliest first. Events after the expiry
  * are dropped.
  */
-export function listUpcomingWaitEvents({
-  since,
-  remindAt,
-  expiresAt,
-  chain,
-}: WaitSchedule): readonly ScheduledWaitEvent[] {
+export function listUpcomingWaitEvents(schedule: WaitSchedule): readonly ScheduledWaitEvent[] {
+  const { since, remindAt, expiresAt, chain } = schedule;
   const moments: readonly ScheduledWaitEvent[] = [
     ...(expiresAt ? [{ what: 'expire', at: expiresAt } as const] : []),
     ...chain.map(({ afterMs, tell }) => ({ what: 'tell', at: addMs(since, afterMs), who: tell }) as const),

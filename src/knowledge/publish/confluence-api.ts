@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { ConfluenceConfig } from '../../config/knowledge.js';
-import { MedicError } from '../../domain/errors.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import { fetchExternal } from '../../host/proxy-fetch.js';
+import { createPublishError } from './publication.js';
 
 export interface ConfluenceAccess {
   readonly place: Omit<ConfluenceConfig, 'token'>;
@@ -93,14 +93,6 @@ function createCloudApi(deps: ConfluenceAccess): Api {
     if (found) return found.id;
     throw createPublishError(`space ${space} does not exist, or the token has no access to it`);
   };
-  const update: Api['update'] = ({ id, version }, { title, value, message }) =>
-    sendRequest(deps, Page, 'PUT', `/api/v2/pages/${id}`, {
-      id,
-      status: 'current',
-      title,
-      body: body(value),
-      version: { number: (version?.number ?? 0) + 1, message },
-    });
   return {
     async find(title) {
       const query = new URLSearchParams({ 'space-id': await spaceId(), title, status: 'current' });
@@ -114,7 +106,14 @@ function createCloudApi(deps: ConfluenceAccess): Api {
         body: body(value),
         ...(parent ? { parentId: parent } : {}),
       }),
-    update,
+    update: ({ id, version }, { title, value, message }) =>
+      sendRequest(deps, Page, 'PUT', `/api/v2/pages/${id}`, {
+        id,
+        status: 'current',
+        title,
+        body: body(value),
+        version: { number: (version?.number ?? 0) + 1, message },
+      }),
     async readMark({ id }) {
       const path = `/api/v2/pages/${id}/properties?key=${MARK_KEY}`;
       return (await sendRequest(deps, z.object({ results: z.array(Mark) }), 'GET', path)).results[0] ?? null;
@@ -180,6 +179,3 @@ function extractErrorMessage(text: string): string {
     | undefined;
   return toOneLine(errorBody?.message ?? errorBody?.errors?.[0]?.title ?? text, 160);
 }
-
-export const createPublishError = (message: string): MedicError =>
-  new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', message);

@@ -1,6 +1,7 @@
 import MarkdownIt from 'markdown-it';
-import { type ConfluenceAccess, createPublishError, openConfluenceApi } from './confluence-api.js';
+import { type ConfluenceAccess, openConfluenceApi } from './confluence-api.js';
 import type { Publication, PublishResult } from './publication.js';
+import { createPublishError } from './publication.js';
 
 /** Renders XHTML, which Confluence uses to store pages. HTML inside the Markdown is escaped, not passed through. */
 const markdown = new MarkdownIt({ html: false, xhtmlOut: true, linkify: false });

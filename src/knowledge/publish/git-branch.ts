@@ -2,8 +2,8 @@ import { mkdtemp, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { execa } from 'execa';
-import { MedicError } from '../../domain/errors.js';
 import type { PublishResult } from './publication.js';
+import { createPublishError } from './publication.js';
 
 export interface BranchCommitOptions {
   /** Path of the file to commit, relative to the `folder` argument of `publishOnBranch`. */
@@ -53,5 +53,3 @@ export async function publishOnBranch(
     await rm(scratch, { recursive: true, force: true });
   }
 }
-
-const createPublishError = (message: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', message);

@@ -1,3 +1,8 @@
+import { MedicError } from '../../domain/errors.js';
+
+export const createPublishError = (message: string): MedicError =>
+  new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', message);
+
 /** A post-mortem that a user wants to publish. */
 export interface Publication {
   readonly title: string;
