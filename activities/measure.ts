@@ -39,7 +39,7 @@ export function createMeasureActivities({ getMedicConfig, evidence, env, now }: 
       if (status === null || status >= 500) throw new Error(`Prometheus: ${failure ?? `HTTP ${status}`}`);
       const isGood = status < 300;
       const responseSummary = isGood ? prometheus.describe(call, body) : null;
-      const excerpt = isGood ? prometheus.condense(call, body) : null;
+      const excerpt = isGood ? prometheus.condense?.(call, body) : null;
       const seen = {
         id,
         at: instant(began),

@@ -50,7 +50,7 @@ export async function startWorkerFleet({
     stage: folder,
     address,
     report,
-    ports: { temporal, ui, metrics: 0 },
+    ports: { temporal, ui },
   });
   const started: Awaited<ReturnType<typeof bringUpFleet>>[] = [];
   const stop = async () => {

@@ -446,3 +446,17 @@ export interface DeliverActivities {
    */
   deliver(input: NoticeInput): Promise<string>;
 }
+
+export type MainActivities = BookkeepingActivities &
+  BudgetActivities &
+  DeliverActivities &
+  QueryActivities &
+  ProbeActivities &
+  ExamineActivities &
+  MeasureActivities &
+  PlaybookActivities &
+  MemoryActivities &
+  ReasonerActivities &
+  PolicyActivities &
+  AuthoriseActivities &
+  ActionActivities;

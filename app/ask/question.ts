@@ -193,7 +193,7 @@ const runQueries = (inquiry: Inquiry, subject: string, calls: readonly Call[]): 
 
 async function runReasonerTurn(questionState: QuestionState, turn: number): Promise<ReasonerResult> {
   const evidence = [...questionState.stateEvidence, ...questionState.queries];
-  const reasonerResult = await questionState.inquiry.think(buildReasonerInput(questionState, { turn, evidence }));
+  const reasonerResult = await questionState.inquiry.think(buildReasonerInput(questionState, turn, evidence));
   const known = new Set(evidence.map(({ id }) => id));
   questionState.hypotheses = updateHypotheses(questionState.hypotheses, reasonerResult.hypotheses, {
     turn,
@@ -218,7 +218,8 @@ async function applyNextStep(questionState: QuestionState, step: NextStep): Prom
 
 function buildReasonerInput(
   { ticket, question, about, observation, hypotheses, transcript, quorum }: QuestionState,
-  { turn, evidence }: { readonly turn: number; readonly evidence: readonly Evidence[] },
+  turn: number,
+  evidence: readonly Evidence[],
 ): ReasonerInput {
   const at = instant(Date.now());
   return {

@@ -11,7 +11,7 @@ import pLimit from 'p-limit';
 import type { Ceilings } from '../../src/domain/budget/ceilings.js';
 import type { Ledger } from '../../src/domain/budget/ledger-state.js';
 import type { BudgetPort, Settlement } from '../../src/domain/budget/reservation.js';
-import { MedicError } from '../../src/domain/errors.js';
+import { getErrorMessage, MedicError } from '../../src/domain/errors.js';
 import { getBackoffMs } from '../../src/util/backoff.js';
 import {
   BUDGET_ID,
@@ -21,6 +21,7 @@ import {
   type ReserveRequest,
   WORKFLOWS,
 } from '../../workflows/contract.js';
+import { callInTime, nullIfNotFound } from '../client/open-run.js';
 
 export interface BudgetClientOptions {
   readonly client: Client;
@@ -129,26 +130,15 @@ function toRefusalError(error: WorkflowUpdateFailedError): Error {
 
 function unreachableError({ name, id }: Message, error: unknown): MedicError {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
-  const causeMessage = cause instanceof Error ? cause.message : String(cause);
   return new MedicError(
     'MEDIC_BUDGET_UNREACHABLE',
-    `the budget workflow did not respond to \`${name}\` (${id}): ${causeMessage}`,
+    `the budget workflow did not respond to \`${name}\` (${id}): ${getErrorMessage(cause)}`,
   );
 }
-
-/** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
-const QUERY_TIMEOUT_MS = 8_000;
 
 /**
  * Returns the budget workflow's spending ledger, or `null` if no paid model call was ever requested. Propagates
  * Temporal client errors.
  */
-export async function readLedger(client: Client): Promise<Ledger | null> {
-  try {
-    const handle = client.workflow.getHandle(BUDGET_ID);
-    return await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () => handle.query<Ledger>(QUERIES.ledger));
-  } catch (error) {
-    if (error instanceof WorkflowNotFoundError) return null;
-    throw error;
-  }
-}
+export const readLedger = (client: Client): Promise<Ledger | null> =>
+  callInTime(client, () => client.workflow.getHandle(BUDGET_ID).query<Ledger>(QUERIES.ledger)).catch(nullIfNotFound);

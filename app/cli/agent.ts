@@ -23,6 +23,7 @@ import { loadAgents } from '../agents/agents.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { DEFAULT_WAITS } from '../worker/settings.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { fitToScreen } from './fit-to-screen.js';
 import { formatCliCommand } from './format-command.js';
@@ -52,11 +53,9 @@ export async function listAgents({ json }: { readonly json?: boolean }, screen: 
   return EXIT.ok;
 }
 
-export interface RunAgentOptions {
+export interface RunAgentOptions extends CliOptions {
   readonly input: readonly string[];
-  readonly home: string;
   readonly by: string;
-  readonly json?: boolean;
 }
 
 interface AgentRunResult {

@@ -7,10 +7,11 @@ import { readConfigText } from '../../src/config/yaml-file.js';
 import { type Amendment, type AmendmentResult, validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { PolicyDecision } from '../../src/domain/approval/proposal.js';
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
-import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import type { TicketId } from '../../src/domain/ids.js';
 import { formatPolicyDecision } from '../../src/domain/render/proposal-lines.js';
 import type { Env } from '../../src/util/env.js';
 import { MESSAGES, type TicketStatus } from '../../workflows/contract.js';
+import { getTicketHandle } from '../client/open-run.js';
 import { throwRefusal } from '../client/refusal.js';
 import { getPendingProposal, getShortExpiry, type ReviewedProposal } from '../client/ticket-messages.js';
 import { type SpeakerOptions, signUserMessage } from './answer.js';
@@ -145,8 +146,7 @@ async function toAmendment(
 }
 
 const sendAmendment = ({ client }: LiveSession, id: TicketId, amendment: Amendment): Promise<AmendmentResult> =>
-  client.workflow
-    .getHandle(ticketWorkflowId(id))
+  getTicketHandle(client, id)
     .executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] })
     .catch(throwRefusal);
 

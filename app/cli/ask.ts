@@ -2,9 +2,9 @@ import { getTicketSubject } from '../../src/domain/ids.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { withInquiry } from '../ask/inquiry.js';
 import { answerQuestion } from '../ask/question.js';
-import type { WorkerSettings } from '../worker/settings.js';
 import { answerJson, answerSections } from './answer-sections.js';
 import { getAuthorName } from './author.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { getSessionBudget } from './instance-budget.js';
@@ -14,41 +14,29 @@ import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 
-export interface AskOptions {
-  readonly home: string;
-  readonly config?: string;
-  /** The service to investigate. Defaults to the only service, or to the one named in the question. */
-  readonly subject?: string;
-  readonly reasoner?: WorkerSettings['reasoner'];
-  readonly json?: boolean;
-}
-
 /**
  * Implements `medic ask "why is tikv-2 slow?"`. Investigates with read-only queries, then prints the findings and the
  * queries behind them.
  */
-export async function ask(text: string, options: AskOptions, screen: Screen): Promise<number> {
+export async function ask(text: string, options: CliOptions, screen: Screen): Promise<number> {
   const { home, json } = options;
   const { reasoner, claude } = await selectReasoner(options);
   return withSession({ home }, async (session) => {
-    const reasonerOptions =
+    const thinking =
       reasoner.kind === 'claude'
         ? { reasoner, claude, budget: getSessionBudget(session, { home, claude }) }
         : undefined;
-    const inquiryOptions = {
-      home,
-      configFile: resolveConfigFile(options.config),
-      warn: screen.err,
-      thinking: reasonerOptions,
-    };
-    return withInquiry(inquiryOptions, async (inquiry) => {
-      const subject = resolveSubject(inquiry, { subject: options.subject, text });
-      const answer = await answerQuestion(inquiry, { subject, text, by: getAuthorName(undefined) });
-      const tickets = await listOpenTickets(session, subject);
-      if (json) printJson(screen, 'answer', { subject, ...answerJson(answer, { tickets }) });
-      else for (const [name, lines] of answerSections(answer, { tickets, home })) printSection(screen, name, lines);
-      return EXIT.ok;
-    });
+    return withInquiry(
+      { home, configFile: resolveConfigFile(options.config), warn: screen.err, thinking },
+      async (inquiry) => {
+        const subject = resolveSubject(inquiry, options.subject, text);
+        const answer = await answerQuestion(inquiry, { subject, text, by: getAuthorName(undefined) });
+        const tickets = await listOpenTickets(session, subject);
+        if (json) printJson(screen, 'answer', { subject, ...answerJson(answer, { tickets }) });
+        else for (const [name, lines] of answerSections(answer, { tickets, home })) printSection(screen, name, lines);
+        return EXIT.ok;
+      },
+    );
   });
 }
 

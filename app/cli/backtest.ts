@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
@@ -8,7 +7,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { unpackBundle } from '../../src/evidence/bundle.js';
+import { readBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
@@ -22,6 +21,7 @@ import { type BacktestRow, backtestPolicy, backtestPrompt, type PastTicket } fro
 import { loadKnownRuns } from '../replay/whatif/known-runs.js';
 import { loadArchivedRecording, type Recording, readRecording } from '../replay/whatif/recording.js';
 import type { KnownRuns } from '../replay/whatif/reevaluate.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
 import { createRerunReasoner } from './rerun-reasoner.js';
@@ -29,14 +29,12 @@ import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printTable } from './table.js';
 
-export interface BacktestOptions {
-  readonly home: string;
+export interface BacktestOptions extends CliOptions {
   /** Policy file to test. Exactly one of `policy` and `prompt` is required. */
   readonly policy?: string;
   readonly prompt?: string;
   /** Maximum total cost of the model calls in one backtest, in USD. */
   readonly ceiling: number;
-  readonly json?: boolean;
 }
 
 /**
@@ -126,10 +124,7 @@ async function loadPastTickets(files: readonly string[], { home }: BacktestOptio
 }
 
 async function loadBundleTicket(file: string): Promise<TicketOrMissing> {
-  const bytes = await readFile(file).catch((failure: Error) => {
-    throw new MedicError('MEDIC_BUNDLE_UNREADABLE', failure.message);
-  });
-  const { archived, earlier, bodies } = await unpackBundle(bytes, file);
+  const { archived, earlier, bodies } = await readBundle(file);
   const { history, ticket } = archived;
   const workflowId = ticketWorkflowId(ticket.id);
   const recording = history === null ? null : readRecording({ history, earlier, workflowId, source: ticket.id });

@@ -3,6 +3,7 @@ import type { AccountView, BudgetView } from '../../src/domain/budget/budget-vie
 import type { BudgetState } from '../../src/domain/budget/ceilings.js';
 import { formatUsd, formatUsdAmount } from '../../src/domain/budget/money.js';
 import { findClaudeConfig } from '../instance/claude-config.js';
+import type { CliOptions } from './cli-options.js';
 import { toConnectionError } from './connection-errors.js';
 import { EXIT } from './exit-codes.js';
 import { openInstanceBudget, readJournalBudget } from './instance-budget.js';
@@ -10,16 +11,11 @@ import { printJson, type Screen } from './screen.js';
 import { withLiveSession } from './session.js';
 import { printTable } from './table.js';
 
-export interface BudgetOptions {
-  readonly home: string;
-  readonly json?: boolean;
-}
-
 /**
  * Implements `medic budget`. Shows this month's spending on paid model calls, the remaining budget and the forecast. If
  * the budget workflow is not responding, reads the spending journal in the home directory and prints a notice.
  */
-export async function showBudget({ home, json }: BudgetOptions, screen: Screen): Promise<number> {
+export async function showBudget({ home, json }: CliOptions, screen: Screen): Promise<number> {
   const { view, why } = await readBudget(home);
   if (json) printJson(screen, 'budget', view);
   else printBudget(view, screen);

@@ -1,36 +1,29 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import type { Client } from '@temporalio/client';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { instant, type TicketId } from '../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
-import { renderTicketReport } from '../../src/domain/render/report.js';
-import { fromStoredTicket, resumeTicket, type StoredTicket } from '../../src/domain/stored-keys.js';
-import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { resumeTicket } from '../../src/domain/stored-keys.js';
 import { type Archive, type ArchivedTicket, createArchive } from '../../src/evidence/archive.js';
-import { type Bundle, collectBundle, packBundle, unpackBundle } from '../../src/evidence/bundle.js';
+import { type Bundle, collectBundle, packBundle, readBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
-import { QUERIES, type TicketInput } from '../../workflows/contract.js';
-import { allSettled } from '../client/all-settled.js';
-import { fetchHistoryText, getPreviousRunId, loadEarlierHistories, parseHistory } from '../client/history.js';
-import { findOpenRunId } from '../client/open-run.js';
+import type { TicketInput } from '../../workflows/contract.js';
+import { getPreviousRunId, loadEarlierHistories, parseHistory } from '../client/history.js';
+import { snapshotOpenRun, toArchivedTicket } from '../client/run-snapshot.js';
 import { contentFiles } from '../config/content.js';
 import { decodePayload, parseRecordedRun } from '../replay/whatif/recorded-run.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { describeRunningSource } from './record.js';
 import type { Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 
-interface BundleOptions {
-  readonly home: string;
-}
-
 /** Implements `medic export T [FILE]`. Writes an open or closed ticket and all of its evidence to one file. */
 export const exportTicket = (
   text: string,
   file: string | undefined,
-  { home }: BundleOptions,
+  { home }: CliOptions,
   screen: Screen,
 ): Promise<number> =>
   withSession({ home, screen }, async (session) => {
@@ -57,11 +50,8 @@ export const exportTicket = (
  * Implements `medic import FILE`. Adds an exported ticket to the archive in the home directory, where it can be read,
  * replayed and diagnosed again.
  */
-export async function importBundle(file: string, { home }: BundleOptions, screen: Screen): Promise<number> {
-  const bytes = await readFile(file).catch((failure: Error) => {
-    throw new MedicError('MEDIC_BUNDLE_UNREADABLE', failure.message);
-  });
-  const bundle = await unpackBundle(bytes, file);
+export async function importBundle(file: string, { home }: CliOptions, screen: Screen): Promise<number> {
+  const bundle = await readBundle(file);
   const { archived, bodies } = bundle;
   const folder = resolve(home);
   const archive = createArchive({ home: folder });
@@ -109,20 +99,6 @@ function rebuildEarlierRuns({ archived, earlier = [] }: Bundle, source: string):
   });
 }
 
-const toArchivedTicket = (
-  ticket: Ticket,
-  recorded: Pick<ArchivedTicket, 'history' | 'run' | 'closedAt'>,
-): ArchivedTicket => ({
-  ticket,
-  phase: ticket.phase,
-  trail: ticket.trail.events,
-  report: renderTicketReport(ticket),
-  ...recorded,
-});
-
-/** Timeout for the workflow query. A query needs a worker, and without one it would take 30 seconds to fail. */
-const QUERY_TIMEOUT_MS = 8_000;
-
 /**
  * Returns the ticket's live state if it is open in Temporal, even if it was archived and then reopened. Otherwise
  * returns the archived record.
@@ -131,27 +107,10 @@ async function loadTicketRecord(
   { repository, client }: Session,
   id: TicketId,
 ): Promise<{ archived: ArchivedTicket; source: string }> {
-  const run = client && (await findOpenRunId(client, id));
+  const running = client && (await snapshotOpenRun(client, id));
   const archived = await repository.archived(id);
-  if (client && run) {
-    const source = describeRunningSource(id, archived);
-    return { archived: await snapshotOpenTicket(client, id, run), source };
-  }
-  return archived ? { archived, source: `${id} (archive)` } : throwUnknownTicket(id);
-}
-
-async function snapshotOpenTicket(client: Client, id: TicketId, run: string): Promise<ArchivedTicket> {
-  const workflowId = ticketWorkflowId(id);
-  const [ticket, history] = await allSettled([
-    client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () =>
-      client.workflow.getHandle(workflowId, run).query<StoredTicket>(QUERIES.ticket),
-    ),
-    fetchHistoryText(client, workflowId, run),
-  ]);
-  return toArchivedTicket(fromStoredTicket(ticket), { history, run, closedAt: instant(Date.now()) });
-}
-
-function throwUnknownTicket(id: TicketId): never {
+  if (running) return { archived: running, source: describeRunningSource(id, archived) };
+  if (archived) return { archived, source: `${id} (archive)` };
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no ticket ${id}`);
 }
 

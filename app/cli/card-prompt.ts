@@ -67,30 +67,25 @@ const isStaleOrRefusedPlan = (error: unknown): error is MedicError =>
 
 /** Handles one typed key. Returns an exit code, or `null` if no response was sent yet. */
 async function handleKey(typed: string, { view, actions, dialogue, screen }: CardPrompt): Promise<number | null> {
-  const promptFor = (what: string) => promptForText(what, { dialogue, screen });
+  async function ask(what: string, act: (text: string) => Promise<number>): Promise<number | null> {
+    const text = await dialogue.ask(`${what}: `);
+    if (text) return act(text);
+    screen.err('no input, so nothing was done');
+    return null;
+  }
   const [key = '', argument = ''] = typed.replace(/^e(?=\d)/, 'e ').split(/\s+/, 2);
   switch (key) {
-    case 'a': {
+    case 'a':
       if (!(await confirmIrreversible(view, { dialogue, screen }))) return null;
-      const reason = await promptFor('reason');
-      return reason === null ? null : actions.decide('approve', reason, view);
-    }
-    case 'd': {
-      const reason = await promptFor('reason (Medic uses it when it investigates again)');
-      return reason === null ? null : actions.decide('deny', reason, view);
-    }
-    case 'm': {
-      const reason = await promptFor('reason');
-      return reason === null ? null : actions.amend(reason, view);
-    }
-    case 'h': {
-      const text = await promptFor('hint for the investigation (withdraws the proposal)');
-      return text === null ? null : actions.hint(text);
-    }
-    case 't': {
-      const reason = await promptFor('reason');
-      return reason === null ? null : actions.takeOver(reason);
-    }
+      return ask('reason', (reason) => actions.decide('approve', reason, view));
+    case 'd':
+      return ask('reason (Medic uses it when it investigates again)', (reason) => actions.decide('deny', reason, view));
+    case 'm':
+      return ask('reason', (reason) => actions.amend(reason, view));
+    case 'h':
+      return ask('hint for the investigation (withdraws the proposal)', (text) => actions.hint(text));
+    case 't':
+      return ask('reason', (reason) => actions.takeOver(reason));
     case 'e':
       showEvidence(view, argument, screen);
       return null;
@@ -98,17 +93,6 @@ async function handleKey(typed: string, { view, actions, dialogue, screen }: Car
       screen.err('type one of the letters in brackets, then press Enter');
       return null;
   }
-}
-
-/** Prompts for text. Returns `null` for empty input, which cancels the action. */
-async function promptForText(
-  what: string,
-  { dialogue, screen }: Pick<CardPrompt, 'dialogue' | 'screen'>,
-): Promise<string | null> {
-  const typed = await dialogue.ask(`${what}: `);
-  if (typed) return typed;
-  screen.err('no input, so nothing was done');
-  return null;
 }
 
 /** Requires a typed confirmation for an irreversible plan, so that a single key cannot approve it. */

@@ -23,7 +23,7 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
     if (wantsHelp(argv, { subcommand, rest })) subcommand.outputHelp();
     else await program.parseAsync([...(argv[0] === 'help' ? rest : argv)], { from: 'user' });
   } catch (error) {
-    code = await reportFailure(error, { screen, program, subcommand });
+    code = await reportFailure(error, screen, program, subcommand);
     if (error instanceof CommanderError || (error instanceof MedicError && error.code === 'MEDIC_DISK_FULL'))
       return code;
   }
@@ -31,8 +31,7 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
   // as `hint`, may have no effect until there is room again.
   const home = subcommand.getOptionValue('home');
   const full = typeof home === 'string' && (await findFullDisk(home));
-  if (full)
-    printError(screen, new MedicError(full.code, full.message, formatNextStep(full.next, { program, subcommand })));
+  if (full) printError(screen, new MedicError(full.code, full.message, formatNextStep(full.next, program, subcommand)));
   return code;
 }
 
@@ -41,10 +40,7 @@ function wantsHelp(argv: readonly string[], { subcommand, rest }: ReturnType<typ
   return rest.length === 0 && (argv[0] === 'help' || subcommand.commands.length > 0);
 }
 
-async function reportFailure(
-  error: unknown,
-  { screen, program, subcommand }: { readonly screen: Screen; readonly program: Command; readonly subcommand: Command },
-): Promise<number> {
+async function reportFailure(error: unknown, screen: Screen, program: Command, subcommand: Command): Promise<number> {
   // Commander ends help and version output by throwing an error with exit code 0.
   if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
   const known = await asMedicError(error, subcommand);
@@ -53,7 +49,7 @@ async function reportFailure(
     screen.err('  Unexpected error. Rerun with MEDIC_DEBUG=1 for a stack trace.');
     return EXIT.failure;
   }
-  printError(screen, new MedicError(known.code, known.message, formatNextStep(known.next, { program, subcommand })));
+  printError(screen, new MedicError(known.code, known.message, formatNextStep(known.next, program, subcommand)));
   return getExitCode(known.code);
 }
 
@@ -89,10 +85,7 @@ const formatUsageError = ({ message }: CommanderError): string =>
  * Rewrites the commands in an error's suggested fix to use the same home directory and medic.yaml as the command that
  * failed.
  */
-function formatNextStep(
-  next: string,
-  { program, subcommand }: { readonly program: Command; readonly subcommand: Command },
-): string {
+function formatNextStep(next: string, program: Command, subcommand: Command): string {
   const given = (option: string, commandText: string) => {
     const value = subcommand.getOptionValue(option);
     return typeof value === 'string' && acceptsOption(program, commandText, option) ? { [option]: value } : {};

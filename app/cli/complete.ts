@@ -25,7 +25,7 @@ export async function complete(words: readonly string[], program: Command, scree
   const offers =
     wanted === null && typed.startsWith('-')
       ? listOptions(subcommand)
-      : await listCompletions(subcommand, { wanted, rest, before });
+      : await listCompletions(subcommand, wanted, rest, before);
   const fitting = offers.filter(({ value }) => value.startsWith(typed));
   for (const { value, what = '' } of fitting) screen.out(`${option ? `${option}=` : ''}${value}\t${what}`);
   const expectedArgument = wanted ?? getNextArgument(subcommand, rest);
@@ -64,13 +64,12 @@ const listOptions = (command: Command): Completion[] =>
     .visibleOptions(command)
     .map(({ long, description }) => ({ value: long ?? '', what: description }));
 
-interface CursorContext {
-  readonly wanted: ExpectedValue | null;
-  readonly rest: readonly string[];
-  readonly before: readonly string[];
-}
-
-async function listCompletions(command: Command, { wanted, rest, before }: CursorContext): Promise<Completion[]> {
+async function listCompletions(
+  command: Command,
+  wanted: ExpectedValue | null,
+  rest: readonly string[],
+  before: readonly string[],
+): Promise<Completion[]> {
   const expectedArgument = wanted ?? getNextArgument(command, rest);
   if (expectedArgument) return (await listValues(expectedArgument, before)).map((value) => ({ value }));
   if (rest.length > 0) return [];

@@ -1,10 +1,9 @@
 import { MedicError } from '../../src/domain/errors.js';
-import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { fromStoredTicket, type StoredTicket } from '../../src/domain/stored-keys.js';
-import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { QUERIES } from '../../workflows/contract.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import { readOpenStatus } from '../client/ticket-messages.js';
 import { amend } from './amend.js';
 import { type CardActions, promptForDecision } from './card-prompt.js';
+import type { CliOptions } from './cli-options.js';
 import { type CardView, printCard } from './decision-card.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
@@ -13,25 +12,20 @@ import { createTerminalPrompter, type Prompter } from './prompter.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
 
-export interface DecideOptions {
-  readonly home: string;
-  readonly by?: string;
-}
-
 /**
  * Implements `medic decide T`. On a terminal, shows the decision card and prompts for a decision. Otherwise only prints
  * the card and exits with 8 (waiting for a person).
  */
 export const runDecideCommand = (
   text: string,
-  options: DecideOptions,
+  options: CliOptions,
   screen: Screen,
   dialogue: Prompter | null = createTerminalPrompter(screen),
 ): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const id = await session.repository.resolve(text);
     const view = await readCard(session, id);
-    const actions = createCardActions(id, options, { screen, reread: () => readCard(session, id) });
+    const actions = createCardActions(id, options, screen, () => readCard(session, id));
     if (dialogue) return promptForDecision({ view, actions, dialogue, screen });
     printCard(view, screen);
     screen.err(formatCliCommand(`approve ${id} --reason TEXT`, options.home));
@@ -46,7 +40,7 @@ export const runDecideCommand = (
 export function decideOrPrompt(
   answer: 'approve' | 'deny',
   text: string,
-  options: DecideOptions & { readonly reason?: string; readonly print?: boolean },
+  options: CliOptions & { readonly reason?: string; readonly print?: boolean },
   screen: Screen,
 ): Promise<number> {
   const { reason, print } = options;
@@ -57,22 +51,20 @@ export function decideOrPrompt(
   throw new MedicError('MEDIC_USAGE', message, `See \`./medic ${answer} --help\`.`);
 }
 
-async function readCard({ repository, client }: LiveSession, id: TicketId): Promise<CardView> {
-  const status = await repository.status(id);
-  if (isClosed(status.phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${status.phase})`);
+async function readCard({ repository }: LiveSession, id: TicketId): Promise<CardView> {
+  const status = await readOpenStatus({ repository }, id);
   const { pending } = status;
   if (!pending?.expiresAt)
     throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} is not waiting for a decision (${status.phase})`);
-  const { hypotheses, evidence } = fromStoredTicket(
-    await client.workflow.getHandle(ticketWorkflowId(id)).query<StoredTicket>(QUERIES.ticket),
-  );
+  const { hypotheses, evidence } = await repository.ticket(id);
   return { status: { ...status, pending }, hypotheses, evidence, now: Date.now() };
 }
 
 const createCardActions = (
   id: TicketId,
-  options: DecideOptions,
-  { screen, reread }: { readonly screen: Screen; readonly reread: () => Promise<CardView> },
+  options: CliOptions,
+  screen: Screen,
+  reread: () => Promise<CardView>,
 ): CardActions => ({
   decide: (answer, reason, { status: { pending } }) =>
     decide(answer, id, { ...options, reason, seen: pending }, screen),

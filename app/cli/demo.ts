@@ -13,13 +13,14 @@ import { getTicketWaitMs } from '../eval/operator.js';
 import { isExpectedPlan, type LabTickets, openLabTickets } from '../eval/tickets.js';
 import { chooseTimingProfile, warnWhenBusy, withOverloadHint } from './busy.js';
 import { toTargetSelector } from './chaos.js';
+import type { CliOptions } from './cli-options.js';
 import { checkDemo } from './demo-checks.js';
 import { createLinePrinter, printDemoResult, printHeading } from './demo-lines.js';
 import { type DemoOptions, type RunningDemo, startDemo } from './demo-start.js';
 import { summariseDemo } from './demo-summary.js';
 import { EXIT } from './exit-codes.js';
 import { createNarrativePrinter } from './narrative-printer.js';
-import { describeReasoner, type ReasonerFlags, selectReasoner } from './reasoner.js';
+import { describeReasoner, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
 import { followTimeline } from './timeline.js';
@@ -35,7 +36,7 @@ const MAX_WAIT_SAMPLES = 60;
  */
 export async function demo(
   requested: Omit<DemoOptions, 'fault' | 'reasoner'> &
-    ReasonerFlags & { readonly fault?: string; readonly unlisted?: boolean },
+    CliOptions & { readonly fault?: string; readonly unlisted?: boolean },
   screen: Screen,
 ): Promise<number> {
   const getDefaults = async () => (await getLabType(requested.subject ?? LAB_TYPES[0].name).lab()).demoFaults;

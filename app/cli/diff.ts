@@ -5,26 +5,20 @@ import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { describeBasis, describeGaps, type RenderLimits, renderComparison } from '../../src/drift/compare/render.js';
 import { parseComparisonBody } from '../../src/drift/compare/serialize.js';
 import { type Inquiry, withInquiry } from '../ask/inquiry.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printSection } from './paragraph.js';
 import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 
-export interface DiffOptions {
-  readonly home: string;
-  readonly config?: string;
-  readonly subject?: string;
-  readonly json?: boolean;
-}
-
 const LIMITS: RenderLimits = { errors: 12, differences: 60, linesPerFile: 20, lineLength: 700 };
 
 /** Implements `medic diff NODE`. Compares a node with its healthy snapshot and its healthy peers. */
-export async function diff(node: string, options: DiffOptions, screen: Screen): Promise<number> {
+export async function diff(node: string, options: CliOptions, screen: Screen): Promise<number> {
   const inquiryOptions = { home: options.home, configFile: resolveConfigFile(options.config), warn: screen.err };
   const comparison = await withInquiry(inquiryOptions, (inquiry) =>
-    compareNode(inquiry, resolveSubject(inquiry, { subject: options.subject }), node),
+    compareNode(inquiry, resolveSubject(inquiry, options.subject), node),
   );
   if (options.json) printJson(screen, 'comparison', comparison);
   else for (const [name, lines] of buildSections(comparison)) printSection(screen, name, lines);

@@ -15,6 +15,8 @@ export interface DiscoveryCliOptions {
   readonly [option: string]: unknown;
 }
 
+export type DiscoveryCommand = 'observe' | 'init' | 'doctor';
+
 /** The `medic init` options that locate a service and are not specific to a service type. */
 export const INIT_SOURCES = ['kube', 'compose', 'template'] as const;
 
@@ -28,7 +30,7 @@ export interface DiscoveryTarget {
  * Returns the connection options that a command accepts. `init` accepts all of them, and `observe` and `doctor` a
  * subset.
  */
-export const listDiscoveryOptions = (commandName: 'observe' | 'init' | 'doctor') =>
+export const listDiscoveryOptions = (commandName: DiscoveryCommand) =>
   SUBJECT_TYPES.flatMap((type) =>
     (type.discoveryOptions ?? [])
       .filter(({ of }) => commandName === 'init' || of !== 'init')
@@ -39,7 +41,7 @@ export const listDiscoveryOptions = (commandName: 'observe' | 'init' | 'doctor')
  * Returns the connection option that was given, or `null` if there is none. Throws `MEDIC_USAGE` if there are several.
  */
 export function parseDiscoveryTarget(
-  commandName: Parameters<typeof listDiscoveryOptions>[0],
+  commandName: DiscoveryCommand,
   options: DiscoveryCliOptions,
 ): DiscoveryTarget | null {
   const all = listDiscoveryOptions(commandName);
@@ -62,16 +64,13 @@ export function parseDiscoveryTarget(
 }
 
 /** Like {@link parseDiscoveryTarget}, for a command that requires a connection option. */
-export function requireDiscoveryTarget(
-  commandName: Parameters<typeof listDiscoveryOptions>[0],
-  options: DiscoveryCliOptions,
-): DiscoveryTarget {
+export function requireDiscoveryTarget(commandName: DiscoveryCommand, options: DiscoveryCliOptions): DiscoveryTarget {
   const entered = parseDiscoveryTarget(commandName, options);
   if (!entered) throw discoveryUsageError(commandName);
   return entered;
 }
 
-function discoveryUsageError(commandName: Parameters<typeof listDiscoveryOptions>[0]): MedicError {
+function discoveryUsageError(commandName: DiscoveryCommand): MedicError {
   const flags = listDiscoveryOptions(commandName)
     .map(({ flag }) => `--${flag}`)
     .concat(commandName === 'init' ? INIT_SOURCES.map((flag) => `--${flag}`) : []);
@@ -93,7 +92,7 @@ const flagToPropertyName = (flag: string): string =>
 export async function buildSubjectFromFlags(
   name: string,
   { type, flags }: DiscoveryTarget,
-  commandName: Parameters<typeof listDiscoveryOptions>[0],
+  commandName: DiscoveryCommand,
 ): Promise<FleetSubject> {
   const own = (await loadOnboarding(type.name)).fromCommandLine(flags, process.env);
   const described = { name, type: type.name, environment: 'observed', autonomy: 'observe', ...own };

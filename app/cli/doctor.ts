@@ -8,7 +8,7 @@ import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../src/domain/finding.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
-import { connectClient } from '../client/connection.js';
+import { type ConnectedClient, connectClient } from '../client/connection.js';
 import { getBudgetFile } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
@@ -18,6 +18,7 @@ import { type RunningInstance, readInstance } from '../instance/process/instance
 import { temporalCli } from '../instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../replay/replay.js';
 import { describeOverload, fetchWorkerHealth } from '../worker/worker-client.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { buildSubjectFromFlags, type DiscoveryCliOptions, parseDiscoveryTarget } from './discovery-options.js';
 import { approvalFindings } from './doctor/approvals.js';
@@ -31,12 +32,9 @@ import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
-export interface DoctorOptions {
-  readonly home: string;
-  readonly config?: string;
+export interface DoctorOptions extends CliOptions {
   /** Checks only files and makes no network connections. */
   readonly offline?: boolean;
-  readonly json?: boolean;
   /** Makes a paid test call to the named model, or to the primary model if `true`. */
   readonly model?: string | true;
 }
@@ -222,49 +220,31 @@ async function checkRunningInstance(home: string): Promise<Finding[]> {
     ];
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
-    return [
-      {
-        check: 'instance',
-        state: 'not running',
-        seen: `${error.message}. Start Medic with \`${formatCliCommand('up', home)}\`.`,
-      },
-    ];
+    const seen = `${error.message}. Start Medic with \`${formatCliCommand('up', home)}\`.`;
+    return [{ check: 'instance', state: 'not running', seen }];
   }
-}
-
-interface TemporalTarget {
-  readonly address: string;
-  readonly namespace: string;
-  readonly taskQueuePrefix: string;
 }
 
 /** Checks Temporal. The workflows are checked only if a worker is polling. */
-async function temporalFindings(instance: TemporalTarget): Promise<Finding[]> {
-  const reached = await runDoctorCheck('temporal', () => checkTemporal(instance), 'unreachable');
-  if (reached.state !== 'ok') return [reached];
-  const { client, connection } = await connectClient(instance);
+async function temporalFindings(instance: RunningInstance): Promise<Finding[]> {
+  const { address, namespace, taskQueuePrefix: queue } = instance;
+  let connected: ConnectedClient | undefined;
+  const findings: Finding[] = [];
   try {
-    return [reached, ...(await workflowFindings(client, instance.taskQueuePrefix))];
-  } catch (error) {
-    return [reached, { check: 'workflows', state: 'unreachable', seen: formatFindingError(error) }];
-  } finally {
-    await connection.close();
-  }
-}
-
-async function checkTemporal(instance: TemporalTarget): Promise<string> {
-  const { client, connection } = await connectClient(instance);
-  try {
+    connected = await connectClient(instance);
+    const { client } = connected;
     const { pollers } = await client.workflowService.describeTaskQueue({
-      namespace: instance.namespace,
-      taskQueue: { name: instance.taskQueuePrefix },
+      namespace,
+      taskQueue: { name: queue },
       taskQueueType: 1,
     });
-    if (!pollers?.length)
-      throw new Error(`${instance.address} responds, but no worker is polling ${instance.taskQueuePrefix}`);
-    return `${instance.address}, ${pollers.length} poller(s)`;
+    if (!pollers?.length) throw new Error(`${address} responds, but no worker is polling ${queue}`);
+    findings.push(ok('temporal', `${address}, ${pollers.length} poller(s)`));
+    return [...findings, ...(await workflowFindings(client, queue))];
+  } catch (error) {
+    return [...findings, unreachable(findings.length === 0 ? 'temporal' : 'workflows', formatFindingError(error))];
   } finally {
-    await connection.close();
+    await connected?.connection.close();
   }
 }
 

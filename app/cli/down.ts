@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { isAlive } from '../../src/util/process-identity.js';
-import { getHomeLockHolder, readInstance } from '../instance/process/instance.js';
+import { getHomeLockHolder, tryReadInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 
@@ -17,7 +17,7 @@ export async function down({ home }: { readonly home: string }, screen: Screen):
     return EXIT.ok;
   }
   const who = `Medic in ${home} (pid ${holder.pid}, since ${holder.since})`;
-  const parts = listProcessNames(home);
+  const parts = Object.keys(tryReadInstance(home)?.processes ?? {});
   sendSigterm(holder.pid, who);
   for (const began = performance.now(); isAlive(holder); await pause(POLL_MS))
     if (performance.now() - began > SHUTDOWN_TIMEOUT_MS)
@@ -28,16 +28,6 @@ export async function down({ home }: { readonly home: string }, screen: Screen):
       );
   screen.out(`stopped ${who}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`);
   return EXIT.ok;
-}
-
-/** Returns the names of the instance's processes, or an empty list if it is still starting. */
-function listProcessNames(home: string): string[] {
-  try {
-    return Object.keys(readInstance({ home }).processes);
-  } catch (error) {
-    if (error instanceof MedicError) return [];
-    throw error;
-  }
 }
 
 function sendSigterm(pid: number, who: string): void {

@@ -3,14 +3,13 @@ import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { type FullEvidence, readFullEvidence } from '../client/evidence.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { printTable } from './table.js';
 
-export interface EvidenceOptions {
-  readonly home: string;
-  readonly json?: boolean;
+export interface EvidenceOptions extends CliOptions {
   /** The evidence to print, such as `e12` or `12`. If omitted, the ticket's evidence is listed. */
   readonly id?: string;
 }

@@ -1,5 +1,4 @@
 import pLimit from 'p-limit';
-import type { ProfileName } from '../../src/domain/profile.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { resolveContainerNames } from '../../src/host/container/names.js';
 import { getSubjectType } from '../../subjects/registry.js';
@@ -7,8 +6,8 @@ import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
 import { loadWebConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
-import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/bring-up-fleet.js';
-import type { WorkerSettings } from '../worker/settings.js';
+import { bringUpFleet, type RunningFleet } from '../instance/bring-up-fleet.js';
+import type { InstanceOptions } from '../instance/instance-handle.js';
 import { buildPolicy } from '../worker/subject-policy.js';
 import { warnWhenBusy, warnWhenDiskFull } from './busy.js';
 import { describeChildEvent } from './child-events.js';
@@ -20,11 +19,8 @@ import { describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
 
-export interface FleetUpOptions {
-  readonly home: string;
-  readonly profile: ProfileName;
-  readonly reasoner: WorkerSettings['reasoner'];
-  readonly claude?: WorkerSettings['claude'];
+export interface FleetUpOptions
+  extends Pick<InstanceOptions, 'home' | 'profile' | 'reasoner' | 'claude' | 'configFile' | 'intake'> {
   readonly temporalPort?: number;
   readonly uiPort?: number;
   readonly metricsPort?: number;
@@ -39,7 +35,7 @@ const MAX_CONCURRENT_CONNECTS = 32;
 /** Monitors and operates the user's clusters until Ctrl-C. First prints a one-line description of each cluster. */
 export async function runFleet(
   subjects: readonly FleetSubject[],
-  { configFile, intake, ...options }: FleetUpOptions & Pick<FleetOptions, 'configFile' | 'intake'>,
+  options: FleetUpOptions,
   screen: Screen,
 ): Promise<never> {
   const printLine = createLinePrinter(screen);
@@ -47,32 +43,43 @@ export async function runFleet(
   const turns = pLimit(MAX_CONCURRENT_CONNECTS);
   const descriptions = await allSettled(subjects.map((subject) => turns(() => describeCluster(subject))));
   for (const [at, { name }] of subjects.entries()) printLine(name, descriptions[at] ?? '');
+  return runInForeground(options, screen, {
+    start: (common) => bringUpFleet({ ...common, subjects, temporal: readTemporalEndpoint(process.env) }),
+    next: 'Ctrl-C stops the processes that this command started; tickets are kept',
+  });
+}
+
+interface Foreground<Running> {
+  start(options: InstanceOptions): Promise<Running>;
+  /** Describes what runs beside Temporal and the worker. */
+  describeLab?(running: Running): string;
+  readonly next: string;
+  readonly stoppedNotice?: string;
+}
+
+/** Starts an instance, and prints its addresses and then its new tickets until Ctrl-C. */
+export async function runInForeground<Running extends RunningFleet>(
+  options: FleetUpOptions,
+  screen: Screen,
+  { start, describeLab, next, stoppedNotice }: Foreground<Running>,
+): Promise<never> {
+  const printLine = createLinePrinter(screen);
   const began = performance.now();
-  let running: RunningFleet | null = null;
-  stopOnSignals(screen, () => running?.stop() ?? null);
-  running = await bringUpFleet({
+  let running: Running | null = null;
+  stopOnSignals(screen, () => running?.stop() ?? null, stoppedNotice);
+  running = await start({
     ...options,
-    configFile,
-    intake,
-    web: await loadWebConfig(configFile ?? null),
-    subjects,
-    temporal: readTemporalEndpoint(process.env),
+    web: await loadWebConfig(options.configFile ?? null),
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
     report: (event) => printLine('process', describeChildEvent(event)),
   });
+  const { address, uiUrl, metricsUrl, webUrl } = running;
+  const parts = [`temporal ${address}`, uiUrl && `ui ${uiUrl}`, describeLab?.(running), `metrics ${metricsUrl}`];
+  printLine('up', parts.filter(Boolean).join(' · '), formatMsAsSeconds(performance.now() - began));
+  if (webUrl) printLine('web', webUrl);
   warnWhenBusy(running, printLine);
   warnWhenDiskFull(options.home, printLine);
-  const ui = running.uiUrl === null ? '' : ` · ui ${running.uiUrl}`;
-  printLine(
-    'up',
-    `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`,
-    formatMsAsSeconds(performance.now() - began),
-  );
-  if (running.webUrl) printLine('web', running.webUrl);
-  printLine(
-    'next',
-    `${formatCliCommand('tickets', options.home)} · Ctrl-C stops the processes that this command started; tickets are kept`,
-  );
+  printLine('next', `${formatCliCommand('tickets', options.home)} · ${next}`);
   printOpenedTickets(options.home, screen);
   return new Promise<never>(() => {});
 }

@@ -8,12 +8,13 @@ import type { PublishResult } from '../../src/knowledge/publish/publication.js';
 import { listUncitedClaims } from '../../src/knowledge/review.js';
 import { writeUserFile } from '../../src/knowledge/write-user-file.js';
 import { loadMedicConfig } from '../config/medic.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
-import { findDocument, type KnowledgeOptions, openKnowledge } from './knowledge.js';
+import { findDocument, openKnowledge } from './knowledge.js';
 import { printJson, type Screen } from './screen.js';
 
-export interface PublishOptions extends KnowledgeOptions {
+export interface PublishOptions extends CliOptions {
   readonly to: 'markdown' | 'git' | 'confluence';
   readonly by: string;
   /** Output file for `--to markdown`. */

@@ -4,13 +4,13 @@ import { instant } from '../../src/domain/ids.js';
 import { formatDaysAgo } from '../../src/knowledge/dates.js';
 import { describeFileVersion } from '../../src/knowledge/folder-files.js';
 import { searchWithSavedIndex } from '../../src/knowledge/saved-index.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
-import type { KnowledgeOptions } from './knowledge.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
 /** Implements `medic knowledge search WORDS`. */
-export async function searchKnowledge(searchText: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
+export async function searchKnowledge(searchText: string, options: CliOptions, screen: Screen): Promise<number> {
   const home = resolve(options.home);
   const { folder, found, complaints } = await searchWithSavedIndex(searchText, {
     indexFile: join(home, 'cache', 'knowledge-index.jsonl'),

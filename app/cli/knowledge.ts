@@ -12,16 +12,11 @@ import { reviewDocument } from '../../src/knowledge/review.js';
 import { writeUserFile } from '../../src/knowledge/write-user-file.js';
 import { findClosestMatch } from '../../src/util/closest.js';
 import { loadMedicConfig } from '../config/medic.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
-
-export interface KnowledgeOptions {
-  readonly home: string;
-  readonly config?: string;
-  readonly json?: boolean;
-}
 
 /** This installation's knowledge folder and its contents. */
 export interface OpenKnowledge {
@@ -33,7 +28,7 @@ export interface OpenKnowledge {
  * Opens the knowledge folder set in medic.yaml. Defaults to the folder that `medic up` uses, or to the last demo's
  * folder if only that one exists.
  */
-export async function openKnowledge({ home, config }: KnowledgeOptions): Promise<OpenKnowledge> {
+export async function openKnowledge({ home, config }: CliOptions): Promise<OpenKnowledge> {
   const file = resolveConfigFile(config);
   const [ofUp, ofDemo] = [join(resolve(home), 'knowledge'), join(resolve(home), 'demo', 'knowledge')];
   const otherwise = existsSync(ofUp) || !existsSync(ofDemo) ? ofUp : ofDemo;
@@ -42,7 +37,7 @@ export async function openKnowledge({ home, config }: KnowledgeOptions): Promise
 }
 
 /** Implements `medic knowledge add FILE` and `medic knowledge add TICKET`. */
-export async function addKnowledge(what: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
+export async function addKnowledge(what: string, options: CliOptions, screen: Screen): Promise<number> {
   const open = await openKnowledge(options);
   const added = parseTicketId(what)
     ? await draftFromTicket(what as TicketId, options, open)
@@ -55,7 +50,7 @@ export async function addKnowledge(what: string, options: KnowledgeOptions, scre
   return EXIT.ok;
 }
 
-async function draftFromTicket(id: TicketId, { home }: KnowledgeOptions, { knowledge }: OpenKnowledge) {
+async function draftFromTicket(id: TicketId, { home }: CliOptions, { knowledge }: OpenKnowledge) {
   const archived = await createArchive({ home: resolve(home) }).load(id);
   if (!archived) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${id} is not in the archive of ${home}`);
   const ticket = { ...archived.ticket, trail: { ...archived.ticket.trail, events: archived.trail } };
@@ -82,11 +77,7 @@ async function importDocument({ folder }: OpenKnowledge, path: string) {
 }
 
 /** Implements `medic knowledge check [NAME]`. Exits with 3 if anything needs fixing. */
-export async function checkKnowledge(
-  name: string | undefined,
-  options: KnowledgeOptions,
-  screen: Screen,
-): Promise<number> {
+export async function checkKnowledge(name: string | undefined, options: CliOptions, screen: Screen): Promise<number> {
   const { knowledge } = await openKnowledge(options);
   const { documents, complaints } = await knowledge.read();
   const chosen = name === undefined ? documents : [findDocument(documents, name)];
@@ -107,7 +98,7 @@ export async function checkKnowledge(
 /** Implements `medic knowledge forget NAME --reason TEXT`. */
 export async function forgetKnowledge(
   name: string,
-  options: KnowledgeOptions & { readonly by: string; readonly reason: string },
+  options: CliOptions & { readonly by: string; readonly reason: string },
   screen: Screen,
 ): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);

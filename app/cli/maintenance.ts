@@ -20,16 +20,14 @@ import { getSubjectControls } from '../client/subject-controls.js';
 import { getShortExpiry } from '../client/ticket-messages.js';
 import { type SpeakerOptions, signUserMessage } from './answer.js';
 import { getAuthorName } from './author.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
 import { withLiveSession } from './session.js';
 import { printTable } from './table.js';
 
-interface CommonOptions extends SpeakerOptions {
-  readonly home: string;
-  readonly subject?: string;
-}
+interface CommonOptions extends SpeakerOptions, CliOptions {}
 
 export interface MaintenanceOptions extends CommonOptions {
   readonly target?: string;
@@ -105,10 +103,7 @@ function buildWindowEnd(
  * Implements `medic maintenance list`. Lists open maintenance windows, then past windows, then repair freezes (`medic
  * freeze`). Each window is shown with the health checks that failed during it.
  */
-export const listMaintenance = (
-  { home, json }: { readonly home: string; readonly json?: boolean },
-  screen: Screen,
-): Promise<number> =>
+export const listMaintenance = ({ home, json }: CliOptions, screen: Screen): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
     const dispatchers = await readDispatchers(client);
     if (json)

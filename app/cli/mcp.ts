@@ -1,16 +1,12 @@
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { createMcpServer } from './mcp/server.js';
 import type { Screen } from './screen.js';
 
-export interface McpOptions {
-  readonly home: string;
-  readonly config?: string;
-}
-
 /** Implements `medic mcp`. Runs an MCP server for AI assistants on stdin and stdout until the client disconnects. */
-export async function mcp({ home, config }: McpOptions, screen: Screen): Promise<number> {
+export async function mcp({ home, config }: CliOptions, screen: Screen): Promise<number> {
   const server = createMcpServer({ home, configFile: resolveConfigFile(config), warn: screen.err });
   const closed = new Promise<void>((resolve) => {
     server.server.onclose = resolve;

@@ -12,18 +12,14 @@ import {
 } from '../client/ticket-messages.js';
 import { type AnswerOptions, buildSignedDecision, type SpeakerOptions, signUserMessage } from './answer.js';
 import { getAuthorName } from './author.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
 import { withLiveSession } from './session.js';
 
-interface CommonOptions {
-  readonly home: string;
-  readonly by?: string;
-}
-
 /** Implements `medic hint T TEXT`. */
-export const hint = (ticket: string, text: string, options: CommonOptions, screen: Screen): Promise<number> =>
+export const hint = (ticket: string, text: string, options: CliOptions, screen: Screen): Promise<number> =>
   send(ticket, options, screen, {
     name: MESSAGES.hint,
     message: { by: getAuthorName(options.by), text },
@@ -40,7 +36,7 @@ export async function endTicket(
     reason,
     kill,
     undo,
-  }: CommonOptions & { readonly reason: string; readonly kill?: true; readonly undo?: true },
+  }: CliOptions & { readonly reason: string; readonly kill?: true; readonly undo?: true },
   screen: Screen,
 ): Promise<number> {
   const message = { by: getAuthorName(by), reason, ...(kill ? { kill } : {}), ...(undo ? { undo } : {}) };
@@ -57,7 +53,7 @@ export async function endTicket(
 
 const send = (
   text: string,
-  { home }: CommonOptions,
+  { home }: CliOptions,
   screen: Screen,
   { name, message, label }: { name: string; message: unknown; label: string },
 ): Promise<number> =>
@@ -75,7 +71,7 @@ const send = (
 export const decide = (
   answer: 'approve' | 'deny',
   text: string,
-  options: CommonOptions &
+  options: CliOptions &
     AnswerOptions & { readonly reason: string; readonly seen?: ReviewedProposal; readonly print?: boolean },
   screen: Screen,
 ): Promise<number> =>
@@ -105,7 +101,7 @@ function printSigned(decision: Decision, screen: Screen): number {
 
 /** Implements `medic freeze --reason`. No actions run on the service while it is frozen. */
 export const freeze = (
-  { home, by, reason, ...options }: CommonOptions & { readonly subject?: string; readonly reason: string },
+  { home, by, reason, ...options }: CliOptions & { readonly subject?: string; readonly reason: string },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
@@ -119,7 +115,7 @@ export const freeze = (
  * Implements `medic unfreeze`, which allows repairs on the service again. Succeeds even if they are already allowed.
  */
 export const unfreeze = (
-  { home, ...options }: CommonOptions & SpeakerOptions & { readonly subject?: string },
+  { home, ...options }: CliOptions & SpeakerOptions & { readonly subject?: string },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {

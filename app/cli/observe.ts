@@ -4,6 +4,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { loadMedicConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { readWorkerSettings } from '../worker/settings.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveValidatedConfig } from './config-file.js';
 import {
   buildSubjectFromFlags,
@@ -13,13 +14,10 @@ import {
   requireDiscoveryTarget,
 } from './discovery-options.js';
 import { type FleetUpOptions, runFleet } from './fleet.js';
-import { type ReasonerFlags, selectReasoner } from './reasoner.js';
+import { selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
-export interface ObserveOptions extends Omit<FleetUpOptions, 'reasoner'>, ReasonerFlags {
-  /** Name for the monitored service. Defaults to the name of its service type. */
-  readonly subject?: string;
-}
+type ObserveOptions = Omit<FleetUpOptions, 'reasoner'> & CliOptions;
 
 /**
  * Implements `medic observe --pd URL`. Monitors a service without access to its hosts. Tickets and proposals are

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, watch } from 'node:fs';
+import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { getOpenedTicketsFile, type OpenedTicket } from '../worker/opened-tickets.js';
 import { formatCliCommand } from './format-command.js';
@@ -26,7 +27,7 @@ export function printOpenedTickets(home: string, screen: Screen): () => void {
   }
   try {
     return followLines(getOpenedTicketsFile(home), (line) => {
-      const opened = parseLine(line);
+      const opened = parseJsonOrUndefined(line) as OpenedTicket | undefined;
       if (opened) print(opened);
     });
   } catch (error) {
@@ -57,13 +58,4 @@ function followLines(path: string, onLine: (line: string) => void): () => void {
     watcher.close();
     closeSync(file);
   };
-}
-
-/** Returns `null` for an empty line, or one that a crash cut short. */
-function parseLine(line: string): OpenedTicket | null {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null;
-  }
 }

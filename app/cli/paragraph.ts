@@ -27,15 +27,12 @@ export const MAX_WIDTH = 120;
 export function printParagraph(screen: Screen, { tag, lines, at, right = '' }: ScreenParagraph): void {
   lines.flatMap(markLineBreaks).forEach((line, i) => {
     const label = i === 0 ? tag : '';
-    if (screen.isTty) printWrapped(screen, { label, line, right: i === 0 ? right : '' });
+    if (screen.isTty) printWrapped(screen, label, line, i === 0 ? right : '');
     else screen.out(`${at} ${formatTag(label)}${line}`);
   });
 }
 
-function printWrapped(
-  screen: Screen,
-  { label, line, right }: { readonly label: string; readonly line: string; readonly right: string },
-): void {
+function printWrapped(screen: Screen, label: string, line: string, right: string): void {
   const availableWidth = textWidth(screen);
   const firstLineWidth = right === '' ? availableWidth : availableWidth - RIGHT_WIDTH;
   const [first = '', ...rest] = wrap(line, { first: firstLineWidth, rest: availableWidth });

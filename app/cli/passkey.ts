@@ -9,13 +9,12 @@ import { addToConfigList } from '../config/edit-config.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { readInstance } from '../instance/process/instance.js';
 import { createInvitation, type EnrolmentLink, readEnrolledPasskey } from '../web/auth/enrolment.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 
-export interface EnrolOptions {
-  readonly home: string;
-  readonly config?: string;
+export interface EnrolOptions extends CliOptions {
   /** How long the enrolment link is valid, in ms. */
   readonly for: number;
   readonly print?: boolean;

@@ -6,21 +6,16 @@ import type { Classification } from '../../src/policy/classify.js';
 import { explainCommandClass } from '../../src/policy/display.js';
 import { classifyChosenCall } from '../../src/policy/filters/chosen-call.js';
 import { loadOfflineRules, type OfflineRules } from '../config/offline-rules.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
-interface PolicyOptions {
-  readonly home: string;
-  readonly config?: string;
-  readonly json?: boolean;
-}
-
 /** Implements `medic policy explain`. Shows how policy classifies each part of a command, without running it. */
 export async function explainCommand(
   command: string,
-  { host: asked, json, ...where }: PolicyOptions & { readonly host?: string },
+  { host: asked, json, ...where }: CliOptions & { readonly host?: string },
   screen: Screen,
 ): Promise<number> {
   const { host, rules } = (await loadRules(where))(asked);
@@ -41,7 +36,7 @@ export async function explainCommand(
 }
 
 /** Implements `medic policy test`. Runs a team's policy test cases and exits with 3 on any mismatch. */
-export async function testPolicy(file: string, { json, ...where }: PolicyOptions, screen: Screen): Promise<number> {
+export async function testPolicy(file: string, { json, ...where }: CliOptions, screen: Screen): Promise<number> {
   const cases = await loadPolicyCases(file);
   const rulesOn = await loadRules(where);
   const mismatches = cases.flatMap((one) => findMismatch(one, rulesOn(one.host)));
@@ -57,7 +52,7 @@ export async function testPolicy(file: string, { json, ...where }: PolicyOptions
   return mismatches.length > 0 ? EXIT.findings : EXIT.ok;
 }
 
-const loadRules = ({ home, config }: PolicyOptions) => loadOfflineRules({ home, config: resolveConfigFile(config) });
+const loadRules = ({ home, config }: CliOptions) => loadOfflineRules({ home, config: resolveConfigFile(config) });
 
 function findMismatch({ line, command, expect }: PolicyCase, { host, rules }: OfflineRules) {
   const found: Classification = classifyChosenCall({ kind: 'shell', host, command }, rules, 'query');

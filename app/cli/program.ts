@@ -82,8 +82,15 @@ Exit codes: 0 success, 1 failure, 2 invalid input, 3 findings, 4 unreachable,
 See docs/cli.md for details.`;
 
 /** Creates the command-line parser and registers all commands. */
-export function createProgram(deps: CommandDeps): Command {
-  const { screen } = deps;
+export function createProgram({ screen, done }: Omit<CommandDeps, 'run'>): Command {
+  const run: CommandDeps['run'] =
+    (load) =>
+    async (...args) => {
+      // Commander passes the command itself last. The screen takes its place.
+      const implementation = await load();
+      done(await implementation(...(args.with(-1, screen) as Parameters<typeof implementation>)));
+    };
+  const deps = { screen, done, run };
   const program = new Command('medic')
     .description('On-call operator for stateful services')
     .version(VERSION)

@@ -6,7 +6,7 @@ import { createFileStore } from '../../src/evidence/file-store.js';
 import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import { type RerunTurnsDeps, rerunTurns, type TurnComparison } from '../replay/rerun-turns.js';
 import { loadArchivedRecording } from '../replay/whatif/recording.js';
-import type { WorkerSettings } from '../worker/settings.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { type ReasonerChoice, selectReasoner } from './reasoner.js';
 import { createRerunReasoner } from './rerun-reasoner.js';
@@ -14,13 +14,7 @@ import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printTable } from './table.js';
 
-export interface PromptsDiffOptions {
-  readonly home: string;
-  readonly reasoner?: WorkerSettings['reasoner'];
-  readonly json?: boolean;
-}
-
-type RerunOptions = ReasonerChoice & Pick<PromptsDiffOptions, 'home'>;
+type RerunOptions = ReasonerChoice & Pick<CliOptions, 'home'>;
 
 type Row = TurnComparison & { readonly ticket: string };
 
@@ -28,11 +22,7 @@ type Row = TurnComparison & { readonly ticket: string };
  * Implements `medic prompts diff TICKET...`. Reruns the recorded turns (investigation rounds) of archived tickets with
  * the current prompt, and lists those where the next step would differ in kind or target. Exits with 3 if any does.
  */
-export async function promptsDiff(
-  tickets: readonly string[],
-  options: PromptsDiffOptions,
-  screen: Screen,
-): Promise<number> {
+export async function promptsDiff(tickets: readonly string[], options: CliOptions, screen: Screen): Promise<number> {
   const rerun = { home: options.home, ...(await selectReasoner(options)) };
   const rows = await withSession({ home: options.home }, async (session) => {
     const all: Row[] = [];

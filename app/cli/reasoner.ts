@@ -12,26 +12,17 @@ import { contentFiles } from '../config/content.js';
 import { findClaudeConfig } from '../instance/claude-config.js';
 import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import type { WorkerSettings } from '../worker/settings.js';
+import type { CliOptions } from './cli-options.js';
 
 /** The model or rules that a command uses for diagnosis, and the settings for model calls. */
 export type ReasonerChoice = Pick<WorkerSettings, 'reasoner' | 'claude'>;
-
-export interface ReasonerFlags {
-  readonly home: string;
-  readonly config?: string;
-  /**
-   * The model or rules to use. Defaults to Claude if a Claude platform or an API key is configured, and to the built-in
-   * rules if neither is.
-   */
-  readonly reasoner?: WorkerSettings['reasoner'];
-}
 
 /**
  * Selects the model or rules that will diagnose tickets, and validates the settings for that choice.
  *
  * @throws MedicError `MEDIC_MODEL_*`, `MEDIC_SECRET_MISSING`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
  */
-export async function selectReasoner(flags: ReasonerFlags, env: Env = process.env): Promise<ReasonerChoice> {
+export async function selectReasoner(flags: CliOptions, env: Env = process.env): Promise<ReasonerChoice> {
   const claude = await findClaudeConfig(flags).catch((error: unknown): ClaudeConfig => {
     // Only Claude needs these settings, so ignore an invalid medic.yaml if `--reasoner` selects something else.
     if (error instanceof MedicError && flags.reasoner && flags.reasoner.kind !== 'claude') return {};

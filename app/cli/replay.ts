@@ -1,14 +1,13 @@
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { installQuietRuntime, replay } from '../replay/replay.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { createNarrativePrinter } from './narrative-printer.js';
 import { getSessionOptions, loadTicketRun } from './record.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 
-export interface ReplayCommandOptions {
-  readonly home: string;
-  readonly json?: boolean;
+export interface ReplayCommandOptions extends CliOptions {
   /** The last turn (investigation round) to print. Defaults to all turns. */
   readonly until?: number;
 }

@@ -1,16 +1,15 @@
 import { createArchive } from '../../src/evidence/archive.js';
 import { resetTicket } from '../client/reset.js';
 import { getAuthorName } from './author.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
 import { withLiveSession } from './session.js';
 
-export interface ResetOptions {
-  readonly home: string;
+export interface ResetOptions extends CliOptions {
   readonly turn: number;
   readonly hint: string;
-  readonly by?: string;
 }
 
 /**

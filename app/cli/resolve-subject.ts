@@ -1,13 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { Inquiry } from '../ask/inquiry.js';
 
-export interface SubjectHint {
-  /** The service's name. Omitted if the user did not specify one. */
-  readonly subject?: string;
-  /** Free text that may mention a service. */
-  readonly text?: string;
-}
-
 /**
  * Returns the service that the user named. The name is optional if Medic manages only one service.
  *
@@ -15,7 +8,8 @@ export interface SubjectHint {
  */
 export function resolveSubject(
   { subjectContexts }: Pick<Inquiry, 'subjectContexts'>,
-  { subject, text = '' }: SubjectHint,
+  subject: string | undefined,
+  text = '',
 ): string {
   const names = [...subjectContexts.keys()];
   const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);

@@ -1,13 +1,12 @@
 import { sendRetry } from '../client/retry.js';
 import { getAuthorName } from './author.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
 import { withLiveSession } from './session.js';
 
-interface RetryOptions {
-  readonly home: string;
-  readonly by?: string;
+interface RetryOptions extends CliOptions {
   readonly note?: string;
 }
 

@@ -4,8 +4,8 @@ import { groupBy } from '../../src/util/group-by.js';
 import { type ReasonerSetup, withInquiry } from '../ask/inquiry.js';
 import type { ReviewFinding, UncheckedItem } from '../review/findings.js';
 import { type Review, reviewSubject } from '../review/review.js';
-import type { WorkerSettings } from '../worker/settings.js';
 import { getAuthorName } from './author.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { getSessionBudget } from './instance-budget.js';
@@ -15,22 +15,14 @@ import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 
-export interface ReviewOptions {
-  readonly home: string;
-  readonly config?: string;
-  readonly reasoner?: WorkerSettings['reasoner'];
-  readonly json?: boolean;
-}
-
 /** Implements `medic review [SUBJECT]`. Lists the failing checks and the risks of one service, or of all services. */
-export async function review(subject: string | undefined, options: ReviewOptions, screen: Screen): Promise<number> {
+export async function review(subject: string | undefined, options: CliOptions, screen: Screen): Promise<number> {
   const { home, json } = options;
   const { reasoner, claude } = await selectReasoner(options);
   const configFile = resolveConfigFile(options.config);
   const run = (thinking?: ReasonerSetup) =>
     withInquiry({ home, configFile, warn: screen.err, thinking }, (inquiry) => {
-      const names =
-        subject === undefined ? [...inquiry.subjectContexts.keys()] : [resolveSubject(inquiry, { subject })];
+      const names = subject === undefined ? [...inquiry.subjectContexts.keys()] : [resolveSubject(inquiry, subject)];
       const request = { by: getAuthorName(undefined), asksModel: thinking !== undefined };
       return Promise.all(names.map((name) => reviewSubject(inquiry, { ...request, subject: name })));
     });

@@ -14,6 +14,7 @@ import {
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { fitToScreen } from './fit-to-screen.js';
 import { formatCliCommand } from './format-command.js';
@@ -22,13 +23,8 @@ import { withSession } from './session.js';
 
 const GAP = '   ';
 
-export interface ShowOptions {
-  readonly home: string;
-  readonly json?: boolean;
-}
-
 /** Implements `medic show T`. Shows the key facts about one ticket on a single screen. */
-export const showTicket = (text: string, options: ShowOptions, screen: Screen): Promise<number> =>
+export const showTicket = (text: string, options: CliOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ repository }) => {
     const id = await repository.resolve(text);
     const [status, ticket] = await allSettled([repository.status(id), repository.ticket(id)]);

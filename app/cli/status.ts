@@ -13,6 +13,7 @@ import type { Watcher } from '../client/watchers.js';
 import { findFullDisk } from '../instance/home-disk.js';
 import { getHomeLockHolder, type RunningInstance, tryReadInstance } from '../instance/process/instance.js';
 import { fetchWorkerHealth, fetchWorkerLists } from '../worker/worker-client.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
@@ -27,7 +28,7 @@ const NO_LISTS = { running: null, desks: null, watchers: null };
 const WAITING_PHASES: readonly Phase[] = ['escalated', 'awaiting-approval'];
 
 /** Implements `medic status`. Exits with 4 if no instance is running or a component is not responding, and otherwise with 1 if the disk is full. */
-export const status = (options: { readonly home: string; readonly json?: boolean }, screen: Screen): Promise<number> =>
+export const status = (options: CliOptions, screen: Screen): Promise<number> =>
   withUnreadableRecords(screen, async (onUnreadable) => {
     const seen = await collectStatus(options.home, onUnreadable);
     if (options.json) printJson(screen, 'status', seen);

@@ -22,15 +22,16 @@ export function printTable(screen: Screen, table: Table): void {
 
 function layOut({ heads, rows, cut = [] }: Table, { columns, paint }: Screen): string[] {
   const natural = heads.map((head, i) => Math.max(head.length, ...rows.map((row) => row[i]?.length ?? 0)));
-  const widths = shrinkColumns(natural, { cut: cut.map((head) => heads.indexOf(head)), columns });
-  const [head = '', ...body] = [heads, ...rows].flatMap((cells) => layOutRow(cells, { widths, columns }));
+  const widths = shrinkColumns(
+    natural,
+    cut.map((head) => heads.indexOf(head)),
+    columns,
+  );
+  const [head = '', ...body] = [heads, ...rows].flatMap((cells) => layOutRow(cells, widths, columns));
   return [paint.bold(head), ...body];
 }
 
-function shrinkColumns(
-  natural: readonly number[],
-  { cut, columns }: { readonly cut: readonly number[]; readonly columns: number },
-): number[] {
+function shrinkColumns(natural: readonly number[], cut: readonly number[], columns: number): number[] {
   const widths = [...natural.slice(0, -1), Math.min(natural.at(-1) ?? 0, MIN_LAST_COLUMN_WIDTH)];
   let excess = widths.reduce((sum, width) => sum + width + GAP.length, -GAP.length) - columns;
   for (const at of cut) {
@@ -42,10 +43,7 @@ function shrinkColumns(
   return widths;
 }
 
-function layOutRow(
-  cells: readonly string[],
-  { widths, columns }: { widths: readonly number[]; columns: number },
-): string[] {
+function layOutRow(cells: readonly string[], widths: readonly number[], columns: number): string[] {
   const left = cells
     .slice(0, -1)
     .map((cell, i) => fitCell(cell, widths[i] ?? 0) + GAP)

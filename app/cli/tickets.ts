@@ -8,6 +8,7 @@ import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispat
 import { countPollers } from '../client/pollers.js';
 import { readStatusOrRow, type TicketRepository } from '../client/ticket-repository.js';
 import { fetchWorkerLists } from '../worker/worker-client.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
@@ -15,9 +16,7 @@ import { archiveOnlyNotice, createArchiveRepository, withSession } from './sessi
 import { printTable, type Table } from './table.js';
 import { withUnreadableRecords } from './unreadable-records.js';
 
-export interface TicketsOptions {
-  readonly home: string;
-  readonly json?: boolean;
+export interface TicketsOptions extends CliOptions {
   readonly all?: boolean;
 }
 

@@ -5,6 +5,7 @@ import { formatUtcTime } from '../../src/domain/render/format-time.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import {
   createJsonLinesPrinter,
@@ -17,13 +18,8 @@ import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { showTicket } from './show.js';
 
-export interface TimelineOptions {
-  readonly home: string;
-  readonly json?: boolean;
-}
-
 /** Implements `medic timeline T`. Prints every event of an open or closed ticket, with all details. */
-export const printTimeline = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
+export const printTimeline = (text: string, options: CliOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ repository }) => {
     const events = await repository.timeline(await repository.resolve(text));
     if (options.json) printJson(screen, 'trail', events);
@@ -43,7 +39,7 @@ const SUCCESS_PHASES: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 
  * state and then each new event. Piped output includes the earlier events too. Exits with 6 unless the ticket ended
  * successfully. Ctrl-C does not affect the ticket.
  */
-export const watchTicket = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
+export const watchTicket = (text: string, options: CliOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ repository, client }) => {
     const { home, json } = options;
     const id = await repository.resolve(text);

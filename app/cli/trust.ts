@@ -1,19 +1,18 @@
 import { createArchive } from '../../src/evidence/archive.js';
 import type { OnUnreadable } from '../../src/evidence/unreadable-record.js';
 import { type ActionTrackRecord, computeTrackRecords } from '../eval/scoring/trust.js';
+import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 import { withUnreadableRecords } from './unreadable-records.js';
 
-export interface TrustOptions {
-  readonly home: string;
+export interface TrustOptions extends CliOptions {
   /**
    * Success rate, in per cent, that an action needs before pre-approval is suggested. It is compared with the lower
    * confidence bound of the measured rate.
    */
   readonly bar: number;
-  readonly json?: boolean;
 }
 
 const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {

@@ -1,35 +1,24 @@
 import { findStandaloneLab, getLabType } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { ProfileName } from '../../src/domain/profile.js';
-import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
-import { loadMedicConfig, loadWebConfig } from '../config/medic.js';
+import { loadMedicConfig } from '../config/medic.js';
 import { bringUp, type RunningMedic } from '../instance/bring-up.js';
-import type { WorkerSettings } from '../worker/settings.js';
-import { chooseTimingProfile, warnWhenBusy, warnWhenDiskFull, withOverloadHint } from './busy.js';
-import { describeChildEvent } from './child-events.js';
+import type { InstanceOptions } from '../instance/instance-handle.js';
+import { chooseTimingProfile, withOverloadHint } from './busy.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveValidatedConfig } from './config-file.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
-import { runFleet } from './fleet.js';
+import { type FleetUpOptions, runFleet, runInForeground } from './fleet.js';
 import { formatCliCommand } from './format-command.js';
 import { standaloneLabDir } from './lab-dir.js';
-import { printOpenedTickets } from './opened-tickets.js';
 import { describeReasoner, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
-import { stopOnSignals } from './stop-on-signals.js';
 
-export interface UpOptions {
-  readonly home: string;
-  readonly profile: ProfileName;
+export interface UpOptions extends CliOptions, Omit<FleetUpOptions, 'reasoner'> {
   /** True if `--profile` was omitted. On a busy machine, the lab may then use normal timers instead of sped-up ones. */
   readonly isUsualProfile?: boolean;
   readonly stores: number;
   /** The type of service to run in the lab (local test cluster), such as `tikv`. */
   readonly type: string;
-  readonly reasoner?: WorkerSettings['reasoner'];
-  readonly config?: string;
-  readonly temporalPort?: number;
-  readonly uiPort?: number;
-  readonly metricsPort?: number;
 }
 
 /**
@@ -52,50 +41,22 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
       'lab',
       `monitoring the lab that is already running; to stop the lab, run ${formatCliCommand('lab down', options.home)}`,
     );
-  const began = performance.now();
-  let running: RunningMedic | null = null;
-  stopOnSignals(
-    screen,
-    () => running?.stop() ?? null,
-    standalone ? 'Medic has stopped; the lab was left running' : undefined,
-  );
   const type = getLabType(options.type);
   const kind = await type.lab();
-  await kind.downloadPrograms?.((what) => printLine('lab', what));
-  const coming = bringUp({
-    home: options.home,
-    stage: 'kept',
-    profile,
-    type,
-    labDir: standalone?.dir,
-    shape: { stores: options.stores },
-    reasoner: options.reasoner,
-    claude: options.claude,
-    configFile,
-    intake,
-    web: await loadWebConfig(configFile),
-    ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-    onUnhealthyLab: (problems) => printLine('lab', `unhealthy, starting anyway: ${problems.join('; ')}`),
-    report: (event) => printLine('process', describeChildEvent(event)),
+  async function start(common: InstanceOptions): Promise<RunningMedic> {
+    await kind.downloadPrograms?.((what) => printLine('lab', what));
+    const onUnhealthyLab = (problems: readonly string[]) =>
+      printLine('lab', `unhealthy, starting anyway: ${problems.join('; ')}`);
+    const lab = { type, labDir: standalone?.dir, shape: { stores: options.stores }, onUnhealthyLab };
+    return withOverloadHint(bringUp({ ...common, ...lab, stage: 'kept' }));
+  }
+  const inject = formatCliCommand(`chaos inject ${kind.faults[0]?.name}`, options.home);
+  return runInForeground({ ...options, profile, configFile, intake }, screen, {
+    start,
+    describeLab: ({ labDir }) => `lab (${kind.describe(labDir).kind})`,
+    next: `${inject} · ${standalone ? 'Ctrl-C stops Medic, but not the lab' : 'Ctrl-C stops everything'}`,
+    stoppedNotice: standalone ? 'Medic has stopped; the lab was left running' : undefined,
   });
-  running = await withOverloadHint(coming);
-  printLine(
-    'up',
-    `temporal ${running.address} · ui ${running.uiUrl} · lab (${kind.describe(running.labDir).kind}) · metrics ${running.metricsUrl}`,
-    formatMsAsSeconds(performance.now() - began),
-  );
-  if (running.webUrl) printLine('web', running.webUrl);
-  warnWhenBusy(running, printLine);
-  warnWhenDiskFull(options.home, printLine);
-  const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((commandText) =>
-    formatCliCommand(commandText, options.home),
-  );
-  printLine(
-    'next',
-    [...next, standalone ? 'Ctrl-C stops Medic, but not the lab' : 'Ctrl-C stops everything'].join(' · '),
-  );
-  printOpenedTickets(options.home, screen);
-  return new Promise<never>(() => {});
 }
 
 /**

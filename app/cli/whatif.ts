@@ -21,7 +21,7 @@ import { reevaluateProposal } from '../replay/whatif/reevaluate.js';
 import { createSandboxFactory } from '../replay/whatif/sandbox.js';
 import type { LiveQuery } from '../replay/whatif/unrecorded-query.js';
 import { runWhatIf, type WhatIfOptions, type WhatIfResult } from '../replay/whatif/what-if.js';
-import type { WorkerSettings } from '../worker/settings.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
@@ -33,22 +33,14 @@ import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printWhatIf } from './whatif-screen.js';
 
-export interface WhatIfCommandOptions {
-  readonly home: string;
+export interface WhatIfCommandOptions extends CliOptions {
   readonly at: number;
   readonly set: readonly Replacement[];
   readonly answer: Decision['answer'] | null;
-  /**
-   * The model or rules to use. If omitted, the ticket's recorded decisions are reused. If a decision was not recorded,
-   * a ticket that the built-in rules handled continues with those rules, and a ticket that a model handled stops.
-   */
-  readonly reasoner?: WorkerSettings['reasoner'];
   readonly policy?: string;
   readonly hint?: string;
   /** Runs a query against the live service if the recording has no result for it. */
   readonly live?: boolean;
-  readonly config?: string;
-  readonly json?: boolean;
 }
 
 /** A file that replaces the content of an evidence item, from `--set e12=FILE`. */
@@ -70,7 +62,7 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
       const record = await loadTicketRun(what, session, options.home);
       const inputs = await buildWhatIfInputs(record, options, session);
       const run = (queryLive?: LiveQuery) => runWhatIf({ ...inputs, sandboxes, queryLive });
-      const result = await (options.live ? withLiveQueries(inputs.recording, { options, screen }, run) : run());
+      const result = await (options.live ? withLiveQueries(inputs.recording, options, screen, run) : run());
       return { answer: result, source: record.source };
     });
     if (options.json) printJson(screen, 'whatif', answer);
@@ -87,14 +79,15 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
  */
 async function withLiveQueries<T>(
   recording: Recording,
-  { options, screen }: { readonly options: WhatIfCommandOptions; readonly screen: Screen },
+  options: WhatIfCommandOptions,
+  screen: Screen,
   use: (queryLive: LiveQuery) => Promise<T>,
 ): Promise<T> {
   const { withInquiry } = await import('../ask/inquiry.js');
   return withInquiry(
     { home: options.home, configFile: resolveConfigFile(options.config), warn: screen.err },
     (inquiry) => {
-      const subject = resolveSubject(inquiry, { subject: recording.input.filing.subject, text: '' });
+      const subject = resolveSubject(inquiry, recording.input.filing.subject);
       const { observer } = getSubjectContext(inquiry.subjectContexts, subject);
       const { signal } = new AbortController();
       // Lift the listener limit. Reading the cluster state adds about a dozen listeners to the abort signal, which Node
@@ -128,8 +121,8 @@ async function buildWhatIfInputs(
     answer: options.answer,
     hint: options.hint && maskSecrets(options.hint, { known: listEnvSecrets(process.env) }),
     bodies: await readReplacements(options.set),
-    thinking: await chooseWhatIfReasoner(recording, { options, session, evidence }),
-    rule: await buildPolicyOptions({ recording, isFile: record.isFile }, options),
+    thinking: await chooseWhatIfReasoner(recording, options, session, evidence),
+    rule: await buildPolicyOptions(recording, record.isFile, options),
     secrets: listEnvSecrets(process.env),
     run: `whatif-${randomUUID()}`,
   };
@@ -147,19 +140,15 @@ const readReplacement = (evidence: EvidenceId, file: string): Promise<string> =>
     throw new MedicError('MEDIC_WHATIF_EVIDENCE', `cannot read the replacement for ${evidence}: ${failure.message}`);
   });
 
-interface ReasonerChoiceDeps {
-  readonly options: WhatIfCommandOptions;
-  readonly session: Session;
-  readonly evidence: WhatIfOptions['evidence'];
-}
-
 /**
  * Chooses the model or rules for a what-if run. Paid model calls require `--reasoner`. Without that flag, the rerun of
  * a ticket that a model diagnosed stops at the first decision that was not recorded.
  */
 async function chooseWhatIfReasoner(
   recording: Recording,
-  { options: { home, config, reasoner: asked }, session, evidence }: ReasonerChoiceDeps,
+  { home, config, reasoner: asked }: WhatIfCommandOptions,
+  session: Session,
+  evidence: WhatIfOptions['evidence'],
 ): Promise<WhatIfOptions['thinking']> {
   if (!asked) {
     const { reasoner } = await createRerunReasoner({ reasoner: { kind: 'rules' }, home, recording, session, evidence });
@@ -178,18 +167,14 @@ async function chooseWhatIfReasoner(
   return { canReuse, reasoner, tries };
 }
 
-interface PolicySource {
-  readonly recording: Recording;
-  readonly isFile: boolean;
-}
-
 /**
  * Builds the policy options for a what-if run. Past actions in the home directory's archive count towards the policy's
  * rate limits. The archive is ignored for a ticket that was read from a file, because that ticket may come from another
  * Medic instance.
  */
 async function buildPolicyOptions(
-  { recording, isFile }: PolicySource,
+  recording: Recording,
+  isFile: boolean,
   { policy: file, home }: WhatIfCommandOptions,
 ): Promise<WhatIfOptions['rule']> {
   const files = contentFiles();

@@ -3,14 +3,15 @@ import { readTemporalEndpoint } from '../client/temporal-env.js';
 import { loadMedicConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { configureSharedStore } from '../instance/shared-home.js';
+import type { CliOptions } from './cli-options.js';
 import { resolveValidatedConfig } from './config-file.js';
 import { type FleetUpOptions, runFleet } from './fleet.js';
-import { type ReasonerFlags, selectReasoner } from './reasoner.js';
+import { selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
 export interface WorkerOptions
   extends Omit<FleetUpOptions, 'profile' | 'reasoner' | 'temporalPort' | 'uiPort'>,
-    ReasonerFlags {
+    CliOptions {
   /** The directory or bucket that all workers share. Defaults to the location saved in Medic's home directory. */
   readonly store?: string;
 }

@@ -1,10 +1,10 @@
-import { type Client, WorkflowNotFoundError } from '@temporalio/client';
+import type { Client } from '@temporalio/client';
 import pLimit from 'p-limit';
 import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
 import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/lease.js';
 import { countActionRuns } from '../../src/domain/dispatch/lease.js';
-import { getActionSubject, instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { getActionSubject, instant, type TicketId } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import {
   type DispatcherHolds,
@@ -18,6 +18,7 @@ import {
   type TicketRow,
   WORKFLOWS,
 } from '../../workflows/contract.js';
+import { callInTime, getTicketHandle, nullIfNotFound } from './open-run.js';
 
 /**
  * Ticket summaries are read only if the service has at most this many open tickets. With more, reading every summary in
@@ -27,8 +28,8 @@ const MAX_SUMMARISED_TICKETS = 10;
 
 /** Reads a ticket's summary from its Temporal memo. This works even if no worker is running. */
 async function readSummary(client: Client, ticket: TicketId): Promise<Pick<OtherTicket, 'summary'>> {
-  const describe = () => client.workflow.getHandle(ticketWorkflowId(ticket)).describe();
-  const found = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, describe).catch(() => null);
+  const describe = () => getTicketHandle(client, ticket).describe();
+  const found = await callInTime(client, describe, QUERY_TIMEOUT_MS).catch(() => null);
   const row = found?.memo?.[MEMO_KEYS.ticket] as TicketRow | undefined;
   return row ? { summary: { symptom: row.symptom, phase: row.phase, cause: row.belief?.cause ?? null } } : {};
 }
@@ -57,17 +58,6 @@ const MAX_UPDATES_IN_FLIGHT = 4;
  */
 const QUERY_TIMEOUT_MS = 3_000;
 
-/** Sends a signal. Returns `false` if the dispatcher does not exist. */
-async function trySignal(signal: () => Promise<void>): Promise<boolean> {
-  try {
-    await signal();
-    return true;
-  } catch (error) {
-    if (error instanceof WorkflowNotFoundError) return false;
-    throw error;
-  }
-}
-
 /**
  * Creates a client for the dispatchers, the workflows that open each service's tickets. Sending a health report starts
  * the service's dispatcher if it is not running.
@@ -84,7 +74,10 @@ export function createDispatcherClient({
 
   return {
     async report(report: Report) {
-      if (await trySignal(() => handle(report.subject).signal(MESSAGES.report, report))) return;
+      const isSent = await handle(report.subject)
+        .signal(MESSAGES.report, report)
+        .then(() => true, nullIfNotFound);
+      if (isSent) return;
       const input: DispatcherInput = {
         subject: report.subject,
         firstNumber: await firstNumber(report.subject),
@@ -117,7 +110,7 @@ export function createDispatcherClient({
     async listOpenTickets(subject) {
       try {
         const queryState = () => handle(subject).query<DispatcherState>(QUERIES.desk);
-        const dispatcherState = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, queryState);
+        const dispatcherState = await callInTime(client, queryState, QUERY_TIMEOUT_MS);
         const open = listOpenTickets(dispatcherState);
         return await Promise.all(
           open.map(async ({ id, target }) => ({

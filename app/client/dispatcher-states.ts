@@ -3,14 +3,13 @@ import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
 import { SUBJECT_TYPES } from '../../subjects/registry.js';
 import { type DispatcherHolds, getDispatcherId, MEMO_KEYS, QUERIES } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
+import { callInTime } from './open-run.js';
 
 /** A service's name and the state of its dispatcher, the workflow that opens its tickets. */
 export interface NamedDispatcher {
   readonly subject: string;
   readonly desk: DispatcherState;
 }
-
-const QUERY_TIMEOUT_MS = 8_000;
 
 /**
  * Returns the state of every running dispatcher (the workflow that opens a service's tickets), sorted by service.
@@ -52,6 +51,4 @@ async function listSubjects(client: Client, isWanted: MemoFilter): Promise<reado
 }
 
 const readDispatcher = (client: Client, subject: string): Promise<DispatcherState> =>
-  client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () =>
-    client.workflow.getHandle(getDispatcherId(subject)).query<DispatcherState>(QUERIES.desk),
-  );
+  callInTime(client, () => client.workflow.getHandle(getDispatcherId(subject)).query<DispatcherState>(QUERIES.desk));

@@ -1,21 +1,33 @@
-import type { Client } from '@temporalio/client';
+import type { Client, WorkflowHandle } from '@temporalio/client';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import { ATTRIBUTES } from '../../workflows/ticket-start.js';
 
-const DESCRIBE_TIMEOUT_MS = 8_000;
+const CALL_TIMEOUT_MS = 8_000;
+
+/** Makes a call with a deadline. A query would otherwise wait a minute for a worker that is down. */
+export const callInTime = <T>(client: Client, call: () => Promise<T>, timeoutMs = CALL_TIMEOUT_MS): Promise<T> =>
+  client.withDeadline(Date.now() + timeoutMs, call);
+
+export const getTicketHandle = (client: Client, ticket: TicketId, run?: string): WorkflowHandle =>
+  client.workflow.getHandle(ticketWorkflowId(ticket), run);
+
+/** A rejection handler that treats a workflow that Temporal does not have as `null`. */
+export async function nullIfNotFound(error: unknown): Promise<null> {
+  if (await isNotFound(error)) return null;
+  throw error;
+}
+
+const describeTicket = (client: Client, ticket: TicketId) =>
+  callInTime(client, () => getTicketHandle(client, ticket).describe()).catch(nullIfNotFound);
 
 /**
  * Returns the ID of a ticket's current workflow run, even if the ticket was closed and then reopened. Returns `null` if
  * Temporal has no open run for the ticket.
  */
 export async function findOpenRunId(client: Client, ticket: TicketId): Promise<string | null> {
-  const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
-  try {
-    const { status, runId } = await client.withDeadline(Date.now() + DESCRIBE_TIMEOUT_MS, () => handle.describe());
-    return status.name === 'RUNNING' ? runId : null;
-  } catch (error) {
-    if (await isNotFound(error)) return null;
-    throw error;
-  }
+  const found = await describeTicket(client, ticket);
+  return found?.status.name === 'RUNNING' ? found.runId : null;
 }
 
 const BACKWARDS_PAGE_SIZE = 32;
@@ -41,4 +53,20 @@ export async function* readHistoryBackwards(
 export async function isNotFound(error: unknown): Promise<boolean> {
   const { WorkflowNotFoundError } = await import('@temporalio/client');
   return error instanceof WorkflowNotFoundError;
+}
+
+/** Checks whether a ticket is closed. Returns `false` if the server does not know the ticket. */
+export async function hasEnded(client: Client, ticket: TicketId): Promise<boolean> {
+  const found = await describeTicket(client, ticket);
+  // Check the ticket's phase too, because a ticket enters a closed phase while its workflow is still running.
+  const phase = found?.typedSearchAttributes.get(ATTRIBUTES.phase) as Phase | undefined;
+  return found !== null && (found.status.name !== 'RUNNING' || (phase !== undefined && isClosed(phase)));
+}
+
+/** Lists the IDs of the running workflows of a type. */
+export async function listRunningIds(client: Client, type: string, taskQueue?: string): Promise<string[]> {
+  const query = `WorkflowType = "${type}" AND ExecutionStatus = "Running"${taskQueue ? ` AND TaskQueue = "${taskQueue}"` : ''}`;
+  const ids: string[] = [];
+  for await (const { workflowId } of client.workflow.list({ query, pageSize: 1_000 })) ids.push(workflowId);
+  return ids;
 }

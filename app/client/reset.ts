@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type Client, WorkflowNotFoundError } from '@temporalio/client';
+import type { Client } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
 import proto from '@temporalio/proto';
 import { MedicError } from '../../src/domain/errors.js';
@@ -14,6 +14,7 @@ import {
   type TicketStatus,
 } from '../../workflows/contract.js';
 import { fetchHistory, getPreviousRunId, type History } from './history.js';
+import { nullIfNotFound } from './open-run.js';
 import { snapshotOpenRun } from './run-snapshot.js';
 
 const { RESET_REAPPLY_EXCLUDE_TYPE_UPDATE: UPDATES, RESET_REAPPLY_EXCLUDE_TYPE_SIGNAL: SIGNALS } =
@@ -77,11 +78,8 @@ export async function resetTicket({ client, status, turn, hint, archive }: Reset
  */
 async function notifyDispatcher(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
   const reopened: TicketReopened = { ticket, openedAt };
-  try {
-    await client.workflow.getHandle(getDispatcherId(getTicketSubject(ticket))).signal(MESSAGES.reopened, reopened);
-  } catch (error) {
-    if (!(error instanceof WorkflowNotFoundError)) throw error;
-  }
+  const dispatcher = client.workflow.getHandle(getDispatcherId(getTicketSubject(ticket)));
+  await dispatcher.signal(MESSAGES.reopened, reopened).catch(nullIfNotFound);
 }
 
 type Event = NonNullable<History['events']>[number];

@@ -1,10 +1,9 @@
 import type { Client } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
-import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import type { TicketId } from '../../src/domain/ids.js';
 import { getRetryRefusal } from '../../src/domain/ticket/retry.js';
 import { MESSAGES, QUERIES, type Retry, type TicketStatus } from '../../workflows/contract.js';
-import { isNotFound } from './open-run.js';
-import { QUERY_TIMEOUT_MS } from './ticket-repository.js';
+import { callInTime, getTicketHandle, isNotFound } from './open-run.js';
 
 /**
  * Signals an open ticket to discard its evidence and investigate again. The ticket's status is checked first, because a
@@ -13,10 +12,9 @@ import { QUERY_TIMEOUT_MS } from './ticket-repository.js';
  * @throws MedicError `MEDIC_TICKET_CLOSED`, `MEDIC_RETRY_REFUSED`, or `MEDIC_USAGE` if the note is too long.
  */
 export async function sendRetry(client: Client, ticket: TicketId, { by, text }: Retry): Promise<void> {
-  const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
+  const handle = getTicketHandle(client, ticket);
   try {
-    const deadline = Date.now() + QUERY_TIMEOUT_MS;
-    const status = await client.withDeadline(deadline, () => handle.query<TicketStatus>(QUERIES.status));
+    const status = await callInTime(client, () => handle.query<TicketStatus>(QUERIES.status));
     const refusal = getRetryRefusal(status, { by, text });
     if (refusal) throw new MedicError(refusal.code, refusal.message);
     await handle.signal(MESSAGES.retry, { by, ...(text && { text }) });

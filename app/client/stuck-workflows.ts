@@ -1,5 +1,6 @@
 import type { Client } from '@temporalio/client';
 import pLimit from 'p-limit';
+import { getErrorMessage } from '../../src/domain/errors.js';
 import { parseTicketId, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatNames, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 import { describeRemainingSteps, type StuckTicket } from '../../src/domain/ticket/stuck.js';
@@ -78,7 +79,7 @@ export async function findStuckTicket(
 
 /** Extracts Temporal's nondeterminism message, which has the code TMPRL1100, from a verbose error. */
 export const findNondeterminism = (error: unknown): string | undefined =>
-  /\[TMPRL1100\][^\n"]*/.exec(error instanceof Error ? error.message : String(error))?.[0];
+  /\[TMPRL1100\][^\n"]*/.exec(getErrorMessage(error))?.[0];
 
 // Imported lazily, so that commands that only read archived tickets do not have to load Temporal's libraries.
 const readStuckTicket = async (client: Client, ticket: TicketId, reason?: string): Promise<StuckTicket> =>

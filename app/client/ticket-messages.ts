@@ -1,8 +1,9 @@
 import type { Client } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
-import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { instant, type TicketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { type Decision, MESSAGES, type TicketStatus } from '../../workflows/contract.js';
+import { getTicketHandle } from './open-run.js';
 import { throwRefusal } from './refusal.js';
 import type { TicketRepository } from './ticket-repository.js';
 
@@ -19,7 +20,10 @@ export interface ReviewedProposal {
   readonly basisHash: string;
 }
 
-async function readOpenStatus({ repository }: Pick<TicketAccess, 'repository'>, id: TicketId): Promise<TicketStatus> {
+export async function readOpenStatus(
+  { repository }: Pick<TicketAccess, 'repository'>,
+  id: TicketId,
+): Promise<TicketStatus> {
   const status = await repository.status(id);
   if (isClosed(status.phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${status.phase})`);
   return status;
@@ -32,7 +36,7 @@ export async function signalOpenTicket(
   { name, message }: { readonly name: string; readonly message: unknown },
 ): Promise<void> {
   await readOpenStatus(access, id);
-  await access.client.workflow.getHandle(ticketWorkflowId(id)).signal(name, message);
+  await getTicketHandle(access.client, id).signal(name, message);
 }
 
 /**
@@ -61,8 +65,7 @@ export const sendDecision = (
   id: TicketId,
   decision: Decision,
 ): Promise<string> =>
-  client.workflow
-    .getHandle(ticketWorkflowId(id))
+  getTicketHandle(client, id)
     .executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] })
     .catch(throwRefusal);
 

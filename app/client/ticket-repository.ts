@@ -13,7 +13,7 @@ import type { Archive, ArchivedSummary, ArchivedTicket } from '../../src/evidenc
 import { isUnreadableRecord, type OnUnreadable, type UnreadableRecord } from '../../src/evidence/unreadable-record.js';
 import { MEMO_KEYS, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
-import { findOpenRunId, isNotFound } from './open-run.js';
+import { callInTime, findOpenRunId, getTicketHandle, isNotFound } from './open-run.js';
 import { findStuckTicket, isStuck, toTicketId } from './stuck-workflows.js';
 
 export interface TicketRepositoryOptions {
@@ -56,8 +56,6 @@ export interface TicketRepository {
   getRunHistory(id: TicketId, run: string): Promise<string | null>;
 }
 
-/** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
-export const QUERY_TIMEOUT_MS = 8_000;
 const MAX_CONCURRENT_QUERIES = 64;
 
 export function createTicketRepository({ client, archive }: TicketRepositoryOptions): TicketRepository {
@@ -187,10 +185,8 @@ async function queryLive<T>(
   args: readonly unknown[],
 ): Promise<{ value: T } | null> {
   try {
-    const handle = client.workflow.getHandle(ticketWorkflowId(id));
-    return {
-      value: await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () => handle.query<T, unknown[]>(query, ...args)),
-    };
+    const handle = getTicketHandle(client, id);
+    return { value: await callInTime(client, () => handle.query<T, unknown[]>(query, ...args)) };
   } catch (error) {
     const stuck = await findStuckTicket(client, id, error);
     if (stuck) throw new StuckTicketError(stuck);

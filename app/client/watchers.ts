@@ -1,9 +1,10 @@
-import { ActivityNotFoundError, ApplicationFailure, type Client, WorkflowNotFoundError } from '@temporalio/client';
+import { ActivityNotFoundError, ApplicationFailure, type Client } from '@temporalio/client';
 import proto from '@temporalio/proto';
 import pLimit from 'p-limit';
 import { type Instant, instant } from '../../src/domain/ids.js';
 import { getMonitorId, WORKFLOWS } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
+import { listRunningIds, nullIfNotFound } from './open-run.js';
 
 /** The worker that monitors a service, according to Temporal. */
 export interface Watcher {
@@ -22,11 +23,8 @@ const MAX_CONCURRENCY = 32;
  * Temporal client errors.
  */
 export async function readWatchers(client: Client, taskQueue: string): Promise<readonly Watcher[]> {
-  const subjects: string[] = [];
-  const query = `WorkflowType = "${WORKFLOWS.patrol}" AND ExecutionStatus = "Running" AND TaskQueue = "${taskQueue}"`;
-  for await (const { workflowId } of client.workflow.list({ query, pageSize: 1_000 }))
-    subjects.push(workflowId.slice(getMonitorId('').length));
-  return findWatchers(client, subjects.sort());
+  const ids = await listRunningIds(client, WORKFLOWS.patrol, taskQueue);
+  return findWatchers(client, ids.map((id) => id.slice(getMonitorId('').length)).sort());
 }
 
 /** Returns the monitoring worker of each of these services, in the same order. */
@@ -54,14 +52,8 @@ export async function releaseMonitors(
   await allSettled(subjects.map((subject) => turns(() => release(subject))));
 }
 
-async function findPendingWatch(client: Client, subject: string) {
-  try {
-    return (await client.workflow.getHandle(getMonitorId(subject)).describe()).raw.pendingActivities?.[0];
-  } catch (error) {
-    if (error instanceof WorkflowNotFoundError) return undefined;
-    throw error;
-  }
-}
+const findPendingWatch = async (client: Client, subject: string) =>
+  (await client.workflow.getHandle(getMonitorId(subject)).describe().catch(nullIfNotFound))?.raw.pendingActivities?.[0];
 
 /**
  * Finds the worker that monitors a service. It is the worker running the `watch` activity, which is the monitor

@@ -26,7 +26,7 @@ export function listConfigReferences(
       isKey: true,
     })),
     ...[...grants, ...(anonymous ? [[['anonymous'], anonymous] as const] : [])].flatMap(([path, grant]) =>
-      listGrantReferences(grant, { path, cared, known }),
+      listGrantReferences(grant, path, cared, known),
     ),
     ...people.flatMap((person, at) =>
       person.roles.map((name, roleIndex) => ({
@@ -37,9 +37,7 @@ export function listConfigReferences(
         so: `this role grants ${person.name} no permissions`,
       })),
     ),
-    ...subjects.flatMap(({ name, policy }, at) =>
-      policy === undefined ? [] : [policyReference(policy, { name, at })],
-    ),
+    ...subjects.flatMap(({ name, policy }, at) => (policy === undefined ? [] : [policyReference(policy, name, at)])),
     ...deploys.flatMap(({ subject }, at) =>
       subject === undefined
         ? []
@@ -62,7 +60,9 @@ const subjectReference = (name: string, known: readonly string[] | undefined) =>
 
 function listGrantReferences(
   { approve, subjects }: Grant,
-  { path, cared, known }: { path: YamlPath; cared: readonly string[] | undefined; known: KnownNames },
+  path: YamlPath,
+  cared: readonly string[] | undefined,
+  known: KnownNames,
 ): NameReference[] {
   const approvableNames = { known: [...APPROVABLE, ...(known.actions ?? [])], isOpen: known.actions === undefined };
   return [
@@ -79,7 +79,7 @@ function listGrantReferences(
   ];
 }
 
-function policyReference(file: string, { name, at }: { readonly name: string; readonly at: number }): NameReference {
+function policyReference(file: string, name: string, at: number): NameReference {
   return {
     name: basename(file),
     path: ['subjects', at, 'policy'],

@@ -1,5 +1,4 @@
 import type { Client } from '@temporalio/client';
-import type { WebSettings } from '../../src/config/web.js';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
 import type { TemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
@@ -12,7 +11,7 @@ import {
 } from './instance-handle.js';
 import { ensureSearchAttributes } from './search-attributes.js';
 import { assertHomeNotShared } from './shared-home.js';
-import { NAMESPACE, type Ports, startTemporal } from './start-temporal.js';
+import { NAMESPACE, startTemporal } from './start-temporal.js';
 import { buildWorkerSettings, startWorker, TASK_QUEUE, workerChild } from './start-worker.js';
 import { claimWebSettings } from './web-settings.js';
 
@@ -55,99 +54,73 @@ export interface RunningFleet {
  * @throws MedicError for a problem with the instance, the ports, Temporal, or a child that did not start.
  */
 export const bringUpFleet = (options: FleetOptions): Promise<RunningFleet> =>
-  withInstanceHandle(options, (instanceHandle) => startAll(options, instanceHandle));
+  withInstanceHandle(options, (handle) => startInstance(options, handle));
 
-async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): Promise<RunningFleet> {
-  const { instance, supervisor, port, close } = instanceHandle;
-  const stage = prepareStage(instance.home, options.stage ?? 'kept');
-  const metrics = await port('--metrics-port', 9464, options.ports.metrics);
-  const worker = workerChild({ stage, subjectCount: options.subjects.length, env: options.workerEnv });
+/** @param startLab - Runs while Temporal starts, and returns the directory of the lab that the worker is to monitor. */
+export async function startInstance(
+  options: FleetOptions,
+  { instance, supervisor, port, close }: InstanceHandle,
+  startLab?: (stage: string) => Promise<string>,
+): Promise<RunningFleet> {
+  const { home } = instance;
+  const { subjects, report } = options;
+  if (!options.temporal) assertHomeNotShared(home);
+  const own = options.temporal
+    ? null
+    : {
+        temporal: await port('--temporal-port', 7233, options.ports.temporal),
+        ui: await port('--ui-port', 8233, options.ports.ui),
+      };
+  const metricsPort = await port('--metrics-port', 9464, options.ports.metrics);
+  const temporal = options.temporal ?? { address: `127.0.0.1:${own?.temporal}`, namespace: NAMESPACE };
+  const { address } = temporal;
+  const uiUrl = own && `http://127.0.0.1:${own.ui}`;
+  const web = await claimWebSettings(options.web, { home, port }, uiUrl);
+  const webUrl = web?.url;
+  // Prepare the folder only after the lock and ports are claimed, so that a failure to claim them leaves the previous
+  // demo's data intact.
+  const stage = prepareStage(home, options.stage ?? 'kept');
+  const worker = workerChild({ stage, subjectCount: subjects.length, env: options.workerEnv });
   supervisor.preload(worker);
-  const { temporal, uiUrl, web, connected } = await startOrJoinTemporal(options, {
-    instanceHandle,
+  const isDisposable = options.stage === 'demo';
+  const [{ client, connection }, labDir = null] = await Promise.all([
+    own
+      ? startTemporal(supervisor, { stage, isDisposable, address, ports: own, webUrl, report })
+      : joinTemporal(temporal),
+    startLab?.(stage),
+  ]);
+
+  const settings = buildWorkerSettings(options, {
+    home,
     stage,
-    metrics,
+    temporal,
+    labDir,
+    subjects: [...subjects],
+    metricsPort,
+    web,
   });
-  await startWorker(supervisor, {
-    stage,
-    settings: buildWorkerSettings(options, {
-      home: instance.home,
-      stage,
-      temporal,
-      labDir: null,
-      subjects: [...options.subjects],
-      metricsPort: metrics,
-      web,
-    }),
-    worker,
-  });
+  await startWorker(supervisor, { stage, settings, worker });
+  const { processes } = supervisor;
   instance.publish({
     ...temporal,
     taskQueuePrefix: TASK_QUEUE,
-    ...(uiUrl === null ? {} : { uiUrl }),
-    ...(options.labDir === undefined ? {} : { labDir: options.labDir }),
-    webUrl: web?.url,
-    ports: { metrics },
-    processes: supervisor.processes(),
+    uiUrl: uiUrl ?? undefined,
+    webUrl,
+    labDir: labDir ?? options.labDir,
+    ports: { ...own, metrics: metricsPort },
+    processes: processes(),
   });
+  const stop = () => connection.close().then(close);
   return {
-    home: instance.home,
-    client: connected.client,
-    address: temporal.address,
-    uiUrl,
-    webUrl: web?.url,
-    metricsUrl: `http://127.0.0.1:${metrics}/metrics`,
-    processes: supervisor.processes,
-    stop: async () => {
-      await connected.connection.close();
-      await close();
-    },
-  };
-}
-
-interface TemporalConnection {
-  readonly temporal: TemporalEndpoint;
-  /** Address of the Temporal UI, or `null` for an external cluster. */
-  readonly uiUrl: string | null;
-  /**
-   * Web page settings. They are chosen together with Temporal's settings, because the page and the Temporal UI each
-   * need the other's address.
-   */
-  readonly web: WebSettings | undefined;
-  readonly connected: ConnectedClient;
-}
-
-async function startOrJoinTemporal(
-  options: FleetOptions,
-  {
-    instanceHandle: { instance, supervisor, port },
-    stage,
-    metrics,
-  }: { instanceHandle: InstanceHandle; stage: string; metrics: number },
-): Promise<TemporalConnection> {
-  const claimWeb = (uiUrl: string | null) => claimWebSettings(options.web, { home: instance.home, port }, uiUrl);
-  if (options.temporal) {
-    const web = await claimWeb(null);
-    return { temporal: options.temporal, uiUrl: null, web, connected: await joinTemporal(options.temporal) };
-  }
-  assertHomeNotShared(instance.home);
-  const ports: Ports = {
-    temporal: await port('--temporal-port', 7233, options.ports.temporal),
-    ui: await port('--ui-port', 8233, options.ports.ui),
-    metrics,
-  };
-  const address = `127.0.0.1:${ports.temporal}`;
-  const uiUrl = `http://127.0.0.1:${ports.ui}`;
-  const web = await claimWeb(uiUrl);
-  const connected = await startTemporal(supervisor, {
-    stage,
-    isDisposable: options.stage === 'demo',
+    home,
+    client,
     address,
-    ports,
-    webUrl: web?.url,
-    report: options.report,
-  });
-  return { temporal: { address, namespace: NAMESPACE }, uiUrl, web, connected };
+    uiUrl,
+    webUrl,
+    metricsUrl: `http://127.0.0.1:${metricsPort}/metrics`,
+    processes,
+    stop,
+  };
 }
 
 /**

@@ -10,13 +10,7 @@ import { readRunningSettings } from './running-settings.js';
  * precedence, so that a command run from another folder uses the same platform and spending limits. Throws
  * `MEDIC_CONFIG_*`.
  */
-export async function findClaudeConfig({
-  home,
-  config,
-}: {
-  readonly home: string;
-  readonly config?: string;
-}): Promise<ClaudeConfig> {
+export async function findClaudeConfig({ home, config }: { home: string; config?: string }): Promise<ClaudeConfig> {
   const running = await readRunningSettings(home);
   if (running?.claude && Object.keys(running.claude).length > 0) return running.claude;
   const named = config || process.env.MEDIC_CONFIG;

@@ -55,7 +55,7 @@ async function ensureRequiredAttributes(target: AttributeTarget): Promise<void> 
   } catch (error) {
     if (!isGrpcServiceError(error)) throw error;
     const why = `Medic could not create the attributes (${error.details})`;
-    throw missingAttributesError({ missing, namespace, why });
+    throw missingAttributesError(missing, namespace, why);
   }
   await waitUntilVisible(target);
 }
@@ -66,7 +66,7 @@ async function waitUntilVisible(target: AttributeTarget): Promise<void> {
     const missing = await listMissingAttributes(target);
     if (missing.length === 0) return;
     const why = `Medic created the attributes, but they did not appear within ${VISIBILITY_TIMEOUT_MS / 1000} s`;
-    if (Date.now() > deadlineMs) throw missingAttributesError({ missing, namespace: target.namespace, why });
+    if (Date.now() > deadlineMs) throw missingAttributesError(missing, target.namespace, why);
     await pause(POLL_MS);
   }
 }
@@ -84,7 +84,7 @@ async function listMissingAttributes(target: AttributeTarget): Promise<string[]>
   if (types === null) return findMissingByQuery(target);
   for (const name of SEARCH_ATTRIBUTES) {
     const type = types[name];
-    if (type !== undefined && type !== KEYWORD) throw wrongTypeError({ name, type, namespace });
+    if (type !== undefined && type !== KEYWORD) throw wrongTypeError(name, type, namespace);
   }
   return SEARCH_ATTRIBUTES.filter((name) => types[name] === undefined);
 }
@@ -106,7 +106,7 @@ async function findMissingByQuery({ connection, namespace }: AttributeTarget): P
   return missing;
 }
 
-function wrongTypeError({ name, type, namespace }: { name: string; type: number; namespace: string }): MedicError {
+function wrongTypeError(name: string, type: number, namespace: string): MedicError {
   const found = (IndexedValueType[type] ?? String(type)).replace('INDEXED_VALUE_TYPE_', '').toLowerCase();
   return new MedicError(
     'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
@@ -114,13 +114,7 @@ function wrongTypeError({ name, type, namespace }: { name: string; type: number;
   );
 }
 
-interface MissingAttributes {
-  readonly missing: readonly string[];
-  readonly namespace: string;
-  readonly why: string;
-}
-
-function missingAttributesError({ missing, namespace, why }: MissingAttributes): MedicError {
+function missingAttributesError(missing: readonly string[], namespace: string, why: string): MedicError {
   const names = missing.map((name) => `--name ${name} --type Keyword`).join(' ');
   const pairs = missing.map((name) => `--search-attribute ${name}=Keyword`).join(' ');
   return new MedicError(

@@ -5,7 +5,7 @@ import { msNumberToTs } from '@temporalio/common/lib/time.js';
 import { CODEC_PATH } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
-import { type DevServerOptions, devServerChild } from './process/dev-server.js';
+import { type DevServerOptions, devServerChild, devServerReadiness } from './process/dev-server.js';
 import type { ChildEvent, Supervisor } from './process/supervisor.js';
 import { ensureSearchAttributes } from './search-attributes.js';
 import { temporalCli } from './temporal-cli/provide.js';
@@ -22,20 +22,13 @@ interface Retention {
 /** Namespace of Medic's own dev server. */
 export const NAMESPACE = 'default';
 const RETENTION_DAYS = 30;
-const TEMPORAL_START_TIMEOUT_MS = 30_000;
 /** SQLite's messages for a truncated, an overwritten and an empty database file. */
 const DAMAGED_DATABASE_PATTERN = /database disk image is malformed|file is not a database|no such table/;
-
-export interface Ports {
-  readonly temporal: number;
-  readonly ui: number;
-  readonly metrics: number;
-}
 
 interface StartTemporalOptions extends Pick<DevServerOptions, 'isDisposable'> {
   readonly stage: string;
   readonly address: string;
-  readonly ports: Ports;
+  readonly ports: { readonly temporal: number; readonly ui: number };
   /** Address of Medic's web page, through which the Temporal UI decrypts payloads. */
   readonly webUrl?: string;
   readonly report: (event: ChildEvent) => void;
@@ -58,10 +51,10 @@ export async function startTemporal(
     isDisposable,
     logFile: join(stage, 'logs', 'temporal.log'),
   });
-  const isUp = () => connectOnce(address).then((up) => up !== null);
+
   const loggedBytes = (await stat(child.logFile).catch(() => null))?.size ?? 0;
   await supervisor
-    .start(child, { isUp, port: ports.temporal, withinMs: TEMPORAL_START_TIMEOUT_MS })
+    .start(child, { ...devServerReadiness({ address, namespace: NAMESPACE }), port: ports.temporal })
     .catch(async (error) => {
       const log = await readFile(child.logFile).catch(() => null);
       const damage = DAMAGED_DATABASE_PATTERN.exec(log?.subarray(loggedBytes).toString() ?? '');
@@ -71,24 +64,6 @@ export async function startTemporal(
   await setRetention({ connection: connected.connection, namespace: NAMESPACE, days: RETENTION_DAYS });
   await ensureSearchAttributes({ connection: connected.connection, namespace: NAMESPACE });
   return connected;
-}
-
-/**
- * Returns `true` once Temporal can answer requests for the namespace. The Temporal frontend starts listening shortly
- * before it has loaded its namespaces.
- */
-async function connectOnce(address: string): Promise<true | null> {
-  try {
-    const { connection } = await connectClient({ address, namespace: NAMESPACE, withinMs: 1_000 });
-    try {
-      await connection.workflowService.describeNamespace({ namespace: NAMESPACE });
-      return true;
-    } finally {
-      await connection.close();
-    }
-  } catch {
-    return null;
-  }
 }
 
 /**

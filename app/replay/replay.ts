@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { DefaultLogger, Runtime } from '@temporalio/worker';
-import { MedicError } from '../../src/domain/errors.js';
+import { getErrorMessage, MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { compiledFile } from '../../src/util/package-root.js';
@@ -47,7 +47,7 @@ export async function replay({ text, source, workflowId, onEvent }: ReplayOption
 
 /** Shortens a verbose Temporal error to its nondeterminism message (TMPRL1100), or to its first line if it has none. */
 export function firstSentence(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = getErrorMessage(error);
   return findNondeterminism(error) ?? message.split('\n')[0] ?? message;
 }
 

@@ -1,7 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { SlackAppConfig } from '../../src/config/slack.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { MAX_NOTE_LENGTH } from '../../src/domain/ticket/interventions.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
@@ -9,6 +8,7 @@ import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { Person } from '../../src/policy/authority.js';
 import { attestSlackMessage } from '../../src/policy/slack-attestation.js';
 import { type Decision, type Hint, MESSAGES } from '../../workflows/contract.js';
+import { getTicketHandle } from '../client/open-run.js';
 import { getDecisionExpiry, sendDecision } from '../client/ticket-messages.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import { readConnectorKey } from './identity.js';
@@ -87,7 +87,7 @@ async function sendHint({ text }: Reply, { ticket, by, client, tickets }: Answer
       `a hint can have at most ${MAX_NOTE_LENGTH} characters, and this reply has ${text.length}`,
     );
   const getLastHintTime = ({ hints }: Ticket) => hints.findLast((hint) => hint.by === by)?.at;
-  await client.workflow.getHandle(ticketWorkflowId(ticket.id)).signal<[Hint]>(MESSAGES.hint, { by, text });
+  await getTicketHandle(client, ticket.id).signal<[Hint]>(MESSAGES.hint, { by, text });
   // Read the ticket again to confirm that the hint was recorded. A Temporal signal returns no result, and the ticket
   // silently drops hints from a sender who exceeds the rate limit.
   if (getLastHintTime(await tickets.ticket(ticket.id)) === getLastHintTime(ticket))

@@ -9,6 +9,7 @@ import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { Delivery } from '../../src/notify/post.js';
 import { getBackoffMs } from '../../src/util/backoff.js';
 import { withCommandName } from '../../src/util/command-name.js';
+import { pause } from '../../src/util/pause.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import type { MedicConfig } from '../config/medic.js';
 import { answerTicket } from './answers.js';
@@ -47,7 +48,6 @@ export function createRefreshQueue({ refresh, pauseMs, warn, signal }: RefreshQu
   const queued = new Map<TicketId, QueuedRefresh>();
   let isRunning = false;
   let draining = Promise.resolve();
-  const pause = (ms: number) => sleep(ms, undefined, { signal }).catch(() => undefined);
 
   function add(ticket: TicketId, { isForced, attempt }: QueuedRefresh): void {
     queued.set(ticket, { isForced: isForced || queued.get(ticket)?.isForced === true, attempt });
@@ -62,14 +62,14 @@ export function createRefreshQueue({ refresh, pauseMs, warn, signal }: RefreshQu
       const { why, isPermanent, afterMs } = describeFailure(error);
       if (isPermanent || attempt >= MAX_ATTEMPTS) return warn(`the Slack message of ${ticket} is out of date: ${why}`);
       add(ticket, { isForced, attempt: attempt + 1 });
-      await pause(afterMs ?? getBackoffMs(attempt, { firstMs: pauseMs, maxMs: MAX_BACKOFF_MS }));
+      await pause(afterMs ?? getBackoffMs(attempt, { firstMs: pauseMs, maxMs: MAX_BACKOFF_MS }), signal);
     }
   }
 
   async function drain(): Promise<void> {
     isRunning = true;
     while (queued.size > 0 && !signal.aborted) {
-      await pause(pauseMs);
+      await pause(pauseMs, signal);
       for (const ticket of [...queued.keys()]) if (!signal.aborted) await runOne(ticket);
     }
     isRunning = false;

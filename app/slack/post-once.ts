@@ -1,8 +1,9 @@
 import type { WebClient } from '@slack/web-api';
 import type { ObjectStore } from '../../src/evidence/object-store.js';
+import { readJson } from '../../src/evidence/object-store.js';
 import { describeFailure, PostInProgress, REQUEST_TIMEOUT_MS } from './api.js';
 import { LITERAL_TEXT, type SlackMessage } from './blocks.js';
-import { getDigest, readJson } from './records.js';
+import { getDigest } from './records.js';
 
 /*
  * A message that must be posted only once. Slack has no idempotency keys, so each attempt to post is recorded before it
@@ -59,7 +60,7 @@ export async function postOnce(post: Post, deps: PostDeps): Promise<{ ts: string
   if (last?.ts) return { ts: last.ts, event: last.event };
   if (last && !last.isRejected) {
     const isOver = now() - last.at > MAX_ATTEMPT_MS;
-    const ts = await findMarked(deps.web, post, { marker, since: last.at - CLOCK_SKEW_MS });
+    const ts = await findMarked(deps.web, post, marker, last.at - CLOCK_SKEW_MS);
     if (ts) {
       await objects.write(`${folder}/${count}`, JSON.stringify({ ...last, ts }));
       return { ts, event: last.event };
@@ -97,7 +98,8 @@ async function send(web: WebClient, { channel, thread, message }: Post, marker: 
 async function findMarked(
   web: WebClient,
   { channel, thread }: Post,
-  { marker, since }: { readonly marker: string; readonly since: number },
+  marker: string,
+  since: number,
 ): Promise<string | undefined> {
   let cursor: string | undefined;
   do {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { ObjectStore } from '../../src/evidence/object-store.js';
+import { readJson } from '../../src/evidence/object-store.js';
 
 /** A message in Slack. `ts` is its ID within the channel. */
 export interface MessageRef {
@@ -33,11 +34,6 @@ export interface SlackRecords {
 /** Returns a short hash that is safe as a file name and as a block ID. */
 export const getDigest = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);
-
-export async function readJson<T>(objects: ObjectStore, name: string): Promise<T | null> {
-  const content = await objects.read(name);
-  return content && JSON.parse(String(content));
-}
 
 export function createSlackRecords(objects: ObjectStore): SlackRecords {
   const getThreadsFolder = (ticket: TicketId) => `slack/threads/${ticket}`;

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { SocketModeClient } from '@slack/socket-mode';
 import pTimeout from 'p-timeout';
 import { readSecret } from '../../src/config/secret-source.js';
@@ -6,6 +5,7 @@ import type { SlackAppConfig } from '../../src/config/slack.js';
 import { getProxyAgent } from '../../src/host/proxy-fetch.js';
 import { getBackoffMs } from '../../src/util/backoff.js';
 import type { Env } from '../../src/util/env.js';
+import { pause } from '../../src/util/pause.js';
 import { buildClientOptions, describeFailure, REQUEST_TIMEOUT_MS, SILENT_LOGGER } from './api.js';
 
 export interface SocketOptions {
@@ -46,7 +46,7 @@ export async function keepConnected(options: SocketOptions): Promise<void> {
       failures += 1;
       waitMs = afterMs ?? getBackoffMs(failures, { firstMs: pauseMs, maxMs: MAX_BACKOFF_MS });
     }
-    await sleep(waitMs, undefined, { signal }).catch(() => undefined);
+    await pause(waitMs, signal);
   }
 }
 

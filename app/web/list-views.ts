@@ -79,7 +79,7 @@ export async function readArchivePage(
 export async function readSubjects(deps: WebDeps): Promise<Subject[]> {
   const { tickets, dispatchers } = await deps.overview.read();
   const findDispatcher = (name: string) => dispatchers.find(({ subject }) => subject === name)?.desk;
-  return deps.subjects.names.map((name) => toSubject(deps, { name, tickets, dispatcher: findDispatcher(name) }));
+  return deps.subjects.names.map((name) => toSubject(deps, name, tickets, findDispatcher(name)));
 }
 
 /**
@@ -96,16 +96,15 @@ export async function readSubject(deps: WebDeps, name: string): Promise<Subject>
       throw error;
     }),
   ]);
-  return toSubject(deps, { name, tickets, dispatcher });
+  return toSubject(deps, name, tickets, dispatcher);
 }
 
-interface SubjectFacts {
-  readonly name: string;
-  readonly tickets: readonly TicketRow[];
-  readonly dispatcher: DispatcherState | undefined;
-}
-
-function toSubject({ subjects, secrets, now }: WebDeps, { name, tickets, dispatcher }: SubjectFacts): Subject {
+function toSubject(
+  { subjects, secrets, now }: WebDeps,
+  name: string,
+  tickets: readonly TicketRow[],
+  dispatcher: DispatcherState | undefined,
+): Subject {
   const windows = dispatcher ? getMaintenanceState(dispatcher).open : [];
   const subject = {
     name,

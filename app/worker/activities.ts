@@ -37,27 +37,12 @@ import type { ServiceDefinition } from '../../src/subject/definition.js';
 import type { Metrics } from '../../src/telemetry/metrics.js';
 import { MEDIC } from '../../src/util/command-name.js';
 import { inferSubjectType } from '../../subjects/registry.js';
-import type {
-  ActionActivities,
-  AuthoriseActivities,
-  BookkeepingActivities,
-  BudgetActivities,
-  DeliverActivities,
-  ExamineActivities,
-  MeasureActivities,
-  MemoryActivities,
-  PlaybookActivities,
-  PolicyActivities,
-  ProbeActivities,
-  QueryActivities,
-  ReasonerActivities,
-  WatchActivities,
-} from '../../workflows/activity-contract.js';
+import type { MainActivities, WatchActivities } from '../../workflows/activity-contract.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import { examineInThread } from '../agents/examine-in-thread.js';
-import { hasEnded } from '../client/has-ended.js';
 import { fetchHistoryText } from '../client/history.js';
 import { createNeedsAttributeCheck } from '../client/needs-attribute.js';
+import { hasEnded } from '../client/open-run.js';
 import type { Outbox } from '../client/outbox.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
@@ -68,13 +53,6 @@ import { buildSelfScope, createReadOnlyCheck } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
 import type { SettingsTracker } from './settings-tracker.js';
 import { loadSubjectPolicy } from './subject-policy.js';
-
-interface Deployment {
-  readonly subject: ServiceDefinition<unknown>;
-  readonly hosts: readonly string[];
-  /** The kind of service, such as `redis`. */
-  readonly type: string;
-}
 
 export interface ActivityDeps {
   readonly settings: WorkerSettings;
@@ -91,28 +69,14 @@ export interface ActivityDeps {
   readonly selfMonitor: SelfMonitor;
   readonly share: WatchShare;
   /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
-  readonly getMedicConfig: () => Promise<MedicConfig>;
+  readonly getConfig: () => Promise<MedicConfig>;
   /** Returns the current folder for runbooks and post-mortems. */
-  readonly knowledgeFolder: () => Promise<string>;
-  readonly diary: SettingsTracker;
+  readonly getKnowledgeFolder: () => Promise<string>;
+  readonly settingsTracker: SettingsTracker;
   readonly secrets: readonly string[];
   readonly log: Logger;
   readonly now: () => number;
 }
-
-export type MainActivities = BookkeepingActivities &
-  BudgetActivities &
-  DeliverActivities &
-  QueryActivities &
-  ProbeActivities &
-  ExamineActivities &
-  MeasureActivities &
-  PlaybookActivities &
-  MemoryActivities &
-  ReasonerActivities &
-  PolicyActivities &
-  AuthoriseActivities &
-  ActionActivities;
 
 /** Creates all activities of the main queue, wired to their real dependencies. */
 export function createMainActivities(deps: ActivityDeps): MainActivities {
@@ -137,6 +101,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
   };
   const hasNeedsAttribute = createNeedsAttributeCheck({ connection: client, namespace: client.options.namespace }, now);
   const options = resolve(settings.home) === resolve('.medic') ? '' : ` --home ${quoteIfNeeded(settings.home)}`;
+  const describeDeps = { store: evidence, known: deps.secrets };
   const journalDir = join(settings.home, 'journal');
   const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
   return {
@@ -152,11 +117,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         ]);
         const type = settings.subjects.find(({ name }) => name === subject)?.type;
         const context = getSubjectContext(subjectContexts, subject);
-        const promptInputs = await capturePromptInputs({
-          subject: context.subject,
-          hosts: [...context.hosts.keys()],
-          type: type ?? subject,
-        });
+        const promptInputs = await capturePromptInputs(context.subject, [...context.hosts.keys()], type ?? subject);
         return {
           ...(type && { type }),
           environment: policy.environment,
@@ -166,7 +127,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
           temporalUi: { command: MEDIC, options, hasNeedsAttribute: await hasNeedsAttribute() },
         };
       },
-      getWaitTimeouts: async () => (await deps.getMedicConfig()).waits,
+      getWaitTimeouts: async () => (await deps.getConfig()).waits,
       fetchHistory: (workflowId, run) => fetchHistoryText(client, workflowId, run),
       sendNotice: async ({ severity = 'medium', ...notice }) => {
         log.info({ ticket: notice.ticket, kind: notice.kind }, notice.text);
@@ -177,8 +138,8 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       subjectContexts,
       now,
       evidence,
-      settings: deps.diary.listNonDefault,
-      knowledge: createKnowledgeBase(deps.knowledgeFolder),
+      settings: deps.settingsTracker.listNonDefault,
+      knowledge: createKnowledgeBase(deps.getKnowledgeFolder),
     }),
     async tellBudget({ kind, text }) {
       const event = getCurrentEventId();
@@ -210,12 +171,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       ...createTargetsActivities(subjectContexts),
       ...createPlaybookActivities({ subjectContexts, policy: policyDeps.policy }),
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
-      ...createMeasureActivities({
-        getMedicConfig: deps.getMedicConfig,
-        env: process.env,
-        now,
-        evidence: { store: evidence, known: deps.secrets },
-      }),
+      ...createMeasureActivities({ getMedicConfig: deps.getConfig, env: process.env, now, evidence: describeDeps }),
       ...createSettleActivities({ subjectContexts, journalDir, httpJournal }),
     }),
     ...createReasoningActivities({
@@ -224,13 +180,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       onFailure: metrics.recordModelFailure,
     }),
     ...createAuthoriseActivities(policyDeps),
-    ...createActActivities({
-      ...policyDeps,
-      subjectContexts,
-      journalDir,
-      httpJournal,
-      evidence: { store: evidence, known: deps.secrets },
-    }),
+    ...createActActivities({ ...policyDeps, subjectContexts, journalDir, httpJournal, evidence: describeDeps }),
   };
 }
 
@@ -257,7 +207,11 @@ export const createWatchQueueActivities = (
 /**
  * Collects the deployment-specific parts of the model prompt, so that a ticket can be replayed without its medic.yaml.
  */
-export async function capturePromptInputs({ subject, hosts, type }: Deployment): Promise<PromptInputs> {
+export async function capturePromptInputs(
+  subject: ServiceDefinition<unknown>,
+  hosts: readonly string[],
+  type: string,
+): Promise<PromptInputs> {
   const { promptContext: builtIn } = await inferSubjectType(type).describe();
   return {
     hosts,

@@ -1,5 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { ActivityNotFoundError } from '@temporalio/client';
+import { pause } from '../../src/util/pause.js';
 import { getTaskQueues, getWorkerHeartbeatId, WORKFLOWS, type WorkerHeartbeatInput } from '../../workflows/contract.js';
 import { releaseMonitors } from '../client/watchers.js';
 import { HEARTBEAT_SHARE } from './slots.js';
@@ -60,13 +60,13 @@ export async function registerWorker(options: WorkerHeartbeatOptions): Promise<W
 
   async function sendHeartbeats(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const next = pause(HEARTBEAT_SHARE * timeoutMs, undefined, { signal }).catch(() => {});
+      const next = pause(HEARTBEAT_SHARE * timeoutMs, signal);
       try {
         await sendHeartbeat(signal);
         await next;
       } catch (error) {
         if (!signal.aborted) warn(`failed to send the worker's heartbeat: ${(error as Error).message}`);
-        await pause(RETRY_MS, undefined, { signal }).catch(() => {});
+        await pause(RETRY_MS, signal);
       }
     }
     const sayGoodbye = async () => token && client.activity.complete(token, undefined);

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import type { Logger } from 'pino';
 import type { SubjectContexts } from '../../activities/subject-context.js';
@@ -10,17 +9,18 @@ import { readSecret } from '../../src/config/secret-source.js';
 import type { ToolsConfig } from '../../src/config/tools.js';
 import { type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
 import type { AlertUpdate } from '../../src/domain/dispatch/alert-tracker.js';
-import { evidenceId, instant, ticketWorkflowId } from '../../src/domain/ids.js';
+import { evidenceId, instant } from '../../src/domain/ids.js';
 import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 import type { ListeningServer } from '../../src/util/http-server.js';
+import { repeat } from '../../src/util/pause.js';
 import { type DispatcherPort, MESSAGES, type StopSignal } from '../../workflows/contract.js';
 import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
-import { hasEnded } from '../client/has-ended.js';
+import { getTicketHandle, hasEnded } from '../client/open-run.js';
 import { createAlertExpiry, type EndedAlert, listAlerts } from '../intake/alert-expiry.js';
 import { createAlertTracker, listTrackedAlerts } from '../intake/alert-tracker.js';
 import { type AlertReceivers, deliverAlerts } from '../intake/deliver-alerts.js';
@@ -122,7 +122,9 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
   });
   const stopped = new AbortController();
   const chores = [() => spool.drain(routing.deliver), () => expiry.sweep((alerts) => endAlerts(alerts, receivers))];
-  for (const chore of chores) void repeat(chore, stopped.signal, log);
+  const warn = (error: unknown) =>
+    log.warn({ error: String(error) }, 'a periodic task of the webhook intake failed and will be retried');
+  for (const chore of chores) void repeat(UPKEEP_INTERVAL_MS, stopped.signal, () => chore().catch(warn));
   log.info({ listen: `${intake.listen.host}:${server.port}` }, 'listening for alerts');
   return {
     ...server,
@@ -142,15 +144,6 @@ async function endAlerts(alerts: readonly EndedAlert[], receivers: AlertReceiver
     alerts.filter(({ tracked }) => !tracked),
     receivers,
   );
-}
-
-async function repeat(chore: () => Promise<void>, signal: AbortSignal, log: Logger): Promise<void> {
-  while (!signal.aborted) {
-    await chore().catch((error: unknown) =>
-      log.warn({ error: String(error) }, 'a periodic task of the webhook intake failed and will be retried'),
-    );
-    await pause(UPKEEP_INTERVAL_MS, undefined, { signal }).catch(() => {});
-  }
 }
 
 const buildSigners = ({ github, pagerduty }: IntakeConfig): IntakeOptions['signers'] => ({
@@ -173,7 +166,7 @@ function buildRouting(
     start: (runRequest) => startAgentRun(deps, runRequest),
     hasEnded: (ticket) => hasEnded(client, ticket),
     close: (ticket) =>
-      client.workflow.getHandle(ticketWorkflowId(ticket)).signal<[StopSignal]>(MESSAGES.close, {
+      getTicketHandle(client, ticket).signal<[StopSignal]>(MESSAGES.close, {
         by: 'intake',
         reason: 'the sender has resolved the alert or no longer reports it',
       }),

@@ -1,5 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { readJson } from '../../src/evidence/object-store.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 
 /**
@@ -12,16 +13,13 @@ import type { SubjectStateStore } from '../../src/subject/type.js';
 export function openJsonStore(home: string, name: string): SubjectStateStore {
   const objects = openHomeStore(home);
   return {
-    async read() {
-      try {
-        return JSON.parse(String(await objects.read(name)));
-      } catch (error) {
+    read: () =>
+      readJson(objects, name).catch((error: unknown) => {
         // A `MedicError` means that the shared store is unreachable. Treating the store as empty would reset the shared
         // state.
         if (error instanceof MedicError) throw error;
         return null;
-      }
-    },
+      }),
     write: (value) => objects.write(name, `${JSON.stringify(value, null, 2)}\n`),
   };
 }

@@ -1,5 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { WatchShare } from '../../activities/watch.js';
+import { repeat } from '../../src/util/pause.js';
 
 export interface LoadBalancerOptions {
   /** Number of managed services across all workers. */
@@ -69,13 +69,11 @@ export function createWatchLoadBalancer({
       tooMany -= 1;
       return true;
     },
-    async run(signal) {
-      while (!signal.aborted) {
+    run: (signal) =>
+      repeat(everyMs, signal, async () => {
         const count = await countWorkers().catch(() => 1);
         tooMany =
           now() - lastBegunMs < REBALANCE_DELAY_MS ? 0 : watched.size - Math.ceil(subjects / Math.max(1, count));
-        await pause(everyMs, undefined, { signal }).catch(() => {});
-      }
-    },
+      }),
   };
 }

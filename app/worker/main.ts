@@ -83,6 +83,7 @@ const settings = await protectSlackFiles(await readWorkerSettings(values.setting
 const now = Date.now;
 const secrets = await listOwnSecrets(settings.claude, process.env);
 const log = createLog({ name: 'worker', level: getLogLevel(process.env), stream: process.stderr, known: secrets });
+const warn = (why: string) => log.warn(why);
 const buffer = new MetricsBuffer(SDK_METRICS_BUFFER);
 // Time that running activities get to finish at shutdown. It is long enough to run the longest action and report its
 // result. When the whole of Medic is stopped, the parent process does not wait this long.
@@ -97,6 +98,7 @@ const bundlePath = workflowBundlePath();
 const failStartup = (error: unknown) => saveAndThrowStartError(settings.stateDir, error);
 await assertHistoriesReplay({ client, taskQueue: main, bundlePath, stateDir: settings.stateDir }).catch(failStartup);
 const archive = createArchive({ home: settings.home });
+const tickets = createTicketRepository({ client, archive });
 const slowdown = startSlowdownWatch();
 const isTooBusy = () => isTooSlowFor(settings.profile, slowdown.worst());
 const pacer = createPacer();
@@ -116,9 +118,10 @@ const { subjectContexts, close: closeSubjectContexts } = await openSubjectContex
   archive,
   pacer,
   env: process.env,
-  warn: (why) => log.warn(why),
+  warn,
 }).catch(failStartup);
-metrics.registerSubjects(subjectContexts.keys());
+const subjects = [...subjectContexts.keys()];
+metrics.registerSubjects(subjects);
 const getConfig = createConfigReloader({ file: settings.configFile, warn: (why) => log.error(why) });
 const outbox = createOutbox({
   client,
@@ -140,13 +143,13 @@ const loadBalancer = createWatchLoadBalancer({
 });
 const fleet = createFleetView({
   client,
-  subjects: [...subjectContexts.keys()].sort(),
+  subjects: subjects.toSorted(),
   isWatchedHere: loadBalancer.has,
   onUnwatched: metrics.setUnwatched,
   now,
 });
 const selfMonitor = createSelfMonitor({
-  subjects: subjectContexts.keys(),
+  subjects,
   countTaskFailures: () => countFailedWorkflowTasks(metrics.registry),
   findStuckWorkflows: () => findStuckWorkflows({ client, taskQueue: main }),
   describeDelay: () => describePollingDelay(pacer),
@@ -168,7 +171,7 @@ const settingsTracker = createSettingsTracker({
 const slack = await openSlack({
   getConfig,
   client,
-  tickets: createTicketRepository({ client, archive }),
+  tickets,
   objects: openHomeStore(settings.stateDir),
   env: process.env,
   log,
@@ -181,9 +184,9 @@ const activityDeps: ActivityDeps = {
   outbox,
   selfMonitor,
   share: loadBalancer,
-  getMedicConfig: getConfig,
-  knowledgeFolder: getKnowledgeFolder,
-  diary: settingsTracker,
+  getConfig,
+  getKnowledgeFolder,
+  settingsTracker,
   subjectContexts,
   agents: await openAgentReasoners(settings, reasonerDeps),
   dispatcher: createDispatcherClient({
@@ -255,7 +258,7 @@ const web =
       secrets,
       codec: hasKeys ? codec : undefined,
       now,
-      warn: (why) => log.warn(why),
+      warn,
     })
     .catch(failStartup));
 const timeoutMs = getHeartbeatTimeoutMs(subjectContexts.size, (await getConfig()).heartbeatIntervalMs);
@@ -267,9 +270,9 @@ const heartbeat =
         taskQueue: settings.taskQueue,
         worker: mainWorker.options.identity,
         timeoutMs,
-        subjects: [...subjectContexts.keys()],
+        subjects,
         isWatchedHere: loadBalancer.has,
-        warn: (why) => log.warn(why),
+        warn,
       }).catch(failStartup)
     : undefined;
 const heartbeatMs = heartbeat ? Math.max(timeoutMs, BACKSTOP_HEARTBEAT_TIMEOUT_MS) : timeoutMs;
@@ -286,7 +289,7 @@ const watchWorker = await Worker.create({
   ),
 });
 const lists = await serveLists(settings.home, {
-  running: createTicketRepository({ client, archive }).listRunning,
+  running: tickets.listRunning,
   desks: () => readDispatchersWithHolds(client),
   watchers: async () => (store ? readWatchers(client, settings.taskQueue) : null),
 });
@@ -311,7 +314,7 @@ const server = await startTelemetryServer({
     status: 'ok',
     ...(isTooBusy() && { busy: describeSlowdown(slowdown.worst()) }),
     behind: describePollingDelay(pacer) ?? undefined,
-    watched: Object.fromEntries([...subjectContexts.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
+    watched: Object.fromEntries(subjects.map((subject) => [subject, metrics.lastObserved(subject)])),
     coverage: Object.fromEntries([...coverage].filter(([subject]) => loadBalancer.has(subject))),
   }),
 }).catch(failStartup);
@@ -329,7 +332,7 @@ const startMonitor = (subject: string) =>
     workflowIdConflictPolicy: 'USE_EXISTING',
     staticSummary: `monitor for ${subject}`,
   });
-await Promise.all([...subjectContexts.keys()].map((subject) => limitMonitorStarts(() => startMonitor(subject))));
+await Promise.all(subjects.map((subject) => limitMonitorStarts(() => startMonitor(subject))));
 log.info({ address: settings.address, queue: main }, 'worker is up');
 const backgroundTasks = Promise.all(
   [selfMonitor, settingsTracker, loadBalancer, ...(store ? [store] : [])].map((each) => each.run(stopped.signal)),
@@ -337,8 +340,8 @@ const backgroundTasks = Promise.all(
 const retention = enforceRetention(
   {
     ...settings,
-    subjects: [...subjectContexts.keys()],
-    tickets: createTicketRepository({ client, archive }),
+    subjects,
+    tickets,
     getRetention: async () => (await getConfig()).retention,
     now,
   },

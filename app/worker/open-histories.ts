@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
@@ -61,8 +61,10 @@ export async function assertHistoriesReplay(
   options: ReplayCheckOptions & { readonly stateDir: string },
 ): Promise<void> {
   const passed = join(options.stateDir, 'replayed-bundle');
-  const bundle = createHash('sha256').update(readFileSync(options.bundlePath)).digest('hex');
-  if (tryReadFile(passed) === bundle) return;
+  const bundle = createHash('sha256')
+    .update(await readFile(options.bundlePath))
+    .digest('hex');
+  if ((await readFile(passed, 'utf8').catch(() => null)) === bundle) return;
   const diverged = await findDivergedHistories(options);
   if (diverged.length > 0) throw divergenceError(diverged);
   await writeAtomically(passed, bundle);
@@ -75,12 +77,4 @@ function divergenceError(diverged: readonly DivergedWorkflow[]): MedicError {
     'MEDIC_REPLAY_DIVERGED',
     [`this version of Medic cannot replay the history of ${workflows}:`, ...lines].join('\n'),
   );
-}
-
-function tryReadFile(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return null;
-  }
 }

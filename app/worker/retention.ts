@@ -1,10 +1,10 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { getTicketSubject, type TicketId } from '../../src/domain/ids.js';
 import { removeOldSnapshots } from '../../src/drift/snapshot/store.js';
 import { findHashes } from '../../src/evidence/bundle.js';
 import { removeOldEvidence } from '../../src/evidence/file-store.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { pause } from '../../src/util/pause.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import type { Retention } from '../config/medic.js';
 
@@ -24,7 +24,7 @@ const RUN_INTERVAL_MS = 6 * 3_600_000;
 /** Applies the retention settings periodically, until the signal is aborted. */
 export async function enforceRetention(options: RetentionOptions, log: Logger, signal: AbortSignal): Promise<void> {
   for (let waitMs = FIRST_RUN_AFTER_MS; ; waitMs = RUN_INTERVAL_MS) {
-    await pause(waitMs, undefined, { signal }).catch(() => {});
+    await pause(waitMs, signal);
     if (signal.aborted) return;
     try {
       const removed = await removeExpiredData(options);

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { BudgetView } from '../../src/domain/budget/budget-view.js';
 import { instant } from '../../src/domain/ids.js';
@@ -11,6 +10,7 @@ import {
 } from '../../src/domain/monitor/self-monitor.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
+import { pause, repeat } from '../../src/util/pause.js';
 import type { Outbox } from '../client/outbox.js';
 import type { StoreWatch } from './store-watch.js';
 
@@ -174,13 +174,9 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
       return troubles !== null && !troubles.some((problem) => problem.about === about);
     },
     async run(signal) {
-      const waitForNextCheck = () => pause(everyMs, undefined, { signal }).catch(() => {});
-      const runStoreLoop = async () => {
-        while (!signal.aborted) await checkStore().catch(warn).then(waitForNextCheck);
-      };
       const runCheckLoop = async () => {
         for (let at = now(), before = at; !signal.aborted; before = at) {
-          await waitForNextCheck();
+          await pause(everyMs, signal);
           at = now();
           // No service could be sampled while the machine was asleep, so reset the sample times to avoid a false alarm.
           if (at - before > SLEEP_THRESHOLD_MS) for (const subject of lastMs.keys()) lastMs.set(subject, now());
@@ -188,7 +184,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
         }
       };
       // Check the shared store in its own loop, because the other checks are slow while the store is down.
-      await Promise.all([runStoreLoop(), runCheckLoop()]);
+      await Promise.all([repeat(everyMs, signal, () => checkStore().catch(warn)), runCheckLoop()]);
     },
   };
 }

@@ -1,8 +1,8 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
 import type { NonDefaultSetting } from '../../src/domain/diagnosis/memory.js';
 import { type Instant, instant } from '../../src/domain/ids.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
+import { repeat } from '../../src/util/pause.js';
 
 export interface SettingsTrackerOptions {
   readonly subjectContexts: SubjectContexts;
@@ -61,12 +61,10 @@ export function createSettingsTracker({
 
   return {
     listNonDefault: (subject) => pollSettings(subject).catch(() => []),
-    async run(signal) {
-      while (!signal.aborted) {
+    run: (signal) =>
+      repeat(POLL_INTERVAL_MS, signal, async () => {
         for (const subject of subjectContexts.keys()) await pollSettings(subject).catch(() => []);
-        await pause(POLL_INTERVAL_MS, undefined, { signal }).catch(() => {});
-      }
-    },
+      }),
   };
 }
 

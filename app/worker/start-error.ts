@@ -1,6 +1,7 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ErrorCode, MedicError } from '../../src/domain/errors.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { tryReadJson } from '../../src/util/json-file.js';
 
 /*
  * Returns the path of the file that tells the parent process why a worker refused to start. The parent otherwise sees
@@ -20,15 +21,8 @@ export function saveAndThrowStartError(stateDir: string, error: unknown): never 
 
 /** Returns the startup error saved by the last worker, or `null` if there is none. */
 export function readStartError(stateDir: string): MedicError | null {
-  try {
-    const left = JSON.parse(readFileSync(getErrorFile(stateDir), 'utf8')) as Record<
-      'code' | 'message' | 'next',
-      string
-    >;
-    return new MedicError(left.code as ErrorCode, left.message, left.next);
-  } catch {
-    return null;
-  }
+  const saved = tryReadJson<MedicError>(getErrorFile(stateDir));
+  return saved ? new MedicError(saved.code, saved.message, saved.next) : null;
 }
 
 /** Deletes the saved error. Call this before starting a worker, so that an old error is not mistaken for a new one. */

@@ -1,5 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { buildStoreProblem, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
+import { repeat } from '../../src/util/pause.js';
 
 export interface StoreWatchOptions {
   /** Location of the shared store, for use in messages. */
@@ -47,11 +47,6 @@ export function createStoreWatch({ place, write, now, everyMs = CHECK_INTERVAL_M
 
   return {
     getProblem: () => problem,
-    async run(signal) {
-      while (!signal.aborted) {
-        await probeStore();
-        await pause(everyMs, undefined, { signal }).catch(() => {});
-      }
-    },
+    run: (signal) => repeat(everyMs, signal, probeStore),
   };
 }

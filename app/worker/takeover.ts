@@ -1,6 +1,7 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
+import { repeat } from '../../src/util/pause.js';
 import { getTaskQueues, getWorkerHeartbeatId, WORKFLOWS } from '../../workflows/contract.js';
+import { listRunningIds } from '../client/open-run.js';
 import { findWatchers, releaseMonitors } from '../client/watchers.js';
 
 export interface TakeoverOptions {
@@ -29,7 +30,7 @@ export async function takeOverLostMonitors(options: TakeoverOptions, signal: Abo
   const hasLostPeer = createPeerCheck(options);
   const search = createSearch(options);
   let searchAtMs = 0;
-  while (!signal.aborted) {
+  await repeat(PEER_CHECK_INTERVAL_MS, signal, async () => {
     try {
       if (await hasLostPeer()) searchAtMs = 0;
       if (performance.now() >= searchAtMs) {
@@ -42,17 +43,15 @@ export async function takeOverLostMonitors(options: TakeoverOptions, signal: Abo
     } catch (error) {
       if (!signal.aborted) options.warn(`failed to check for unresponsive workers: ${(error as Error).message}`);
     }
-    await pause(PEER_CHECK_INTERVAL_MS, undefined, { signal }).catch(() => {});
-  }
+  });
 }
 
 /** Creates a function that checks whether another worker has been lost since the previous call. */
 function createPeerCheck({ client, taskQueue, worker }: TakeoverOptions): () => Promise<boolean> {
   const { main } = getTaskQueues(taskQueue);
-  const query = `WorkflowType = "${WORKFLOWS.workerHeartbeat}" AND ExecutionStatus = "Running" AND TaskQueue = "${main}"`;
   const peers = new Set<string>();
   return async () => {
-    for await (const { workflowId } of client.workflow.list({ query }))
+    for (const workflowId of await listRunningIds(client, WORKFLOWS.workerHeartbeat, main))
       peers.add(workflowId.slice(getWorkerHeartbeatId('').length));
     peers.delete(worker);
     const lost = await filterLost(client, [...peers]);

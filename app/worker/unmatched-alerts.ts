@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Alert, getAlertName, getAlertSeverity, listAlertAddresses } from '../../src/domain/dispatch/alert.js';
 import { isMoreSevere, type Severity } from '../../src/domain/monitor/violation.js';
+import { groupBy } from '../../src/util/group-by.js';
 
 /** A group of alerts that match no monitored service and share one ticket. */
 export interface AlertTopic {
@@ -26,12 +27,10 @@ export const UNMATCHED_REASON =
  * alerts is a single topic.
  */
 export function groupAlertsByTopic(alerts: readonly Alert[]): AlertTopic[] {
-  const firing = new Map<string, Alert[]>();
-  for (const alert of alerts.filter(({ status }) => status === 'firing')) {
-    const sameName = firing.get(getAlertName(alert)) ?? [];
-    sameName.push(alert);
-    firing.set(getAlertName(alert), sameName);
-  }
+  const firing = groupBy(
+    alerts.filter(({ status }) => status === 'firing'),
+    getAlertName,
+  );
   const topics = [...firing].flatMap(([name, sameName]) =>
     sameName.length > MAX_TICKETS_PER_NAME ? [toStormTopic(name, sameName)] : sameName.map(toTopic),
   );

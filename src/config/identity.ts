@@ -4,6 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { quote } from '../host/quote.js';
 import { formatPublicKey } from '../policy/signature.js';
 import type { Env } from '../util/env.js';
@@ -81,7 +82,7 @@ async function writeNewFile(path: string, text: string): Promise<void> {
 export async function readIdentity(path: string): Promise<Identity | null> {
   const text = await readPrivateFile(path);
   if (text === null) return null;
-  const written = IdentityFile.safeParse(tryParseJson(text));
+  const written = IdentityFile.safeParse(parseJsonOrUndefined(text));
   if (!written.success) return throwUnreadable(path, 'the file is not a valid identity file');
   const { name, publicKey, privateKey } = written.data;
   const key = parsePrivateKey(privateKey);
@@ -108,14 +109,6 @@ async function readPrivateFile(path: string): Promise<string | null> {
     if (error instanceof MedicError) throw error;
     const { code, message } = error as NodeJS.ErrnoException;
     return code === 'ENOENT' ? null : throwUnreadable(path, message);
-  }
-}
-
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
   }
 }
 

@@ -446,3 +446,5 @@ export function formatErrorLine({ code, message, next }: MedicError): string {
   const end = /[.?]$/.test(message) ? '' : '.';
   return `${code}  ${message}${end} ${next}`.replaceAll(/\n\s*/g, ' ').trimEnd();
 }
+
+export const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';
@@ -111,3 +112,10 @@ function describeParseFailure(failure: Error & { readonly code?: string }): stri
 
 const createUnreadableError = (source: string, why: string): MedicError =>
   new MedicError('MEDIC_BUNDLE_UNREADABLE', `${source}: ${why}`);
+
+export async function readBundle(file: string): Promise<Bundle> {
+  const bytes = await readFile(file).catch((failure: Error) => {
+    throw new MedicError('MEDIC_BUNDLE_UNREADABLE', failure.message);
+  });
+  return unpackBundle(bytes, file);
+}

@@ -1,4 +1,5 @@
 import type { ObjectStore } from './object-store.js';
+import { readJson } from './object-store.js';
 
 /**
  * A cache of the archived tickets that are known to be closed. Each ticket ID maps to the name of the ticket's newest
@@ -16,13 +17,8 @@ const CACHE_OBJECT_NAME = 'cache/closed-tickets.json';
  */
 export const openClosedRecordsCache = (objects: ObjectStore) => ({
   async read(): Promise<ClosedRecords> {
-    try {
-      return new Map(
-        Object.entries(JSON.parse(String(await objects.read(CACHE_OBJECT_NAME))) as Record<string, string>),
-      );
-    } catch {
-      return new Map();
-    }
+    const stored = await readJson<Record<string, string>>(objects, CACHE_OBJECT_NAME).catch(() => null);
+    return new Map(Object.entries(stored ?? {}));
   },
   /**
    * Writes the cache, ignoring errors such as a lack of write access. If this write fails or is overwritten, the only

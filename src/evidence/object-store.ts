@@ -35,3 +35,8 @@ export interface ObjectStore {
   /** Returns the object's location, for display. */
   getLocation(name: string): string;
 }
+
+export async function readJson<T>(objects: ObjectStore, name: string): Promise<T | null> {
+  const content = await objects.read(name);
+  return content && JSON.parse(String(content));
+}

@@ -5,6 +5,7 @@ import pLimit from 'p-limit';
 import { getMonthKey, getPreviousMonth } from '../domain/budget/ledger-totals.js';
 import type { Reservation, Settlement } from '../domain/budget/reservation.js';
 import type { Instant } from '../domain/ids.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { getSharedStoreLocation, openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
 import { withDiskFullError } from './write-atomically.js';
@@ -91,10 +92,4 @@ async function readTextOrEmpty(file: string): Promise<string> {
   });
 }
 
-function parseEntry(line: string): SpendingEntry[] {
-  try {
-    return line === '' ? [] : [JSON.parse(line) as SpendingEntry];
-  } catch {
-    return [];
-  }
-}
+const parseEntry = (line: string): SpendingEntry | [] => (parseJsonOrUndefined(line) as SpendingEntry) ?? [];

@@ -1,6 +1,7 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { type Instant, instant } from '../domain/ids.js';
 import type { ObjectStore } from '../evidence/object-store.js';
+import { readJson } from '../evidence/object-store.js';
 import { formatJournalKey, type JournalKey } from './journal.js';
 import { startTimeout } from './responsive-clock.js';
 
@@ -163,8 +164,3 @@ async function readEntry(objects: ObjectStore, folder: string): Promise<HttpEntr
 }
 
 const toJsonLine = (value: unknown): string => `${JSON.stringify(value)}\n`;
-
-async function readJson<T>(objects: ObjectStore, name: string): Promise<T | null> {
-  const content = await objects.read(name);
-  return content && (JSON.parse(content.toString('utf8')) as T);
-}

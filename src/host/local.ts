@@ -128,7 +128,7 @@ async function supervise({ child, group, request, output, signal }: SuperviseOpt
   const stream = readOutput(child, request, output);
   try {
     const exit = await waitForExit(child);
-    const leftover = await killLeftoverProcesses({ group, stream });
+    const leftover = await killLeftoverProcesses(group, stream);
     const escaped = !(await settlesWithin(stream.closed, ESCAPE_TIMEOUT_MS));
     stream.destroy();
     return { ...exit, ...ended, leftover: leftover && !ended.timedOut && !ended.canceled, escaped };
@@ -176,13 +176,7 @@ function readOutput({ stdout, stderr }: Child, request: Request, output: HeadTai
 }
 
 /** Kills any processes left in the command's process group. Returns `true` if there were any. */
-async function killLeftoverProcesses({
-  group,
-  stream,
-}: {
-  group: ProcessGroup;
-  stream: OutputStream;
-}): Promise<boolean> {
+async function killLeftoverProcesses(group: ProcessGroup, stream: OutputStream): Promise<boolean> {
   await stream.waitForQuiet();
   return group.isAlive && group.signal('SIGKILL');
 }

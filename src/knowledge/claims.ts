@@ -39,7 +39,7 @@ export function findUnsupportedClaims(markdown: string, known: ReadonlySet<strin
     if (heading !== undefined) section = heading;
     if (isCode || heading !== undefined || EXEMPT_SECTION.test(section)) return [];
     return splitSentences(text).flatMap((sentence) => {
-      const why = checkClaim(sentence, { isCausal: CAUSAL_SECTION.test(section), known });
+      const why = checkClaim(sentence, CAUSAL_SECTION.test(section), known);
       return why === null ? [] : [{ line: at + 1, sentence, why }];
     });
   });
@@ -56,10 +56,7 @@ const splitSentences = (line: string): string[] =>
     .map((sentence) => sentence.trim())
     .filter((sentence) => /\p{L}/u.test(sentence) && !EMPTY_PLACEHOLDER.test(sentence));
 
-function checkClaim(
-  sentence: string,
-  { isCausal, known }: { readonly isCausal: boolean; readonly known: ReadonlySet<string> },
-): string | null {
+function checkClaim(sentence: string, isCausal: boolean, known: ReadonlySet<string>): string | null {
   if (!isCausal && !CAUSAL_PHRASE.test(sentence)) return null;
   const cited = sentence.match(CITATION) ?? [];
   const unknown = cited.filter((id) => !known.has(id));

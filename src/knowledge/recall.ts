@@ -62,14 +62,11 @@ export function recallKnowledge(
   const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match)));
   // Ignore a cause that is not defined for this service, because Medic has no queries to test for it.
   const likely = question.causes.some((cause) => cause.class === commonest) ? commonest : null;
-  const matches = [
-    ...similarDocuments,
-    ...findMatchesByCause(likely, { documents, alike: similarDocuments, question }),
-  ];
+  const matches = [...similarDocuments, ...findMatchesByCause(likely, documents, similarDocuments, question)];
   const uncontradicted = matches.filter((match) => !against(match));
   const shown = [...matches].sort((a, b) => scoreMatch(b) - scoreMatch(a) || byDate(b, a)).slice(0, MAX_HITS);
   return {
-    hits: shown.map((match) => toHit(match, { now: question.now, against: against(match) })),
+    hits: shown.map((match) => toHit(match, question.now, against(match))),
     ...(likely === null ? {} : { likely }),
     recurring: findRecurringCauses(
       uncontradicted.filter(({ isSameNode }) => isSameNode),
@@ -101,14 +98,13 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
   });
 }
 
-interface RecallContext {
-  readonly documents: readonly KnowledgeDocument[];
-  readonly alike: readonly Match[];
-  readonly question: RecallQuery;
-}
-
 /** Finds further documents about the most likely cause, whatever symptoms they list. These are mainly runbooks. */
-function findMatchesByCause(likely: string | null, { documents, alike, question }: RecallContext): Match[] {
+function findMatchesByCause(
+  likely: string | null,
+  documents: readonly KnowledgeDocument[],
+  alike: readonly Match[],
+  question: RecallQuery,
+): Match[] {
   if (likely === null) return [];
   const classes = question.causes.map((cause) => cause.class);
   const found = new Set(alike.map(({ document }) => document));
@@ -185,10 +181,7 @@ function indexContradictions(documents: readonly KnowledgeDocument[]): ReadonlyM
   );
 }
 
-function toHit(
-  match: Match,
-  { now, against }: { readonly now: Instant; readonly against: string | undefined },
-): KnowledgeHit {
+function toHit(match: Match, now: Instant, against: string | undefined): KnowledgeHit {
   const { document, cause } = match;
   const written = getMetadataText(document, 'cause');
   return {

@@ -17,15 +17,7 @@ export const buildWebhookBody = (notification: Notification): string =>
  * Builds the headers that authenticate the sender: HMAC-SHA256 over `TIMESTAMP.BODY`, with the timestamp in epoch
  * seconds. The receiver should reject requests older than a few minutes, to prevent replay attacks.
  */
-function buildSignatureHeaders({
-  body,
-  secret,
-  now,
-}: {
-  body: string;
-  secret: string;
-  now: number;
-}): Record<string, string> {
+function buildSignatureHeaders(body: string, secret: string, now: number): Record<string, string> {
   const timestamp = String(Math.floor(now / 1000));
   const mac = createHmac('sha256', secret).update(`${timestamp}.${body}`).digest('hex');
   return { 'x-medic-timestamp': timestamp, 'x-medic-signature': `v1=${mac}` };
@@ -59,7 +51,7 @@ export async function buildNotifyRequest({
   switch (target.type) {
     case 'webhook': {
       const body = withCommandName(buildWebhookBody(notification));
-      const signature = buildSignatureHeaders({ body, secret: await secret(target.secret), now });
+      const signature = buildSignatureHeaders(body, await secret(target.secret), now);
       return { url: target.url, headers: { ...JSON_HEADERS, 'x-medic-event': notification.event, ...signature }, body };
     }
     case 'slack':

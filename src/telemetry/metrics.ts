@@ -161,7 +161,7 @@ export function createMetrics({
     repair: seconds('repair', 'Time from the start of a problem until the action that repaired it finished.'),
     prove: seconds('prove', 'Time from the start of a problem until its repair was verified.'),
   };
-  const observed = registerObservationAge({ clock, registry });
+  const observed = registerObservationAge(clock, registry);
   const unjudged = registerUnknownChecks(registry);
   if (isTooBusy)
     new Gauge({
@@ -193,7 +193,7 @@ export function createMetrics({
     labelNames: ['subject'],
     registers,
   });
-  registerTicketGauge({ ticketCounts, withinMs: ticketCountsWithinMs, registry });
+  registerTicketGauge(ticketCounts, ticketCountsWithinMs, registry);
 
   return {
     registry,
@@ -235,7 +235,7 @@ export function createMetrics({
  * Registers the gauge for the time since each service's last sample. It is computed at scrape time, so it keeps rising
  * when a monitor is stuck.
  */
-function registerObservationAge({ clock, registry }: { clock: MetricsOptions['clock']; registry: Registry }) {
+function registerObservationAge(clock: MetricsOptions['clock'], registry: Registry) {
   const lastMs = new Map<string, number>();
   new Gauge({
     name: 'medic_last_observation_age_seconds',
@@ -270,13 +270,7 @@ function registerUnknownChecks(registry: Registry) {
   };
 }
 
-interface TicketGaugeOptions {
-  readonly ticketCounts: MetricsOptions['ticketCounts'];
-  readonly withinMs: number;
-  readonly registry: Registry;
-}
-
-function registerTicketGauge({ ticketCounts, withinMs, registry }: TicketGaugeOptions): void {
+function registerTicketGauge(ticketCounts: MetricsOptions['ticketCounts'], withinMs: number, registry: Registry): void {
   new Gauge({
     name: 'medic_tickets',
     help: 'Open tickets by phase; see medic_ticket_moves_total for outcomes. Absent while the counts are unavailable.',

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../domain/render/format-values.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { READ } from '../policy/classifier.js';
 import type { Env } from '../util/env.js';
 import type { Tool } from './tool.js';
@@ -51,7 +52,6 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
     return `${settings.url}, ${formatCountWithNoun(alerts.length, 'alert')}`;
   },
   usage: () => `\`${ALERTMANAGER}\` lists the team's alerts: GET ${ALERTS_QUERY.path}, or GET /api/v2/silences.`,
-  close: async () => {},
 });
 
 const MAX_LIST_BYTES = 32 * 1024 ** 2;
@@ -83,16 +83,14 @@ const AlertsSchema = z.array(
 
 /** Parses a response to {@link ALERTS_QUERY}. Returns `null` if the body is not such a response. */
 export function parseAlerts(body: string): readonly TeamAlert[] | null {
-  try {
-    return AlertsSchema.parse(JSON.parse(body)).map(({ labels, annotations, startsAt, status }) => ({
-      labels,
-      startsAt,
-      silenced: status.silencedBy.length > 0,
-      summary: annotations.summary ?? annotations.description ?? annotations.message ?? '',
-    }));
-  } catch {
-    return null;
-  }
+  const alerts = AlertsSchema.safeParse(parseJsonOrUndefined(body)).data;
+  if (!alerts) return null;
+  return alerts.map(({ labels, annotations, startsAt, status }) => ({
+    labels,
+    startsAt,
+    silenced: status.silencedBy.length > 0,
+    summary: annotations.summary ?? annotations.description ?? annotations.message ?? '',
+  }));
 }
 
 const formatAlertName = ({ labels: { alertname = 'an alert', instance } }: TeamAlert): string =>

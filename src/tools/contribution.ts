@@ -23,7 +23,7 @@ export function attachTools(open: OpenSubject, tools: readonly Tool[]): OpenSubj
       findFallback: (candidate, ticket) => findSignals(candidate, ticket, new Set(named.keys())),
       ownsCall: (call) => findTool(call) !== undefined,
       describeResponse: (call, body) => findTool(call)?.describe(call as HttpCall, body) ?? null,
-      condenseResponse: (call, body) => findTool(call)?.condense(call as HttpCall, body) ?? null,
+      condenseResponse: (call, body) => findTool(call)?.condense?.(call as HttpCall, body) ?? null,
       get promptContext() {
         return [TOOLS_PROMPT, ...tools.map((tool) => `- ${tool.usage()}`)].join('\n');
       },
@@ -31,7 +31,7 @@ export function attachTools(open: OpenSubject, tools: readonly Tool[]): OpenSubj
     endpoints: () => ({ ...mapToolEndpoints(tools), ...open.endpoints() }),
     getViewLink: (call) => findTool(call)?.getViewLink(call as HttpCall) ?? open.getViewLink?.(call) ?? null,
     answer: (call, signal) => (named.get(call.api) as Tool).request(call, signal),
-    close: () => Promise.all(tools.map((tool) => tool.close())),
+    close: () => Promise.all(tools.map((tool) => tool.close?.())),
   });
 }
 

@@ -94,7 +94,6 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
       return table ? { ...answer, body: formatKubernetesTable(table, getRowLimit(path)) } : answer;
     },
     describe: ({ path }, body) => (isLog(path) ? null : summarizeTable(body, getSingularResourceName(path))),
-    condense: () => null,
     getViewLink: ({ path }) => see ?? toKubectlCommand(path),
     async checkStatus() {
       const { answer, table } = await list(`${own}/pods`);
@@ -107,7 +106,6 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
     },
     usage: () =>
       `\`${KUBERNETES}\` shows what \`kubectl get\` would: GET ${own}/pods, ${own}/events, ${own}/pods/NAME/log?tailLines=50, or /apis/apps/v1/namespaces/${namespace}/statefulsets.`,
-    close: async () => {},
   };
 }
 

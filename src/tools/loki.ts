@@ -26,7 +26,6 @@ export function createLoki(settings: LokiTool, env: Env): Tool {
     first: first.map((query) => `/loki/api/v1/query_range?query=${encodeURIComponent(query)}`),
     request: async ({ path }, signal) => formatAsLines(await sendRequest(path, signal)),
     describe: ({ path }, body) => (/\/query/.test(path) ? summarizeLines(body) : null),
-    condense: () => null,
     getViewLink: () => see,
     async checkStatus() {
       const answer = await sendRequest(LABELS_PATH);
@@ -39,7 +38,6 @@ export function createLoki(settings: LokiTool, env: Env): Tool {
     },
     usage: () =>
       `\`${LOKI}\` runs LogQL and returns the newest lines from the last hour: GET /loki/api/v1/query_range?query={LABEL="VALUE"} |= "TEXT"&limit=100. GET ${LABELS_PATH} lists the labels.`,
-    close: async () => {},
   };
 }
 

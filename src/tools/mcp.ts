@@ -25,7 +25,6 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
     first: first.map((path) => encodeQueryValues(`/${path}`)),
     request: ({ path }, signal) => callServerTool(server, path, signal).then(buildSuccessResult, buildFailureResult),
     describe: (_, body) => toOneLine(body, MAX_SHOWN_CHARS),
-    condense: () => null,
     getViewLink: () => see,
     async checkStatus() {
       const { schemas } = await server.connect();

@@ -42,7 +42,6 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
   },
   usage: () =>
     `\`${PROMETHEUS}\` runs PromQL: GET /api/v1/query?query=EXPRESSION. For values over time, use a subquery such as \`EXPRESSION[30m:2m]\`. No data does not mean 0.`,
-  close: async () => {},
 });
 
 /** Builds an instant query. */

@@ -25,7 +25,7 @@ export interface Tool {
   /** Summarises a successful response in one line. Returns `null` to use the response's first line. */
   describe(call: HttpCall, body: string): string | null;
   /** Extracts the important lines of a long response. Returns `null` to use its beginning and end. */
-  condense(call: HttpCall, body: string): string | null;
+  condense?(call: HttpCall, body: string): string | null;
   /** Returns a link or command that shows a person the same data, or `null` if there is none. */
   getViewLink(call: HttpCall): string | null;
   /**
@@ -34,5 +34,5 @@ export interface Tool {
   checkStatus(): Promise<string>;
   /** Returns usage instructions for a model, which chooses its own queries. */
   usage(): string;
-  close(): Promise<void>;
+  close?(): Promise<void>;
 }

@@ -3,16 +3,13 @@ import { getAuthorName } from '../author.js';
 import { byOption, type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
 /** Registers `agent list`, `agent run` and `route`. */
-export function addAgentCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addAgentCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const agent = parent.command('agent').description('List and run agents that analyze failed builds and other files');
   agent
     .command('list')
     .description('List the agents and the events routed to each')
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { listAgents } = await import('../agent.js');
-      done(await listAgents(options, screen));
-    });
+    .action(run(async () => (await import('../agent.js')).listAgents));
   agent
     .command('run <name>')
     .description('Run an agent on files now; exit 3 if action is needed')
@@ -32,8 +29,5 @@ export function addAgentCommands(parent: ParentCommand, { screen, done }: Comman
     .requiredOption('--explain', 'Explain the routing without running anything')
     .addOption(configOption())
     .addOption(jsonOption())
-    .action(async (files, options) => {
-      const { explainRoute } = await import('../route.js');
-      done(await explainRoute(files, options, screen));
-    });
+    .action(run(async () => (await import('../route.js')).explainRoute));
 }

@@ -16,7 +16,7 @@ const INJECTION_COMMAND_HELP = {
 } as const;
 
 /** Registers `chaos list`, `inject`, `matrix`, `confirm`, `truth` and `heal`. */
-export function addChaosCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addChaosCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const chaos = parent
     .command('chaos')
     .description('Inject, check and remove faults (only in labs that Medic created)');
@@ -25,10 +25,7 @@ export function addChaosCommands(parent: ParentCommand, { screen, done }: Comman
     .description('List available faults and past injections')
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { listFaults } = await import('../chaos.js');
-      done(await listFaults(options, screen));
-    });
+    .action(run(async () => (await import('../chaos.js')).listFaults));
   chaos
     .command('inject <fault>')
     .description('Inject a fault and wait until it takes effect')
@@ -37,10 +34,7 @@ export function addChaosCommands(parent: ParentCommand, { screen, done }: Comman
     .addOption(homeOption())
     .addOption(machinesOption())
     .addOption(jsonOption())
-    .action(async (fault, options) => {
-      const { inject } = await import('../chaos.js');
-      done(await inject(fault, options, screen));
-    });
+    .action(run(async () => (await import('../chaos.js')).inject));
   chaos
     .command('matrix')
     .description('Inject, confirm and remove every fault on a fresh lab, with no automatic repairs')
@@ -48,10 +42,7 @@ export function addChaosCommands(parent: ParentCommand, { screen, done }: Comman
     .addOption(machinesOption())
     .addOption(typeOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { matrix } = await import('../chaos.js');
-      done(await matrix(options, screen));
-    });
+    .action(run(async () => (await import('../chaos.js')).matrix));
   for (const subcommand of ['confirm', 'truth', 'heal'] as const)
     chaos
       .command(`${subcommand} <injection>`)

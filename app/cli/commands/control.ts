@@ -15,7 +15,7 @@ import {
  * Registers `approve`, `deny`, `hint`, `abort`, `close`, `reset`, `freeze` and `unfreeze`, which all need a running
  * instance.
  */
-export function addControlCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addControlCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   for (const answer of ['approve', 'deny'] as const)
     parent
       .command(`${answer} <ticket>`)
@@ -43,10 +43,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     .description('Give Medic a hint for its investigation; also resumes an escalated ticket')
     .addOption(byOption())
     .addOption(homeOption())
-    .action(async (ticket, text, options) => {
-      const { hint } = await import('../messages.js');
-      done(await hint(ticket, text, options, screen));
-    });
+    .action(run(async () => (await import('../messages.js')).hint));
   parent
     .command('retry <ticket> [note]')
     .description('Tell Medic that you changed or fixed something; it discards its evidence and investigates again')
@@ -87,10 +84,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     .requiredOption('--hint <text>', 'Information that the investigation was missing')
     .addOption(byOption())
     .addOption(homeOption())
-    .action(async (ticket, options) => {
-      const { reset } = await import('../reset.js');
-      done(await reset(ticket, options, screen));
-    });
+    .action(run(async () => (await import('../reset.js')).reset));
   parent
     .command('freeze')
     .description('Block all actions on a service')
@@ -98,10 +92,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     .addOption(subjectOption())
     .addOption(byOption())
     .addOption(homeOption())
-    .action(async (options) => {
-      const { freeze } = await import('../messages.js');
-      done(await freeze(options, screen));
-    });
+    .action(run(async () => (await import('../messages.js')).freeze));
   parent
     .command('unfreeze')
     .description('Allow actions on a frozen service again')
@@ -110,8 +101,5 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     .addOption(identityOption())
     .addOption(unsignedOption())
     .addOption(homeOption())
-    .action(async (options) => {
-      const { unfreeze } = await import('../messages.js');
-      done(await unfreeze(options, screen));
-    });
+    .action(run(async () => (await import('../messages.js')).unfreeze));
 }

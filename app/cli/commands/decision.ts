@@ -8,7 +8,7 @@ import {
 } from './options.js';
 
 /** Registers `decide`, `amend`, `patch` and `take`, for tickets that are waiting for a person. */
-export function addDecisionCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addDecisionCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   parent
     .command('decide <ticket>')
     .description('Review the pending proposal and respond interactively')
@@ -28,18 +28,12 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
     .addOption(identityOption())
     .addOption(unsignedOption())
     .addOption(homeOption())
-    .action(async (ticket, options) => {
-      const { amend } = await import('../amend.js');
-      done(await amend(ticket, options, screen));
-    });
+    .action(run(async () => (await import('../amend.js')).amend));
   parent
     .command('patch <ticket> [file]')
     .description("Save a ticket's proposed code patch to a file and show how to apply it")
     .addOption(homeOption())
-    .action(async (ticket, file, options) => {
-      const { savePatch } = await import('../patch.js');
-      done(await savePatch(ticket, file, options, screen));
-    });
+    .action(run(async () => (await import('../patch.js')).savePatch));
   parent
     .command('take <ticket>')
     .description('Take over a ticket; Medic stops proposing and acting, but keeps monitoring')

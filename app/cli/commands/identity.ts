@@ -7,7 +7,7 @@ const fileOption = () =>
   );
 
 /** Registers `identity create` and `identity show`. */
-export function addIdentityCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addIdentityCommands(parent: ParentCommand, { run }: CommandDeps): void {
   const identity = parent.command('identity').description('Create or show the key that signs your approvals');
   identity
     .command('create')
@@ -16,18 +16,12 @@ export function addIdentityCommands(parent: ParentCommand, { screen, done }: Com
     .addOption(fileOption())
     .addOption(configOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { newIdentity } = await import('../identity.js');
-      done(await newIdentity(options, screen));
-    });
+    .action(run(async () => (await import('../identity.js')).newIdentity));
   identity
     .command('show')
     .description('Print the medic.yaml line for your key')
     .addOption(fileOption())
     .addOption(configOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { showIdentity } = await import('../identity.js');
-      done(await showIdentity(options, screen));
-    });
+    .action(run(async () => (await import('../identity.js')).showIdentity));
 }

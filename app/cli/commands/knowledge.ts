@@ -3,7 +3,7 @@ import { getAuthorName } from '../author.js';
 import { byOption, type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
 /** Registers `knowledge search`, `add`, `check`, `forget` and `publish`. */
-export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addKnowledgeCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const knowledge = parent.command('knowledge').description("Search and manage your team's runbooks and post-mortems");
   knowledge
     .command('search <words...>')
@@ -21,20 +21,14 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (what, options) => {
-      const { addKnowledge } = await import('../knowledge.js');
-      done(await addKnowledge(what, options, screen));
-    });
+    .action(run(async () => (await import('../knowledge.js')).addKnowledge));
   knowledge
     .command('check [name]')
     .description('Find unreadable or edited documents and causal claims without evidence; exit 3 if a fix is needed')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (name, options) => {
-      const { checkKnowledge } = await import('../knowledge.js');
-      done(await checkKnowledge(name, options, screen));
-    });
+    .action(run(async () => (await import('../knowledge.js')).checkKnowledge));
   knowledge
     .command('forget <name>')
     .description('Stop tickets from using a document, but keep its file')

@@ -11,7 +11,7 @@ import {
 } from './options.js';
 
 /** Registers `lab up`, `lab down` and `lab status`. */
-export function addLabCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addLabCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const lab = parent.command('lab').description('Start, stop and inspect labs (local test clusters for practice)');
   lab
     .command('up')
@@ -45,8 +45,5 @@ export function addLabCommands(parent: ParentCommand, { screen, done }: CommandD
     .addOption(homeOption())
     .addOption(machinesOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { labStatus } = await import('../lab.js');
-      done(await labStatus(options, screen));
-    });
+    .action(run(async () => (await import('../lab.js')).labStatus));
 }

@@ -18,7 +18,7 @@ import {
 import { reasonerOption } from './reasoner-option.js';
 
 /** Registers `demo`, `up`, `worker`, `status`, `down`, `observe`, `init`, `notify test` and `doctor`. */
-export function addLifecycleCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addLifecycleCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   parent
     .command('demo')
     .description('Start a fresh lab (a local test cluster), inject a fault and watch the repair live')
@@ -72,27 +72,18 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     .addOption(configOption())
     .addOption(reasonerOption())
     .addOption(portOption('metrics-port', 'Port for /metrics'))
-    .action(async (options) => {
-      const { worker } = await import('../worker.js');
-      done(await worker(options, screen));
-    });
+    .action(run(async () => (await import('../worker.js')).worker));
   parent
     .command('status')
     .description('Show running processes, monitored clusters and tickets that need a person')
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { status } = await import('../status.js');
-      done(await status(options, screen));
-    });
+    .action(run(async () => (await import('../status.js')).status));
   parent
     .command('down')
     .description('Stop the running `up`, `demo` or `observe` and wait for it to exit')
     .addOption(homeOption())
-    .action(async (options) => {
-      const { down } = await import('../down.js');
-      done(await down(options, screen));
-    });
+    .action(run(async () => (await import('../down.js')).down));
   const observing = parent
     .command('observe')
     .description('Monitor your cluster in read-only mode until Ctrl-C')
@@ -104,10 +95,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     .addOption(portOption('temporal-port', 'Temporal port'))
     .addOption(portOption('ui-port', 'Temporal web UI port'))
     .addOption(portOption('metrics-port', 'Port for /metrics'))
-    .action(async (options) => {
-      const { observe } = await import('../observe.js');
-      done(await observe(options, screen));
-    });
+    .action(run(async () => (await import('../observe.js')).observe));
   addDiscoveryOptions(observing, 'observe');
   const beginning = parent
     .command('init')
@@ -122,10 +110,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     )
     .option('--subject <name>', 'Name for the cluster (default: its TiUP name, or tikv)')
     .option('--out <file>', 'Output file; an existing file is never overwritten', 'medic.yaml')
-    .action(async (options) => {
-      const { init } = await import('../init.js');
-      done(await init(options, screen));
-    });
+    .action(run(async () => (await import('../init.js')).init));
   addDiscoveryOptions(beginning, 'init');
   parent
     .command('notify')
@@ -134,10 +119,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     .description('Send one test notification to each target')
     .addOption(configOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { testNotify } = await import('../notify.js');
-      done(await testNotify(options, screen));
-    });
+    .action(run(async () => (await import('../notify.js')).testNotify));
   const examining = parent
     .command('doctor')
     .description('Check the installation and configuration, and suggest fixes')
@@ -146,9 +128,6 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     .option('--model [name]', 'Make one small paid call to a model (default: the primary model)')
     .option('--offline', 'Check only files and make no connections, for example in CI')
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { doctor } = await import('../doctor.js');
-      done(await doctor(options, screen));
-    });
+    .action(run(async () => (await import('../doctor.js')).doctor));
   addDiscoveryOptions(examining, 'doctor');
 }

@@ -10,7 +10,7 @@ import {
 } from './options.js';
 
 /** Registers `maintenance`, `maintenance list` and `maintenance end`. */
-export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addMaintenanceCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const maintenance = parent
     .command('maintenance')
     .description('Start, list or end maintenance windows, in which failing checks are recorded but open no tickets')
@@ -21,10 +21,7 @@ export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: 
     .addOption(subjectOption())
     .addOption(byOption())
     .addOption(homeOption())
-    .action(async (options) => {
-      const { beginMaintenance } = await import('../maintenance.js');
-      done(await beginMaintenance(options, screen));
-    });
+    .action(run(async () => (await import('../maintenance.js')).beginMaintenance));
   maintenance
     .command('list')
     .description('List open and recent maintenance windows and the failing checks recorded in each')

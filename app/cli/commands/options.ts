@@ -2,7 +2,7 @@ import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-
 import { LAB_TYPES } from '../../../chaos/labs.js';
 import { parseDuration } from '../../../src/config/parse-duration.js';
 import { SUBJECT_TYPES } from '../../../subjects/registry.js';
-import { listDiscoveryOptions } from '../discovery-options.js';
+import { type DiscoveryCommand, listDiscoveryOptions } from '../discovery-options.js';
 import type { Screen } from '../screen.js';
 
 /** The program or command group that commands are added to. */
@@ -15,6 +15,10 @@ export type ParentCommand = Pick<Command, 'command'>;
 export interface CommandDeps {
   readonly screen: Screen;
   readonly done: (code: number) => void;
+  /** Makes an action of a command's implementation, which is imported only if that command runs. */
+  readonly run: <Args extends unknown[]>(
+    load: () => Promise<(...args: [...Args, Screen]) => Promise<number>>,
+  ) => (...args: [...Args, unknown]) => Promise<void>;
 }
 
 export const homeOption = () => new Option('--home <dir>', 'Medic home directory').env('MEDIC_HOME').default('.medic');
@@ -23,10 +27,7 @@ export const configOption = () =>
   new Option('--config <file>', 'Configuration file (default: ./medic.yaml, if it exists)').env('MEDIC_CONFIG');
 
 /** Adds the options that give the address of the user's service, and the PEM files used to connect to it. */
-export function addDiscoveryOptions(
-  command: { addOption(option: Option): unknown },
-  name: Parameters<typeof listDiscoveryOptions>[0],
-): void {
+export function addDiscoveryOptions(command: { addOption(option: Option): unknown }, name: DiscoveryCommand): void {
   for (const { flag, value, what } of listDiscoveryOptions(name))
     command.addOption(new Option(`--${flag} <${value}>`, what));
   command.addOption(new Option('--ca <file>', 'CA certificate (PEM)'));

@@ -1,7 +1,7 @@
 import { type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
 /** Registers `playbook list`, `show`, `check`, `run`, `drafts` and `accept`. */
-export function addPlaybookCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addPlaybookCommands(parent: ParentCommand, { run }: CommandDeps): void {
   const playbook = parent
     .command('playbook')
     .description('List, show, check and dry-run playbooks, and accept draft playbooks');
@@ -11,30 +11,21 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { listPlaybooks } = await import('../playbook.js');
-      done(await listPlaybooks(options, screen));
-    });
+    .action(run(async () => (await import('../playbook.js')).listPlaybooks));
   playbook
     .command('show <name>')
     .description("Show a playbook's steps, its Ansible tasks and the policy lines that pre-approve the playbook")
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (name, options) => {
-      const { showPlaybook } = await import('../playbook.js');
-      done(await showPlaybook(name, options, screen));
-    });
+    .action(run(async () => (await import('../playbook.js')).showPlaybook));
   playbook
     .command('check [name]')
     .description('Validate playbooks and their Ansible plays; install a copy of Ansible for Medic if none is found')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (name, options) => {
-      const { checkPlaybooks } = await import('../playbook.js');
-      done(await checkPlaybooks(name, options, screen));
-    });
+    .action(run(async () => (await import('../playbook.js')).checkPlaybooks));
   playbook
     .command('run <name>')
     .description('Show what a playbook would do to a node now; Medic only applies playbooks when handling a ticket')
@@ -44,32 +35,20 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (name, options) => {
-      const { dryRunPlaybook } = await import('../playbook.js');
-      done(await dryRunPlaybook(name, options, screen));
-    });
-  addDraftCommands(playbook, { screen, done });
-}
+    .action(run(async () => (await import('../playbook.js')).dryRunPlaybook));
 
-function addDraftCommands(playbook: ParentCommand, { screen, done }: CommandDeps): void {
   playbook
     .command('drafts')
     .description('Show the playbooks that Medic drafted from verified repairs')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { listDrafts } = await import('../playbook-drafts.js');
-      done(await listDrafts(options, screen));
-    });
+    .action(run(async () => (await import('../playbook-drafts.js')).listDrafts));
   playbook
     .command('accept <name>')
     .description('Accept a draft playbook, so that Medic proposes it whenever it detects the same fault')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (name, options) => {
-      const { acceptPlaybook } = await import('../playbook-drafts.js');
-      done(await acceptPlaybook(name, options, screen));
-    });
+    .action(run(async () => (await import('../playbook-drafts.js')).acceptPlaybook));
 }

@@ -9,7 +9,7 @@ import {
 } from './options.js';
 
 /** Registers `policy explain`, `policy test` and `trust`. The `trust` command suggests actions to pre-approve. */
-export function addPolicyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addPolicyCommands(parent: ParentCommand, { run }: CommandDeps): void {
   const policy = parent.command('policy').description('Show how policy classifies commands, without running them');
   policy
     .command('explain <command>')
@@ -18,20 +18,14 @@ export function addPolicyCommands(parent: ParentCommand, { screen, done }: Comma
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (command, options) => {
-      const { explainCommand } = await import('../policy.js');
-      done(await explainCommand(command, options, screen));
-    });
+    .action(run(async () => (await import('../policy.js')).explainCommand));
   policy
     .command('test <file>')
     .description('Run your test cases, one `{"command": ..., "expect": "read"}` per line; exit 3 on a mismatch')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (file, options) => {
-      const { testPolicy } = await import('../policy.js');
-      done(await testPolicy(file, options, screen));
-    });
+    .action(run(async () => (await import('../policy.js')).testPolicy));
   parent
     .command('trust')
     .description("Show each action's success rate and suggest which to pre-approve")
@@ -42,8 +36,5 @@ export function addPolicyCommands(parent: ParentCommand, { screen, done }: Comma
     )
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { trust } = await import('../trust.js');
-      done(await trust(options, screen));
-    });
+    .action(run(async () => (await import('../trust.js')).trust));
 }

@@ -2,7 +2,7 @@ import { type CommandDeps, homeOption, jsonOption, type ParentCommand } from './
 import { reasonerOption } from './reasoner-option.js';
 
 /** Registers `prompts diff`. */
-export function addPromptCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addPromptCommands(parent: ParentCommand, { run }: CommandDeps): void {
   const prompts = parent.command('prompts').description('Show how a prompt change would have affected past tickets');
   prompts
     .command('diff <ticket...>')
@@ -10,8 +10,5 @@ export function addPromptCommands(parent: ParentCommand, { screen, done }: Comma
     .addOption(homeOption())
     .addOption(reasonerOption())
     .addOption(jsonOption())
-    .action(async (tickets, options) => {
-      const { promptsDiff } = await import('../prompts.js');
-      done(await promptsDiff(tickets, options, screen));
-    });
+    .action(run(async () => (await import('../prompts.js')).promptsDiff));
 }

@@ -13,45 +13,33 @@ import { reasonerOption } from './reasoner-option.js';
  * Registers `budget`, `ask`, `review`, `diff` and `mcp`, and the ticket commands `tickets`, `show`, `watch`,
  * `timeline`, `evidence`, `replay`, `export` and `import`. The ticket commands also work on archived tickets.
  */
-export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addReadOnlyCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   parent
     .command('tickets')
     .description('List open tickets')
     .option('--all', 'Include closed tickets')
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { listTickets } = await import('../tickets.js');
-      done(await listTickets(options, screen));
-    });
+    .action(run(async () => (await import('../tickets.js')).listTickets));
   parent
     .command('show <ticket>')
     .description('Show a ticket: what is wrong, why, and what to do')
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (ticket, options) => {
-      const { showTicket } = await import('../show.js');
-      done(await showTicket(ticket, options, screen));
-    });
+    .action(run(async () => (await import('../show.js')).showTicket));
   parent
     .command('watch <ticket>')
     .description('Follow a ticket live; Ctrl-C only stops watching')
     .addOption(homeOption())
     .addOption(new Option('--json', 'Print one JSON event per line'))
-    .action(async (ticket, options) => {
-      const { watchTicket } = await import('../timeline.js');
-      done(await watchTicket(ticket, options, screen));
-    });
+    .action(run(async () => (await import('../timeline.js')).watchTicket));
   parent
     .command('timeline <ticket>')
     .alias('trail')
     .description("Show a ticket's full timeline")
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (ticket, options) => {
-      const { printTimeline } = await import('../timeline.js');
-      done(await printTimeline(ticket, options, screen));
-    });
+    .action(run(async () => (await import('../timeline.js')).printTimeline));
   parent
     .command('evidence <ticket> [id]')
     .description("Print one piece of evidence in full, such as e12, or list a ticket's evidence")
@@ -71,35 +59,23 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     )
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (what, options) => {
-      const { runReplayCommand } = await import('../replay.js');
-      done(await runReplayCommand(what, options, screen));
-    });
+    .action(run(async () => (await import('../replay.js')).runReplayCommand));
   parent
     .command('export <ticket> [file]')
     .description('Export a ticket with its history and evidence to one file')
     .addOption(homeOption())
-    .action(async (ticket, file, options) => {
-      const { exportTicket } = await import('../bundle.js');
-      done(await exportTicket(ticket, file, options, screen));
-    });
+    .action(run(async () => (await import('../bundle.js')).exportTicket));
   parent
     .command('import <file>')
     .description('Import an exported ticket into the archive')
     .addOption(homeOption())
-    .action(async (file, options) => {
-      const { importBundle } = await import('../bundle.js');
-      done(await importBundle(file, options, screen));
-    });
+    .action(run(async () => (await import('../bundle.js')).importBundle));
   parent
     .command('budget')
     .description('Show spending on paid model calls, the remaining budget and the forecast')
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (options) => {
-      const { showBudget } = await import('../budget.js');
-      done(await showBudget(options, screen));
-    });
+    .action(run(async () => (await import('../budget.js')).showBudget));
   parent
     .command('ask <question>')
     .description('Investigate a question with read-only queries')
@@ -108,10 +84,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     .addOption(homeOption())
     .addOption(configOption())
     .addOption(jsonOption())
-    .action(async (question, options) => {
-      const { ask } = await import('../ask.js');
-      done(await ask(question, options, screen));
-    });
+    .action(run(async () => (await import('../ask.js')).ask));
   parent
     .command('review [subject]')
     .description('List failing checks and latent risks, in one read-only run')
@@ -119,10 +92,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     .addOption(homeOption())
     .addOption(configOption())
     .addOption(jsonOption())
-    .action(async (subject, options) => {
-      const { review } = await import('../review.js');
-      done(await review(subject, options, screen));
-    });
+    .action(run(async () => (await import('../review.js')).review));
   parent
     .command('diff <node>')
     .description("Show a node's recent errors, and how it differs from its healthy snapshot and its peers")
@@ -130,17 +100,11 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     .addOption(homeOption())
     .addOption(configOption())
     .addOption(jsonOption())
-    .action(async (node, options) => {
-      const { diff } = await import('../diff.js');
-      done(await diff(node, options, screen));
-    });
+    .action(run(async () => (await import('../diff.js')).diff));
   parent
     .command('mcp')
     .description('Serve tickets and read-only queries to your AI assistant (MCP over stdio)')
     .addOption(homeOption())
     .addOption(configOption())
-    .action(async (options) => {
-      const { mcp } = await import('../mcp.js');
-      done(await mcp(options, screen));
-    });
+    .action(run(async () => (await import('../mcp.js')).mcp));
 }

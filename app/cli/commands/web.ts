@@ -4,7 +4,7 @@ import { type CommandDeps, configOption, homeOption, type ParentCommand, parseDu
 const printOption = () => new Option('--print', 'Print the line for medic.yaml instead of adding it');
 
 /** Registers `passkey enrol` and `token create`. */
-export function addWebCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addWebCommands(parent: ParentCommand, { run }: CommandDeps): void {
   parent
     .command('passkey')
     .description('Let a person approve repairs in the web UI')
@@ -19,10 +19,7 @@ export function addWebCommands(parent: ParentCommand, { screen, done }: CommandD
     .addOption(printOption())
     .addOption(homeOption())
     .addOption(configOption())
-    .action(async (name, options) => {
-      const { enrolPasskey } = await import('../passkey.js');
-      done(await enrolPasskey(name, options, screen));
-    });
+    .action(run(async () => (await import('../passkey.js')).enrolPasskey));
   parent
     .command('token')
     .description('Give a program access to the HTTP API')
@@ -41,8 +38,5 @@ export function addWebCommands(parent: ParentCommand, { screen, done }: CommandD
     )
     .addOption(printOption())
     .addOption(configOption())
-    .action(async (name, options) => {
-      const { createToken } = await import('../token.js');
-      done(await createToken(name, options, screen));
-    });
+    .action(run(async () => (await import('../token.js')).createToken));
 }

@@ -13,7 +13,7 @@ import {
 import { whatIfReasonerOption } from './reasoner-option.js';
 
 /** Registers `whatif` and `backtest`. */
-export function addWhatIfCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+export function addWhatIfCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   parent
     .command('whatif <ticket-or-file>')
     .description('Replay a ticket from an investigation round with a hint, or other evidence, policy or model')
@@ -55,10 +55,7 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
     .addOption(new Option('--ceiling <usd>', 'Spending limit for all model calls').argParser(parseDollars).default(1))
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (bundles, options) => {
-      const { backtest } = await import('../backtest.js');
-      done(await backtest(bundles, options, screen));
-    });
+    .action(run(async () => (await import('../backtest.js')).backtest));
 }
 
 function addReplacement(text: string, before: readonly Replacement[]): readonly Replacement[] {

@@ -9,7 +9,7 @@ import { type CheckScope, checkSecret } from './secrets.js';
 
 export const NO_KEY = 'ANTHROPIC_API_KEY is not set, so Medic diagnoses with its built-in rules';
 
-interface ClaudeCheckDeps {
+export interface ClaudeCheckDeps {
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile'>;
   readonly env: Env;
   readonly reach: CheckScope;

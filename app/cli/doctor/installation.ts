@@ -13,7 +13,7 @@ import { readTemporalEndpoint } from '../../client/temporal-env.js';
 import type { MedicConfig } from '../../config/medic.js';
 import { isTemporalResponding } from '../../instance/process/dev-server.js';
 import { readConnectorKey } from '../../slack/identity.js';
-import { claudeFindings } from './claude.js';
+import { type ClaudeCheckDeps, claudeFindings } from './claude.js';
 import { type CheckScope, checkSecret } from './secrets.js';
 
 /** Minimum free space for the evidence store, which keeps ticket evidence for years. */
@@ -24,19 +24,12 @@ const CONNECT_TIMEOUT_MS = 5_000;
 export async function installationFindings({
   home,
   config,
-  files,
-  env,
-  reach,
-}: {
-  readonly home: string;
-  readonly config: MedicConfig;
-  readonly files: { readonly modelsFile: string; readonly systemPromptFile: string };
-  readonly env: Env;
-  readonly reach: CheckScope;
-}): Promise<Finding[]> {
+  ...deps
+}: ClaudeCheckDeps & { readonly home: string; readonly config: MedicConfig }): Promise<Finding[]> {
+  const { env, reach } = deps;
   return [
     await evidenceFinding(home),
-    ...(await claudeFindings(config.claude ?? {}, { files, env, reach })),
+    ...(await claudeFindings(config.claude ?? {}, deps)),
     ...(env.MEDIC_PAYLOAD_KEYS_FILE ? [await runDoctorCheck('payload keys', () => describePayloadKeys(env))] : []),
     ...(reach === 'files' ? [] : await temporalFindings(env)),
     ...(await Promise.all(

@@ -53,7 +53,7 @@ export async function modelFinding(
     if (!hasModelAccess(claude, process.env)) return fix(CHECK, NO_KEY);
     const prompt = await buildLargestPrompt({ home, configFile, claude });
     return await withSession({ home }, (session) =>
-      makeTestCall({ model, claude, prompt, budget: getSessionBudget(session, { home, claude }) }),
+      makeTestCall(model, claude, prompt, getSessionBudget(session, { home, claude })),
     );
   } catch (error) {
     if (error instanceof ModelFailure && error.kind === 'retry') return unreachable(CHECK, error.message);
@@ -94,14 +94,12 @@ async function buildLargestPrompt({ home, configFile = null, claude }: ModelChec
   });
 }
 
-interface TestCallOptions {
-  readonly model: string | null;
-  readonly claude: ClaudeConfig | undefined;
-  readonly prompt: Prompt;
-  readonly budget: BudgetPort;
-}
-
-async function makeTestCall({ model, claude, prompt, budget }: TestCallOptions): Promise<Finding> {
+async function makeTestCall(
+  model: string | null,
+  claude: ClaudeConfig | undefined,
+  prompt: Prompt,
+  budget: BudgetPort,
+): Promise<Finding> {
   const models = await loadModels(contentFiles().modelsFile, claude?.modelsFile);
   const name = model ?? models.use;
   const calls: ModelCall[] = [];

@@ -21,11 +21,13 @@ export async function checkSecret(
     return ok(name, await readSecret());
   } catch (error) {
     if (reach === 'files' && error instanceof MedicError && error.code === 'MEDIC_SECRET_MISSING')
-      return {
-        check: name,
-        state: 'absent',
-        seen: `${error.message} is missing on this machine, and must be present on the machine that runs Medic`,
-      };
+      return missingHere(name, error.message);
     return fix(name, formatFindingError(error));
   }
 }
+
+export const missingHere = (check: string, what: string): Finding => ({
+  check,
+  state: 'absent',
+  seen: `${what} is missing on this machine, and must be present on the machine that runs Medic`,
+});

@@ -12,6 +12,7 @@ import type { SourceSettings } from '../../../src/subject/settings.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 import type { CheckScope } from './secrets.js';
+import { missingHere } from './secrets.js';
 
 /**
  * Checks whether a service's source repository is readable, and which revision is running. Offline mode skips the query
@@ -21,14 +22,7 @@ export async function sourceFindings(subject: FleetSubject, reach: CheckScope): 
   const { name, source, hosts } = subject;
   if (!source) return [];
   const check = `${name} source`;
-  if (reach === 'files' && !existsSync(source.repository))
-    return [
-      {
-        check,
-        state: 'absent',
-        seen: `${source.repository} is missing on this machine, and must be present on the machine that runs Medic`,
-      },
-    ];
+  if (reach === 'files' && !existsSync(source.repository)) return [missingHere(check, source.repository)];
   const { env } = process;
   const dir = await mkdtemp(join(tmpdir(), 'medic-source-'));
   const git = createGitHost({

@@ -30,7 +30,7 @@ async function toolFinding(name: string, tool: Tool): Promise<Finding> {
   } catch (error) {
     return fix(name, (error as Error).message);
   } finally {
-    await tool.close();
+    await tool.close?.();
   }
 }
 

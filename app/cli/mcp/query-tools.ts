@@ -46,7 +46,7 @@ export const QUERY_TOOLS = [
       'Queries a host or API of a service, in the format that tickets use: `kv-1$ df -h /data` or `pd GET /pd/api/v1/stores`. Anything that policy does not classify as read-only is refused.',
     input: { subject: Subject, query: z.string().min(1).max(2_000) },
     run: ({ subject, query }, options) =>
-      runInquiry(options, (inquiry) => printQueryResult(inquiry, { subject, query }, options)),
+      runInquiry(options, (inquiry) => printQueryResult(inquiry, subject, query, options)),
   }),
 ];
 
@@ -55,7 +55,7 @@ async function printClusterState(
   requestedSubject: string | undefined,
   { screen }: ToolOptions,
 ): Promise<number> {
-  const subject = resolveSubject(inquiry, { subject: requestedSubject });
+  const subject = resolveSubject(inquiry, requestedSubject);
   const { lines, broken, unknown } = await inquiry.observeState(subject);
   for (const line of [subject, ...lines]) screen.out(line);
   for (const { severity, message } of broken) screen.out(`broken: ${message} (${severity})`);
@@ -65,12 +65,13 @@ async function printClusterState(
 
 async function printQueryResult(
   inquiry: Inquiry,
-  { subject, query }: { readonly subject: string | undefined; readonly query: string },
+  subject: string | undefined,
+  query: string,
   { screen }: ToolOptions,
 ): Promise<number> {
   const call = parseQuery(query);
   if (!call) throw new MedicError('MEDIC_USAGE', '`query` must have the form `HOST$ COMMAND` or `API GET /PATH`');
-  const found = await inquiry.query(resolveSubject(inquiry, { subject }), call);
+  const found = await inquiry.query(resolveSubject(inquiry, subject), call);
   screen.out(formatEvidenceLine(found));
   if (found.exit === null) return EXIT.failure;
   screen.out(markUntrusted(await inquiry.evidence.get(found.sha256), found.id));

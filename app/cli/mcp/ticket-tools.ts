@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import { MedicError } from '../../../src/domain/errors.js';
+import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { markUntrusted } from '../../../src/reasoner/claude/untrusted.js';
 import type { Decision } from '../../../workflows/contract.js';
@@ -51,7 +52,7 @@ export const TICKET_TOOLS = [
         .regex(/^e[1-9][0-9]*$/)
         .describe('Evidence ID as cited in the ticket, such as `e12`'),
     },
-    run: ({ ticket, id }, { home, screen }) => showEvidence(ticket, { id, home }, screen),
+    run: ({ ticket, id }, { home, screen }) => showEvidence(ticket, id, home, screen),
   }),
   tool({
     name: 'show_proposal',
@@ -74,11 +75,11 @@ export const TICKET_TOOLS = [
         .describe('The line printed by `medic approve --print` or `medic deny --print`, unchanged'),
     },
     changes: true,
-    run: ({ ticket, signed }, { home, screen }) => submitSignedDecision(ticket, { signed, home }, screen),
+    run: ({ ticket, signed }, { home, screen }) => submitSignedDecision(ticket, signed, home, screen),
   }),
 ];
 
-const showEvidence = (text: string, { id, home }: { readonly id: string; readonly home: string }, screen: Screen) =>
+const showEvidence = (text: string, id: string, home: string, screen: Screen) =>
   withSession({ home, screen }, async ({ repository }) => {
     const sources = { tickets: repository, store: createFileStore({ home: resolve(home) }) };
     const { evidence, text: body } = await readFullEvidence(sources, await repository.resolve(text), id);
@@ -100,11 +101,7 @@ const SignedDecisionSchema = z.object({
  * Submits a decision that a person signed after reviewing the proposal. The worker validates the signer and the
  * decision in the same way as for any other decision.
  */
-const submitSignedDecision = (
-  text: string,
-  { signed, home }: { readonly signed: string; readonly home: string },
-  screen: Screen,
-) =>
+const submitSignedDecision = (text: string, signed: string, home: string, screen: Screen) =>
   withLiveSession(home, async (session) => {
     const ticket = await session.repository.resolve(text);
     screen.out(`${ticket} ${await sendDecision(session, ticket, parseSignedDecision(signed))}`);
@@ -113,12 +110,8 @@ const submitSignedDecision = (
 
 /** Parses a signed decision. Keeps fields that the schema does not list, because the signature covers every field. */
 function parseSignedDecision(text: string): Decision {
-  try {
-    const parsed: unknown = JSON.parse(text);
-    if (SignedDecisionSchema.safeParse(parsed).success) return parsed as Decision;
-  } catch {
-    // Invalid JSON is reported below.
-  }
+  const parsed = parseJsonOrUndefined(text);
+  if (SignedDecisionSchema.safeParse(parsed).success) return parsed as Decision;
   throw new MedicError(
     'MEDIC_DECIDE_UNSIGNED',
     'the input is not a signed decision from `./medic approve T --reason TEXT --print`',

@@ -1,6 +1,7 @@
 import { compiledFile } from '../../../src/util/package-root.js';
 import { NEEDS_ATTRIBUTE, SEARCH_ATTRIBUTES } from '../../../workflows/contract.js';
 import { connectClient } from '../../client/connection.js';
+import type { TemporalEndpoint } from '../../client/temporal-env.js';
 import type { ChildSpec } from './child.js';
 import { withoutSecrets } from './clean-env.js';
 import type { Readiness } from './supervisor.js';
@@ -115,25 +116,14 @@ export function devServerAddress({ port }: { port: number }): string {
  * some time after its port opens. The timeout defaults to 30 s.
  */
 export function devServerReadiness({
-  address,
-  namespace,
   withinMs = START_TIMEOUT_MS,
-}: {
-  address: string;
-  namespace: string;
-  withinMs?: number;
-}): Readiness {
-  return { withinMs, isUp: () => isTemporalResponding({ address, namespace }) };
+  ...endpoint
+}: TemporalEndpoint & { readonly withinMs?: number }): Readiness {
+  return { withinMs, isUp: () => isTemporalResponding(endpoint) };
 }
 
 /** Checks whether a Temporal server currently responds for the namespace. Used by `doctor` and by readiness checks. */
-export async function isTemporalResponding({
-  address,
-  namespace,
-}: {
-  address: string;
-  namespace: string;
-}): Promise<boolean> {
+export async function isTemporalResponding({ address, namespace }: TemporalEndpoint): Promise<boolean> {
   try {
     const { connection } = await connectClient({ address, namespace, withinMs: PROBE_TIMEOUT_MS });
     try {

@@ -1,16 +1,11 @@
-import {
-  chmodSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, lstatSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MedicError } from '../../../src/domain/errors.js';
+import { tryReadJson, writeJsonAtomically } from '../../../src/util/json-file.js';
 import { acquireLock, type LockHolder, readLockHolder } from '../../../src/util/process-lock.js';
+
+const LOCK_FILE = 'lock';
+const INFO_FILE = 'instance.json';
 
 /** The entries of a home directory that can hold ticket data, cluster data or credentials. */
 const PRIVATE_ENTRIES = new Set([
@@ -84,14 +79,18 @@ export function openInstance({ home }: { home: string }): Instance {
   const lock = withUnwritableHomeError(folder, () => {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     makeHomePrivate(folder);
-    return acquireLock(lockFile(folder));
+    return acquireLock(join(folder, LOCK_FILE));
   });
-  if (!lock.taken) throw new MedicError('MEDIC_INSTANCE_RUNNING', describeRunningInstance({ home, ...lock.holder }));
+  if (!lock.taken)
+    throw new MedicError(
+      'MEDIC_INSTANCE_RUNNING',
+      `Medic is already running in ${home} (pid ${lock.holder.pid}, since ${lock.holder.since})`,
+    );
   return {
     home: folder,
     publish: (facts) =>
       withUnwritableHomeError(folder, () =>
-        writeJsonAtomically(instanceInfoFile(folder), { ...facts, pid: process.pid }),
+        writeJsonAtomically(join(folder, INFO_FILE), { ...facts, pid: process.pid }),
       ),
     close: lock.release,
   };
@@ -104,9 +103,9 @@ export function openInstance({ home }: { home: string }): Instance {
  */
 export function readInstance({ home }: { home: string }): RunningInstance {
   const folder = resolve(home);
-  const holder = readLockHolder(lockFile(folder));
+  const holder = getHomeLockHolder(home);
   if (!holder) throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `Medic is not running in ${home}`);
-  const facts = readInstanceInfo(folder);
+  const facts = tryReadJson<Omit<RunningInstance, 'since'>>(join(folder, INFO_FILE));
   // Use the stored details only if their PID is that of the lock holder. Otherwise they were left by an earlier
   // instance that was killed.
   if (facts?.pid === holder.pid) return { ...facts, since: holder.since };
@@ -128,24 +127,7 @@ export function tryReadInstance(home: string): RunningInstance | null {
 }
 
 /** Returns the process that holds the lock on `home`, even while it is starting or stopping. */
-export const getHomeLockHolder = (home: string): LockHolder | undefined => readLockHolder(lockFile(resolve(home)));
-
-function describeRunningInstance({ home, pid, since }: { home: string; pid: number; since: string }): string {
-  return `Medic is already running in ${home} (pid ${pid}, since ${since})`;
-}
-
-function readInstanceInfo(folder: string): Omit<RunningInstance, 'since'> | undefined {
-  try {
-    return JSON.parse(readFileSync(instanceInfoFile(folder), 'utf8')) as Omit<RunningInstance, 'since'>;
-  } catch {
-    return undefined;
-  }
-}
-
-function writeJsonAtomically(file: string, value: object): void {
-  writeFileSync(`${file}.new`, `${JSON.stringify(value, null, 2)}\n`, { mode: 0o600 });
-  renameSync(`${file}.new`, file);
-}
+export const getHomeLockHolder = (home: string): LockHolder | undefined => readLockHolder(resolve(home, LOCK_FILE));
 
 function withUnwritableHomeError<T>(folder: string, work: () => T): T {
   try {
@@ -155,12 +137,4 @@ function withUnwritableHomeError<T>(folder: string, work: () => T): T {
     if (code === undefined) throw error;
     throw new MedicError('MEDIC_HOME_UNWRITABLE', `cannot write to ${folder} (${code})`);
   }
-}
-
-function lockFile(folder: string): string {
-  return join(folder, 'lock');
-}
-
-function instanceInfoFile(folder: string): string {
-  return join(folder, 'instance.json');
 }

@@ -1,6 +1,7 @@
-import { accessSync, constants, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { MedicError } from '../../../src/domain/errors.js';
+import { writeJsonAtomically } from '../../../src/util/json-file.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { downloadWithSdk } from './sdk.js';
 import { type CliLookupResult, checkCli, isNewEnough, MIN_CLI_VERSION, type TemporalCli } from './usable.js';
@@ -36,8 +37,7 @@ function recordCli(root: string, cli: TemporalCli): void {
   const { size, mtimeMs } = statSync(cli.path);
   const file = getCliRecordPath(root);
   mkdirSync(join(file, '..'), { recursive: true });
-  writeFileSync(`${file}.new`, `${JSON.stringify({ ...cli, size, mtimeMs }, null, 2)}\n`);
-  renameSync(`${file}.new`, file);
+  writeJsonAtomically(file, { ...cli, size, mtimeMs }, 0o666);
 }
 
 /** Options for finding a Temporal CLI. */

@@ -35,7 +35,7 @@ export async function downloadWithSdk({
   try {
     const args = [script, arrivals, `v${CLI_VERSION}`];
     const child = startChild({ name: 'download', command: process.execPath, args, env, logFile });
-    const late = await waitForDownload(child.ended, { arrivals, firstSignMs });
+    const late = await waitForDownload(child.ended, arrivals, firstSignMs);
     const exitStatus = await (late ? child.stop() : child.ended);
     const file = readdirSync(arrivals)[0];
     if (late || exitStatus.code !== 0 || !file)
@@ -49,7 +49,8 @@ export async function downloadWithSdk({
 /** Waits for the download to finish. Returns the reason if it times out. */
 async function waitForDownload(
   ended: Promise<ExitStatus>,
-  { arrivals, firstSignMs }: { arrivals: string; firstSignMs: number },
+  arrivals: string,
+  firstSignMs: number,
 ): Promise<string | undefined> {
   const startedMs = performance.now();
   while (!(await Promise.race([ended, pause(Math.min(POLL_MS, firstSignMs))]))) {

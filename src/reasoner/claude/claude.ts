@@ -55,7 +55,8 @@ const StoredPrompt = z.object({ tools: z.array(z.unknown()), system: z.array(z.s
  */
 async function resolveConversationPrompt(
   kept: PromptId | null,
-  { present, evidence }: { readonly present: Prompt; readonly evidence: EvidenceStore },
+  present: Prompt,
+  evidence: EvidenceStore,
 ): Promise<Prompt> {
   if (kept === null || kept.sha256 === present.sha256) return present;
   const text = await evidence.get(kept.sha256).catch(nullOnMedicError);
@@ -146,7 +147,7 @@ async function resumeTranscript(
   transcript: Transcript,
 ): Promise<{ readonly prompt: Prompt; readonly transcript: Transcript }> {
   const prompt =
-    promptFrom === 'today' ? present : await resolveConversationPrompt(transcript.prompt, { present, evidence });
+    promptFrom === 'today' ? present : await resolveConversationPrompt(transcript.prompt, present, evidence);
   if (prompt.sha256 === transcript.prompt?.sha256) return { prompt, transcript };
   return { prompt, transcript: { ...transcript, turns: withoutThinking(transcript.turns) } };
 }

@@ -49,13 +49,14 @@ export function fitConversationContext(
   const text = renderReasonerInput(reasonerInput, { detail: 'excerpts', seenUpTo });
   if (countBytes(JSON.stringify(turns)) + countBytes(text) <= availableBytes)
     return { turns, opening: buildOpeningMessage(open.map(buildAcknowledgement), text), note: null };
-  return restartConversation(reasonerInput, turns, { availableBytes, contextTokens: bounds.contextTokens });
+  return restartConversation(reasonerInput, turns, availableBytes, bounds.contextTokens);
 }
 
 function restartConversation(
   reasonerInput: ReasonerInput,
   turns: readonly TranscriptTurn[],
-  { availableBytes, contextTokens }: { readonly availableBytes: number; readonly contextTokens: number },
+  availableBytes: number,
+  contextTokens: number,
 ): Context {
   const earlier = turns.length === 0 ? '' : `EARLIER TURNS, omitted here: ${turns.map(formatTurn).join(', ')}.\n\n`;
   for (const detail of DETAIL_LEVELS) {

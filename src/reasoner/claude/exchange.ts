@@ -122,7 +122,7 @@ export async function runExchange({
     if (isReturn && returns === MAX_CORRECTIONS)
       return { step: buildEscalation(reading), updates, messages, open: listToolUseIds(message) };
     if (isReturn) returns += 1;
-    const results = reading.kind === 'reads' ? await answerReads(reading, { read: reads, body }) : reading.results;
+    const results = reading.kind === 'reads' ? await answerReads(reading, reads, body) : reading.results;
     if (reading.kind === 'reads') reads += reading.reads.length;
     const hint: ContentBlockParam[] = reading.kind === 'undecided' ? [{ type: 'text', text: NEXT_STEP_REMINDER }] : [];
     messages.push({ role: 'user', content: [...results, ...hint] });
@@ -135,7 +135,8 @@ type ReadRequests = Extract<ParsedResponse, { kind: 'reads' }>;
 
 async function answerReads(
   { reads, results }: ReadRequests,
-  { read, body }: { readonly read: number; readonly body: ReasonerTools['body'] },
+  read: number,
+  body: ReasonerTools['body'],
 ): Promise<readonly ContentBlockParam[]> {
   const answers = await Promise.all(
     reads.map(async (one, index): Promise<ContentBlockParam> => {

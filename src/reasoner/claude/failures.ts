@@ -1,6 +1,6 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError, APIUserAbortError } from '@anthropic-ai/sdk';
 import type { Settlement } from '../../domain/budget/reservation.js';
-import { MedicError } from '../../domain/errors.js';
+import { getErrorMessage, MedicError } from '../../domain/errors.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import { redact } from '../../domain/text/redact.js';
 import { ModelFailure, RejectedRequest, StaleThinking } from '../model-failure.js';
@@ -62,7 +62,7 @@ export function classifyCallFailure(error: unknown, context: FailureContext): Ca
     return { failure: new ModelFailure('final', `${model}: ${why}`), owed: { kind: 'unknown', why } };
   }
   return createUnknownCostFailure(
-    `the response was interrupted: ${cleanReason(getMessage(error), context.secrets)}`,
+    `the response was interrupted: ${cleanReason(getErrorMessage(error), context.secrets)}`,
     model,
   );
 }
@@ -73,10 +73,11 @@ export function classifyCallFailure(error: unknown, context: FailureContext): Ca
  */
 export function toCredentialsFailure(error: unknown, model: string): ModelFailure {
   if (error instanceof MedicError) return new ModelFailure('final', `${model}: a secret is missing: ${error.message}`);
-  return new ModelFailure('retry', `${model}: could not obtain credentials: ${cleanReason(getMessage(error), [])}`);
+  return new ModelFailure(
+    'retry',
+    `${model}: could not obtain credentials: ${cleanReason(getErrorMessage(error), [])}`,
+  );
 }
-
-const getMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 const cleanReason = (text: string, known: readonly string[]): string =>
   toOneLine(redact(text.slice(0, 20 * MAX_REASON_CHARS), { known }).text, MAX_REASON_CHARS);

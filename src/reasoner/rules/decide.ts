@@ -35,7 +35,7 @@ export function decideNextStep<P>({ reasonerInput, hypotheses, target, playbooks
     return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
   const { outcome } = leading.candidate;
   const repairPlan = chooseRepairPlan(leading, playbooks);
-  if (outcome) return conclude({ reasonerInput, leading, ending: outcome });
+  if (outcome) return conclude(reasonerInput, leading, outcome);
   if (!repairPlan)
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. There is no automatic fix`);
   const reasonNotToPropose = getReasonNotToPropose(reasonerInput, leading);
@@ -166,17 +166,11 @@ function findAlternative<P>(hypotheses: Hypotheses<P>, leading: ScoredCause<P>):
     : null;
 }
 
-interface ConcludeInput<P> {
-  readonly reasonerInput: ReasonerInput;
-  readonly leading: ScoredCause<P>;
-  readonly ending: CandidateOutcome;
-}
-
 /**
  * Concludes that the ticket needs no repair. If the symptoms are attributed to an expected condition, such as a planned
  * stop, the latest cluster state must show that condition. If it does not, the cause's queries are run again.
  */
-function conclude<P>({ reasonerInput, leading, ending }: ConcludeInput<P>): NextStep {
+function conclude<P>(reasonerInput: ReasonerInput, leading: ScoredCause<P>, ending: CandidateOutcome): NextStep {
   const { candidate, assessment } = leading;
   const { conclusion, expectation, why } = ending;
   const isSeen = reasonerInput.expected.some(

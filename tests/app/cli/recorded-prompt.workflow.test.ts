@@ -86,7 +86,7 @@ describe('replaying a production ticket with Claude', () => {
         playbooks: production.playbooks?.slice(0, 1).map((playbook) => ({ ...playbook, name: 'ours' })),
         promptContext: `${production.promptContext}\n- prometheus answers PromQL`,
       };
-      const promptInputs = await capturePromptInputs({ subject, hosts: HOSTS, type: 'tikv' });
+      const promptInputs = await capturePromptInputs(subject, HOSTS, 'tikv');
       expect(await diffPrompts(home, subject, { promptInputs })).toEqual(['recorded']);
     }));
 

@@ -13,7 +13,7 @@ const getMode = (...path: string[]) => statSync(join(...path)).mode & 0o777;
 /** Starts Temporal as `medic up` does, and returns the modes of its database files while it runs. */
 const startTemporalIn = (home: string): Promise<number[]> =>
   withInstanceHandle({ home, report: () => {} }, async ({ supervisor, port, close }) => {
-    const ports = { temporal: await port('temporal', 7233), ui: await port('ui', 8233), metrics: 0 };
+    const ports = { temporal: await port('temporal', 7233), ui: await port('ui', 8233) };
     mkdirSync(join(home, 'logs'));
     const options = { stage: home, address: `127.0.0.1:${ports.temporal}`, ports, report: () => {} };
     const { connection } = await startTemporal(supervisor, options);
