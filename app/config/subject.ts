@@ -5,6 +5,7 @@ import { formatZodIssue } from '../../src/config/issue-message.js';
 import type { PodSettings } from '../../src/config/kubernetes.js';
 import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
+import { addIssue } from '../../src/config/schema-issues.js';
 import { Source } from '../../src/config/source.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { formatYamlPath } from '../../src/config/yaml-source.js';
@@ -147,7 +148,7 @@ const buildTypeSchema = async ({ name: type, settings, validate }: SubjectType) 
     .superRefine(validateDeployHost)
     .superRefine((subject, context) => {
       for (const { path, message, value = {} } of validate?.(subject) ?? [])
-        context.addIssue({ code: 'custom', path: [...path], message, input: value });
+        addIssue(context, [...path], message, value);
     })
     .describe('a service');
 
@@ -184,14 +185,14 @@ function validateAutonomy(
 ): void {
   if (autonomy !== 'playbooks' || policy !== undefined) return;
   const message = 'requires a `policy` that lists the actions that may run without approval';
-  context.addIssue({ code: 'custom', path: ['autonomy'], message, input: autonomy });
+  addIssue(context, ['autonomy'], message, autonomy);
 }
 
 function validateDeployHost({ source, hosts }: Pick<FleetSubject, 'source' | 'hosts'>, context: z.RefinementCtx): void {
   if (source?.on === undefined || hosts.some(({ name, transport }) => name === source.on && transport !== 'none'))
     return;
   const message = 'must name an entry in `hosts` whose transport is `local` or `ssh`';
-  context.addIssue({ code: 'custom', path: ['source', 'on'], message, input: source.on });
+  addIssue(context, ['source', 'on'], message, source.on);
 }
 
 /**
@@ -207,6 +208,6 @@ function validateContainerAddresses(subjects: readonly FleetSubject[], context: 
       owners.set(address.toLowerCase(), owner);
       if (owner === container) continue;
       const message = `is already the address of the container ${owner}: use a different address, or monitor this container with a separate Medic instance`;
-      context.addIssue({ code: 'custom', path: [subjectIndex, 'hosts', index, 'address'], message, input: address });
+      addIssue(context, [subjectIndex, 'hosts', index, 'address'], message, address);
     }
 }

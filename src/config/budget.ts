@@ -3,17 +3,15 @@ import { type Ceilings, MAX_USD } from '../domain/budget/ceilings.js';
 import { MAX_AGENTS } from '../domain/budget/ledger-totals.js';
 import { AGENT_NAME } from '../domain/budget/reservation.js';
 import { checkNames, type KnownNames } from './check-names.js';
+import { addIssue, parsedText } from './schema-issues.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 
 const Usd = z.number().min(0).max(MAX_USD);
 
-const PERCENT_ERROR = 'must be a percentage like `80%`';
-const Percent = z.string({ error: PERCENT_ERROR }).transform((text, context): number => {
-  const percent = /^([0-9]{1,3})%$/.exec(text)?.[1];
-  if (percent && Number(percent) >= 1 && Number(percent) <= 100) return Number(percent) / 100;
-  context.addIssue({ code: 'custom', message: PERCENT_ERROR, input: text });
-  return z.NEVER;
-});
+const Percent = parsedText((text) => {
+  const percent = Number(/^([0-9]{1,3})%$/.exec(text)?.[1]);
+  return percent >= 1 && percent <= 100 ? percent / 100 : null;
+}, 'must be a percentage like `80%`');
 
 const Budget = z
   .strictObject({
@@ -51,7 +49,6 @@ export async function loadBudget(path: string, known: KnownNames = {}): Promise<
 function checkAgentNames(agents: Readonly<Record<string, number>>, context: z.RefinementCtx): void {
   const names = Object.keys(agents);
   for (const name of names.filter((each) => !AGENT_NAME.test(each)))
-    context.addIssue({ code: 'custom', path: [name], message: 'is not the name of an agent', input: agents });
-  if (names.length > MAX_AGENTS)
-    context.addIssue({ code: 'custom', message: `must have at most ${MAX_AGENTS} agents`, input: agents });
+    addIssue(context, [name], 'is not the name of an agent', agents);
+  if (names.length > MAX_AGENTS) addIssue(context, [], `must have at most ${MAX_AGENTS} agents`, agents);
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { isBaseUrl, isSecureUrl } from './address.js';
+import { addIssue } from './schema-issues.js';
 import { SecretSource } from './secret-source.js';
 
 const BaseUrl = z.string().refine(isBaseUrl, { error: 'must be an http or https URL without credentials or a query' });
@@ -91,7 +92,7 @@ export type ClaudeConfig = z.infer<typeof ClaudeSection>;
 const CREDENTIAL_KEYS = ['apiKey', 'authToken', 'accessKeyId', 'awsProfile'];
 
 function checkPlatform(platform: PlatformConfig, context: z.RefinementCtx): void {
-  const refuse = (message: string) => context.addIssue({ code: 'custom', message, input: platform });
+  const refuse = (message: string) => addIssue(context, [], message, platform);
   const credentials = CREDENTIAL_KEYS.filter((key) => key in platform);
   if (credentials.length > 1) refuse(`must set only one of \`${credentials.join('` and `')}\``);
   const sendsSecret = platform.type !== 'gateway' || listSecretSources(platform).length > 0;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { Duration } from './duration.js';
+import { parsedText } from './schema-issues.js';
 import { SecretSource } from './secret-source.js';
 
 export const DEFAULT_INTAKE_PORT = 9465;
@@ -12,13 +13,12 @@ export const DEFAULT_ALERT_EXPIRY_MS = 25 * 3_600_000;
 
 const LISTEN_ERROR = 'must be an address and a port like `127.0.0.1:9465`';
 
-export const Listen = z.string({ error: LISTEN_ERROR }).transform((text, context) => {
+export const Listen = parsedText((text) => {
   const [, host, digits] = /^([A-Za-z0-9._-]+|\[[0-9a-fA-F:]+\]):(\d{1,5})$/.exec(text) ?? [];
   const port = Number(digits);
   if (host !== undefined && port >= 1 && port <= 65_535) return { host: host.replace(/^\[|\]$/g, ''), port };
-  context.addIssue({ code: 'custom', message: LISTEN_ERROR, input: text });
-  return z.NEVER;
-});
+  return null;
+}, LISTEN_ERROR);
 
 /**
  * The `intake` section of medic.yaml: the endpoint that accepts alerts, webhooks and files. If omitted, intake is

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { isBaseUrl } from './address.js';
 import { ProxySetting } from './proxy.js';
+import { addIssue } from './schema-issues.js';
 import { SecretSource } from './secret-source.js';
 import { tlsSettingsSchema } from './tls-settings.js';
 
@@ -31,8 +32,7 @@ const ACCESS_FIELDS = {
 export type KubernetesAccess = Omit<z.infer<z.ZodObject<typeof ACCESS_FIELDS>>, 'namespace' | 'see'>;
 
 function checkAccess({ kubeconfig, url, token, tls, proxy }: KubernetesAccess, context: z.RefinementCtx): void {
-  const refuse = (message: string, path: string[] = []) =>
-    context.addIssue({ code: 'custom', message, path, input: path.length > 0 ? url : {} });
+  const refuse = (message: string, path: string[] = []) => addIssue(context, path, message, path.length > 0 ? url : {});
   if (kubeconfig && (url || token || tls || proxy))
     refuse('takes either `kubeconfig`, or `url`, `token`, `tls` and `proxy`');
   else if (url === undefined && (token || tls)) refuse('needs a `url` when `token` or `tls` is set');

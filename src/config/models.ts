@@ -3,6 +3,7 @@ import { MODEL_NAME } from '../domain/budget/reservation.js';
 import { EFFORTS, type Effort } from '../reasoner/claude/model-capabilities.js';
 import type { PriceTable } from '../reasoner/claude/prices.js';
 import { Duration } from './duration.js';
+import { addIssue } from './schema-issues.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 
 /** The models to use, with their limits and prices. */
@@ -76,7 +77,7 @@ async function applyOverrides({ fallback, ...bundled }: ModelsFile, path: string
 function checkModelNames(models: Readonly<Record<string, unknown>>, context: z.RefinementCtx): void {
   const message = 'must be a name of at most 100 letters, digits and `_.:@/-`; put a longer ID in `modelIds`';
   for (const name of Object.keys(models).filter((each) => !MODEL_NAME.test(each)))
-    context.addIssue({ code: 'custom', path: [name], message, input: models });
+    addIssue(context, [name], message, models);
 }
 
 function isSorted(prices: readonly { readonly from: string }[]): boolean {
@@ -91,11 +92,6 @@ function checkModelsHavePrices(
   for (const key of ['use', 'fallback'] as const) {
     const model = file[key];
     if (model !== undefined && !Object.hasOwn(file.models, model))
-      context.addIssue({
-        code: 'custom',
-        path: [key],
-        message: 'must be listed in `models` with a price',
-        input: model,
-      });
+      addIssue(context, [key], 'must be listed in `models` with a price', model);
   }
 }

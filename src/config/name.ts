@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { addIssue } from './schema-issues.js';
 
 export const NAME = /^[a-z][a-z0-9-]{0,39}$/;
 
@@ -10,11 +11,6 @@ export const shortNameSchema = (example: string) =>
 export function checkUniqueNames(entries: readonly { readonly name: string }[], context: z.RefinementCtx): void {
   for (const [index, entry] of entries.entries()) {
     if (entries.findIndex((other) => other.name === entry.name) < index)
-      context.addIssue({
-        code: 'custom',
-        path: [index, 'name'],
-        message: 'must be unique',
-        input: entry.name,
-      });
+      addIssue(context, [index, 'name'], 'must be unique', entry.name);
   }
 }

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { Authority } from '../policy/authority.js';
 import { AUTONOMY } from '../policy/policy-file.js';
 import { PUBLIC_KEY } from '../policy/signature.js';
+import { addIssue } from './schema-issues.js';
 
 /** Pattern for people's names, which also applies to `--name` and `--by`. */
 export const PERSON_NAME = /^[a-z][a-z0-9._-]{0,39}$/;
@@ -75,18 +76,10 @@ export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context
   for (const [index, person] of people.entries()) {
     const before = people.slice(0, index);
     if (before.some(({ name }) => name === person.name))
-      addCustomIssue(context, {
-        path: ['people', index, 'name'],
-        message: 'must be unique',
-        input: person.name,
-      });
+      addIssue(context, ['people', index, 'name'], 'must be unique', person.name);
     const taken = new Set(before.flatMap(listCredentials).map(({ value }) => value));
     for (const { path, value } of listCredentials(person).filter((each) => taken.has(each.value)))
-      addCustomIssue(context, {
-        path: ['people', index, ...path],
-        message: 'must be unique to one person',
-        input: value,
-      });
+      addIssue(context, ['people', index, ...path], 'must be unique to one person', value);
   }
 }
 
@@ -104,19 +97,15 @@ const listCredentials = ({ key, slack, passkeys = [] }: z.infer<typeof Person>) 
 function checkAnonymousApprovals(words: readonly string[], context: z.RefinementCtx): void {
   for (const [index, word] of words.entries())
     if (word === 'irreversible' || word === 'unproven')
-      addCustomIssue(context, {
-        path: [index],
-        message: 'must not be `irreversible` or `unproven`, which need signed approvals from two people',
-        input: word,
-      });
+      addIssue(
+        context,
+        [index],
+        'must not be `irreversible` or `unproven`, which need signed approvals from two people',
+        word,
+      );
 }
 
 function checkShortNames(named: Readonly<Record<string, unknown>>, context: z.RefinementCtx): void {
   for (const name of Object.keys(named).filter((each) => !SHORT_NAME.test(each)))
-    addCustomIssue(context, { path: [name], message: 'must be a short name like `db-oncall`', input: name });
+    addIssue(context, [name], 'must be a short name like `db-oncall`', name);
 }
-
-const addCustomIssue = (
-  context: z.RefinementCtx,
-  issue: { readonly message: string; readonly input: unknown; readonly path?: PropertyKey[] },
-): void => context.addIssue({ code: 'custom', ...issue });

@@ -3,15 +3,10 @@ import type { PolicyFile, Rate } from '../policy/policy-file.js';
 import { AUTONOMY } from '../policy/policy-file.js';
 import { checkNames, type KnownNames } from './check-names.js';
 import { parseDuration } from './parse-duration.js';
+import { addIssue, parsedText } from './schema-issues.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 
-const RATE_ERROR = 'must be a rate like `2 per target per 1h`';
-const RateText = z.string({ error: RATE_ERROR }).transform((text, context): Rate => {
-  const rate = parseRate(text);
-  if (rate) return rate;
-  context.addIssue({ code: 'custom', message: RATE_ERROR, input: text });
-  return z.NEVER;
-});
+const RateText = parsedText(parseRate, 'must be a rate like `2 per target per 1h`');
 
 const Approval = z
   .strictObject({
@@ -69,13 +64,7 @@ function checkUniqueApprovals(approvals: readonly z.infer<typeof Approval>[], co
   const seen = new Set<string>();
   approvals.forEach((approval, index) => {
     const name = `${approval.action} for ${approval.agent}`;
-    if (seen.has(name))
-      context.addIssue({
-        code: 'custom',
-        path: [index],
-        message: `pre-approves ${name} a second time`,
-        input: approval,
-      });
+    if (seen.has(name)) addIssue(context, [index], `pre-approves ${name} a second time`, approval);
     seen.add(name);
   });
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { PUBLIC_KEY } from '../policy/signature.js';
+import { addIssue } from './schema-issues.js';
 import { SecretSource } from './secret-source.js';
 
 const SLACK_API_URL = 'https://slack.com/api/';
@@ -35,19 +36,14 @@ interface SlackSettings {
 export function checkSlackApp({ slack, notify, people }: SlackSettings, context: z.RefinementCtx): void {
   const target = notify.findIndex(({ type }) => type === 'slack-app');
   if (!slack && target >= 0)
-    context.addIssue({
-      code: 'custom',
-      path: ['notify', target, 'type'],
-      message: 'must be accompanied by a top-level `slack` section',
-      input: 'slack-app',
-    });
+    addIssue(context, ['notify', target, 'type'], 'must be accompanied by a top-level `slack` section', 'slack-app');
   if (slack && people.some(({ key }) => key === slack.key))
-    context.addIssue({
-      code: 'custom',
-      path: ['slack', 'key'],
-      message: 'must be a separate key for the Slack app, not the key of anyone in `people`',
-      input: slack.key,
-    });
+    addIssue(
+      context,
+      ['slack', 'key'],
+      'must be a separate key for the Slack app, not the key of anyone in `people`',
+      slack.key,
+    );
 }
 
 /** Accepts plain HTTP only on loopback, because every request carries a token. */

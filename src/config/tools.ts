@@ -3,6 +3,7 @@ import { isBaseUrl, isSecureUrl } from './address.js';
 import { Kubernetes } from './kubernetes.js';
 import { McpServers } from './mcp-server.js';
 import { ProxySetting } from './proxy.js';
+import { addIssue } from './schema-issues.js';
 import { SecretSource } from './secret-source.js';
 import { tlsSettingsSchema } from './tls-settings.js';
 
@@ -32,8 +33,7 @@ export type WebTool = z.infer<typeof WebToolSchema>;
 
 /** Rejects settings that would expose a secret, or whose credentials are incomplete or conflicting. */
 function checkAccess({ url, token, user, password }: WebTool, context: z.RefinementCtx): void {
-  const refuse = (message: string, path: string[] = []) =>
-    context.addIssue({ code: 'custom', message, path, input: url });
+  const refuse = (message: string, path: string[] = []) => addIssue(context, path, message, url);
   if ((user === undefined) !== (password === undefined)) refuse('needs `user` and `password` together');
   if (token && password) refuse('takes `token` or `password`, not both');
   if ((token || password) && !isSecureUrl(url)) refuse('must begin with `https:` when a secret is sent', ['url']);

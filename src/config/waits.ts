@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { EscalationLevel } from '../domain/ticket/waits.js';
 import { Duration } from './duration.js';
+import { addIssue } from './schema-issues.js';
 
 const Step = z
   .strictObject({ after: Duration, tell: z.array(z.string().min(1)).min(1) })
@@ -50,10 +51,10 @@ export function checkEscalationTargets(
   for (const [step, { tell }] of (waits?.escalation ?? []).entries())
     for (const [index, name] of tell.entries())
       if (!names.has(name))
-        context.addIssue({
-          code: 'custom',
-          path: ['waits', 'escalation', step, 'tell', index],
-          message: 'must be the name of an entry in `notify`',
-          input: name,
-        });
+        addIssue(
+          context,
+          ['waits', 'escalation', step, 'tell', index],
+          'must be the name of an entry in `notify`',
+          name,
+        );
 }

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { isBaseUrl, isSecureUrl } from './address.js';
 import { Listen } from './intake.js';
 import { checkUniqueNames, shortNameSchema } from './name.js';
+import { addIssue } from './schema-issues.js';
 
 /**
  * The permissions that an API token can have. `read` allows viewing tickets and clusters, `respond` allows sending
@@ -87,8 +88,7 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/;
  */
 function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context: z.RefinementCtx): void {
   if (!enabled) return;
-  const reject = (key: string, input: unknown, message: string) =>
-    context.addIssue({ code: 'custom', path: [key], message, input });
+  const reject = (key: string, input: unknown, message: string) => addIssue(context, [key], message, input);
   const needsLogin =
     'is reachable from other machines, so it needs `web.auth: passkey` or `web.auth: oidc`; without a login, use a local address';
   const isListenOpen = listen !== undefined && !LOOPBACK.test(listen.host);
