@@ -67,9 +67,9 @@ describe('a recording of a killed store', () => {
     for (const { story } of tickets) {
       expect(causes(story, 'supported')).toEqual(['process-dead/tikv0']);
       expect(causes(story, 'refuted')).toEqual([
-        'crash-loop/tikv0',
         'stopped-by-request/tikv0',
         'process-frozen/tikv0',
+        'crash-loop/tikv0',
         'link-loss/tikv0',
         'pd-stale/pd',
       ]);

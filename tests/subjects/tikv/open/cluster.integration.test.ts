@@ -42,7 +42,11 @@ describe('an external cluster', () => {
       expect(cluster.findNodeAt?.('tikv1:20160')).toBe('kv-b:20160');
       expect(Object.values(cluster.endpoints())).toContain('tikv-status');
       expect(cluster.noHostReason).toBe('Medic has no access to the hosts of prod');
-      expect(state.health.stores[0]?.witness).toMatchObject({ known: false, reason: cluster.noHostReason });
+      expect(state.health.stores[0]?.witness).toMatchObject({
+        known: false,
+        unavailable: true,
+        reason: `not available: ${cluster.noHostReason}`,
+      });
 
       const call = { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/regions' } as const;
       const heavy = { status: null, failure: expect.stringContaining('too expensive') };
