@@ -257,7 +257,8 @@ async function workerFinding({ ports }: RunningInstance): Promise<Finding> {
 
 async function checkLab(dir: string | undefined): Promise<string> {
   if (!dir) return 'the monitored service is not a Medic lab (practice environment)';
-  const nodes = await (await connectToLab(dir)).ps();
+  // Ignore spare nodes that have never been started.
+  const nodes = (await (await connectToLab(dir)).ps()).filter(({ starts }) => starts > 0);
   const bad = nodes.filter((node) => node.state !== 'running');
   if (bad.length > 0) throw new Error(bad.map((node) => `${node.name} ${node.state}`).join(', '));
   return `${formatCountWithNoun(nodes.length, 'node')} running`;
