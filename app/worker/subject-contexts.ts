@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import pLimit from 'p-limit';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
-import { type CheckSet, formatMistake, listInlinePlaybooks } from '../../src/checks/definition.js';
+import { formatMistake, listInlinePlaybooks } from '../../src/checks/definition.js';
 import { openChecks } from '../../src/checks/open.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
 import type { WatchTimings } from '../../src/domain/profile.js';
@@ -12,7 +12,6 @@ import type { Pacer } from '../../src/host/pacer.js';
 import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../src/playbooks/try-first.js';
 import { openSource } from '../../src/source/open.js';
-import type { SourceSettings } from '../../src/subject/settings.js';
 import type { KnownType, OpenSubject } from '../../src/subject/type.js';
 import { attachTools } from '../../src/tools/contribution.js';
 import { getSubjectTools, openTools } from '../../src/tools/open.js';
@@ -47,103 +46,85 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly snapshotDir?: string;
 };
 
+/** Limits how many background snapshots this process takes at once, across all services. */
+const limitSnapshots = pLimit(2);
+
 /**
  * Opens a context for each configured service, and for the local test cluster if there is one. Throws the same errors
  * as `chooseReasoner`.
  */
 export async function openSubjectContexts(settings: WorkerSettings, deps: Deps): Promise<OpenSubjectContexts> {
-  const opened = await Promise.all([
-    ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
-    ...settings.subjects.map((fleetSubject) => openSubject(fleetSubject, settings, deps)),
-  ]);
-  const subjectContexts = opened.map(async ({ open, watch, learning, configuredHosts }): Promise<SubjectContext> => {
+  const { stateDir, profile, labDir, subjects } = settings;
+  const { env, warn, snapshotDir = stateDir } = deps;
+  const watched = subjects.length;
+  const openMemory = (name: string) => openJsonStore(stateDir, `${name}.json`);
+
+  async function openLab(dir: string): Promise<SubjectContext> {
+    const type = await detectLabType(dir);
+    return buildContext(type, await type.openLab(dir, { ...deps, profile }));
+  }
+
+  async function openConfigured(config: FleetSubject): Promise<SubjectContext> {
+    const type = getSubjectType(config.type);
+    const memory = openMemory(`subjects/${config.name}`);
+    const podMemory = openMemory(`subjects/${config.name}.pods`);
+    const hosts = openHosts(config.hosts, env);
+    return buildContext(type, await type.open(config, { ...deps, profile, memory, podMemory, watched, hosts }), config);
+  }
+
+  /** Adds the contributions that any service can have, in this order. Those that are not configured are left out. */
+  async function attachAll(type: KnownType, own: OpenSubject, config?: FleetSubject): Promise<OpenSubject> {
+    const { name } = own.subject;
+    const common = { ...deps, stateDir, watch: type.watch[profile], hosts: config?.hosts ?? [] };
+
+    const checks = await loadSubjectChecks({ type, subject: config }, settings.configFile);
+    for (const mistake of checks.mistakes) warn(`skipped because of a configuration error: ${formatMistake(mistake)}`);
+    let open = await openChecks(own, checks, {
+      ...common,
+      memory: openMemory(`subjects/${name}.checks`),
+      watched,
+      prometheus: config?.tools?.prometheus,
+      self: buildSelfScope(settings),
+    });
+
+    const source = config ? config.source : own.source;
+    const key = `source/${name}`;
+    if (source) open = await openSource(open, source, { ...common, dir: join(stateDir, key), memory: openMemory(key) });
+
+    const playbooks = { type: type.name, folder: config?.playbooks, inline: listInlinePlaybooks(checks) };
+    open = await attachPlaybooks(open, playbooks, common);
+
+    const setting = config?.snapshotInterval ?? '';
+    const interval = setting === 'off' ? setting : (parseDuration(setting) ?? undefined);
+    open = openDrift(open, { ...common, interval, objects: openHomeStore(snapshotDir), limit: limitSnapshots });
+
+    return attachTools(open, config ? openTools(getSubjectTools(config), env) : []);
+  }
+
+  async function buildContext(type: KnownType, own: OpenSubject, config?: FleetSubject): Promise<SubjectContext> {
+    const open = await attachAll(type, own, config);
     const { subject, hosts } = open;
-    const chosen = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
+    const watch = type.watch[profile];
+    const folder = getPlaybookFolder(settings.home, config?.playbooks);
     const load = async () =>
-      (await readProbedPlaybooks(learning.folder, deps.warn)).filter(({ subjects }) =>
-        subjects.includes(learning.type),
-      );
+      (await readProbedPlaybooks(folder, warn)).filter((each) => each.subjects.includes(type.name));
+    const chosen = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
     const isLive = settings.reasoner.kind === 'rules' || settings.reasoner.kind === 'claude';
-    const reasoner = isLive ? tryPlaybooksFirst(chosen, { subject, load, warn: deps.warn }) : chosen;
-    return { ...open, reasoner, watch, learning, configuredHosts, times: getTimings(watch, settings.waits) };
-  });
+    return {
+      ...open,
+      reasoner: isLive ? tryPlaybooksFirst(chosen, { subject, load, warn }) : chosen,
+      watch,
+      learning: { type: type.name, folder },
+      configuredHosts: config?.hosts.flatMap(({ name, address }) => [name, address]),
+      times: getTimings(watch, settings.waits),
+    };
+  }
+
+  const contexts = await Promise.all([...(labDir === null ? [] : [openLab(labDir)]), ...subjects.map(openConfigured)]);
   return {
-    subjectContexts: new Map((await Promise.all(subjectContexts)).map((context) => [context.subject.name, context])),
-    close: async () => void (await Promise.all(opened.map(({ open }) => open.observer.close()))),
+    subjectContexts: new Map(contexts.map((context) => [context.subject.name, context])),
+    close: async () => void (await Promise.all(contexts.map(({ observer }) => observer.close()))),
   };
-}
-
-interface OpenedSubject extends Pick<SubjectContext, 'configuredHosts'> {
-  readonly open: OpenSubject;
-  readonly watch: WatchTimings;
-  readonly learning: NonNullable<SubjectContext['learning']>;
-}
-
-async function openLab(dir: string, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
-  const type = await detectLabType(dir);
-  const open = await type.openLab(dir, { ...deps, profile: settings.profile });
-  return attachAll(open, { type }, { ...deps, settings });
-}
-
-async function openSubject(subject: FleetSubject, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
-  const { stateDir, profile, subjects } = settings;
-  const type = getSubjectType(subject.type);
-  const memory = openJsonStore(stateDir, `subjects/${subject.name}.json`);
-  const podMemory = openJsonStore(stateDir, `subjects/${subject.name}.pods.json`);
-  const hosts = openHosts(subject.hosts, deps.env);
-  const open = await type.open(subject, { ...deps, profile, memory, podMemory, watched: subjects.length, hosts });
-  return attachAll(open, { type, subject }, { ...deps, settings });
-}
-
-/** Adds the contributions that any service can have, in this order. Those that are not configured are left out. */
-async function attachAll(
-  own: OpenSubject,
-  { type, subject }: { readonly type: KnownType; readonly subject?: FleetSubject },
-  { settings, ...shared }: Deps & { readonly settings: WorkerSettings },
-): Promise<OpenedSubject> {
-  const watch = type.watch[settings.profile];
-  const deps = { ...shared, settings, stateDir: settings.stateDir, watch, hosts: subject?.hosts ?? [] };
-  const checks = await loadSubjectChecks({ type, subject }, settings.configFile);
-  const playbooks = { type: type.name, folder: subject?.playbooks, inline: listInlinePlaybooks(checks) };
-  let open = await attachChecks(own, checks, subject, deps);
-  open = await attachSource(open, subject ? subject.source : own.source, deps);
-  open = await attachPlaybooks(open, playbooks, deps);
-  open = attachDrift(open, subject?.snapshotInterval, deps);
-  open = attachTools(open, subject ? openTools(getSubjectTools(subject), deps.env) : []);
-  return {
-    open,
-    configuredHosts: subject?.hosts.flatMap(({ name, address }) => [name, address]),
-    watch,
-    learning: { type: type.name, folder: getPlaybookFolder(settings.home, subject?.playbooks) },
-  };
-}
-
-/** Limits how many background snapshots this process takes at once, across all services. */
-const limitSnapshots = pLimit(2);
-
-/** Enables snapshots of a service's healthy nodes, and `diff` queries that show what has changed since then. */
-function attachDrift(
-  open: OpenSubject,
-  setting: string | undefined,
-  { stateDir, snapshotDir = stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<OpenedSubject, 'watch'>,
-): OpenSubject {
-  const interval = setting === 'off' ? setting : (parseDuration(setting ?? '') ?? undefined);
-  return openDrift(open, { ...deps, interval, objects: openHomeStore(snapshotDir), limit: limitSnapshots });
-}
-
-/** Attaches the service's source repository, if one is configured. */
-async function attachSource(
-  open: OpenSubject,
-  source: SourceSettings | undefined,
-  { stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<OpenedSubject, 'watch'>,
-): Promise<OpenSubject> {
-  if (!source) return open;
-  const storageKey = `source/${open.subject.name}`;
-  return openSource(open, source, {
-    ...deps,
-    dir: join(stateDir, storageKey),
-    memory: openJsonStore(stateDir, `${storageKey}.json`),
-  });
 }
 
 export const getTimings = (watch: WatchTimings, waits: WorkerSettings['waits']): TicketTimes => ({
@@ -156,19 +137,3 @@ export const getTimings = (watch: WatchTimings, waits: WorkerSettings['waits']):
   stabilityMs: watch.stabilityMs,
   ...waits,
 });
-
-function attachChecks(
-  open: OpenSubject,
-  set: CheckSet,
-  subject: FleetSubject | undefined,
-  { settings, ...deps }: Deps & Pick<OpenedSubject, 'watch'> & { readonly settings: WorkerSettings },
-): Promise<OpenSubject> {
-  for (const mistake of set.mistakes) deps.warn(`skipped because of a configuration error: ${formatMistake(mistake)}`);
-  return openChecks(open, set, {
-    ...deps,
-    memory: openJsonStore(settings.stateDir, `subjects/${open.subject.name}.checks.json`),
-    watched: settings.subjects.length,
-    prometheus: subject?.tools?.prometheus,
-    self: buildSelfScope(settings),
-  });
-}
