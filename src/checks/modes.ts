@@ -2,8 +2,8 @@ import { isExclusive } from '../domain/dispatch/cause-groups.js';
 import { CLUSTER, type Target } from '../domain/ids.js';
 import { fingerprint, isMoreSevere, type Violation } from '../domain/monitor/violation.js';
 import type { Assessment, CandidateCause, Facts } from '../subject/candidate.js';
-import { findSymptom } from '../subject/diagnosis.js';
-import type { FailureMode, Inquiry, Lead, Symptom } from '../subject/failure-mode.js';
+import { explainSymptom, findSymptom } from '../subject/diagnosis.js';
+import { type FailureMode, type Inquiry, type Lead, type Symptom, UPSTREAM_SYMPTOM } from '../subject/failure-mode.js';
 import { checkPasses, getGenericTitle } from './health-checks.js';
 import { getChecksState, type RecordedCheck, type RecordedFailure } from './outcome.js';
 import { buildCheckQuery, parseCheckResponse } from './query.js';
@@ -79,9 +79,15 @@ function listCheckCandidates(inquiry: Inquiry<unknown>): readonly Candidate[] {
   const modes = listSuspectedModes(inquiry, checks);
   const causes = modes.map((one) => buildModeCandidate(one, modes, inquiry.rivals));
   const first = checks[0] ?? modes.find(({ failure }) => failure);
+  // The repair may move load, and would then be sent back unless these causes have been ruled out.
+  const mayRepair = [...modes, ...checks].some(({ check, failure }) => failure && check.repair);
+  const upstream = mayRepair
+    ? explainSymptom({ ...inquiry, symptom: UPSTREAM_SYMPTOM, target: CLUSTER, rivals: [] })
+    : [];
   return [
     ...causes,
     ...checks.map((one) => buildCheckCandidate(one, checks, [...causes, ...inquiry.rivals])),
+    ...upstream,
     ...(first ? [buildBriefFailureCandidate(first)] : []),
   ];
 }

@@ -38,6 +38,9 @@ export interface FailureMode<P> {
   readonly signals?: readonly MetricSignal[];
 }
 
+/** The symptom whose hypotheses rule out the `isUpstream` causes, for a repair that a YAML check brings with it. */
+export const UPSTREAM_SYMPTOM = 'upstream-fault';
+
 /** A hypothesis whose cause defaults to the failure mode on the inquiry's target. */
 export type ModeCandidate<P> = Omit<CandidateCause<P>, 'cause'> & { readonly cause?: Cause };
 

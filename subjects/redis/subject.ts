@@ -59,7 +59,11 @@ export const AVAILABILITY: Knowledge<RedisState> = {
     latencyCheck,
   ],
   symptoms: [
-    { ...defineSymptom<RedisState>('node-silent', ['answers', 'has-primary']), leadsTo: suspectNetwork },
+    {
+      ...defineSymptom<RedisState>('node-silent', ['answers', 'has-primary']),
+      canLeadTo: ['node-unreachable'],
+      leadsTo: suspectNetwork,
+    },
     {
       ...defineSymptom<RedisState>('slots-uncovered', ['slots-covered']),
       canLeadTo: ['node-silent'],

@@ -60,6 +60,7 @@ const NODE_DOWN: Symptom<ServiceState> = {
   matches: (violations) =>
     violations.find(({ invariant, target }) => target && SERVICE_HEALTH_CHECKS.some(({ name }) => name === invariant))
       ?.target ?? null,
+  canLeadTo: ['port-unreachable'],
   leadsTo({ state, target }) {
     // A refused connection usually means that nothing listens on the port, whatever the firewall does to others.
     const isSilent = HOST_VIEW.find(state, target)?.contact === 'silent';

@@ -2,7 +2,7 @@ import type { Target } from '../../src/domain/ids.js';
 import { getValueOrNull, isUnavailable } from '../../src/domain/monitor/reading.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { defineSymptom } from '../../src/subject/definition.js';
-import type { Lead, Symptom } from '../../src/subject/failure-mode.js';
+import { type Lead, type Symptom, UPSTREAM_SYMPTOM } from '../../src/subject/failure-mode.js';
 import { listObstacles } from '../shared/host-diagnostics/contribution.js';
 import { listUpstreamCandidates } from './diagnosis/upstream.js';
 import { NEW_PD_LEADER } from './modes/pd-stale.js';
@@ -95,6 +95,11 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
       return [...suspectStore(state, store), ...(isExitedOrPaused(state, store) ? [] : [SCHEDULING])];
     },
     alternatives: ({ state }) => [...(findOutlierStore(state) ? [] : listUpstreamCandidates(state)), NEW_PD_LEADER],
+  },
+  {
+    name: UPSTREAM_SYMPTOM,
+    matches: () => null,
+    alternatives: ({ state }) => [...listUpstreamCandidates(state), NEW_PD_LEADER],
   },
 ];
 

@@ -132,13 +132,14 @@ it("lists a team's failure modes with their symptoms and repairs", async () => {
 it.each([
   ['tikv', 'store-up', 'start-store'],
   ['redis', 'answers', 'start-server'],
-  ['rate-limiter', 'node-answers', 'start-node'],
+  ['service', 'process-running', 'start-node'],
 ])('lists the failure modes of the type %s, which medic.yaml does not use', async (type, symptom, action) => {
   const modes = listModes((await createInstallation('version: 1').check('modes', type)).value);
   expect(modes.find(({ cause }) => cause === 'process-dead')).toMatchObject({
     checks: expect.arrayContaining([symptom]),
     actions: expect.arrayContaining([action]),
   });
+  expect(modes.filter(({ checks }) => checks?.length === 0)).toEqual([]);
 });
 
 it('keeps the checks that Medic started with if medic.yaml is broken when a worker restarts', async () => {
