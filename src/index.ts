@@ -15,19 +15,13 @@ export type { CommandClass, CommandClassifier, HttpClassifier, Influence } from 
 export type { QuorumState } from './policy/quorum-state.js';
 export type { Action } from './subject/action.js';
 export type { Assessment, CandidateCause, Facts, RepairPlan } from './subject/candidate.js';
+export type { OpenPlugin as OpenSubject, PluginType as SubjectType } from './subject/define-type.js';
 export { defineSubjectType, type SubjectTypeDefinition } from './subject/define-type.js';
 export { type DetectedMode, defineDetectedMode, type Problem } from './subject/detected-mode.js';
 export type { FailureMode } from './subject/failure-mode.js';
 export type { CheckVerdict, HealthCheck } from './subject/health-check.js';
 export type { SubjectNode } from './subject/members.js';
 export type { HttpResult, ObservationTier, SubjectObserver } from './subject/observer.js';
-export type {
-  CauseClass,
-  DiagnosisRule,
-  OpenPlugin as OpenSubject,
-  PluginType as SubjectType,
-  Subject,
-  SubjectCore,
-} from './subject/released.js';
+export type { CauseClass, DiagnosisRule, Subject, SubjectCore } from './subject/released.js';
 export type { HostSettings, SubjectSettings } from './subject/settings.js';
 export type { OpenDeps } from './subject/type.js';

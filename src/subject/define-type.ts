@@ -1,9 +1,12 @@
 import type * as z from 'zod';
 import { DEFAULT_WATCH } from '../domain/profile.js';
 import type { HttpResult, SubjectObserver } from './observer.js';
-import type { PluginType, Subject } from './released.js';
+import { adaptSubject, type Subject } from './released.js';
 import type { SubjectSettings } from './settings.js';
-import type { OpenDeps } from './type.js';
+import type { OpenDeps, OpenSubject, SubjectType } from './type.js';
+
+export type PluginType<Settings extends SubjectSettings = SubjectSettings> = SubjectType<Settings, Subject<unknown>>;
+export type OpenPlugin<P = unknown> = OpenSubject<P, Subject<P>>;
 
 /** What a user supplies to define a new type of service. `P` is its cluster state, and `Shape` its settings schema. */
 export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
@@ -61,5 +64,16 @@ export function defineSubjectType<P, Shape extends z.ZodRawShape = Record<never,
       hosts: new Map(),
       endpoints: () => ({}),
     }),
+  };
+}
+
+/** Adapts the default export of a user's module, so that the rest of Medic sees only service definitions. */
+export function adaptPluginType(type: PluginType): SubjectType {
+  const adapt = (open: OpenPlugin): OpenSubject => ({ ...open, subject: adaptSubject(open.subject) });
+  return {
+    ...type,
+    describe: async () => adaptSubject(await type.describe()),
+    open: async (settings, deps) => adapt(await type.open(settings, deps)),
+    openRecorded: async (state) => adapt(await type.openRecorded(state)),
   };
 }

@@ -8,9 +8,7 @@ import type { CheckVerdict, HealthCheck } from './health-check.js';
 import type { Members } from './members.js';
 import type { Operations } from './operations.js';
 import type { Queries } from './queries.js';
-import type { SubjectSettings } from './settings.js';
 import type { Sources } from './sources.js';
-import type { OpenSubject, SubjectType } from './type.js';
 
 /** A type of service as a plug-in describes it, in one object. `P` is its cluster state. All members are pure. */
 export interface Subject<P> extends Members<P>, Sources<P>, Queries<P>, Operations<P> {
@@ -76,9 +74,6 @@ export interface DiagnosisRule<P> {
   candidates(target: Target, state: P, violations?: readonly Violation[]): readonly CandidateCause<P>[];
 }
 
-export type PluginType<Settings extends SubjectSettings = SubjectSettings> = SubjectType<Settings, Subject<unknown>>;
-export type OpenPlugin<P = unknown> = OpenSubject<P, Subject<P>>;
-
 /** Turns a plug-in's `Subject` into a service definition with one contribution. */
 export function adaptSubject<P>(subject: Subject<P>): ServiceDefinition<P> {
   const { causes, rules, modes = [], upstream = [], signals = [], initialQueries, isUserDefined, ...parts } = subject;
@@ -101,15 +96,4 @@ export function adaptSubject<P>(subject: Subject<P>): ServiceDefinition<P> {
       initialQueries: ({ violations, state }) => initialQueries?.call(subject, violations, state) ?? [],
     },
   ]);
-}
-
-/** Adapts the default export of a user's module, so that the rest of Medic sees only service definitions. */
-export function adaptPluginType(type: PluginType): SubjectType {
-  const adapt = (open: OpenPlugin): OpenSubject => ({ ...open, subject: adaptSubject(open.subject) });
-  return {
-    ...type,
-    describe: async () => adaptSubject(await type.describe()),
-    open: async (settings, deps) => adapt(await type.open(settings, deps)),
-    openRecorded: async (state) => adapt(await type.openRecorded(state)),
-  };
 }
