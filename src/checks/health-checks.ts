@@ -1,6 +1,5 @@
 import type { Target } from '../domain/ids.js';
 import type { CheckResult } from '../domain/monitor/violation.js';
-import { PLACEHOLDER } from '../playbooks/fill.js';
 import type { CheckVerdict, HealthCheck } from '../subject/health-check.js';
 import type { MissingSource } from '../subject/sources.js';
 import {
@@ -32,7 +31,7 @@ function listTargets(state: unknown, { scope, roles, targets }: RecordedCheck): 
 }
 
 export const getGenericTitle = ({ id, title = id }: RecordedCheck, node = 'a node'): string =>
-  title.replace(PLACEHOLDER, (_, name: string) => (name === 'node' ? node : name));
+  title.replace(/\{\{\s*(\w+)\s*\}\}/g, (_, name: string) => (name === 'node' ? node : name));
 
 /**
  * Adapts a check defined in YAML to the `HealthCheck` interface. The check has already been evaluated, so the adapter

@@ -168,6 +168,7 @@ async function watchOwnCluster({ run, start, write, cwd }: Session): Promise<voi
     await run(`init --pd ${pd} --subject prod --out prod.yaml`);
     write('checks.yaml', 'version: 1\nchecks: [{id: too-many-regions, when: store.regions > 20000}]\n');
     await run('check list --config checks.yaml');
+    await run('check modes --config checks.yaml');
     await run('check values regions --config checks.yaml --home cluster');
     await run('check run too-many-regions --config checks.yaml --home cluster --save regions.test.yaml');
     await run('check test regions.test.yaml --config checks.yaml');
