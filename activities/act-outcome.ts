@@ -6,13 +6,9 @@ import type { RunOnceResult, StepOutcome } from '../src/host/journal.js';
 import { MAX_LISTED_PROCESSES } from '../src/host/journal-scripts.js';
 import type { ActionOutcome } from '../workflows/activity-contract.js';
 
-/** Maximum number of output characters included in a step's outcome. */
 export const MAX_OUTPUT_CHARS = 500;
 
-/**
- * Converts a command's result to a step outcome. The result comes from the journal in which the host records Medic's
- * commands. Throws if the outcome is uncertain, which makes the workflow check what happened.
- */
+/** Throws if the outcome is uncertain, which makes the workflow check what happened. */
 export function toShellOutcome(
   once: RunOnceResult,
   { journal, host, known = [] }: { journal: string; host: Host; known?: readonly string[] },
@@ -76,10 +72,7 @@ function describeBackground({ background, escaped }: StepOutcome): string {
 const SUDO_DENIED_PATTERN = /^sudo: (a password is required|.*\bnot (allowed|in the sudoers)\b)/m;
 const SUDO_HINT = 'allow the user on that host to run this command with passwordless sudo';
 
-/**
- * Converts the recorded result of a repair step's HTTP request to the step's outcome. Throws if the outcome is
- * uncertain, which makes the workflow check what happened.
- */
+/** Throws if the outcome is uncertain, which makes the workflow check what happened. */
 export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutcome {
   switch (once.kind) {
     case 'ran':

@@ -24,7 +24,6 @@ export interface ActDeps extends PolicyDecisionDeps {
   readonly subjectContexts: SubjectContexts;
   /** Directory of each host's journal, which records the steps started there so that none runs twice. */
   readonly journalDir: string;
-  /** Journal for the HTTP calls that Medic sends itself. */
   readonly httpJournal: HttpJournal;
   readonly evidence: DescribeDeps;
 }

@@ -10,12 +10,7 @@ import { buildPlanSections, type EvaluatedPlan, formatCardTitle, type Section } 
 export const hashApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   sha256(serializeApprovalFacts(approvalFacts));
 
-/**
- * Returns the facts on which a plan's approval is based, plus a hash of the decision card (the screen that shows the
- * plan to the approver).
- *
- * @param why - Card sections that precede the plan.
- */
+/** `why` holds the card sections that precede the plan. */
 export function withCardHash(plan: EvaluatedPlan, why: readonly Section[]): ApprovalFacts {
   const planText = buildPlanSections(plan).map(([name, lines]) => [name, lines]);
   const card = toCanonicalJson([formatCardTitle(plan.proposal), why, planText]);

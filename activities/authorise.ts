@@ -16,21 +16,14 @@ import { getCurrentRunId } from './run-id.js';
 
 export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 
-/**
- * The reason shown when an approval must be requested again because an older Medic version made the request. In those
- * versions, an approval covered the commands but not all the facts shown with them.
- */
+/** In older Medic versions, an approval covered the commands but not all the facts shown with them. */
 const OUTDATED_REQUEST_REASON =
   'the plan must be approved again: an older Medic version requested this approval, and that version did not tie ' +
   'approvals to all the facts shown to the approver';
 
-/** Validity period of an approval that has no expiry time. */
 const DEFAULT_VALIDITY_MS = 15 * 60_000;
 
-/**
- * Creates the activities that validate an approver's answer or a signed request against the current configuration. The
- * `act` activity validates approvals again just before each step.
- */
+/** The `act` activity validates approvals again just before each step. */
 export function createAuthoriseActivities(deps: AuthoriseDeps): AuthoriseActivities {
   return {
     async authorise(input): Promise<Authorisation> {

@@ -13,11 +13,9 @@ export interface BookkeepingDeps {
   readonly subjectContexts: SubjectContexts;
   readonly dispatcher: DispatcherPort;
   readonly archive: Archive;
-  /** Returns the current settings for a new ticket on this service. Called again for each ticket. */
   readonly getAdmissionSettings: (subject: string) => Promise<Omit<TicketSettings, 'causes'>>;
   /** Returns the configured timeouts for human responses. Each ticket records them when it starts. */
   readonly getWaitTimeouts: () => Promise<WaitsConfig>;
-  /** Returns the workflow history so far as JSON, or `null` if it cannot be fetched. */
   readonly fetchHistory: (workflowId: string, run: string) => Promise<string | null>;
   /** Sends a ticket notice. `event` is the same across all attempts of one activity. */
   readonly sendNotice: (notice: TicketNotice & { readonly event: string }) => Promise<void>;
@@ -40,10 +38,7 @@ function createStartLimiter(now: () => number): () => number {
   };
 }
 
-/**
- * Creates the activities that load a ticket's settings, manage its lease, archive it and send its notifications. All of
- * them are short and safe to retry.
- */
+/** All of these activities are short and safe to retry. */
 export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingActivities {
   const { subjectContexts, dispatcher, archive } = deps;
   const waitInARow = createStartLimiter(deps.now);

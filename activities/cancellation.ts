@@ -11,10 +11,7 @@ export function getCancellationSignal(): AbortSignal {
   return cancellationSignal;
 }
 
-/**
- * Throws a cancellation error if this activity has been cancelled, so that Temporal records the interrupted work as
- * cancelled rather than as failed or completed.
- */
+/** Throws so that Temporal records interrupted work as cancelled rather than as failed or completed. */
 export async function stopIfCancelled(): Promise<void> {
   if (Context.current().cancellationSignal.aborted) await Context.current().cancelled;
 }

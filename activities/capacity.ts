@@ -54,10 +54,7 @@ function isCapacityStep(
 
 const hasUnknownImpact = (kind: CommandClass): boolean => kind.kind === 'mutate' && kind.influence.anything === true;
 
-/**
- * Returns the targets that a step affects, according to the command classifier. If the classifier cannot determine all
- * of them, the target that the plan gives for the step is added.
- */
+/** Adds the step's planned target if the command classifier cannot determine all affected targets. */
 function listAffectedTargets({ target }: Step, kind: CommandClass): readonly Target[] {
   if (kind.kind !== 'mutate') return [target];
   const { touches, takesAway, unknown } = kind.influence;

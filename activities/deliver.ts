@@ -20,10 +20,7 @@ export interface DeliverDeps {
 
 const DELIVERY_TIMEOUT_MS = 10_000;
 
-/**
- * Creates the activity that sends a notification to one target. Temporal retries the activity for up to a day, until
- * the target accepts or permanently rejects the notification.
- */
+/** Temporal retries for up to a day, until the target accepts or permanently rejects the notification. */
 export function createDeliverActivities(deps: DeliverDeps): DeliverActivities {
   return {
     async deliver({ notification, target: name }) {

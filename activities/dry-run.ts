@@ -10,17 +10,12 @@ import { truncateText } from '../src/domain/text/plain-text.js';
 import { explainMissingExitCode, runAndCollect } from '../src/host/collect.js';
 import type { SubjectContext } from './subject-context.js';
 
-/** Dependencies shared by all dry runs of a step. */
 interface DryRunDeps {
-  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly signal: AbortSignal | undefined;
 }
 
-/**
- * Tests a patch and attaches the full diff and the test result. A patch that does not apply or fails its test is
- * forbidden, so it never reaches an approver.
- */
+/** A patch that does not apply or fails its test is forbidden, so it never reaches an approver. */
 async function withPatchDryRun(
   { patches }: Pick<SubjectContext, 'patches'>,
   { patch, ruled }: { readonly patch: Patch; readonly ruled: StepPolicyDecision },
@@ -43,10 +38,7 @@ const MAX_OUTPUT_BYTES = 64 * 1024;
 const MAX_LINES = 40;
 const MAX_LINE_LENGTH = 200;
 
-/**
- * Dry-runs a step and attaches the changes that it reports. If the dry run fails, the step needs approval even if
- * policy pre-approved it.
- */
+/** If the dry run fails, the step needs approval even if policy pre-approved it. */
 export async function withDryRun(
   context: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
   {
@@ -76,10 +68,7 @@ export async function withDryRun(
   return { ...ruled, ruling: getStrictestDecision([ruled.ruling, needsApproval]), trial: lines };
 }
 
-/**
- * Extracts the tasks and their changes from dry-run output. Drops timings, separators and results, which vary between
- * runs.
- */
+/** Drops timings, separators and results, which vary between runs. */
 function parseDryRunOutput(output: string): readonly string[] {
   const lines = output
     .split(/\\u000d\n|\n/)

@@ -33,31 +33,17 @@ import { getClassifierRules, getSubjectContext, type SubjectContext, type Subjec
 export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly subjectContexts: SubjectContexts;
   readonly onPolicyDecision: (kind: PolicyDecisionKind) => void;
-  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   /** The directory in which Medic records the commands that it runs on a host, unless the host configures another. */
   readonly journalDir: string;
-  /**
-   * Builds the runnable steps for typed changes (structured changes, such as file edits). A what-if replay has no
-   * access to hosts, so it overrides this function to return the recorded steps.
-   */
+  /** A what-if replay has no access to hosts, so it overrides this to return the recorded steps. */
   readonly prepareChanges?: typeof prepareChanges;
-  /**
-   * Checks whether a plan only restores values that the nodes had when they were healthy. A what-if replay overrides
-   * this function to return the recorded result.
-   */
+  /** A what-if replay overrides this to return the recorded result. */
   readonly onlyRestoresHealthyValues?: typeof onlyRestoresHealthyValues;
-  /**
-   * Reads the cluster state and makes the policy decision. A what-if replay has only one recorded state, so it
-   * overrides this function to avoid polling.
-   */
+  /** A what-if replay has only one recorded state, so it overrides this to avoid polling. */
   readonly decideOnFreshState?: typeof decideOnFreshState;
 }
 
-/**
- * Creates the activity that expands a plan's draft steps into runnable steps and evaluates them against the
- * current policy and a fresh cluster state.
- */
 export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
   return {
     async judge(evaluationInput): Promise<PolicyEvaluation> {
@@ -71,10 +57,7 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
   };
 }
 
-/**
- * Prepares a plan and evaluates it against policy. Data from the hosts is read before the cluster state, so that the
- * state is still fresh when the decision is made.
- */
+/** Reads from the hosts before the cluster state, so that the state is still fresh for the decision. */
 async function prepareAndEvaluate(
   deps: PolicyActivityDeps,
   open: SubjectContext,

@@ -16,15 +16,11 @@ export interface ExamineDeps {
     signal?: AbortSignal,
   ) => Promise<AgentReport>;
   readonly evidence: EvidenceStore;
-  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
 }
 
-/**
- * Creates the activity that analyses stored input files, such as CI logs, with the tools of an agent such as
- * `ci-health`. The same input always produces the same report.
- */
+/** Analyses stored input files, such as CI logs. The same input always produces the same report. */
 export function createExamineActivities({ run, evidence, secrets, now }: ExamineDeps): ExamineActivities {
   return {
     async examine({ agent, id, material, measured = [] }) {

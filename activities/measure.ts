@@ -10,14 +10,12 @@ import { getCancellationSignal } from './cancellation.js';
 import { withStorageErrors } from './storage-errors.js';
 
 export interface MeasureDeps {
-  /** Returns the active medic.yaml configuration. */
   readonly getMedicConfig: () => Promise<Parameters<typeof listMeasurableDeploys>[0]>;
   readonly evidence: DescribeDeps;
   readonly env: NodeJS.ProcessEnv;
   readonly now: () => number;
 }
 
-/** Creates the activities that query the team's Prometheus for a service's metrics before and after a deploy. */
 export function createMeasureActivities({ getMedicConfig, evidence, env, now }: MeasureDeps): MeasureActivities {
   return {
     async yardstick({ material }): Promise<DeployCriteria | null> {

@@ -19,18 +19,11 @@ export interface MemoryDeps {
   readonly subjectContexts: SubjectContexts;
   readonly knowledge: KnowledgeBase;
   readonly evidence: EvidenceStore;
-  /**
-   * Returns a service's non-default settings and what is known about them. Does not throw if the service is not
-   * responding.
-   */
+  /** Does not throw if the service is not responding. */
   readonly settings: (subject: string) => Promise<readonly NonDefaultSetting[]>;
   readonly now: () => number;
 }
 
-/**
- * Creates the activities that recall earlier incidents before a ticket investigates, and record its findings for later
- * tickets.
- */
 export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
   const { subjectContexts, knowledge, evidence, settings, now } = deps;
   return {

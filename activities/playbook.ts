@@ -4,14 +4,10 @@ import type { SubjectContexts } from './subject-context.js';
 
 export interface PlaybookDeps {
   readonly subjectContexts: SubjectContexts;
-  /** Returns a service's current policy. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
 }
 
-/**
- * Creates the activity that finds a playbook for an agent to run on a service. Prefers one that is pre-approved for the
- * agent.
- */
+/** Prefers a playbook that is pre-approved for the agent. */
 export function createPlaybookActivities({ subjectContexts, policy }: PlaybookDeps): PlaybookActivities {
   return {
     async playbookFor({ subject, agent, cause }) {

@@ -28,7 +28,6 @@ export interface PolicyDecisionDeps {
   readonly now: () => number;
 }
 
-/** A fresh cluster state and the time at which it was observed. */
 export interface ObservedState {
   readonly clusterState: unknown;
   readonly at: Instant;
@@ -37,13 +36,9 @@ export interface ObservedState {
 /** Maximum age, in sample intervals, of the cluster state used for a policy decision. */
 export const MAX_STATE_AGE_SAMPLES = 3;
 
-/** Policy decisions that lead to a new or repeated approval request. */
 const APPROVAL_REQUEST_KINDS: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
 
-/**
- * How long to keep polling for data that the quorum check needs. A busy service is rarely slow for more than a second
- * or two.
- */
+/** How long to poll for quorum data. A busy service is rarely slow for more than a second or two. */
 const MISSING_READING_WAIT_MS = 3_000;
 const POLL_INTERVAL_MS = 500;
 
@@ -71,17 +66,11 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
   }
 }
 
-/**
- * Returns true if data for the quorum check is missing and polling again might supply it. Data that the service never
- * provides does not count.
- */
+/** Quorum data that the service never provides does not count, because polling cannot supply it. */
 const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
   gap !== null || (unlisted !== undefined && !unlisted.unavailable);
 
-/**
- * Builds the policy engine's input for one step. Called when the step is first evaluated, and again with newer facts
- * just before it runs.
- */
+/** Called when the step is first evaluated, and again with newer facts just before it runs. */
 export async function buildPolicyInput(
   { dispatcher, policy, agent, authority, self, now }: PolicyDecisionDeps,
   context: SubjectContext,
@@ -92,10 +81,7 @@ export async function buildPolicyInput(
     readonly agent: string;
     readonly facts: ObservedState;
     readonly key?: string;
-    /**
-     * The reason why this step needs approval even if it is pre-approved. If the step's action gives its own reason,
-     * that one is used instead.
-     */
+    /** Why the step needs approval even if pre-approved. The action's own reason takes precedence. */
     readonly askFirst?: string;
   },
 ): Promise<StepPolicyInput> {
@@ -157,7 +143,6 @@ function checkPrecondition(
   return step.change ? null : checkActionEffect(action, facts.clusterState, step.target);
 }
 
-/** Returns the approval request and the approver rules from the current configuration. */
 export async function loadApprovalRequest(
   deps: Pick<PolicyDecisionDeps, 'policy' | 'authority'>,
   { subject, ruling, steps }: Pick<ApprovalRequest, 'subject' | 'ruling' | 'steps'>,

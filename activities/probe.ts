@@ -15,10 +15,7 @@ import { getSubjectContext } from './subject-context.js';
 /** Runs a probe once. A probe is a read-only query, plus a condition on its output that indicates the fault. */
 export type ProbeRunner = (ticket: TicketId, id: EvidenceId, probe: Probe) => Promise<ProbeRun>;
 
-/**
- * Creates a function that runs a probe (a query that shows whether a fault is present). Like any query, it must be
- * read-only. Its `faultWhen` condition is tested on the redacted output, so that it cannot be used to guess a secret.
- */
+/** Tests `faultWhen` on the redacted output, so that it cannot be used to guess a secret. */
 export function createProbeRunner(deps: QueryDeps, { isPeerCheck = false } = {}): ProbeRunner {
   const { look } = createQueryActivities(deps);
   return async (ticket, id, { call, faultWhen }) => {
@@ -28,7 +25,6 @@ export function createProbeRunner(deps: QueryDeps, { isPeerCheck = false } = {})
   };
 }
 
-/** Creates the activity that runs a proposal's probe on its target and on a healthy peer. */
 export function createProbeActivities(deps: QueryDeps): ProbeActivities {
   const runProbe = createProbeRunner(deps);
   const runOnPeer = createProbeRunner(deps, { isPeerCheck: true });
@@ -54,7 +50,6 @@ const notCompared = (why: string, run?: ProbeRun): PeerCheck => ({ kind: 'not-co
 const compare = (name: string, run: ProbeRun): PeerCheck =>
   run.showsFault === 'unknown' ? notCompared(`${name} gave no usable result`, run) : { kind: 'compared', name, run };
 
-/** Finds a healthy peer with the same role as the target, and rewrites the probe to run on that peer. */
 async function findPeerProbe(
   { subjectContexts, now }: QueryDeps,
   { ticket, probe, target }: { readonly ticket: TicketId; readonly probe: Probe; readonly target: Target },
@@ -91,10 +86,7 @@ function swapNode({ call, faultWhen }: Probe, own: SubjectNode, peer: SubjectNod
 const PATH_ARGUMENT = /(?<=\s['"]?)\/[\w.@+/-]+(?=['"]?(?:[\s;|]|$))/g;
 const MAX_PATHS = 8;
 
-/**
- * Checks whether a probe's command refers to a path that does not exist on the host where it runs. This can happen when
- * the probe is repeated on a peer that has a different directory layout.
- */
+/** A probe that is repeated on a peer with another directory layout may name a path that is missing there. */
 async function lacksPath(call: Call, run: (probe: Probe) => Promise<ProbeRun>): Promise<boolean> {
   const paths = call.kind === 'shell' ? (call.command.match(PATH_ARGUMENT) ?? []) : [];
   if (call.kind !== 'shell' || paths.length === 0) return false;

@@ -23,20 +23,15 @@ import { getSubjectContext, type SubjectContext, type SubjectContexts } from './
 export interface QueryDeps {
   readonly subjectContexts: SubjectContexts;
   readonly evidence: EvidenceStore;
-  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
-  /** Returns the reason for refusing a call, or `null` if the call is read-only and may run. */
   readonly getRefusalReason: (context: SubjectContext, call: Call) => string | null;
   readonly onQuery: (call: Call) => void;
 }
 
 const QUERY_TIMEOUT_MS = 10_000;
 
-/**
- * Creates the read-only query activities. A non-zero exit code, a refusal or an unresponsive port is recorded as
- * evidence and does not fail the activity.
- */
+/** A non-zero exit, a refusal or an unresponsive port is recorded as evidence and fails no activity. */
 export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'look' | 'lookAtPicture'> {
   const listSecrets = async (context: SubjectContext, call: Call | null) => [
     ...deps.secrets,
@@ -118,13 +113,11 @@ function chooseInitialQueries(
   return expected ?? subject.initialQueries(violations, clusterState);
 }
 
-/** Checks whether the response is complete and has exit code 0 or an HTTP 2xx status. */
 function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {
   if (exit === null || failure !== undefined) return false;
   return call.kind === 'shell' ? exit === 0 : exit >= 200 && exit < 300;
 }
 
-/** Redacts customer data from the response. */
 const redactResponse = ({ subject }: SubjectContext, call: Call, answer: QueryResponse): QueryResponse => ({
   ...answer,
   body: subject.maskResponse?.(call, answer.body) ?? answer.body,

@@ -15,16 +15,11 @@ export interface ReasoningDeps {
   /** The model or rules to use, keyed by service name, or by agent name for an agent run. */
   readonly subjectContexts: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
-  /** Called once for each model failure. */
   readonly onFailure?: (failure: ModelFailureNote) => void;
 }
 
 const HEARTBEAT_INTERVAL_MS = 3_000;
 
-/**
- * Creates the activity that asks the model or rules for the next step of an investigation. The full text of each query
- * result is loaded from the evidence store.
- */
 export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
   return {
     async think({ digest }) {
@@ -71,10 +66,7 @@ function getCurrentAttempt(): Attempt {
   };
 }
 
-/**
- * Converts an error from the model or rules to an activity failure. The activity is retried if the model was
- * overloaded, but not after a `MedicError`.
- */
+/** The activity is retried if the model was overloaded, but not after a `MedicError`. */
 function toActivityFailure(error: unknown): unknown {
   if (error instanceof MedicError)
     return ApplicationFailure.create({ type: error.code, message: error.message, nonRetryable: true, cause: error });

@@ -14,17 +14,11 @@ import { getSubjectContext, type SubjectContext, type SubjectContexts } from './
 export interface SampleDeps {
   readonly subjectContexts: SubjectContexts;
   readonly now: () => number;
-  /**
-   * Runs a repair's probe, a read-only query that tests whether the fault is still present. If omitted, verification
-   * returns an unknown result for any cause that only a probe can check.
-   */
+  /** If omitted, verification returns an unknown result for any cause that only a probe can check. */
   readonly runProbe?: ProbeRunner;
 }
 
-/**
- * Creates the activity that checks the service's health once while a repair is being verified. It reads the service and
- * its process status directly, and never asks the language model or the diagnosis rules.
- */
+/** Samples the service once during verification. It never asks the model or the diagnosis rules. */
 export function createSampleActivities({
   subjectContexts,
   now,
@@ -134,10 +128,7 @@ function preferOwn(fingerprints: readonly string[], node: string): readonly stri
   return own.length > 0 ? own : fingerprints;
 }
 
-/**
- * Checks whether at least one of the earlier violations has cleared. A health check with an incomplete result does not
- * count as passing.
- */
+/** A health check with an incomplete result does not count as passing. */
 function hasAnyRecovered({ subject }: SubjectContext, state: unknown, before: readonly string[]): boolean {
   if (before.length === 0) return false;
   const failing = listFailingFingerprints(subject, state);
@@ -172,10 +163,7 @@ function excludeExpectedViolations(context: SubjectContext, state: unknown, all:
   return { broken: all.filter((violation) => whyWanted(violation) === undefined), wanted: [...wanted] };
 }
 
-/**
- * Checks whether the diagnosed cause is gone. Uses the service's own check for that cause, and `probed`, the result of
- * a query that tests for the fault. If neither is available, the result is unknown.
- */
+/** The result is unknown if there is neither a probe result nor a service check for this cause. */
 function checkCauseGone(
   context: SubjectContext,
   state: unknown,

@@ -81,10 +81,7 @@ function interpretHttpEntry(entry: HttpEntry): JournalResult {
 
 const ACCEPTED: CheckVerdict = { verdict: 'yes', reason: 'the service accepted the call' };
 
-/**
- * Checks whether a step took effect. For a step that is neither a predefined action nor a structured change, such as a
- * file edit, only a success in the journal is evidence.
- */
+/** Unless the step is a predefined action or a typed change, only a success in the journal is evidence. */
 async function checkStepEffect(
   context: SubjectContext,
   plan: Step,

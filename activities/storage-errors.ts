@@ -1,7 +1,6 @@
 import { ApplicationFailure } from '@temporalio/common';
 import { MedicError } from '../src/domain/errors.js';
 
-/** Awaits a write and converts storage errors to readable activity failures. See `toStorageFailure`. */
 export async function withStorageErrors<T>(stored: Promise<T>): Promise<T> {
   try {
     return await stored;

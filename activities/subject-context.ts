@@ -5,10 +5,7 @@ import type { Reasoner } from '../src/reasoner/reasoner.js';
 import type { OpenSubject } from '../src/subject/type.js';
 import type { TicketTimes } from '../workflows/contract.js';
 
-/**
- * A monitored service and everything that activities need to work on it. `P` is the type of its cluster state, which
- * activities never inspect. They only pass that state to the service's own functions.
- */
+/** `P` is the cluster state, which activities only pass to the service's own functions and never inspect. */
 export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;
   readonly watch: WatchTimings;
@@ -19,20 +16,15 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly learning?: { readonly type: string; readonly folder: string };
 }
 
-/** The services that this worker monitors, keyed by service name. */
 export type SubjectContexts = ReadonlyMap<string, SubjectContext>;
 
-/**
- * Looks up a monitored service by name. Throws if this worker is not configured for the service, in which case a retry
- * on another worker may succeed.
- */
+/** Throws if this worker is not configured for the service. A retry on another worker may succeed. */
 export function getSubjectContext(subjectContexts: SubjectContexts, subject: string): SubjectContext {
   const context = subjectContexts.get(subject);
   if (!context) throw new Error(`this worker has no service named ${subject}`);
   return context;
 }
 
-/** Returns the rules that classify a command or request to this service as read-only, mutating or forbidden. */
 export const getClassifierRules = (
   { subject, endpoints, hosts, configuredHosts = [] }: SubjectContext,
   self: SelfScope,

@@ -22,10 +22,7 @@ import { getSubjectContext, type SubjectContext } from './subject-context.js';
 import { createReporter, type ReporterDeps, type ReportMemory } from './watch-reports.js';
 
 export interface WatchDeps extends ReporterDeps {
-  /**
-   * This worker's share of the monitored services. If omitted, the worker monitors all services and never hands one
-   * over.
-   */
+  /** If omitted, this worker monitors all services and never hands one over. */
   readonly share?: WatchShare;
   /** The heartbeat timeout that monitors should use. If omitted, each monitor keeps its original timeout. */
   readonly heartbeatMs?: number;
@@ -40,29 +37,21 @@ export interface WatchDeps extends ReporterDeps {
   readonly onSample: (subject: string, at: Instant, reported: boolean, gaps: SampleGaps) => void;
 }
 
-/** Readings that were missing from one sample. */
 export interface SampleGaps {
   /** Health checks that had no result for any node or other part of the service. */
   readonly unknown: readonly string[];
   readonly coverage: Coverage;
 }
 
-/** Tracks the services that one worker monitors when there are several workers. */
 export interface WatchShare {
   /** Records that this worker is monitoring a service. Returns a function to call when it stops. */
   begin(subject: string): () => void;
-  /** Checks whether this worker has too many services and should hand the current one to another worker. */
   isOverloaded(): boolean;
 }
 
-/**
- * Number of samples per `watch` activity. The monitor workflow then starts a new one, which picks up the worker's
- * current code.
- */
+/** After this many samples, the monitor starts a new activity, which picks up the worker's current code. */
 const SAMPLES_PER_WATCH = 600;
-/**
- * Maximum duration of one `watch` activity, so that it ends before its one-hour timeout even if samples are delayed.
- */
+/** Ends a `watch` activity before its one-hour timeout, even if samples are delayed. */
 const MAX_WATCH_MS = 50 * 60_000;
 const HEARTBEATS_PER_TIMEOUT = 5;
 
@@ -151,10 +140,7 @@ function waitForTurn({ pacer }: WatchDeps, priority: Priority): Promise<void> | 
 
 interface Sample {
   readonly findings: WatchFindings;
-  /**
-   * True if a health check is failing but still within its grace period, and no other failure has been reported. The
-   * service therefore has no ticket yet.
-   */
+  /** True if a check is failing within its grace period and nothing is reported, so there is no ticket yet. */
   readonly isSuspect: boolean;
   /**
    * Keys (fingerprints) of the check failures to recheck at once. They are still within their grace period, but

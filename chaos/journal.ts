@@ -3,13 +3,9 @@ import { join } from 'node:path';
 import { MedicError } from '../src/domain/errors.js';
 import type { HealResult, Injection } from './protocol.js';
 
-/** A fault injection and its current state. */
 export interface JournalEntry {
   readonly injection: Injection;
-  /**
-   * Progress of the injection. `begun` is recorded before the fault is applied, so after a crash in that state the
-   * fault may or may not be present.
-   */
+  /** `begun` is recorded before the fault is applied, so after a crash the fault may or may not be present. */
   readonly state: 'begun' | 'injected' | 'healed';
   readonly healing?: HealResult;
 }

@@ -2,10 +2,7 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HostControl } from '../src/host/host.js';
 
-/**
- * Returns what repairs may change on a local test cluster's host. Structured changes, such as file edits, are limited
- * to the nodes' configuration, log and data folders.
- */
+/** Limits structured changes, such as file edits, to the nodes' configuration, log and data folders. */
 export function getLabControl(dir: string): HostControl {
   const roots = [...new Set([dir, realpathSync(dir)])];
   const listFolders = (...names: readonly string[]) => roots.flatMap((root) => names.map((name) => join(root, name)));

@@ -5,7 +5,6 @@ import type { KnownType, OpenDeps, OpenSubject } from '../src/subject/type.js';
 import type { Decoys, Lab, LabClients, LabOptions, LaunchedLab, LoadPattern } from './lab.js';
 import type { Fault, FaultSet } from './protocol.js';
 
-/** A service type for which Medic can create labs, which are local test clusters for fault injection. */
 export interface LabSubjectType extends KnownType {
   lab(): Promise<LabType>;
   /** Opens a test cluster so that Medic can monitor and repair it. Monitoring includes test writes and reads. */
@@ -19,16 +18,9 @@ export interface LabType extends FaultSet {
    * relative to the project root.
    */
   program(options: LabOptions): { readonly script: `${string}.ts`; readonly args: readonly string[] };
-  /**
-   * Creates a lab. With `parentLink: 'pipe'` (the default), the lab exits with this process. With `'none'`, it runs
-   * until `stop` is called.
-   */
+  /** With `parentLink: 'pipe'` (the default), the lab exits with this process. With `'none'`, at `stop`. */
   launch(options: LabOptions & { readonly parentLink?: 'pipe' | 'none' }): LaunchedLab;
-  /**
-   * Returns the lab in a folder, whether or not it is running.
-   *
-   * @throws `MEDIC_LAB_NOT_RUNNING` if no lab of this type was ever created there.
-   */
+  /** Returns the lab even if it is not running. Throws `MEDIC_LAB_NOT_RUNNING` if it was never created. */
   connect(dir: string): Lab;
   /** Stops the lab in a folder, whichever process started it. Its data is kept. */
   stop(dir: string): Promise<'ended' | 'not-running'>;
@@ -55,17 +47,9 @@ export interface LabType extends FaultSet {
   snapshot(dir: string): Promise<string>;
   /** Starts client applications against the lab. They exit with this process. */
   startClients(dir: string, demand: LoadPattern): Promise<LabClients>;
-  /** Applies the settings of a user's service to a healthy lab. Omitted if the lab has no such settings. */
   applySettings?(dir: string, settings: ClusterSpec['settings']): Promise<void>;
-  /**
-   * Checks that the service is not moving any data. Movement still in progress would be attributed to the next injected
-   * fault.
-   */
+  /** Checks that no data is moving, because the movement would be attributed to the next injected fault. */
   isIdle(dir: string): Promise<boolean>;
-  /**
-   * Returns the lab type that runs the same service with each node on its own machine. Omitted if there is no such lab
-   * type.
-   */
   machines?(): Promise<MachinesType>;
 }
 
@@ -85,7 +69,6 @@ export interface MachinesType {
   checkPrograms(programs: MachinesOptions['programs']): void;
   /** Throws `MEDIC_USAGE` if a lab with these options would simulate any program. */
   requireRealPrograms(options: Pick<MachinesOptions, 'programs' | 'versions'>): void;
-  /** Checks whether the machines of the lab in a folder are running. */
   isRunning(dir: string): boolean;
   /** Stops the machines of the lab in a folder, whichever process started them. */
   stop(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
@@ -99,24 +82,16 @@ export interface MachinesType {
 export interface MachinesOptions {
   readonly dir: string;
   readonly stores: number;
-  /** Request rate of the lab's clients. If omitted, the default rate is used. */
   readonly requestsPerSecond?: number;
   /** Overrides the default counts of components other than stores, such as `{ pds: 5 }` for five PD members. */
   readonly shape?: LabShape;
   readonly profile: ProfileName;
   /** Paths of real binaries to run instead of the simulators, keyed by program name, such as `pd-server`. */
   readonly programs: Readonly<Record<string, string | undefined>>;
-  /**
-   * The versions to use for real programs that have no path in `programs`. If omitted, the newest locally available
-   * versions are used.
-   */
+  /** Versions of the real programs that have no path in `programs`. Defaults to the newest available locally. */
   readonly versions?: ClusterSpec['versions'];
-  /**
-   * Lifetime of the machines. With `pipe`, they stop when this process exits. With `none`, they run until `stop` is
-   * called.
-   */
+  /** With `pipe`, the machines stop when this process exits. With `none`, they run until `stop` is called. */
   readonly parentLink: 'pipe' | 'none';
-  /** Receives progress messages for slow steps. */
   readonly onProgress: (what: string) => void;
 }
 
@@ -130,7 +105,6 @@ export interface LaunchedMachines {
   readonly binaries: Readonly<Record<string, string>>;
   /** Spreads a healthy cluster's data over all nodes. Omitted if the data is already spread when the cluster starts. */
   readonly spreadData?: () => Promise<void>;
-  /** The medic.yaml that describes the cluster. */
   readonly configFile: string;
   /** A command that opens a shell on one of the machines. */
   readonly login: string;

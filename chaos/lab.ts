@@ -2,22 +2,15 @@ import { MedicError } from '../src/domain/errors.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import type { LabShape } from '../src/subject/onboarding.js';
 
-/**
- * A handle to one lab (a local test cluster). Methods that contact the lab's daemon (labd) throw
- * `MEDIC_LAB_NOT_RUNNING` if it is not responding.
- */
+/** Methods that contact the lab's daemon (labd) throw `MEDIC_LAB_NOT_RUNNING` if it is not responding. */
 export interface Lab {
   readonly dir: string;
   /** Set if each node has a host of its own. */
   readonly hosts?: object;
   /** Asks the lab's daemon for the ID and folder of the lab that it is running. */
   identity(): Promise<{ readonly labId: string; readonly dir: string }>;
-  /** Lists all nodes. */
   ps(): Promise<readonly LabNode[]>;
-  /**
-   * Waits until the lab is healthy. With `leaders: 'spread'`, also waits until the load is balanced across the
-   * nodes, as in a new lab.
-   */
+  /** With `leaders: 'spread'`, also waits until the load is balanced across the nodes, as in a new lab. */
   waitHealthy(options: { readonly deadlineMs: number; readonly leaders: 'spread' | 'anywhere' }): Promise<LabHealth>;
 }
 
@@ -39,9 +32,7 @@ export interface LabNode {
   readonly state: 'running' | 'paused' | 'exited';
   readonly pid: number | null;
   readonly exitCode: number | null;
-  /** Whether the process exited because it was asked to stop. */
   readonly stoppedByRequest: boolean;
-  /** Number of times the node's process has been started. */
   readonly starts: number;
   readonly address: string;
 }
@@ -58,7 +49,6 @@ export interface LabOptions {
  */
 export type LoadPattern = 'steady' | 'light' | 'growing' | 'hot-key';
 
-/** Client request statistics for a period. */
 export interface RequestStats {
   readonly asked: number;
   readonly failed: number;
@@ -79,7 +69,6 @@ export interface LabClients {
   stop(): Promise<readonly string[]>;
 }
 
-/** A lab that is starting up. */
 export interface LaunchedLab {
   /** Resolves once the lab responds and its nodes have started. They may not be healthy yet. */
   readonly ready: Promise<Lab>;

@@ -6,10 +6,7 @@ import type { Lab } from './lab.js';
 import type { LabSubjectType } from './lab-type.js';
 import type { Fault } from './protocol.js';
 
-/**
- * The service types that have a lab (a local test cluster). The first is the default. Each lab's code is loaded only
- * when it is used.
- */
+/** The first is the default. Each lab's code is loaded only when it is used. */
 export const LAB_TYPES: readonly [LabSubjectType, ...LabSubjectType[]] = [
   {
     ...TIKV_TYPE,
@@ -23,18 +20,12 @@ export const LAB_TYPES: readonly [LabSubjectType, ...LabSubjectType[]] = [
   },
 ];
 
-/** Returns the lab type with this name. */
 export function getLabType(name: string): LabSubjectType {
   const found = LAB_TYPES.find((type) => type.name === name);
   if (!found) throw new Error(`there is no lab for ${name}`);
   return found;
 }
 
-/**
- * Returns the type of the lab in a folder.
- *
- * @throws `MEDIC_LAB_NOT_RUNNING` if no lab was ever created there.
- */
 export async function detectLabType(dir: string): Promise<LabSubjectType> {
   let failure: unknown;
   for (const type of LAB_TYPES)
@@ -47,7 +38,6 @@ export async function detectLabType(dir: string): Promise<LabSubjectType> {
   throw failure;
 }
 
-/** Returns the lab in a folder, whatever its type. Throws like {@link detectLabType}. */
 export const connectToLab = async (dir: string): Promise<Lab> => (await (await detectLabType(dir)).lab()).connect(dir);
 
 /** Returns the type and profile of the lab that `medic lab up` is running in a folder, or `null` if there is none. */

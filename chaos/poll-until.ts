@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Timeout and interval for polling. */
 export interface PollOptions {
   readonly withinMs: number;
   readonly everyMs: number;

@@ -30,7 +30,6 @@ export interface Observation {
   readonly description: string;
 }
 
-/** Indicates whether a fault's effect is present, with a description of what was observed. */
 export interface Confirmation {
   readonly confirmed: boolean;
   readonly seen: string;

@@ -34,9 +34,6 @@ export function getSubjectType(name: string): SubjectType {
 /** Guesses a service's type from its name, for records such as old tickets that have no type. Defaults to TiKV. */
 export const inferSubjectType = (subject: string): KnownType => findKnownType(subject) ?? SUBJECT_TYPES[0];
 
-/**
- * Lists the service-specific protocols, such as Redis's, through which YAML health checks can read data. A check on any
- * type of service can use all of them.
- */
+/** A YAML health check on any type of service can read data through any of these protocols. */
 export const listSourceProtocols = (): readonly SourceProtocol[] =>
   SUBJECT_TYPES.flatMap(({ sourceProtocol }) => sourceProtocol ?? []);

@@ -53,7 +53,6 @@ export interface HeartbeatActivities {
   sendHeartbeats(): Promise<void>;
 }
 
-/** Short, retried activities for configuration and bookkeeping. */
 export interface BookkeepingActivities {
   admit(input: {
     readonly subject: string;
@@ -71,16 +70,10 @@ export interface BookkeepingActivities {
   notify(input: TicketNotice): Promise<void>;
 }
 
-/**
- * Activities that access the team's runbooks and post-mortems. They are retried only a few times, so that an unreadable
- * folder does not hold up a ticket.
- */
+/** These are retried only a few times, so that an unreadable folder does not hold up a ticket. */
 export interface MemoryActivities {
   recall(input: { readonly ticket: TicketId; readonly violations: readonly Violation[] }): Promise<RecalledKnowledge>;
-  /**
-   * Drafts the post-mortem for a finished ticket, and a playbook if its repair can be repeated. Manual edits to an earlier
-   * draft are preserved.
-   */
+  /** Drafts the post-mortem, and a playbook if the repair can be repeated. Manual edits to a draft are kept. */
   learn(input: {
     readonly ticket: StoredTicket;
   }): Promise<PostMortemDraftResult & { readonly playbook?: PostMortemDraftResult }>;
@@ -98,10 +91,7 @@ export interface TicketNotice {
   readonly text: string;
   /** The ticket's severity. Missing in histories stored by Medic 0.1. */
   readonly severity?: Severity;
-  /**
-   * Names of the notification targets to notify, whatever they subscribe to. If omitted, every target that subscribes
-   * to this kind of notification is notified.
-   */
+  /** Targets to notify, whatever they subscribe to. If omitted, the subscribers of this kind are notified. */
   readonly to?: readonly string[];
 }
 
@@ -126,7 +116,6 @@ export interface QueryActivities {
     readonly expects?: string;
   }): Promise<StateObservation>;
   look(input: { readonly ticket: TicketId; readonly id: EvidenceId; readonly call: Call }): Promise<Evidence>;
-  /** Checks the service's health once, as part of verifying a repair or recovery. */
   sample(
     input: ActionScope & {
       readonly cause: Proposal['cause'];
@@ -138,17 +127,11 @@ export interface QueryActivities {
       readonly concern?: TicketScope;
       /** The ticket's symptoms that the monitor has not seen clear. A sample is healthy only if it sees them pass. */
       readonly symptoms?: readonly SymptomKey[];
-      /**
-       * The repair's probe (a read-only query that shows whether the cause is still present), and the evidence ID for
-       * its result.
-       */
+      /** The repair's probe, and the evidence ID for its result. */
       readonly probe?: Probe & { readonly id: EvidenceId };
       /** Fingerprints of the violations that were present just before the repair ran. Used together with `probe`. */
       readonly failingBeforePlan?: readonly string[];
-      /**
-       * Set if the sample checks for a recovery that happened without a repair by Medic. In that case, only the
-       * ticket's own violations are considered.
-       */
+      /** Set for a recovery without a repair by Medic. Only the ticket's own violations are then considered. */
       readonly withoutRepair?: true;
     },
   ): Promise<VerificationSample & { readonly probed?: Evidence; readonly violations?: readonly Violation[] }>;
@@ -163,10 +146,7 @@ export interface QueryActivities {
 }
 
 export interface ProbeActivities {
-  /**
-   * Runs a read-only test for the suspected cause on `target` and on a healthy peer. `ids` are the evidence IDs for the
-   * two results.
-   */
+  /** Runs the probe on `target` and on a healthy peer. `ids` are the evidence IDs for the two results. */
   checkProbe(input: {
     readonly ticket: TicketId;
     readonly probe: Probe;
@@ -183,7 +163,6 @@ export interface StateObservation {
   readonly clients?: string;
   /** Violations present in this cluster state, with no grace period applied. */
   readonly broken: readonly Violation[];
-  /** Health checks that could not be evaluated. */
   readonly unknown: readonly string[];
   /** Conditions in the cluster state that look wrong but that Medic recognizes as expected, such as a planned stop. */
   readonly expected: readonly Expectation[];
@@ -198,12 +177,10 @@ export interface ExamineActivities {
     readonly agent: string;
     readonly id: EvidenceId;
     readonly material: string;
-    /** Prometheus query results to examine along with the input, if any. */
     readonly measured?: readonly MeasuredEvidence[];
   }): Promise<ExaminationResult>;
 }
 
-/** A Prometheus response, referenced by the hash under which it is stored. */
 export interface MeasuredEvidence extends Omit<ObjectiveMeasurement, 'answer'> {
   readonly sha256?: string;
 }
@@ -215,7 +192,6 @@ export interface MeasureActivities {
    * `material` is the hash of the agent input that describes the deploy.
    */
   yardstick(input: { readonly material: string }): Promise<DeployCriteria | null>;
-  /** Measures how well one objective was met in the given period. */
   measure(
     input: Omit<DeployCriteria, 'objectives'> & { readonly id: EvidenceId; readonly objective: Objective },
   ): Promise<Evidence>;
@@ -223,7 +199,6 @@ export interface MeasureActivities {
 
 export interface ExaminationResult {
   readonly run: string;
-  /** The full report. */
   readonly evidence: Evidence;
   readonly report: AgentReport;
 }
@@ -249,7 +224,6 @@ export interface PlaybookActivities {
 export interface PlaybookMatch extends Pick<ProposalDraft, 'title' | 'effect' | 'risk'> {
   readonly name: string;
   readonly wouldHaveRefuted: string;
-  /** The rule for verifying a repair of this service. */
   readonly proof: VerificationRule;
 }
 
@@ -260,14 +234,9 @@ export interface PolicyEvaluationInput extends ActionScope {
   readonly drafts: ProposalDraft['steps'];
   /** Sections that the approval card shows before the plan. Omitted by version 0.1. */
   readonly why?: readonly Section[];
-  /**
-   * Reason why an operator must approve this time, even if policy pre-approves the action. Omitted if there is none.
-   */
+  /** Reason why an operator must approve this time, even if policy pre-approves the action. */
   readonly askFirst?: string;
-  /**
-   * The plan's structured changes, such as file edits, that have already been applied. Set if `drafts` holds only the
-   * remaining steps of the plan.
-   */
+  /** The plan's changes that are already applied. Set if `drafts` holds only the remaining steps. */
   readonly applied?: readonly PreparedChange[];
   /** The changes of the ticket's other plans that are still in effect, oldest first. Omitted if there are none. */
   readonly appliedBefore?: readonly PreparedChange[];
@@ -294,7 +263,6 @@ export interface PolicyEvaluation {
    * omitted in histories stored by Medic 0.1.
    */
   readonly run?: string;
-  /** The approvals that are required. */
   readonly need?: ApprovalRequirement;
   /** The individual steps, if the request named a playbook. If omitted, the steps are as requested. */
   readonly drafts?: ProposalDraft['steps'];
@@ -310,10 +278,7 @@ export interface AuthoriseActivities {
 export interface RequestInput {
   readonly purpose: Exclude<SignaturePurpose, 'decision'>;
   readonly subject: string;
-  /**
-   * An ID that is signed along with the request. To edit a repair plan, use the ticket's workflow run ID. To end a
-   * change freeze or maintenance window, use the ID of that freeze or window.
-   */
+  /** Signed with the request: the ticket's run ID for a plan edit, or the ID of the freeze or window to end. */
   readonly run: string;
   readonly request: UserMessage;
 }
@@ -332,17 +297,12 @@ export interface AuthoriseInput {
   /** The workflow run that made the policy decision. Omitted by older versions. */
   readonly run?: string;
   readonly decision: Decision;
-  /** The approvals accepted so far. */
   readonly approvals: readonly Approval[];
 }
 
 export type Authorisation =
-  /**
-   * The decision takes effect, because it is a denial or there are now enough approvals. `approvals` lists the
-   * approvals that are currently valid.
-   */
+  /** The decision is a denial, or there are now enough approvals. `approvals` lists the valid ones. */
   | { readonly kind: 'counts'; readonly approvals: readonly Approval[] }
-  /** A valid approval, but more are needed. */
   | { readonly kind: 'more'; readonly approvals: readonly Approval[]; readonly need: ApprovalRequirement }
   /** The approver's decision is not accepted. `code` comes from the error registry. */
   | { readonly kind: 'refused'; readonly code: string; readonly reason: string }
@@ -354,17 +314,13 @@ export interface ActionActivities {
   act(input: ActionInput): Promise<ActionOutcome>;
 }
 
-/** The ticket that a repair belongs to, and the service being repaired. */
 export interface ActionScope {
   readonly ticket: TicketId;
   /** The service that an agent acts on. Defaults to the service named in the ticket ID. */
   readonly subject?: string;
 }
 
-/**
- * Identifies one attempt at one step of a repair. Attempts are recorded under these fields and the workflow run ID, so
- * that none runs twice.
- */
+/** Attempts at a step are recorded under these fields and the workflow run ID, so that none runs twice. */
 export interface StepRef extends ActionScope {
   readonly proposal: ProposalId;
   readonly step: number;
@@ -387,10 +343,7 @@ export interface ActionInput extends StepRef {
   readonly approvals?: readonly Approval[];
   /** The workflow run in which the action was approved. Omitted in histories stored by Medic 0.1. */
   readonly run?: string;
-  /**
-   * For a rollback step, the time at which the original step ran. Approvals that were valid then also cover the
-   * rollback.
-   */
+  /** For a rollback, the time of the original step. Approvals that were valid then also cover the rollback. */
   readonly undoes?: Instant;
 }
 
@@ -425,7 +378,6 @@ export interface StepReconciliation {
   readonly reason: string;
 }
 
-/** Short, retried activities for budget bookkeeping. */
 export interface BudgetActivities {
   /** Notifies an operator about the model budget. May send a duplicate if the worker dies right after sending. */
   tellBudget(notice: BudgetNotice): Promise<void>;
@@ -437,13 +389,7 @@ export interface NoticeInput {
   readonly target: string;
 }
 
-/** Activities that send notifications to external systems. */
 export interface DeliverActivities {
-  /**
-   * Sends one notification to one notification target.
-   *
-   * @returns A description of the delivery result.
-   */
   deliver(input: NoticeInput): Promise<string>;
 }
 

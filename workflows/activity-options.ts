@@ -38,19 +38,13 @@ export const authoriseActivities = proxyActivities<AuthoriseActivities>({
   retry: { initialInterval: '200ms', maximumInterval: '5s' },
 });
 
-/**
- * Activities that access the team's runbooks and post-mortems. These files are helpful but optional, so nothing waits
- * long for them.
- */
+/** Runbooks and post-mortems are helpful but optional, so nothing waits long for them. */
 export const memoryActivities = proxyActivities<MemoryActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
 });
 
-/**
- * Budget notifications. Retries stop after two minutes, and the budget workflow tries again after a pause, so a failing
- * notification never blocks spending.
- */
+/** Retries stop after two minutes and the workflow tries again later, so a failure never blocks spending. */
 export const budgetActivities = proxyActivities<BudgetActivities>({
   startToCloseTimeout: '20s',
   scheduleToCloseTimeout: '2m',
@@ -78,43 +72,29 @@ const READ_ACTIVITY_OPTIONS = {
 /** Read-only queries. If all retries fail, the ticket treats the failure as the query's result. */
 export const queryActivities = proxyActivities<QueryActivities>(READ_ACTIVITY_OPTIONS);
 
-/**
- * Tests whether a suspected cause is present. The timeout is longer than for a query, because the test reads the
- * cluster state and then makes up to three queries in a row.
- */
+/** The timeout is longer than a query's, because a probe reads the state and then makes up to three queries. */
 export const probeActivities = proxyActivities<ProbeActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '1m',
 });
 
-/** Read-only queries to the team's own monitoring. */
 export const measureActivities = proxyActivities<MeasureActivities>(READ_ACTIVITY_OPTIONS);
 
-/** Playbook lookup, which happens before anything is proposed. */
 export const playbookActivities = proxyActivities<PlaybookActivities>(READ_ACTIVITY_OPTIONS);
 
-/**
- * Activities that run an agent's tools on its input. The timeout is longer than for a query, because examining
- * thousands of files takes a while.
- */
+/** The timeout is longer than for a query, because examining thousands of files takes a while. */
 export const examineActivities = proxyActivities<ExamineActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '5m',
 });
 
-/**
- * Activities that make policy decisions. They are safe to retry. They take longer than a query, because they include a
- * dry run on the host where possible.
- */
+/** Safe to retry. These take longer than a query, because they include a dry run on the host where possible. */
 export const policyActivities = proxyActivities<PolicyActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '1m',
 });
 
-/**
- * Activities that make the policy decision for a plan that contains a source code patch. The patch's tests run as part
- * of the activity.
- */
+/** For a plan that contains a source code patch. The patch's tests run as part of the activity. */
 const patchPolicyActivities = proxyActivities<PolicyActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '10m',
@@ -134,10 +114,7 @@ export const reasonerActivities = proxyActivities<ReasonerActivities>({
   retry: { initialInterval: '2s', maximumInterval: '1m', maximumAttempts: MAX_REASONER_ATTEMPTS },
 });
 
-/**
- * Time added to a command's own timeout to get the activity timeout. It covers the queries and policy check before the
- * command, and killing its process group afterwards.
- */
+/** Covers the queries and policy check before a command, and killing its process group afterwards. */
 const ACTION_MARGIN_MS = 30_000;
 
 /**
@@ -153,10 +130,7 @@ export const createActionActivities = (timeoutMs: number) =>
     retry: { maximumAttempts: 1 },
   });
 
-/**
- * Creates the proxy for the monitor's sampling activity, which runs for as long as the monitor workflow does.
- * Heartbeats detect a dead worker within seconds.
- */
+/** The activity runs for as long as the monitor workflow. Heartbeats detect a dead worker within seconds. */
 export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
   proxyActivities<WatchActivities>({
     taskQueue,
@@ -165,10 +139,7 @@ export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
     retry: { initialInterval: '500ms', maximumInterval: '2s' },
   });
 
-/**
- * Creates the proxy for a worker's heartbeat activity. The activity is never retried, because its failure means that
- * the worker is lost.
- */
+/** The activity is never retried, because its failure means that the worker is lost. */
 export const createHeartbeatActivities = (taskQueue: string, timeoutMs: number) =>
   proxyActivities<HeartbeatActivities>({
     taskQueue,
@@ -178,10 +149,7 @@ export const createHeartbeatActivities = (taskQueue: string, timeoutMs: number) 
     retry: { maximumAttempts: 1 },
   });
 
-/**
- * Activities that run fault-injection trials. If the process running a trial dies, the trial restarts on a fresh test
- * service. A trial is abandoned if the process dies on every attempt.
- */
+/** If a trial's process dies, the trial restarts on a fresh test service until its attempts run out. */
 export const trialActivities = proxyActivities<TrialActivities>({
   startToCloseTimeout: '2h',
   heartbeatTimeout: '20s',

@@ -34,7 +34,6 @@ const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
   reached: '**limit reached: paid calls are refused**',
 };
 
-/** Maximum number of tickets and of in-flight calls to show. */
 const MAX_ITEMS_SHOWN = 5;
 
 /** Renders the budget as Markdown for the Temporal UI. */
@@ -67,10 +66,7 @@ const reserveUpdate = defineUpdate<ReserveResult, [ReserveRequest]>(MESSAGES.res
 const settleUpdate = defineUpdate<void, [Settlement]>(MESSAGES.settle);
 const ledgerQuery = defineQuery<Ledger>(QUERIES.ledger);
 
-/**
- * Maximum number of queued budget notifications. Beyond this, the oldest are dropped, to limit the state that
- * continue-as-new passes to the next workflow run.
- */
+/** Beyond this, the oldest notices are dropped, to limit the state that continue-as-new passes on. */
 const MAX_PENDING_NOTICES = 16;
 const NOTICE_RETRY_MS = 60_000;
 
@@ -124,7 +120,6 @@ export async function budget(input: BudgetInput): Promise<void> {
   await continueAsNew<typeof budget>({ carried: { v: 1, ledger, untold: pendingNotices } });
 }
 
-/** Waits until a notification is queued, a budget reservation may have expired, or continue-as-new is due. */
 async function waitForNextEvent({
   ledger,
   pendingNotices,
@@ -140,11 +135,7 @@ async function waitForNextEvent({
   return condition(isUp, waitMs, { summary: 'waiting until the oldest budget reservation expires' });
 }
 
-/**
- * Sends a budget notification. A delivery failure must not block spending.
- *
- * @returns Whether the notification was sent.
- */
+/** Returns whether the notice was sent. A delivery failure must not block spending. */
 async function sendNotice(notice: BudgetNotice): Promise<boolean> {
   try {
     await budgetActivities.tellBudget.executeWithOptions({ summary: `notify: ${notice.kind}` }, [notice]);

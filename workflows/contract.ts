@@ -29,9 +29,7 @@ export const getWorkerHeartbeatId = (worker: string): string => `worker/${worker
 export const getDispatcherId = (subject: string): string => `desk/${subject}`;
 /** ID of the budget workflow. Each Medic instance has one, which holds its spending ledger. */
 export const BUDGET_ID = 'budget/instance';
-/** Returns the ID of the workflow that delivers one notification to one notification target. */
 export const getNoticeId = ({ event }: Notification, target: string): string => `notice/${event}/${target}`;
-/** Returns the ID of the workflow that runs an evaluation's trials. */
 export const getCampaignId = (name: string): string => `campaign/${name}`;
 export const WORKFLOWS = {
   patrol: 'patrol',
@@ -43,10 +41,7 @@ export const WORKFLOWS = {
   workerHeartbeat: 'workerHeartbeat',
 } as const;
 
-/**
- * Returns the task queue names for an instance's prefix. `watch` has its own queue, so that a busy worker never blocks
- * monitoring.
- */
+/** `watch` has its own queue, so that a busy worker never blocks monitoring. */
 export const getTaskQueues = (prefix: string) => ({ main: prefix, watch: `${prefix}-watch` });
 
 /**
@@ -59,23 +54,15 @@ export const TASK_PRIORITIES = { dispatcher: { priorityKey: 2 }, ticket: { prior
 /** Search attributes, all of type Keyword. */
 export const SEARCH_ATTRIBUTES = ['MedicPhase', 'MedicSubject', 'MedicSeverity', 'MedicCause', 'MedicTarget'] as const;
 
-/**
- * An optional search attribute, of type Keyword, that says why a ticket needs a person. Tickets set the attribute only
- * if it is registered in the Temporal namespace.
- */
+/** A Keyword search attribute that says why a ticket needs a person. Set only if the namespace registers it. */
 export const NEEDS_ATTRIBUTE = 'MedicNeeds';
 
 // ---- workflow inputs ----
 
 export interface MonitorInput {
   readonly subject: string;
-  /** Task queue of the `watch` activity. */
   readonly watchQueue: string;
-  /**
-   * Heartbeat timeout after which the worker is considered dead.
-   *
-   * @default 5_000
-   */
+  /** Heartbeat timeout after which the worker is considered dead. Defaults to 5 s. */
   readonly heartbeatMs?: number;
 }
 
@@ -108,10 +95,7 @@ export interface TicketInput {
   readonly carried?: { readonly v: 1; readonly ticket: StoredTicket };
 }
 
-/**
- * Input of the budget workflow. The ledger starts empty. Spending limits are not part of the input, because each
- * reservation request includes them.
- */
+/** Spending limits are not part of the input, because each reservation request includes them. */
 export interface BudgetInput {
   /** State passed on from the previous workflow run by Temporal's continue-as-new. */
   readonly carried?: { readonly v: 1; readonly ledger: Ledger; readonly untold: readonly BudgetNotice[] };
@@ -121,17 +105,12 @@ export interface CampaignInput {
   readonly name: string;
   /** Description of each trial, in order. The full definitions are in the campaign's files. */
   readonly trials: readonly string[];
-  /**
-   * Number of trials to run concurrently.
-   *
-   * @default 1
-   */
+  /** Number of trials to run concurrently. Defaults to 1. */
   readonly parallel?: number;
   /** The counts of finished trials so far, passed on from the previous workflow run by Temporal's continue-as-new. */
   readonly ended?: CampaignTally;
 }
 
-/** Counts of finished trials by outcome. */
 export interface CampaignTally {
   readonly won: number;
   readonly lost: number;
@@ -139,7 +118,6 @@ export interface CampaignTally {
   readonly void: number;
 }
 
-/** Result of a ticket workflow. */
 export interface TicketResult {
   readonly ticket: TicketId;
   readonly phase: string;
@@ -151,18 +129,13 @@ export interface TicketResult {
 export interface TicketTimes {
   readonly proof: VerificationRule;
   readonly stabilityMs: number;
-  /** Interval between reminders while waiting for an operator. */
   readonly remindMs: number;
-  /** Time after which an unanswered proposal expires. */
   readonly expireMs: number;
   /** How often a ticket asks again for permission to change the service, for example during a change freeze. */
   readonly gateRetryMs: number;
   /** How long a ticket keeps asking for permission to change the service before it escalates. */
   readonly gateGiveUpMs: number;
-  /**
-   * Additional recipients to notify while there is no response, earliest first. If omitted, there is no escalation
-   * chain.
-   */
+  /** Additional recipients to notify while there is no response, earliest first. */
   readonly escalation?: readonly EscalationLevel[];
   /** Delay before the first investigation round, used when many tickets open at once. If omitted, there is no delay. */
   readonly beginAfterMs?: number;
@@ -179,16 +152,11 @@ export interface Decision {
   readonly basisHash: string;
   /** Time until which the decision may be acted on. Always set on a signed decision. */
   readonly expiresAt?: Instant;
-  /**
-   * Signature over all the other fields (see `src/domain/approval/approval.ts`). If omitted, the decision is anonymous.
-   */
+  /** Signs all other fields (see `src/domain/approval/approval.ts`). Without it, the decision is anonymous. */
   readonly signature?: string;
 }
 
-/**
- * Payload of the unsigned `approve` and `deny` messages: the code shown in the approval request, optionally with the
- * sender's name and a note.
- */
+/** Payload of the unsigned `approve` and `deny` messages. The code is the one shown in the approval request. */
 export type CardAnswer = string | { readonly code: string; readonly by?: string; readonly note?: string };
 
 export interface Hint {
@@ -213,10 +181,7 @@ export interface StopSignal {
   readonly undo?: boolean;
 }
 
-/**
- * Payload of the `sighting` signal to a ticket. Lists the symptoms that are new or more severe, and those that
- * cleared.
- */
+/** Payload of the `sighting` signal: the symptoms that are new or more severe, and those that cleared. */
 export interface ViolationUpdate {
   readonly at: Instant;
   readonly added: readonly Violation[];
@@ -291,9 +256,7 @@ export interface TicketStatus {
     readonly expiresAt: Instant | null;
     /** The workflow run ID to include when signing an approval or denial. */
     readonly run: string;
-    /** The approvals that are required. */
     readonly need: ApprovalRequirement | null;
-    /** Approvals accepted so far, if more than one is needed. */
     readonly approvals: readonly Approval[];
     /** The policy decision on each step, with the individual commands that the step would run. */
     readonly steps?: readonly StepPolicyDecision[];
@@ -302,21 +265,12 @@ export interface TicketStatus {
     /** Changes since an operator last saw the proposal. */
     readonly changes?: readonly string[];
   } | null;
-  /**
-   * Events that will occur if there is no response, with their times. Omitted if the ticket is not waiting for an
-   * operator.
-   */
+  /** What will happen, and when, if no operator responds. Set only while the ticket is waiting for one. */
   readonly ahead?: readonly ScheduledWaitEvent[];
-  /**
-   * Set while the ticket is escalated and accepts a plan written by a person. The `amend` update that submits the plan
-   * must include these values.
-   */
+  /** Set while an escalated ticket accepts a person's plan. The `amend` update must include these values. */
   readonly ownPlan?: { readonly proposal: ProposalId; readonly basisHash: string; readonly run: string };
-  /** Number of retries so far. Omitted if there were none. */
   readonly retries?: number;
-  /** The person who fixed the service, if the ticket was resolved by hand. */
   readonly fixedBy?: Ticket['fixedBy'];
-  /** The operator who has taken over the ticket. */
   readonly taken?: Takeover;
   readonly violations: readonly Violation[];
   readonly spent: Ticket['spent'];
@@ -330,9 +284,7 @@ export interface TicketStatus {
 export interface TicketRow
   extends Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'openedAt' | 'belief' | 'waitsFor' | 'current'> {
   readonly pending: { readonly expiresAt: Instant | null } | null;
-  /**
-   * The ticket's severity. This field and `taken` are missing in the memo of a ticket that an older version started.
-   */
+  /** This field and `taken` are missing in the memo of a ticket that an older version started. */
   readonly severity?: string;
   readonly taken?: Pick<Takeover, 'by'>;
   /** Set by the client if the ticket's workflow keeps failing. The other fields are then the last that it published. */
@@ -348,7 +300,6 @@ export interface DispatcherHolds {
   readonly back: boolean;
 }
 
-/** Memo names. */
 export const MEMO_KEYS = { ticket: 'row', desk: 'holds' } as const;
 
 /** Result of the `trail(after)` query, which is the events with a higher sequence number. */
@@ -374,10 +325,7 @@ export interface DispatcherPort {
   listOpenTickets(subject: string): Promise<readonly OtherTicket[]>;
 }
 
-/**
- * Payload of the `reserve` update. It includes the spending limits from the current configuration, which take effect
- * immediately.
- */
+/** Payload of the `reserve` update. It includes the current spending limits, which take effect immediately. */
 export interface ReserveRequest {
   readonly reservation: Reservation;
   readonly ceilings: Ceilings;

@@ -1,7 +1,6 @@
 import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
 import type { Instant } from '../src/domain/ids.js';
 
-/** The dispatcher's state and clock, shared by its modules. */
 export interface DispatcherContext {
   readonly subject: string;
   readonly get: () => DispatcherState;

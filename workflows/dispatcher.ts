@@ -177,10 +177,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
   await continueAsNew<typeof desk>({ ...input, carried: { v: 1, state } });
 }
 
-/**
- * Context for handling one report of health check failures. The dispatcher's state can change in the meantime, if a
- * ticket requests the lease (the exclusive permission to change the service).
- */
+/** The dispatcher's state can change while a report is handled, if a ticket requests the lease. */
 interface ReportContext {
   readonly input: DispatcherInput;
   readonly context: DispatcherContext;
@@ -246,10 +243,7 @@ async function applyDispatch(
   for (const { target, violations } of dispatch.open) await openNewTicket(handling, target, violations);
 }
 
-/**
- * Checks whether a monitor report is repeated or late, and records it if it is new. Reports from other sources are
- * unordered and are always accepted.
- */
+/** Also records a new monitor report. Reports from other sources are unordered and are always accepted. */
 function isDuplicateReport({ get, update }: DispatcherContext, message: Report): boolean {
   if (message.cleared !== undefined) return false;
   if (isOutdated(get().lastReport, message)) return true;

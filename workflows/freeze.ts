@@ -4,12 +4,6 @@ import type { RequestInput } from './activity-contract.js';
 import { authoriseActivities } from './activity-options.js';
 import type { DispatcherContext } from './dispatcher-context.js';
 
-/**
- * Handles the `unfreeze` update. Allows actions on the service again if the requester is authorized, and records who
- * unfroze it.
- *
- * @returns A description of the new state.
- */
 export async function unfreeze(context: DispatcherContext, request: Unfreeze): Promise<string> {
   const { frozen } = context.get();
   const open = `repairs are allowed on ${context.subject}`;
@@ -28,10 +22,7 @@ export async function unfreeze(context: DispatcherContext, request: Unfreeze): P
   return open;
 }
 
-/**
- * Handles the `unfreeze` signal. A signal has no reply, so a refusal is shown in the dispatcher's workflow details in
- * the Temporal UI.
- */
+/** A signal has no reply, so a refusal is shown in the dispatcher's workflow details in the Temporal UI. */
 export async function handleUnfreezeSignal(context: DispatcherContext, request: Unfreeze): Promise<void> {
   if (!isAuthorisationRequired())
     return context.update((dispatcher) => liftFreeze(dispatcher, { endedBy: request.by, endedAt: context.now() }));
@@ -44,18 +35,10 @@ export async function handleUnfreezeSignal(context: DispatcherContext, request: 
   }
 }
 
-/**
- * Checks whether requests to lift a freeze or end a maintenance window must be authorized. Dispatchers started by older
- * versions accepted these requests without checking the sender's permissions.
- */
+/** Older dispatchers lifted freezes and ended maintenance windows without checking the sender's permissions. */
 export const isAuthorisationRequired = (): boolean => patched('opening-is-weighed');
 
-/**
- * Checks against the current configuration that the requester may lift a freeze or end a maintenance window.
- *
- * @returns Whether the requester signed the request.
- * @throws ApplicationFailure with a code from the error registry if the requester is not authorized.
- */
+/** Throws unless the requester may lift a freeze or end a window. Returns whether the request was signed. */
 export async function authoriseReopening(
   { subject }: DispatcherContext,
   requestInput: Omit<RequestInput, 'subject'>,

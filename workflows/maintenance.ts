@@ -19,7 +19,6 @@ import { catchActivityFailure, queryActivities } from './activity-options.js';
 import type { DispatcherContext } from './dispatcher-context.js';
 import { authoriseReopening, isAuthorisationRequired } from './freeze.js';
 
-/** Validates a request to open a maintenance window, and throws if it is malformed. */
 export function refuseMisshapen({ get }: DispatcherContext, request: MaintenanceRequest): void {
   const fault = validateMaintenanceRequest(request, getMaintenanceState(get()));
   if (fault) throw createRefusal('MEDIC_MAINTENANCE_SHAPE', fault);
@@ -52,16 +51,10 @@ async function validateTarget({ subject, get }: DispatcherContext, target: strin
   );
 }
 
-/** Validates a request to end a maintenance window, and throws if that window is not open. */
 export const validateWindowEnd = (context: DispatcherContext, end: EndMaintenanceRequest): void =>
   void requireOpenWindow(context, end);
 
-/**
- * Ends a maintenance window now, if the requester is authorized. The main loop then opens tickets for the remaining
- * violations.
- *
- * @returns The window with its actual end time.
- */
+/** Requires an authorized requester. The main loop then opens tickets for the remaining violations. */
 export async function endMaintenanceWindow(
   context: DispatcherContext,
   end: EndMaintenanceRequest,
@@ -95,10 +88,7 @@ export const getCorrelationRules = (): CorrelationRules => ({
   routesWorseSymptoms: patched('worse-symptoms-are-routed'),
 });
 
-/**
- * Returns the report without the violations that a maintenance window suppresses. Those are recorded in the windows
- * that cover them.
- */
+/** The suppressed violations are recorded in the maintenance windows that cover them. */
 export function filterSuppressedViolations({ get, update }: DispatcherContext, report: Report): Report {
   const dispatcher = get();
   const known = new Set(dispatcher.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint)));
@@ -108,12 +98,7 @@ export function filterSuppressedViolations({ get, update }: DispatcherContext, r
   return held.report;
 }
 
-/**
- * Closes expired maintenance windows.
- *
- * @returns The tickets to open or update for violations that are still active and that no other window covers, or
- *   `null` if no window expired.
- */
+/** Returns the tickets to open or update for violations that are left uncovered, or `null` if none expired. */
 export function closeExpiredWindows(context: DispatcherContext): Dispatch | null {
   const at = context.now();
   const over = listExpiredWindows(getMaintenanceState(context.get()), at);
@@ -129,10 +114,7 @@ export function closeExpiredWindows(context: DispatcherContext): Dispatch | null
   return correlate(context.get().tickets, filterSuppressedViolations(context, report), getCorrelationRules());
 }
 
-/**
- * Waits until `woken` returns true or the next maintenance window ends. If no window is open it sets no timer, which
- * keeps older workflow histories replayable.
- */
+/** Sets no timer if no window is open, which keeps older workflow histories replayable. */
 export async function waitUntilWokenOrWindowEnds({ get, now }: DispatcherContext, woken: () => boolean): Promise<void> {
   const leftMs = getMsUntilNextWindowEnd(getMaintenanceState(get()), now());
   const changed = getMaintenanceState(get()).open;

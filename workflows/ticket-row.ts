@@ -4,7 +4,6 @@ import { getLeadingCause } from '../src/domain/ticket/status.js';
 import type { Ticket } from '../src/domain/ticket/ticket.js';
 import type { TicketRow } from './contract.js';
 
-/** Summarises a ticket as one row of a ticket list. */
 export function buildTicketRow(ticket: Ticket): TicketRow {
   const { id, phase, symptom, openedAt, pending, severity, taken, proof } = ticket;
   return {

@@ -16,16 +16,10 @@ export const ATTRIBUTES = {
   needs: defineSearchAttributeKey(NEEDS_ATTRIBUTE, SearchAttributeType.KEYWORD),
 };
 
-/**
- * Maximum length of a search attribute. The Temporal server rejects a longer value, along with the workflow that sets
- * it.
- */
+/** The Temporal server rejects a longer search attribute, along with the workflow that sets it. */
 const MAX_KEYWORD_CHARS = 200;
 
-/**
- * Shortens text for use as a search attribute. The text has no secrets, because everything that a workflow receives has
- * passed through the payload codec.
- */
+/** The text has no secrets, because everything that a workflow receives has been through the payload codec. */
 export const toSearchKeyword = (text: string): string => toOneLine(escapeControls(text), MAX_KEYWORD_CHARS);
 
 /** Path of the Temporal UI page that lists the tickets that need a person. The UI fills in `{namespace}` itself. */

@@ -13,7 +13,6 @@ import { TASK_QUEUE } from '../instance/start-worker.js';
 export interface AgentRunDeps {
   readonly client: Client;
   readonly evidence: EvidenceStore;
-  /** Values to mask wherever they appear. */
   readonly secrets: readonly string[];
   /** Returns the next ticket number that is not in the archive. */
   readonly nextNumber: (subject: string) => Promise<number>;
@@ -25,7 +24,6 @@ export interface AgentRunDeps {
 export interface AgentRunRequest {
   readonly agent: Pick<Agent, 'name' | 'limits'>;
   readonly material: readonly InputFile[];
-  /** One-line description of the agent's input. */
   readonly title: string;
   /** @default 'medium' */
   readonly severity?: Severity;

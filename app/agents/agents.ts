@@ -3,7 +3,6 @@ import { listAgentNames, loadAgent } from '../../src/config/agent.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import { agentsFolder } from '../config/content.js';
 
-/** Loads all agents in the package, sorted by name. */
 export async function loadAgents(): Promise<readonly Agent[]> {
   const names = await listAgentNames(agentsFolder());
   return Promise.all(names.map((name) => loadAgent(join(agentsFolder(), `${name}.md`))));

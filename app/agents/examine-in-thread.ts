@@ -4,10 +4,7 @@ import type { ThreadData } from '../../src/agents/thread.js';
 import type { AgentReport } from '../../src/domain/agents/agent-report.js';
 import { compiledFile } from '../../src/util/package-root.js';
 
-/**
- * Runs an agent's tools in a worker thread, so that this thread can keep monitoring services. Rejects with any error
- * that a tool throws.
- */
+/** Uses a worker thread so that this thread can keep monitoring. Rejects with any error that a tool throws. */
 export async function examineInThread(data: ThreadData, signal?: AbortSignal): Promise<AgentReport> {
   const thread = new Worker(compiledFile('src/agents/thread.ts'), { workerData: data });
   try {

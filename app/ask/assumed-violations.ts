@@ -4,11 +4,9 @@ import type { ServiceDefinition } from '../../src/subject/definition.js';
 
 const WORD = /[\p{L}\p{N}][\p{L}\p{N}._:-]*/gu;
 
-/** Splits a user's sentence into lower-case words, without trailing punctuation. */
 export const splitWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(WORD) ?? []).map((word) => word.replace(/[.:]+$/, ''));
 
-/** Returns the member that a text names, as in `why is TiKV-2 slow?`, or `null` if it names none. */
 export function findNamedTarget<P>(
   text: string,
   { quorum }: Pick<ServiceDefinition<P>, 'quorum'>,

@@ -52,10 +52,7 @@ function listNodes<P>({ quorum, getParameters }: ServiceDefinition<P>, state: P)
 const toLowerCase = (names: readonly (string | undefined)[]): string[] =>
   names.flatMap((name) => name?.toLowerCase() ?? []);
 
-/**
- * Returns the nodes that `text` refers to by node or host name. A node name takes precedence over a host of the same
- * name. `tikv 1` is read as `tikv-1`.
- */
+/** A node name takes precedence over a host of the same name. `tikv 1` is read as `tikv-1`. */
 function matchNodes(text: string, all: readonly Node[]): Node[] {
   const words = [...splitWords(text), ...splitWords(text.replace(/([a-z]) ?(\d+)\b/gi, '$1-$2'))];
   return words.flatMap((word) => {
@@ -67,7 +64,6 @@ function matchNodes(text: string, all: readonly Node[]): Node[] {
 /** The result of the quorum check for a question such as "is it safe to restart tikv-1?". */
 export interface DisruptionCheck {
   readonly verdict: 'safe' | 'unsafe' | 'unknown';
-  /** The nodes that were assumed to be out of service. */
   readonly nodes: readonly Target[];
   /** Whether the nodes were checked one at a time, instead of all at once. */
   readonly isRolling: boolean;
@@ -85,10 +81,7 @@ const VERDICTS = { holds: 'safe', broken: 'unsafe', unproven: 'unknown' } as con
 
 const ROLLING = /\b(?:one at a time|one by one|one after|rolling|in turn|sequentially)\b/i;
 
-/**
- * Runs the policy's quorum check on the nodes that `text` names. The verdict is never `safe` if a name was not
- * recognized.
- */
+/** The verdict is never `safe` if a name in `text` was not recognised. */
 export function checkDisruption<P>(
   text: string,
   { subject, clusterState, ...clock }: DisruptionInput<P>,
@@ -123,7 +116,6 @@ function checkNodes(facts: QuorumFacts, nodes: readonly Target[], isRolling: boo
   return objection ?? { kind: 'holds', reason: 'no other node is impaired, and every group keeps its quorum' };
 }
 
-/** Describes the result of a quorum check in one line, for people and for a model. */
 export function describeDisruption({ verdict, nodes, isRolling, reason }: DisruptionCheck): string {
   if (nodes.length === 0) return `Not checked: ${reason}.`;
   const manner = isRolling ? ' one at a time' : ' at once';

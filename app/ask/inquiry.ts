@@ -33,14 +33,12 @@ import { openSubjectContexts } from '../worker/subject-contexts.js';
 
 export interface InquiryOptions {
   readonly home: string;
-  /** Path of medic.yaml, or `null` if there is none. */
   readonly configFile: string | null;
   readonly warn: (why: string) => void;
   /** The model or rules that answer questions. Defaults to the built-in rules. */
   readonly thinking?: ReasonerSetup;
 }
 
-/** The choice of model or rules, and the budget that pays for model calls. */
 export interface ReasonerSetup {
   readonly reasoner: WorkerSettings['reasoner'];
   readonly claude?: WorkerSettings['claude'];
@@ -61,7 +59,6 @@ const RULES_REASONER_SETUP: ReasonerSetup = {
  */
 export interface Inquiry {
   readonly subjectContexts: SubjectContexts;
-  /** Stores the bodies of query results. */
   readonly evidence: EvidenceStore;
   query(subject: string, call: Call): Promise<Evidence>;
   /**
@@ -72,10 +69,7 @@ export interface Inquiry {
   think(reasonerInput: ReasonerInput): Promise<ReasonerResult>;
 }
 
-/**
- * Opens a read-only session for querying the monitored services, runs `useInquiry` with it and closes it. Throws
- * `MEDIC_INSTANCE_NOT_RUNNING` if there are no services. Also propagates errors from `openSubjectContexts`.
- */
+/** Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are no services. */
 export async function withInquiry<T>(
   options: InquiryOptions,
   useInquiry: (inquiry: Inquiry) => Promise<T>,
@@ -112,10 +106,7 @@ export async function withInquiry<T>(
   }
 }
 
-/**
- * The first read of a service's cluster state is repeated until every health check has a result, up to this many reads
- * in total. The last reading is used even if some results are still unknown.
- */
+/** Limits the reads made until every check has a result. The last is used even if some are still unknown. */
 const MAX_OBSERVATIONS = 4;
 
 function createInquiry(
@@ -152,10 +143,7 @@ function createInquiry(
   };
 }
 
-/**
- * Returns the settings of the Medic instance running in this home directory. If none is running, derives them from
- * medic.yaml.
- */
+/** Uses the running instance's settings. If none is running, derives them from medic.yaml. */
 async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
   const running = await readRunningSettings(home);
   if (running) return running;
@@ -176,9 +164,7 @@ async function loadSettings({ home, configFile }: InquiryOptions): Promise<Worke
   throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `Medic is not running in ${home}, and ${why}`);
 }
 
-/**
- * Copies the services' persistent state to a temporary directory, because only the worker may write to the original.
- */
+/** Only the worker may write to the original state directory. */
 async function copyStateDir({ stateDir }: WorkerSettings): Promise<string> {
   await removeAbandoned();
   const dir = await mkdtemp(join(tmpdir(), `${TEMP_DIR_PREFIX}${process.pid}-`));
@@ -189,10 +175,7 @@ async function copyStateDir({ stateDir }: WorkerSettings): Promise<string> {
 /** Prefix of the temporary directories. It is followed by the creator's PID. */
 const TEMP_DIR_PREFIX = 'medic-inquiry-';
 
-/**
- * Removes the temporary directories that commands such as `medic ask` leave behind when they are killed. Directories of
- * other users remain.
- */
+/** Removes temporary directories left by killed commands such as `medic ask`. Those of other users remain. */
 async function removeAbandoned(): Promise<void> {
   for (const name of await readdir(tmpdir())) {
     const pid = Number.parseInt(name.slice(TEMP_DIR_PREFIX.length), 10);

@@ -71,25 +71,17 @@ export interface Question {
   readonly facts?: readonly string[];
 }
 
-/** The answer to a question, with all its supporting evidence. */
 export interface Answer {
   /** The member that the question is about, or `null` for the whole service. */
   readonly target: Target | null;
   readonly state: readonly string[];
-  /** Violations of Medic's health checks that are relevant to the question. */
   readonly broken: readonly Violation[];
-  /** Violations on other members. */
   readonly brokenElsewhere: readonly Violation[];
-  /** Health checks whose result is unknown. */
   readonly notChecked: readonly string[];
   readonly intent: Intent;
-  /**
-   * Result of the quorum check, or `null` unless the question is about taking nodes out of service. Neither the model
-   * nor the rules can influence this result.
-   */
+  /** Set only for a question about taking nodes out of service. The model and rules cannot influence it. */
   readonly quorum: DisruptionCheck | null;
   readonly hypotheses: readonly Hypothesis[];
-  /** The queries and their results, in order. */
   readonly queries: readonly Evidence[];
   /** The final step that the model or the rules chose. It is never executed. */
   readonly end: NextStep;
@@ -128,14 +120,12 @@ export async function answerQuestion(inquiry: Inquiry, question: Question): Prom
 const isCleared = ({ broken, hypotheses }: Pick<Answer, 'broken' | 'hypotheses'>): boolean =>
   broken.length === 0 && hypotheses.length > 0 && hypotheses.every(({ status }) => status === 'refuted');
 
-/** The state of a question under investigation. */
 interface QuestionState
   extends Pick<Answer, 'target' | 'state' | 'broken' | 'brokenElsewhere' | 'notChecked' | 'intent' | 'quorum'> {
   readonly inquiry: Inquiry;
   readonly question: Question;
   readonly subjectContext: SubjectContext;
   readonly ticket: ReasonerInput['ticket'];
-  /** The violations to explain. */
   readonly about: readonly Violation[];
   readonly stateEvidence: Evidence[];
   readonly queries: Evidence[];

@@ -37,10 +37,7 @@ export interface BudgetClientOptions {
   readonly giveUpMs?: number;
 }
 
-/**
- * Maximum number of concurrent updates from this client. Temporal allows ten in-flight updates per workflow, across all
- * clients.
- */
+/** Temporal allows ten in-flight updates per workflow, across all clients. */
 const MAX_UPDATES_IN_FLIGHT = 4;
 const ATTEMPT_TIMEOUT_MS = 10_000;
 const TOTAL_TIMEOUT_MS = 45_000;

@@ -19,10 +19,7 @@ interface JournaledBudgetDeps {
   readonly now: () => number;
 }
 
-/**
- * Wraps a budget so that spending on model calls is also written to a journal. The amount reserved for a call is
- * written before the call is made. The actual cost is written after it has been charged to the wrapped budget.
- */
+/** Journals each reservation before the call, and the actual cost after the wrapped budget is charged. */
 export function createJournaledBudget({ budget, journal, now }: JournaledBudgetDeps): BudgetPort {
   return {
     async reserve(reserved) {
@@ -37,20 +34,14 @@ export function createJournaledBudget({ budget, journal, now }: JournaledBudgetD
   };
 }
 
-/**
- * Rebuilds this month's spending from the journal. The result is used to initialise the spending ledger if Temporal
- * does not have one.
- */
+/** Rebuilds this month's spending, to initialise the ledger if Temporal does not have one. */
 export async function restoreBudgetFromJournal(journal: SpendingJournal, now: Instant): Promise<BudgetInput> {
   const spendings = await journal.read(now);
   if (spendings.length === 0) return {};
   return { carried: { v: 1, ledger: spendings.reduce(applySpending, EMPTY_LEDGER), untold: [] } };
 }
 
-/**
- * Effectively unlimited spending limits, used when rebuilding the totals from the spending journal. That spending was
- * allowed at the time, so it must be counted even if it exceeds today's limits.
- */
+/** Spending in the journal was allowed at the time, so it must count even if it exceeds today's limits. */
 const NO_CEILINGS = { monthUsd: MAX_USD, agents: {}, ticketUsd: MAX_USD, warnAt: 1 };
 
 function applySpending(ledger: Ledger, spending: SpendingEntry): Ledger {
@@ -111,10 +102,7 @@ export function createOfflineBudget({ home, budgetFile, now }: BudgetFiles): Bud
 export interface InstanceBudget {
   readonly port: BudgetPort;
   ceilings(): Promise<Ceilings>;
-  /**
-   * Returns the current spending ledger. If Temporal has no ledger yet, returns the initial state with which the next
-   * reservation would create it.
-   */
+  /** If Temporal has no ledger yet, returns the state with which the next reservation would create it. */
   view(): Promise<BudgetView>;
 }
 

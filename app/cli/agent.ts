@@ -32,7 +32,6 @@ import { type LiveSession, withSession } from './session.js';
 import { printTable } from './table.js';
 import { followTimeline } from './timeline.js';
 
-/** Implements `medic agent list`. */
 export async function listAgents({ json }: { readonly json?: boolean }, screen: Screen): Promise<number> {
   const { actions: declared } = await knownNames();
   const agents = (await loadAgents()).map(({ name, version, runbook, triggers = [], actions, limits }) => ({
@@ -65,10 +64,7 @@ interface AgentRunResult {
   readonly explained?: string;
 }
 
-/**
- * Implements `medic agent run NAME --input FILE`. Opens a ticket if Medic is running, and otherwise runs the agent in
- * this process. Exits with 3 if action is needed.
- */
+/** Opens a ticket if Medic is running, and otherwise runs the agent here. Exits with 3 if action is needed. */
 export async function runAgent(name: string, options: RunAgentOptions, screen: Screen): Promise<number> {
   const tools = await loadAgentTools(name);
   const material = await readInputFiles(options.input);

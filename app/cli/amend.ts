@@ -70,10 +70,7 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     return EXIT.ok;
   });
 
-/**
- * Identifies the ticket state that an amendment applies to: the proposal ID, a hash of the facts shown to the approver,
- * and the workflow run ID.
- */
+/** The proposal ID, the hash of the facts shown and the run ID that an amendment applies to. */
 type AmendmentTarget = NonNullable<TicketStatus['ownPlan']>;
 
 async function findAmendmentTarget(
@@ -161,11 +158,7 @@ interface EditOptions {
   readonly env: Env;
 }
 
-/**
- * Opens the text in VISUAL, EDITOR or `vi`, which takes over the terminal until it exits.
- *
- * @throws MedicError `MEDIC_EDITOR_FAILED` if the editor does not exit with 0.
- */
+/** Uses VISUAL, EDITOR or `vi`. Throws `MEDIC_EDITOR_FAILED` if the editor does not exit with 0. */
 export async function editText({ name, text, env }: EditOptions): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'medic-'));
   try {

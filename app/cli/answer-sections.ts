@@ -16,7 +16,6 @@ export interface AnswerContext {
   readonly home: string;
 }
 
-/** Formats an answer for display: the conclusion first, then the supporting evidence. */
 export function answerSections(answer: Answer, { tickets, home }: AnswerContext): readonly Section[] {
   const { target, state, broken, brokenElsewhere, notChecked, quorum, hypotheses, queries, end } = answer;
   const open = hypotheses.filter((one) => one.status === 'open');
@@ -52,10 +51,7 @@ const NOT_UNDERSTOOD = [
 
 const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
 
-/**
- * Builds the opening sections of the output of `medic ask`. The `answer` section normally holds the diagnosis. The
- * diagnosis gets its own section if the question is about taking nodes out of service, or was not understood.
- */
+/** The diagnosis gets its own section if the question is about a disruption, or was not understood. */
 function leadSections(answer: Answer): readonly Section[] {
   const { quorum, reasoner, broken } = answer;
   if (!quorum && isUnderstood(answer)) return [['answer', describeFinding(answer)]];
@@ -104,7 +100,6 @@ function describeFinding({ target, broken, brokenElsewhere, hypotheses, end, rea
   return end.kind === 'propose' ? [end.proposal.title] : end.why.split('\n');
 }
 
-/** Builds the JSON form of an answer, for scripts. */
 export function answerJson(answer: Answer, { tickets }: Pick<AnswerContext, 'tickets'>) {
   const { target, state, broken, brokenElsewhere, notChecked, quorum, hypotheses, queries, end, reasoner, usd } =
     answer;

@@ -7,7 +7,6 @@ import { getDecisionExpiry } from '../client/ticket-messages.js';
 import { getAuthorName } from './author.js';
 import { loadSigningIdentity } from './identity.js';
 
-/** Options that identify the user and control signing. */
 export interface SpeakerOptions {
   /** The user's name, for unsigned messages only. */
   readonly by?: string;
@@ -16,24 +15,19 @@ export interface SpeakerOptions {
   readonly unsigned?: boolean;
 }
 
-/** Options for responding to a proposal. */
 export interface AnswerOptions extends SpeakerOptions {
   /** Validity period of the decision, in ms. */
   readonly for?: number;
 }
 
 export interface DecisionInput {
-  /** The pending proposal. */
   readonly pending: NonNullable<TicketStatus['pending']>;
   readonly fields: Omit<Decision, 'by' | 'proposal' | 'basisHash' | 'expiresAt' | 'signature'>;
   /** Current time, in epoch ms. */
   readonly now: number;
 }
 
-/**
- * Builds a decision on the pending proposal. It is valid only for this workflow run and for the facts that the approver
- * was shown. Throws the same errors as `signUserMessage`.
- */
+/** The decision is valid only for this workflow run and for the facts that the approver was shown. */
 export const buildSignedDecision = (
   options: AnswerOptions,
   { pending, fields, now }: DecisionInput,
@@ -56,11 +50,7 @@ export interface UserMessage<S> {
   readonly fields: S & { readonly expiresAt: string };
 }
 
-/**
- * Adds the user's name to a message, and signs the message if an identity exists.
- *
- * @throws MedicError `MEDIC_IDENTITY_UNREADABLE`, or `MEDIC_USAGE` if `--by` does not match the identity.
- */
+/** Signs only if an identity exists. Throws `MEDIC_USAGE` if `--by` does not match that identity. */
 export async function signUserMessage<S extends object>(
   { by, identity: file, unsigned }: SpeakerOptions,
   { purpose, run, fields }: UserMessage<S>,

@@ -40,9 +40,7 @@ export async function ask(text: string, options: CliOptions, screen: Screen): Pr
   });
 }
 
-/**
- * Lists the service's open tickets. Returns `null` if they cannot be listed, which is different from there being none.
- */
+/** Returns `null` if the tickets cannot be listed, which is different from there being none. */
 async function listOpenTickets(
   { repository, isSilent }: Session,
   subject: string,

@@ -133,10 +133,7 @@ async function loadBundleTicket(file: string): Promise<TicketOrMissing> {
 }
 
 interface TicketSources extends Pick<BacktestTicket, 'evidence'> {
-  /**
-   * Loads the actions that were run by the tickets in the same archive or export file, because those actions count
-   * towards the policy's rate limits.
-   */
+  /** Actions run by tickets in the same archive or export file count towards the policy's rate limits. */
   runs(): Promise<(of: TicketId) => KnownRuns>;
 }
 
@@ -187,10 +184,7 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
   };
 }
 
-/**
- * Creates a fallback for the model that always throws. Falling back to the built-in rules would reveal nothing about
- * the prompt under test.
- */
+/** Always throws, because falling back to the rules would reveal nothing about the prompt under test. */
 const createFailingReasoner = (why: () => string): Reasoner => ({
   name: 'nobody',
   reason: async () => {

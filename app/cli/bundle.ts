@@ -19,7 +19,6 @@ import { describeRunningSource } from './record.js';
 import type { Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 
-/** Implements `medic export T [FILE]`. Writes an open or closed ticket and all of its evidence to one file. */
 export const exportTicket = (
   text: string,
   file: string | undefined,
@@ -68,10 +67,7 @@ export async function importBundle(file: string, { home }: CliOptions, screen: S
   return EXIT.ok;
 }
 
-/**
- * Describes the existing record that the import would overwrite. Returns `null` if there is none, or if it is an older
- * record of the same ticket.
- */
+/** Returns `null` if the import would overwrite nothing, or only an older record of the same ticket. */
 async function describeImportConflict(
   archive: Archive,
   { ticket: { id }, run, closedAt }: ArchivedTicket,
@@ -84,9 +80,7 @@ async function describeImportConflict(
   return known.run !== run || known.closedAt > closedAt ? `a newer record of ${id} (${known.phase})` : null;
 }
 
-/**
- * Reconstructs the ticket's state at the end of each earlier workflow run, from the input of the run that followed it.
- */
+/** Rebuilds the ticket's state at the end of each earlier run from the input of the run that followed it. */
 function rebuildEarlierRuns({ archived, earlier = [] }: Bundle, source: string): ArchivedTicket[] {
   return earlier.flatMap((history, index) => {
     const next = parseHistory(earlier[index + 1] ?? archived.history ?? '', source);
@@ -99,10 +93,7 @@ function rebuildEarlierRuns({ archived, earlier = [] }: Bundle, source: string):
   });
 }
 
-/**
- * Returns the ticket's live state if it is open in Temporal, even if it was archived and then reopened. Otherwise
- * returns the archived record.
- */
+/** Prefers the live state if the ticket is open in Temporal, even if it was archived and then reopened. */
 async function loadTicketRecord(
   { repository, client }: Session,
   id: TicketId,

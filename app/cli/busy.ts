@@ -10,10 +10,7 @@ export interface RequestedProfile {
   readonly isUsualProfile?: boolean;
 }
 
-/**
- * Chooses the timing profile for a lab, with a warning if this machine is too busy for the requested one. The load is
- * estimated from the scheduling delay of this process during start-up.
- */
+/** Estimates the machine's load from the scheduling delay of this process during start-up. */
 export function chooseTimingProfile(
   { profile, isUsualProfile = false }: RequestedProfile,
   slowdown = computeSlowdown(readSchedulerStats()),
@@ -39,10 +36,7 @@ export function chooseTimingProfile(
 /** Start-up errors that an overloaded machine can cause. */
 const STARTUP_TIMEOUT_CODES = new Set(['MEDIC_LAB_UNHEALTHY', 'MEDIC_PROCESS_NOT_READY']);
 
-/**
- * Awaits `work`. If it fails with a readiness timeout while the machine is overloaded, adds the overload to the error
- * message.
- */
+/** Mentions the overload in the error if `work` hits a readiness timeout on an overloaded machine. */
 export async function withOverloadHint<T>(
   work: Promise<T>,
   slowdown = () => computeSlowdown(readSchedulerStats()),
@@ -65,10 +59,7 @@ const POLL_INTERVAL_MS = 5_000;
 /** Number of consecutive busy polls before warning. Start-up alone keeps a small machine busy for a while. */
 const BUSY_POLLS_BEFORE_WARNING = 6;
 
-/**
- * Prints a warning when the machine becomes too busy for reliable health checks or the worker falls behind. Prints
- * another message on recovery.
- */
+/** Warns when the machine is too busy for reliable checks or the worker falls behind, and on recovery. */
 export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, printLine: LinePrinter): void {
   let times = 0;
   const pollHealth = async () => {

@@ -4,16 +4,12 @@ import { EXIT } from './exit-codes.js';
 import type { Prompter } from './prompter.js';
 import type { Screen } from './screen.js';
 
-/**
- * Handlers for the keys on the screen that asks a user to approve a repair plan. A response is valid only for the plan
- * and the facts that the screen showed.
- */
+/** A response is valid only for the plan and the facts that the screen showed. */
 export interface CardActions {
   decide(answer: 'approve' | 'deny', reason: string, seen: CardView): Promise<number>;
   amend(reason: string, seen: CardView): Promise<number>;
   hint(text: string): Promise<number>;
   takeOver(reason: string): Promise<number>;
-  /** Fetches the latest content for the approval screen. */
   reread(): Promise<CardView>;
 }
 
@@ -55,10 +51,7 @@ function leavePending({ status }: CardView, screen: Screen): number {
   return EXIT.pending;
 }
 
-/**
- * Checks whether an error means that the repair plan changed, or that the user's edit to the plan was refused. In
- * either case, there may be a new approval request for the user to respond to.
- */
+/** After these errors, there may be a new approval request for the user to respond to. */
 const isStaleOrRefusedPlan = (error: unknown): error is MedicError =>
   error instanceof MedicError &&
   (error.code === 'MEDIC_DECIDE_STALE' ||

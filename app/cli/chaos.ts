@@ -18,13 +18,9 @@ interface ChaosOptions {
   readonly json?: boolean;
 }
 
-/**
- * Opens the journal of injected faults. It is stored outside the lab directory, so that the Medic instance under test
- * cannot learn of the faults from it.
- */
+/** Stored outside the lab directory, so that the Medic under test cannot learn of the faults from it. */
 const openHomeJournal = (home: string) => openChaosJournal(join(home, 'chaos'));
 
-/** Implements `medic chaos list`. Lists the available faults and the recorded injections. */
 export async function listFaults({ home, json }: ChaosOptions, screen: Screen): Promise<number> {
   const faults = (await allFaults()).map(({ name, describe, targets }) => ({ name, targets, describe }));
   const injections = openHomeJournal(home).list();
@@ -45,7 +41,6 @@ export async function listFaults({ home, json }: ChaosOptions, screen: Screen): 
   return EXIT.ok;
 }
 
-/** Implements `medic chaos inject FAULT [--target NODE | --seed N] [--machines]`. */
 export async function inject(
   fault: string,
   options: ChaosOptions & { readonly target?: string; readonly seed?: number; readonly machines?: boolean },
@@ -67,10 +62,7 @@ export function toTargetSelector({ target, seed }: { target?: string; seed?: num
   return seed === undefined ? { pick: 'most-leaders' } : { pick: 'seeded', seed };
 }
 
-/**
- * Implements `medic chaos matrix`. Injects, confirms and removes every fault on a fresh, dedicated lab that Medic is
- * not monitoring. Exits with 3 if any fault fails its checks.
- */
+/** Injects, confirms and removes every fault on a fresh, unmonitored lab. Exits with 3 if any fault fails. */
 export async function matrix(
   { home, type: name, json, machines }: ChaosOptions & { readonly type: string; readonly machines?: boolean },
   screen: Screen,

@@ -53,10 +53,7 @@ async function reportFailure(error: unknown, screen: Screen, program: Command, s
   return getExitCode(known.code);
 }
 
-/**
- * Prints an error on one line if the output is piped. On a terminal, wraps it to the terminal width and puts the
- * suggested fix on its own line.
- */
+/** Piped output gets one line. A terminal gets wrapped text, with the suggested fix on its own line. */
 function printError(screen: Screen, error: MedicError): void {
   const { errColumns } = screen;
   if (errColumns === null) return screen.err(formatErrorLine(error));
@@ -71,10 +68,7 @@ async function asMedicError(error: unknown, command: Command): Promise<MedicErro
   return toConnectionError(error);
 }
 
-/**
- * Joins a Commander error, such as `error: unknown option '--falt'`, and its `(Did you mean --fault?)` hint into one
- * line.
- */
+/** Joins a Commander error and its `(Did you mean --fault?)` hint into one line. */
 const formatUsageError = ({ message }: CommanderError): string =>
   message
     .replace(/^error: /, '')

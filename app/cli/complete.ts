@@ -13,10 +13,7 @@ interface Completion {
   readonly what?: string;
 }
 
-/**
- * Prints shell completions for `words`: one value and its description per line, or `:files` to request the shell's file
- * completion.
- */
+/** Prints one value and its description per line, or `:files` to request the shell's file completion. */
 export async function complete(words: readonly string[], program: Command, screen: Screen): Promise<number> {
   const [, option, typed = words.at(-1) ?? ''] = /^(--[\w-]+)=(.*)$/.exec(words.at(-1) ?? '') ?? [];
   const before = [...words.slice(0, -1), ...(option ? [option] : [])].filter((word) => word !== '=');
@@ -48,7 +45,6 @@ function getExpectedOptionValue(command: Command, rest: readonly string[]): Expe
   return { name: placeholder === 'name' ? option.name() : placeholder, choices: option.argChoices };
 }
 
-/** Returns the next positional argument after those already given. */
 function getNextArgument(command: Command, rest: readonly string[]): ExpectedValue | null {
   const given = rest.filter(
     (word, at) => !word.startsWith('-') && getExpectedOptionValue(command, rest.slice(0, at)) === null,
@@ -94,7 +90,6 @@ function parseHomeOption(words: readonly string[]): string {
 const MAX_ARCHIVED_TICKETS = 50;
 const TEMPORAL_TIMEOUT_MS = 2_000;
 
-/** Returns the IDs of the open tickets and the most recently archived ones. */
 async function listTicketIds(home: string): Promise<string[]> {
   const [open, archived] = await Promise.all([
     pTimeout(listOpenTicketIds(home), { milliseconds: TEMPORAL_TIMEOUT_MS }).catch(() => null),

@@ -7,11 +7,7 @@ import type { Screen } from './screen.js';
 
 export type Shell = 'bash' | 'zsh' | 'fish';
 
-/**
- * Implements `medic completion SHELL`. Prints the script that a shell loads at start-up. On each Tab, the script calls
- * `medic complete -- WORDS` to complete the last word. That command prints one value and its description per line, or
- * `:files` to request file completion.
- */
+/** On each Tab, the script calls `medic complete -- WORDS` to complete the last word. */
 export function completionScript(shell: Shell, screen: Screen): number {
   const program = MEDIC === 'medic' ? MEDIC : quoteIfNeeded(join(packageRoot(), 'medic'));
   screen.out(SCRIPTS[shell](program));

@@ -13,11 +13,7 @@ import { approvalFindings } from './doctor/approvals.js';
 import { checkFindings } from './doctor/checks.js';
 import type { Screen } from './screen.js';
 
-/**
- * Returns the absolute path of the medic.yaml to use, or `null` if none was specified and the default does not exist.
- *
- * @throws MedicError `MEDIC_CONFIG_UNREADABLE` if the specified file does not exist.
- */
+/** Returns an absolute path, or `null` if no default exists. Throws if a requested file does not exist. */
 export function resolveConfigFile(requestedPath: string | undefined): string | null {
   const path = resolve(requestedPath ?? DEFAULT_CONFIG_FILE);
   if (existsSync(path)) return path;
@@ -25,10 +21,7 @@ export function resolveConfigFile(requestedPath: string | undefined): string | n
   throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  no such file`);
 }
 
-/**
- * Like {@link resolveConfigFile}, but also validates medic.yaml and the configuration files bundled with Medic, so that
- * errors surface now rather than at the first incident. Prints any configuration warnings.
- */
+/** Also validates the bundled files, so that errors surface now rather than at the first incident. */
 export async function resolveValidatedConfig(
   requestedPath: string | undefined,
   screen: Screen,

@@ -12,10 +12,7 @@ import { createTerminalPrompter, type Prompter } from './prompter.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
 
-/**
- * Implements `medic decide T`. On a terminal, shows the decision card and prompts for a decision. Otherwise only prints
- * the card and exits with 8 (waiting for a person).
- */
+/** Without a terminal, only prints the card and exits with 8 (waiting for a person). */
 export const runDecideCommand = (
   text: string,
   options: CliOptions,
@@ -33,10 +30,7 @@ export const runDecideCommand = (
     return EXIT.pending;
   });
 
-/**
- * Implements `medic approve T` and `medic deny T`. Sends the decision if a reason is given. Otherwise shows the
- * interactive decision card, which requires a terminal.
- */
+/** Sends the decision if a reason is given. Otherwise shows the interactive card, which needs a terminal. */
 export function decideOrPrompt(
   answer: 'approve' | 'deny',
   text: string,

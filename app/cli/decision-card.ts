@@ -12,7 +12,6 @@ import type { TicketStatus } from '../../workflows/contract.js';
 import { printLine, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 
-/** The data for the decision card, the screen that shows a proposed repair to an approver. */
 export interface CardView {
   readonly status: TicketStatus & { readonly pending: PendingView };
   readonly hypotheses: readonly Hypothesis[];
@@ -23,11 +22,6 @@ export interface CardView {
 
 type PendingView = NonNullable<TicketStatus['pending']>;
 
-/**
- * Prints the decision card: the plan and its rationale, each step's command and policy decision, the rollback, the
- * facts on which approval is based, and what happens without a response. Lines are wrapped on a terminal but not in a
- * pipe.
- */
 export function printCard(view: CardView, screen: Screen): void {
   const { status, hypotheses, evidence, now } = view;
   const { ticket: id, severity, symptom, pending } = status;
@@ -56,10 +50,7 @@ function formatCardTimes({ status: { openedAt, pending }, now }: CardView): stri
 const buildChangeSections = (changes: readonly string[] = []): readonly Section[] =>
   changes.length > 0 ? [['changed', ['since the last review:', ...changes.map((line) => `- ${line}`)]]] : [];
 
-/**
- * Returns the upcoming reminders, escalations and expiry of the pending proposal. While the approval request is still
- * being sent, only the expiry is known.
- */
+/** While the approval request is still being sent, only the expiry is known. */
 function listScheduledEvents({
   ahead = [],
   pending: { expiresAt },

@@ -40,10 +40,7 @@ export async function checkDemo({
   await loadPlaybooks(resolve(rest.playbooks));
 }
 
-/**
- * Checks that a file is writable by opening it, because permissions alone do not reveal a full or read-only disk or a
- * missing folder.
- */
+/** Opens the file, because permissions alone do not reveal a full or read-only disk or a missing folder. */
 function checkWritable(file: string): void {
   const existed = existsSync(file);
   try {

@@ -10,7 +10,6 @@ import type { Screen } from './screen.js';
 import { VERSION } from './version.js';
 import { wrap } from './wrap.js';
 
-/** Prints a line of the command's own output between the lines of the timeline. */
 export type LinePrinter = (tag: string, text: string, right?: string) => void;
 
 /** Returns a function that prints lines in the timeline format, stamped with the current time. */
@@ -26,7 +25,6 @@ export interface Heading {
   readonly reasoner: string;
 }
 
-/** Prints a heading such as `medic 0.2.0 · instance .medic · profile fast · reasoner rules (no ANTHROPIC_API_KEY)`. */
 export function printHeading({ home, profile, reasoner }: Heading, screen: Screen): void {
   const text = `${VERSION} · instance ${home} · profile ${profile} · reasoner ${reasoner}`;
   if (!screen.isTty) return createLinePrinter(screen)('medic', text);
@@ -42,10 +40,7 @@ export interface DemoResult {
   readonly home: string;
 }
 
-/**
- * Prints the demo's verdict, statistics and next steps. Links to the web page, the Temporal UI and the metrics are
- * shown only on a terminal, where the demo keeps running.
- */
+/** Shows links only on a terminal, where the demo keeps running. */
 export function printDemoResult({ summary, brief, running, home }: DemoResult, screen: Screen): void {
   const printLine = createLinePrinter(screen);
   // Print the handoff summary only in piped output. On a terminal, the timeline has just shown it.

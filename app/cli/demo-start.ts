@@ -26,10 +26,7 @@ export interface DemoOptions {
   /** Knowledge folder to start with. If omitted, the knowledge base is empty, as in every new lab. */
   readonly knowledge?: string;
   readonly profile: ProfileName;
-  /**
-   * True if the user did not choose a timing profile. On a busy machine, the demo may then switch from `fast` to `real`
-   * timers.
-   */
+  /** True if the user chose no profile. On a busy machine, the demo may then switch from `fast` to `real`. */
   readonly isUsualProfile?: boolean;
   readonly stores: number;
   /** Runs the nodes on separate lab machines, which Medic manages like a user's hosts. */

@@ -6,10 +6,7 @@ import type { VerificationResult } from '../../src/domain/ticket/verification.js
 import type { TicketStatus } from '../../workflows/contract.js';
 import { measureTimes } from '../eval/outcome.js';
 
-/**
- * The outcome of the demo, based on the ticket and on whether the fault injector finds the fault gone. `other` means
- * that none of the named outcomes applies.
- */
+/** `other` means that none of the named outcomes applies. */
 export type DemoOutcome = ExpectedOutcome['kind'] | 'other';
 
 /**

@@ -20,7 +20,6 @@ export type DiscoveryCommand = 'observe' | 'init' | 'doctor';
 /** The `medic init` options that locate a service and are not specific to a service type. */
 export const INIT_SOURCES = ['kube', 'compose', 'template'] as const;
 
-/** A service as specified on the command line. */
 export interface DiscoveryTarget {
   readonly type: SubjectType;
   readonly flags: DiscoveryFlags;
@@ -37,9 +36,7 @@ export const listDiscoveryOptions = (commandName: DiscoveryCommand) =>
       .map((discoveryOption) => ({ type, ...discoveryOption })),
   );
 
-/**
- * Returns the connection option that was given, or `null` if there is none. Throws `MEDIC_USAGE` if there are several.
- */
+/** Throws `MEDIC_USAGE` if several connection options are given. */
 export function parseDiscoveryTarget(
   commandName: DiscoveryCommand,
   options: DiscoveryCliOptions,
@@ -85,10 +82,7 @@ function discoveryUsageError(commandName: DiscoveryCommand): MedicError {
 const flagToPropertyName = (flag: string): string =>
   flag.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 
-/**
- * Builds a service's configuration from command-line flags such as `--pd`, and validates it like an entry in
- * medic.yaml. Throws `MEDIC_USAGE`.
- */
+/** Validates the result like an entry in medic.yaml. Throws `MEDIC_USAGE`. */
 export async function buildSubjectFromFlags(
   name: string,
   { type, flags }: DiscoveryTarget,
@@ -100,15 +94,11 @@ export async function buildSubjectFromFlags(
   return parseSubject(described, `See \`./medic ${commandName} --help\`.`);
 }
 
-/**
- * Loads the code that connects to a service of this type and drafts its configuration. Every service type that defines
- * command-line flags has this code.
- */
+/** Every service type that defines command-line flags has onboarding code. */
 export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSettings>> {
   const onboarding = await getSubjectType(type).onboarding?.();
   if (!onboarding) throw new Error(`${type} does not support connecting to an existing service`);
   return onboarding;
 }
 
-/** Returns the dependencies needed to connect to a service, such as this process's environment and clock. */
 export const getConnectionDeps = (): DiscoveryDeps => ({ env: process.env, now: Date.now });

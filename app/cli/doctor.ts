@@ -39,7 +39,6 @@ export interface DoctorOptions extends CliOptions {
   readonly model?: string | true;
 }
 
-/** Implements `medic doctor`. Checks the installation and configuration, and suggests fixes. */
 export async function doctor(options: DoctorOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
   const { home, json, model } = options;
   const { policyFile, agentFile, ...files } = contentFiles();
@@ -104,10 +103,7 @@ async function describeTemporalCli(): Promise<string> {
   );
 }
 
-/**
- * Loads medic.yaml. An invalid file becomes a finding, and the other checks continue without it. A cluster given on the
- * command line replaces those in the file.
- */
+/** An invalid file becomes a finding. A cluster given on the command line replaces those in the file. */
 async function checkMedicConfig(
   options: DoctorOptions & DiscoveryCliOptions,
   known: KnownNames,
@@ -138,10 +134,7 @@ interface LoadedFile {
   readonly warnings?: readonly string[];
 }
 
-/**
- * Converts a configuration file's warnings to findings. The warnings are about valid settings that have no effect or
- * will soon stop having an effect.
- */
+/** The warnings are about valid settings that have no effect or will soon stop having one. */
 const warningsToFindings = (name: string, { warnings = [] }: LoadedFile): Finding[] =>
   warnings.map((warning) => fix(name, warning));
 

@@ -25,10 +25,7 @@ export interface PlanOptions {
   readonly subject?: string;
 }
 
-/**
- * Sets up a campaign (a set of fault-injection trials) from its file. Its binaries, prompts and model settings are
- * validated first. Throws `MEDIC_CONFIG_*`, `MEDIC_EVAL_*` or `MEDIC_MODEL_*`.
- */
+/** Validates the campaign's binaries, prompts and model settings first. */
 export async function beginCampaign(
   file: string,
   { home, like, subject }: PlanOptions,
@@ -75,10 +72,7 @@ export async function checkRealPrograms({
 export const loadLabs = async () =>
   new Map(await Promise.all(LAB_TYPES.map(async (type) => [type.name, await type.lab()] as const)));
 
-/**
- * Checks that the binaries that an evaluation uses, such as `pd-server`, can run. Makes their paths absolute, so that
- * the evaluation can be resumed from any folder.
- */
+/** Checks that the binaries run. Makes their paths absolute, so that a campaign can resume from any folder. */
 async function resolvePrograms(campaign: Campaign, folder: string): Promise<Campaign> {
   if (campaign.lab === 'local') return campaign;
   const machines = await (await getLabType(campaign.subject).lab()).machines?.();
@@ -91,18 +85,13 @@ async function resolvePrograms(campaign: Campaign, folder: string): Promise<Camp
   return { ...campaign, programs };
 }
 
-/** Validates a prompt file and returns its text. */
 async function readPrompt(file: string): Promise<string> {
   const { agentFile: agent } = await resolvePromptOverride(file);
   await (agent === undefined ? loadPrompt : loadAgent)(file);
   return (await readConfigText(resolveAgentFile(file))).text;
 }
 
-/**
- * Validates the configurations that an evaluation compares (its `arms`). Their model settings must be valid. If one
- * replays model responses from an earlier evaluation, that evaluation must exist. Throws `MEDIC_MODEL_*` or
- * `MEDIC_EVAL_UNKNOWN`.
- */
+/** Each arm needs valid model settings, and any earlier campaign whose responses it replays must exist. */
 export async function checkArms({ arms }: Campaign, home: string): Promise<void> {
   for (const { operator, model, answersOf } of arms) {
     if (operator === 'claude') await selectReasoner({ home, reasoner: { kind: operator, ...(model && { model }) } });

@@ -17,7 +17,6 @@ export interface EvalOptions {
   readonly json?: boolean;
 }
 
-/** Implements `medic eval status [NAME]`. */
 export async function evalStatus(
   name: string | undefined,
   { home, json }: EvalOptions,
@@ -46,9 +45,7 @@ export async function evalStatus(
   return EXIT.ok;
 }
 
-/**
- * Estimates the remaining time from the durations of the trials so far. Returns `null` if no trial has a duration yet.
- */
+/** Returns `null` if no trial has a duration yet. */
 function estimateRemainingMs({ campaign, trials, records }: CampaignFiles): number | null {
   const ended = records();
   const took = ended.flatMap((record) => (record.kind === 'judged' ? [record.wholeMs] : []));
@@ -95,11 +92,7 @@ const formatScore = ({ wins, of, interval }: Score): string =>
 
 const formatInterval = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
 
-/**
- * Writes a campaign's report as HTML, JSON and CSV, and returns the path of the HTML file. `out` sets the path of the
- * HTML file only. The JSON and CSV files always go in the campaign's folder, so that they cannot overwrite the user's
- * files.
- */
+/** `out` moves only the HTML. JSON and CSV stay in the campaign's folder, so they overwrite no user files. */
 export async function writeReport(files: CampaignFiles, home: string, out?: string): Promise<string> {
   const stem = join(evalHome(home), files.campaign.name, 'report');
   const file = out ?? `${stem}.html`;
@@ -118,7 +111,6 @@ const serialiseCampaign = (files: CampaignFiles): string =>
     trials: files.records(),
   });
 
-/** Implements `medic eval report NAME [--out FILE]`. */
 export async function evalReport(
   name: string,
   { home, out }: EvalOptions & { readonly out?: string },
@@ -141,7 +133,6 @@ export async function exportEval(
   return EXIT.ok;
 }
 
-/** Implements `medic eval import FILE`. Imports an evaluation run so that it can be read, compared or resumed. */
 export async function importEval(file: string, { home }: EvalOptions, screen: Screen): Promise<number> {
   const { campaign, conditions, prompts, trials } = await readExportedCampaign(file);
   const files = createCampaign(home, campaign, { conditions, prompts });

@@ -15,7 +15,6 @@ import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
 
-/** Implements `medic eval run FILE [--like medic.yaml] [--dry-run]`. Plans a campaign and runs it to completion. */
 export async function runEval(
   file: string,
   options: PlanOptions & { readonly dryRun?: boolean },
@@ -30,7 +29,6 @@ export async function runEval(
   return EXIT.ok;
 }
 
-/** Implements `medic eval resume NAME [--void]`. Continues a campaign from where it stopped. */
 export async function resumeEval(
   name: string,
   { home, void: withVoids }: Pick<PlanOptions, 'home'> & { readonly void?: boolean },

@@ -14,7 +14,6 @@ export interface EvidenceOptions extends CliOptions {
   readonly id?: string;
 }
 
-/** Implements `medic evidence T [ID]`. */
 export const runEvidenceCommand = (text: string, { home, json, id }: EvidenceOptions, screen: Screen) =>
   withSession({ home, screen }, async ({ repository: tickets }) => {
     const ticket = await tickets.resolve(text);
@@ -31,10 +30,7 @@ export const runEvidenceCommand = (text: string, { home, json, id }: EvidenceOpt
     return EXIT.ok;
   });
 
-/**
- * Prints a query's stored output to stdout, so that it can be piped or saved for `whatif --set`. The other details of
- * the evidence go to stderr.
- */
+/** Only the stored output goes to stdout, so that it can be piped or saved for `whatif --set`. */
 function printEvidence({ evidence, text }: FullEvidence, screen: Screen): void {
   const { id, at, bytes, failure, line } = evidence;
   screen.err(`${id} ${describeSource(evidence)}`);

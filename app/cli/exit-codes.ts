@@ -1,9 +1,6 @@
 import type { ErrorCode } from '../../src/domain/errors.js';
 
-/**
- * Exit codes of all commands, as listed in `docs/cli.md`. A command that is stopped by a signal exits with 128 plus the
- * signal number, such as 130 for Ctrl-C.
- */
+/** Listed in `docs/cli.md`. A command stopped by a signal exits with 128 plus the signal number. */
 export const EXIT = {
   ok: 0,
   failure: 1,
@@ -33,6 +30,5 @@ const EXIT_BY_ERROR_CODE: Partial<Record<ErrorCode, number>> = {
   MEDIC_DECIDE_EXPIRED: EXIT.denied,
 };
 
-/** Returns the exit code for a user-facing error. */
 export const getExitCode = (code: ErrorCode): number =>
   EXIT_BY_ERROR_CODE[code] ?? (code.startsWith('MEDIC_POLICY_') ? EXIT.denied : EXIT.failure);

@@ -4,7 +4,6 @@ import { MAX_WIDTH } from './paragraph.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
-/** The content of one screen. */
 export interface Page {
   /** Unlabelled lines at the top. */
   readonly head: readonly string[];

@@ -26,10 +26,7 @@ export interface FleetUpOptions
   readonly metricsPort?: number;
 }
 
-/**
- * Maximum number of clusters to contact concurrently at start-up. An unresponsive cluster takes seconds to time out,
- * and there may be hundreds of clusters.
- */
+/** An unresponsive cluster takes seconds to time out, and there may be hundreds of clusters. */
 const MAX_CONCURRENT_CONNECTS = 32;
 
 /** Monitors and operates the user's clusters until Ctrl-C. First prints a one-line description of each cluster. */
@@ -84,10 +81,7 @@ export async function runInForeground<Running extends RunningFleet>(
   return new Promise<never>(() => {});
 }
 
-/**
- * Describes a cluster in one line. If the cluster cannot be read, the line says so. The cluster is monitored anyway,
- * because it may be having an outage.
- */
+/** A cluster that cannot be read is monitored anyway, because it may be having an outage. */
 async function describeCluster(subject: FleetSubject): Promise<string> {
   const onboarding = await getSubjectType(subject.type).onboarding?.();
   resolveContainerNames(subject.hosts, process.env);

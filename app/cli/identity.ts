@@ -17,19 +17,14 @@ import { printJson, type Screen } from './screen.js';
 
 export interface IdentityOptions {
   readonly file?: string;
-  /**
-   * Path of medic.yaml. The command prints an approver entry to add to this file, and suggests the file's existing
-   * roles in that entry.
-   */
+  /** Path of medic.yaml, whose existing roles are suggested in the printed approver entry. */
   readonly config?: string;
   readonly json?: boolean;
 }
 
-/** Returns the path of the specified identity file, or of the default one. */
 export const identityPath = (requestedName: string | undefined): string =>
   resolve(requestedName ?? getDefaultIdentityFile(process.env, getUserHome()));
 
-/** Implements `medic identity create`. Generates a key pair and prints the line to add to medic.yaml. */
 export async function newIdentity(
   { name: asked, ...options }: IdentityOptions & { readonly name?: string },
   screen: Screen,
@@ -45,7 +40,6 @@ export async function newIdentity(
   return EXIT.ok;
 }
 
-/** Implements `medic identity show`. Prints the medic.yaml line for an existing identity. */
 export async function showIdentity(options: IdentityOptions, screen: Screen): Promise<number> {
   const path = identityPath(options.file);
   await printIdentity(await requireIdentity(path), { path, ...options }, screen);
@@ -85,10 +79,7 @@ async function printIdentity(
     );
 }
 
-/**
- * Returns the roles in medic.yaml. Returns an empty list if the file is invalid, so that the user can still create a
- * key.
- */
+/** Returns an empty list if medic.yaml is invalid, so that the user can still create a key. */
 const loadRoles = (file: string | null): Promise<string[]> =>
   loadMedicConfig(file).then(
     ({ authority }) => Object.keys(authority.roles),

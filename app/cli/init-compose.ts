@@ -5,11 +5,7 @@ import { draftFromCompose } from '../../subjects/shared/compose-drafts.js';
 import { listComposeContainers } from './compose-containers.js';
 import type { Screen } from './screen.js';
 
-/**
- * Drafts the service entries for `medic init --compose`, and reports the containers that are left out of the draft.
- *
- * @throws MedicError `MEDIC_COMPOSE_UNREADABLE`
- */
+/** Also reports the containers that are left out of the draft. Throws `MEDIC_COMPOSE_UNREADABLE`. */
 export async function draftComposeSubjects(
   { compose, subject }: { readonly compose: string; readonly subject?: string },
   screen: Screen,

@@ -30,11 +30,7 @@ interface Kubeconfig {
 const TARGET = /^([a-z0-9][a-z0-9-]{0,62})(?:\/([a-z0-9][a-z0-9.-]{0,252}))?$/;
 const MAX_LISTED_CHOICES = 10;
 
-/**
- * Finds a StatefulSet or a TiDB Operator cluster for `medic init --kube`, and drafts its entry in medic.yaml.
- *
- * @throws MedicError `MEDIC_USAGE` or `MEDIC_SERVICE_UNREADABLE`
- */
+/** Finds a StatefulSet or a TiDB Operator cluster, and drafts its entry in medic.yaml. */
 export async function draftFromKubernetes(
   options: KubeOptions,
   env: Env,

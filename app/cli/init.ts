@@ -38,11 +38,7 @@ interface TemplateOptions {
 
 const CONFIG_FILE = 'medic.yaml';
 
-/**
- * Returns the files that a template consists of, with its medic.yaml first.
- *
- * @throws MedicError `MEDIC_USAGE` for an unknown template, or `MEDIC_INIT_EXISTS` if any of the files exists.
- */
+/** The template's medic.yaml comes first. Throws `MEDIC_INIT_EXISTS` if any of the files exists. */
 async function renderTemplate({ template, subject, out }: TemplateOptions): Promise<readonly TemplateFile[]> {
   const folder = await findTemplate(template);
   const config = await readFile(join(folder, CONFIG_FILE), 'utf8');
@@ -82,13 +78,7 @@ export interface InitOptions {
   readonly compose?: string;
 }
 
-/**
- * Implements `medic init`. Writes a commented starter medic.yaml that enables monitoring but no repairs. The text is
- * validated before it is written, and an existing file is never overwritten.
- *
- * @throws MedicError `MEDIC_USAGE`, `MEDIC_INIT_EXISTS`, `MEDIC_PD_UNREADABLE`, `MEDIC_TIUP_UNKNOWN`,
- *   `MEDIC_TLS_UNUSABLE`, `MEDIC_CONFIG_*`
- */
+/** Writes a validated starter medic.yaml that enables monitoring but no repairs. Never overwrites a file. */
 export async function init(options: InitOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
   const { subject, template } = options;
   if (subject !== undefined && !NAME.test(subject))

@@ -14,7 +14,6 @@ import { getBudgetFile } from '../config/claude.js';
 import { readInstance } from '../instance/process/instance.js';
 import type { Session } from './session.js';
 
-/** The home directory that records the spending, and the Claude settings that set the spending limits. */
 export interface BudgetOwner {
   readonly home: string;
   readonly claude: ClaudeConfig | undefined;
@@ -30,17 +29,11 @@ export const openInstanceBudget = ({ home, claude }: BudgetOwner, client: Client
     now: Date.now,
   });
 
-/**
- * Reports an instance's model spending and limits without using Temporal, by reading the spending journal in its home
- * directory. Returns `null` if the journal is empty.
- */
+/** Works without Temporal. Returns `null` if the spending journal is empty. */
 export const readJournalBudget = ({ home, claude }: BudgetOwner): Promise<BudgetView | null> =>
   readBudgetViewFromJournal({ home: resolve(home), budgetFile: getBudgetFile(claude), now: Date.now });
 
-/**
- * Returns the budget of the running instance. If none is running, uses the spending recorded in the home directory's
- * journal. Throws `MEDIC_BUDGET_UNREACHABLE`.
- */
+/** Falls back to the spending journal if no instance is running. Throws `MEDIC_BUDGET_UNREACHABLE`. */
 export function getSessionBudget({ client, isSilent, why }: Session, { home, claude }: BudgetOwner): BudgetPort {
   if (client !== null) return openInstanceBudget({ home, claude }, client).port;
   if (isSilent)

@@ -24,9 +24,7 @@ export interface PublishOptions extends CliOptions {
   readonly replace?: boolean;
 }
 
-/**
- * Implements `medic knowledge publish NAME --to PLACE`. Medic never publishes a document except through this command.
- */
+/** Medic never publishes a document except through this command. */
 export async function publishKnowledge(name: string, options: PublishOptions, screen: Screen): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
   const document = findDocument((await knowledge.read()).documents, name);

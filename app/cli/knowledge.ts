@@ -18,7 +18,6 @@ import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
-/** This installation's knowledge folder and its contents. */
 export interface OpenKnowledge {
   readonly folder: string;
   readonly knowledge: KnowledgeBase;
@@ -95,7 +94,6 @@ export async function checkKnowledge(name: string | undefined, options: CliOptio
   return findings.some(({ state }) => state === 'fix') ? EXIT.findings : EXIT.ok;
 }
 
-/** Implements `medic knowledge forget NAME --reason TEXT`. */
 export async function forgetKnowledge(
   name: string,
   options: CliOptions & { readonly by: string; readonly reason: string },

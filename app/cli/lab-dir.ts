@@ -7,10 +7,6 @@ import { tryReadInstance } from '../instance/process/instance.js';
  */
 export const resolveLabDir = (home: string): string => tryReadInstance(home)?.labDir ?? standaloneLabDir(home);
 
-/**
- * Returns the directory of the lab that `--machines` starts. It is next to the local lab's directory in the home
- * directory.
- */
 export const machinesDir = (home: string): string => join(resolve(home), 'machines');
 
 export const standaloneLabDir = (home: string): string => join(resolve(home), 'lab');

@@ -6,7 +6,6 @@ import { EXIT } from './exit-codes.js';
 import { machinesDir } from './lab-dir.js';
 import type { Screen } from './screen.js';
 
-/** Lab machine options from the command line. */
 export interface MachinesCliOptions
   extends Pick<MachinesOptions, 'stores' | 'shape' | 'profile' | 'requestsPerSecond'> {
   readonly home: string;
@@ -14,21 +13,14 @@ export interface MachinesCliOptions
   readonly tikvServer?: string;
 }
 
-/**
- * Loads a service type's support for running a lab on separate machines.
- *
- * @throws MedicError `MEDIC_USAGE` if the service type has no machine-based lab.
- */
+/** Throws `MEDIC_USAGE` if the service type has no machine-based lab. */
 export async function loadMachinesType(type: LabSubjectType): Promise<MachinesType> {
   const machines = await (await type.lab()).machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', `there is no machine-based lab for ${type.title}`);
   return machines;
 }
 
-/**
- * Starts a new cluster on lab machines. If the cluster runs but is not healthy by the deadline, `missing` lists the
- * unmet conditions.
- */
+/** If the cluster runs but is not healthy by the deadline, `missing` lists the unmet conditions. */
 export async function startMachines(
   type: LabSubjectType,
   { home, pdServer, tikvServer, stores, shape, profile, requestsPerSecond }: MachinesCliOptions,
@@ -56,7 +48,6 @@ async function listUnmetConditions(lab: Lab): Promise<readonly string[]> {
   return health.healthy ? [] : health.missing;
 }
 
-/** Implements `medic lab up --machines`. */
 export async function machinesUp(
   options: MachinesCliOptions & { readonly type: string },
   screen: Screen,
@@ -80,7 +71,6 @@ export async function machinesUp(
   return EXIT.ok;
 }
 
-/** Implements `medic lab down --machines`. */
 export async function machinesDown({ home }: { readonly home: string }, screen: Screen): Promise<number> {
   const labs = await Promise.all(LAB_TYPES.map((type) => type.lab()));
   const outcomes = await Promise.all(labs.map(async (lab) => (await lab.machines?.())?.stop(machinesDir(home))));

@@ -44,11 +44,7 @@ export interface LabDownOptions {
   readonly force?: boolean;
 }
 
-/**
- * Implements `medic lab down`. The lab's data is kept.
- *
- * @throws MedicError `MEDIC_LAB_IN_USE` if a running Medic instance uses the lab, unless forced.
- */
+/** Keeps the lab's data. Throws `MEDIC_LAB_IN_USE` if a running instance uses the lab, unless forced. */
 export async function labDown({ home, force }: LabDownOptions, screen: Screen): Promise<number> {
   const dir = standaloneLabDir(home);
   const holder = getHomeLockHolder(home);
@@ -75,7 +71,6 @@ async function areMachinesRunning(home: string): Promise<boolean> {
   return false;
 }
 
-/** Implements `medic lab status`. */
 export async function labStatus(
   options: { readonly home: string; readonly json?: boolean; readonly machines?: boolean },
   screen: Screen,

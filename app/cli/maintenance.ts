@@ -36,7 +36,6 @@ export interface MaintenanceOptions extends CommonOptions {
   readonly reason?: string;
 }
 
-/** Implements `medic maintenance --target T|--all --for 2h --reason TEXT`. */
 export async function beginMaintenance(options: MaintenanceOptions, screen: Screen): Promise<number> {
   const request = toRequest(options);
   return withLiveSession(options.home, async ({ client }) => {
@@ -51,11 +50,6 @@ export async function beginMaintenance(options: MaintenanceOptions, screen: Scre
   });
 }
 
-/**
- * Converts the command-line options to a request for a maintenance window.
- *
- * @throws MedicError `MEDIC_USAGE`
- */
 function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): MaintenanceRequest {
   const usage = (text: string) => new MedicError('MEDIC_USAGE', text, 'See `./medic maintenance --help`.');
   if ((target === undefined) === (all !== true)) throw usage('maintenance requires either --target or --all');
@@ -66,7 +60,6 @@ function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): 
   return { target: target ?? null, forMs, by: getAuthorName(by), reason };
 }
 
-/** Implements `medic maintenance end ID`. */
 export const endMaintenance = (id: string, options: CommonOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async ({ client }) => {
     const subject = options.subject ?? (await findDefaultSubject(client));
@@ -81,10 +74,7 @@ export const endMaintenance = (id: string, options: CommonOptions, screen: Scree
     return EXIT.ok;
   });
 
-/**
- * Builds a request to end a maintenance window, signed for that specific window. The dispatcher rejects it if the
- * window is not open.
- */
+/** The request is signed for this specific window. The dispatcher rejects it if the window is not open. */
 function buildWindowEnd(
   dispatcher: DispatcherState,
   id: string,
@@ -120,10 +110,7 @@ export const listMaintenance = ({ home, json }: CliOptions, screen: Screen): Pro
     return EXIT.ok;
   });
 
-/**
- * Prints the table for `medic maintenance list`, including the health checks that failed during each window. `now` is
- * in epoch ms.
- */
+/** `now` is in epoch ms. */
 export function printWindows(
   dispatchers: readonly NamedDispatcher[],
   { screen, now }: { readonly screen: Screen; readonly now: number },

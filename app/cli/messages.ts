@@ -26,7 +26,6 @@ export const hint = (ticket: string, text: string, options: CliOptions, screen: 
     label: 'hint',
   });
 
-/** Implements `medic abort T --reason [--kill] [--undo]`, `medic close T --reason` and `medic take T --reason`. */
 export async function endTicket(
   kind: 'abort' | 'close' | 'take',
   ticket: string,
@@ -64,10 +63,7 @@ const send = (
     return EXIT.ok;
   });
 
-/**
- * Implements `medic approve T --reason` and `medic deny T --reason`. The decision is for the proposal that the user
- * reviewed (`options.seen`) or, if that is omitted, for the currently pending proposal.
- */
+/** Decides on the proposal that the user reviewed (`options.seen`), or else on the pending one. */
 export const decide = (
   answer: 'approve' | 'deny',
   text: string,
@@ -111,9 +107,7 @@ export const freeze = (
     return EXIT.ok;
   });
 
-/**
- * Implements `medic unfreeze`, which allows repairs on the service again. Succeeds even if they are already allowed.
- */
+/** Succeeds even if the service is not frozen. */
 export const unfreeze = (
   { home, ...options }: CliOptions & SpeakerOptions & { readonly subject?: string },
   screen: Screen,

@@ -94,7 +94,6 @@ export const createJsonLinesPrinter = (screen: Screen): NarrativePrinter => ({
   print: (event) => screen.out(JSON.stringify(event)),
 });
 
-/** Prints a complete timeline. */
 export function printNarrative(
   events: readonly TimelineEvent[],
   screen: Screen,
@@ -107,7 +106,6 @@ export function printNarrative(
 
 const formatProgressDots = (filled: number): string => formatTag('verify') + dots(filled, filled);
 
-/** Returns the commands available for a ticket, with their descriptions, in aligned columns. */
 function formatTicketCommands(ticket: Parameters<typeof listNextCommands>[0], home: string): string[] {
   const nextCommands = listNextCommands(ticket).map(({ args, what }) => ({
     typed: formatCliCommand(args, home),

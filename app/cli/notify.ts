@@ -69,10 +69,7 @@ async function sendTestNotification(target: HttpTarget): Promise<Pick<NotifyTest
   }
 }
 
-/**
- * Builds the test notification. It has the form of a "ticket closed" notification, so that it leaves no open alert in
- * PagerDuty.
- */
+/** Has the form of a "ticket closed" notification, so that it leaves no open alert in PagerDuty. */
 const buildTestNotification = (now: number): Notification => ({
   event: `test.${randomUUID()}`,
   kind: 'closed',

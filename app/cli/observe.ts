@@ -19,10 +19,7 @@ import type { Screen } from './screen.js';
 
 type ObserveOptions = Omit<FleetUpOptions, 'reasoner'> & CliOptions;
 
-/**
- * Implements `medic observe --pd URL`. Monitors a service without access to its hosts. Tickets and proposals are
- * created as usual, but no repair can be approved or run.
- */
+/** Monitors without host access. Tickets and proposals are created, but no repair can be approved or run. */
 export async function observe(options: ObserveOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
   const entered = requireDiscoveryTarget('observe', options);
   const choice = await selectReasoner(options);
@@ -33,10 +30,7 @@ export async function observe(options: ObserveOptions & DiscoveryCliOptions, scr
   return runFleet([subject], { ...options, ...choice, configFile, intake }, screen);
 }
 
-/**
- * Throws if the service cannot be read. Call this only for a new address, where a failure to respond probably indicates
- * a typo. For an address that was monitored before, the more likely explanation is an outage.
- */
+/** Call this only for a new address, where silence suggests a typo. For a known one, it suggests an outage. */
 async function requireReadable(subject: FleetSubject): Promise<void> {
   const onboarding = await loadOnboarding(subject.type);
   const met = await onboarding.probe(subject, getConnectionDeps());

@@ -1,4 +1,3 @@
-/** Memoises `make`. It runs on the first call, and later calls return the same promise. */
 export function once<T>(make: () => Promise<T>): () => Promise<T> {
   let made: Promise<T> | undefined;
   return () => {

@@ -8,12 +8,7 @@ import type { Screen } from './screen.js';
 
 const MAX_SYMPTOM_CHARACTERS = 200;
 
-/**
- * Prints each new ticket of the Medic instance whose state is in `home`, including tickets opened while this process
- * was starting. It watches a file for changes instead of polling.
- *
- * @returns A function that stops the printing.
- */
+/** Includes tickets opened while this process was starting. Returns a function that stops the printing. */
 export function printOpenedTickets(home: string, screen: Screen): () => void {
   const printed = new Set<string>();
   function print({ at, ticket, symptom, severity }: OpenedTicket): void {
@@ -36,9 +31,7 @@ export function printOpenedTickets(home: string, screen: Screen): () => void {
   }
 }
 
-/**
- * Calls `onLine` for each complete line of a file, including lines appended later. Creates the file if it is missing.
- */
+/** Reports only complete lines, including those appended later. Creates the file if it is missing. */
 function followLines(path: string, onLine: (line: string) => void): () => void {
   const file = openSync(path, 'a+', 0o600);
   let offset = 0;

@@ -3,7 +3,6 @@ import { markLineBreaks } from '../../src/domain/render/card.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
-/** A paragraph of output: a short label on the left, with lines of text next to it. */
 export interface ScreenParagraph {
   readonly tag: string;
   readonly lines: readonly string[];
@@ -20,10 +19,7 @@ const RIGHT_WIDTH = 8;
 /** Maximum line width. Longer lines are hard to follow, and right-aligned text gets overlooked. */
 export const MAX_WIDTH = 120;
 
-/**
- * Prints a paragraph, wrapped to the terminal's width. If the output is piped, prints unwrapped lines with an ISO
- * timestamp and no right-aligned text.
- */
+/** Piped output gets unwrapped lines with an ISO timestamp and no right-aligned text. */
 export function printParagraph(screen: Screen, { tag, lines, at, right = '' }: ScreenParagraph): void {
   lines.flatMap(markLineBreaks).forEach((line, i) => {
     const label = i === 0 ? tag : '';
@@ -60,7 +56,6 @@ export function printSection(screen: Screen, name: string, lines: readonly strin
 /** Returns the number of columns available for a paragraph's text, to the right of its label. */
 export const textWidth = ({ columns }: Screen): number => Math.min(columns, MAX_WIDTH) - MARGIN.length;
 
-/** Returns the padded tag that starts a line of a paragraph. */
 export const formatTag = (tag: string): string => `${tag.padEnd(TAG_WIDTH)} `;
 
 /** Returns the rest of a line, including its right-aligned text. `used` is the number of columns already written. */

@@ -79,10 +79,7 @@ async function waitForPasskey(objects: ObjectStore, link: EnrolmentLink, expires
   }
 }
 
-/**
- * Returns the YAML path of a person's `passkeys` list. It looks the person up again, because medic.yaml may have
- * changed while the command waited for the person to register a passkey.
- */
+/** Looks the person up again, because medic.yaml may have changed while they registered a passkey. */
 function locatePasskeys(document: Document, name: string): readonly (string | number)[] {
   const { people = [] } = document.toJS() as { people?: readonly { name?: string }[] };
   const index = people.findIndex((person) => person.name === name);

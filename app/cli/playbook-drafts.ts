@@ -14,7 +14,6 @@ interface DraftOptions {
   readonly json?: boolean;
 }
 
-/** Implements `medic playbook drafts`. */
 export async function listDrafts(options: DraftOptions, screen: Screen): Promise<number> {
   const drafts = (await readDrafts(options, screen)).map(({ draft }) => draft);
   if (options.json) {
@@ -37,7 +36,6 @@ export async function listDrafts(options: DraftOptions, screen: Screen): Promise
   return EXIT.ok;
 }
 
-/** Implements `medic playbook accept NAME`. */
 export async function acceptPlaybook(name: string, options: DraftOptions, screen: Screen): Promise<number> {
   const found = (await readDrafts(options, screen)).filter(({ draft }) => draft.name === name);
   if (found.length === 0)

@@ -39,7 +39,6 @@ interface PlaybookOptions {
   readonly json?: boolean;
 }
 
-/** Implements `medic playbook list`. */
 export async function listPlaybooks({ json, ...places }: PlaybookOptions, screen: Screen): Promise<number> {
   const all = await loadAllPlaybooks(places);
   const entries = all.map(({ name, title, subjects, cures, steps, sha256, file, isShipped }) => ({
@@ -68,7 +67,6 @@ export async function listPlaybooks({ json, ...places }: PlaybookOptions, screen
   return EXIT.ok;
 }
 
-/** Implements `medic playbook show NAME`. */
 export async function showPlaybook(
   name: string,
   { json, ...places }: PlaybookOptions,
@@ -164,7 +162,6 @@ interface DryRunOptions extends PlaybookOptions {
   readonly subject?: string;
 }
 
-/** Implements `medic playbook run NAME --target T --dry-run`. */
 export async function dryRunPlaybook(name: string, options: DryRunOptions, screen: Screen): Promise<number> {
   const { subjects } = await loadMedicConfig(resolveConfigFile(options.config), await knownNames());
   const fleetSubject =
@@ -253,10 +250,7 @@ async function openSubjectForDryRun(
 
 const shortHash = (sha256: string): string => sha256.slice(0, 12);
 
-/**
- * Returns the learned playbooks in the home directory, plus the playbooks of every service in medic.yaml. If medic.yaml
- * has no services, returns the learned and the bundled playbooks.
- */
+/** Includes learned playbooks. If medic.yaml has no services, the bundled playbooks stand in for theirs. */
 async function loadAllPlaybooks({ config, home }: PlaybookOptions): Promise<readonly LoadedPlaybook[]> {
   const file = resolveConfigFile(config);
   const { subjects } = await loadMedicConfig(file, await knownNames());

@@ -66,10 +66,7 @@ function getClassificationReason({ parts, worst }: Classification): string {
   return part ? `${explainCommandClass(part.class)} (${part.text})` : explainCommandClass(worst);
 }
 
-/**
- * Returns the displayed name of a command's policy classification. Commands that touch Medic itself are shown as
- * forbidden.
- */
+/** Commands that touch Medic itself are shown as forbidden. */
 const getClassName = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' =>
   kind === 'self' ? 'forbidden' : kind;
 

@@ -61,7 +61,6 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
 
 const ORDER = Object.values(GROUPS).flat();
 
-/** Help footer with information that applies to all commands. */
 const HELP_FOOTER = `
 Help for a command: ${MEDIC} help COMMAND
 A ticket ID is \`tikv/42\`, or just \`42\` if there is only one service.
@@ -127,10 +126,7 @@ export function createProgram({ screen, done }: Omit<CommandDeps, 'run'>): Comma
 export const getCommandPath = (command: Command): string =>
   command.parent ? `${getCommandPath(command.parent as unknown as Command)} ${command.name()}` : MEDIC;
 
-/**
- * Sorts the program's commands into the sections of `--help`, and appends each command's subcommands to its
- * description. A command that is not in `GROUPS` comes last.
- */
+/** Appends subcommands to each description in `--help`. A command that is not in `GROUPS` comes last. */
 function groupCommands(program: Command): void {
   const rank = (name: string) => (ORDER.includes(name) ? ORDER.indexOf(name) : ORDER.length);
   for (const [heading, names] of Object.entries(GROUPS))

@@ -1,7 +1,6 @@
 import { createInterface } from 'node:readline';
 import type { Screen } from './screen.js';
 
-/** Prompts the user for input. */
 export interface Prompter {
   /** Returns the typed line, trimmed, or `null` if the user cancels with Ctrl-D or Ctrl-C. */
   ask(prompt: string): Promise<string | null>;
@@ -12,10 +11,7 @@ export interface PrompterStreams {
   readonly output: NodeJS.WritableStream;
 }
 
-/**
- * Creates a prompter that writes questions to `output` and reads answers from `input`. It releases the terminal between
- * questions, so that an editor can use it.
- */
+/** Releases the terminal between questions, so that an editor can use it. */
 export function createPrompter({ input, output }: PrompterStreams): Prompter {
   return {
     ask: (prompt) =>

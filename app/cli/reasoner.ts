@@ -14,7 +14,6 @@ import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import type { CliOptions } from './cli-options.js';
 
-/** The model or rules that a command uses for diagnosis, and the settings for model calls. */
 export type ReasonerChoice = Pick<WorkerSettings, 'reasoner' | 'claude'>;
 
 /**

@@ -14,7 +14,6 @@ import { findOpenRunId } from '../client/open-run.js';
 import type { Screen } from './screen.js';
 import type { Session, SessionOptions } from './session.js';
 
-/** The recorded workflow run of one ticket, from any source. */
 export interface TicketRecord {
   /** The workflow history, as JSON text. */
   readonly history: string;
@@ -25,23 +24,16 @@ export interface TicketRecord {
   readonly source: string;
   /** True if the record came from a file, which may belong to another instance. */
   readonly isFile: boolean;
-  /** Store for the ticket's evidence bodies. */
   readonly evidence: EvidenceStore;
   /** The ticket's timeline as originally recorded, or `null` if only its Temporal workflow history is available. */
   readonly trail: readonly TimelineEvent[] | null;
 }
 
-/**
- * Loads a ticket's recorded workflow run from a file (an exported ticket or a Temporal history), or by ticket ID from
- * the home directory.
- */
+/** `what` is a ticket ID, or the path of an exported ticket or a Temporal history. */
 export const loadTicketRun = (what: string, session: Session, home: string): Promise<TicketRecord> =>
   isFile(what) ? loadFromFile(what) : loadFromTicket(what, session, home);
 
-/**
- * Returns the session options for reading a recorded ticket. Notices about the home directory are suppressed when the
- * ticket is read from a file.
- */
+/** Suppresses notices about the home directory when the ticket is read from a file. */
 export const getSessionOptions = (what: string, { home }: { readonly home: string }, screen: Screen): SessionOptions =>
   isFile(what) ? { home } : { home, screen };
 
@@ -90,10 +82,7 @@ async function loadFromTicket(what: string, session: Session, home: string): Pro
   return { ...loadedHistory, earlier, workflowId: ticketWorkflowId(ticket), evidence, isFile: false };
 }
 
-/**
- * Returns the live history of a running ticket, even if it was reopened. Falls back to the archive, then to the history
- * that Temporal has retained.
- */
+/** Tries the running ticket (even if reopened), then the archive, then the history that Temporal retained. */
 async function loadHistory(
   ticket: TicketId,
   { repository, client }: Session,
@@ -110,10 +99,7 @@ async function loadHistory(
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no recorded history of ${ticket}`);
 }
 
-/**
- * Labels an open ticket as "running", or as "running again" if it was reopened. A ticket counts as reopened only if its
- * archived copy is closed, because escalated tickets are archived while still open.
- */
+/** Escalated tickets are archived while open, so only a closed archived copy means that it was reopened. */
 export const describeRunningSource = (ticket: TicketId, archived: ArchivedTicket | null): string =>
   archived && isClosed(archived.phase)
     ? `${ticket} (running again; its earlier outcome is in the archive)`

@@ -12,10 +12,7 @@ export interface ReplayCommandOptions extends CliOptions {
   readonly until?: number;
 }
 
-/**
- * Implements `medic replay ID|FILE`. Runs the workflow code on the recorded history and prints its decisions, turn by
- * turn.
- */
+/** Runs the workflow code on the recorded history and prints its decisions, turn by turn. */
 export async function runReplayCommand(what: string, options: ReplayCommandOptions, screen: Screen): Promise<number> {
   const recorded = await withSession(getSessionOptions(what, options, screen), (session) =>
     loadTicketRun(what, session, options.home),

@@ -34,7 +34,6 @@ export interface RerunReasonerOptions {
   readonly otherwise?: Reasoner;
 }
 
-/** The model or rules used to rerun a recorded ticket's investigation rounds outside a worker. */
 export interface RerunReasoner {
   readonly reasoner: Reasoner;
   /** Hash of the prompt or rules, used to tell whether they have changed since the ticket was recorded. */
@@ -45,10 +44,7 @@ export interface RerunReasoner {
   readonly tries: number;
 }
 
-/**
- * Sets up the built-in rules, or Claude with the current prompt, to rerun a recorded ticket. Model calls are charged to
- * the budget of the instance running in the home directory.
- */
+/** Uses the current prompt. Model calls are charged to the instance running in the home directory. */
 export async function createRerunReasoner(options: RerunReasonerOptions): Promise<RerunReasoner> {
   const { reasoner: asked, claude, home, session, evidence, wrapBudget = (budget) => budget } = options;
   const { rules, rulesVersion, forPrompt } = await rebuildReasonerParts(options);
@@ -70,10 +66,7 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
   return { reasoner, promptSha: prompt.sha256, model: asked.model ?? models.use, tries: models.triesEach };
 }
 
-/**
- * Rebuilds the diagnosis rules and the prompt's inputs for a recorded ticket. The ticket is about either a service or
- * an agent's input files.
- */
+/** The recorded ticket is about either a service or an agent's input files. */
 async function rebuildReasonerParts({ recording, evidence }: RerunReasonerOptions) {
   const { agent } = recording.input.admission;
   if (isFileAgent(agent))
@@ -86,10 +79,7 @@ async function rebuildReasonerParts({ recording, evidence }: RerunReasonerOption
   return { rules: createRulesReasoner(forRules), rulesVersion: forRules.rulesVersion, forPrompt };
 }
 
-/**
- * Returns the path of the file that defines the ticket's agent. `files.agentFile` overrides the bundled file only if
- * both define the same agent.
- */
+/** `files.agentFile` overrides the bundled file only if both define the same agent. */
 async function chooseAgentFile({ recording, files }: RerunReasonerOptions): Promise<string> {
   const bundled = getBundledAgentFile(recording.input.admission.agent);
   if (files?.agentFile === undefined) return bundled;
@@ -102,10 +92,7 @@ const getBundledAgentFile = (agent: string): string =>
 
 const isFileAgent = (agent: string): boolean => getAgentAnalyzer(agent) !== undefined;
 
-/**
- * Returns the running instance's budget, from which the cost of each model call is reserved. If no instance is running,
- * paid calls are refused.
- */
+/** If no instance is running, paid calls are refused. */
 function getBudgetPort({ client, why }: Session, owner: BudgetOwner): BudgetPort {
   if (client === null) {
     const refuse = () =>

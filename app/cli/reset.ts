@@ -12,10 +12,7 @@ export interface ResetOptions extends CliOptions {
   readonly hint: string;
 }
 
-/**
- * Implements `medic reset T --turn N --hint TEXT`. Redoes a turn (investigation round) with the current cluster state
- * and the hint.
- */
+/** Redoes a turn with the current cluster state and the hint. */
 export const reset = (text: string, { home, turn, hint, by }: ResetOptions, screen: Screen): Promise<number> =>
   withLiveSession(home, async ({ repository, client }) => {
     const id = await repository.resolve(text);

@@ -1,11 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { Inquiry } from '../ask/inquiry.js';
 
-/**
- * Returns the service that the user named. The name is optional if Medic manages only one service.
- *
- * @throws MedicError `MEDIC_SUBJECT_UNKNOWN` if no service matches.
- */
+/** The name is optional if there is only one service. Throws `MEDIC_SUBJECT_UNKNOWN` if none matches. */
 export function resolveSubject(
   { subjectContexts }: Pick<Inquiry, 'subjectContexts'>,
   subject: string | undefined,

@@ -10,7 +10,6 @@ interface RetryOptions extends CliOptions {
   readonly note?: string;
 }
 
-/** Implements `medic retry T [NOTE]`. */
 export const retry = (ticket: string, { home, by, note }: RetryOptions, screen: Screen): Promise<number> =>
   withLiveSession(home, async ({ repository, client }) => {
     const id = await repository.resolve(ticket);

@@ -62,7 +62,6 @@ function buildSections(result: Review): readonly Section[] {
 
 const MAX_TARGETS_PER_CHECK = 5;
 
-/** Lists the findings check by check, each followed by its advice. */
 const formatFindings = (findings: readonly ReviewFinding[]): readonly string[] =>
   [...groupBy(findings, ({ check }) => check).values()].flatMap((group) => {
     const more = group.length - MAX_TARGETS_PER_CHECK;

@@ -18,10 +18,7 @@ interface RouteExplanation extends Route {
   readonly claims: readonly AgentMatch[];
 }
 
-/**
- * Implements `medic route --explain FILE...`. Shows which agent would receive a file or a saved webhook, and why,
- * without running anything. Exits with 3 if a person would have to decide.
- */
+/** Shows which agent would get a file, and why, but runs nothing. Exits with 3 if a person must decide. */
 export async function explainRoute(
   files: readonly string[],
   { json, config }: { readonly json?: boolean; readonly config?: string },

@@ -12,10 +12,7 @@ type Paint = Readonly<Record<(typeof COLOUR_NAMES)[number], (text: string) => st
 
 interface Colours {
   readonly paint: Paint;
-  /**
-   * Prepares text for the terminal. Only the colours added by `paint` become escape sequences, whatever else the text
-   * contains.
-   */
+  /** Only the colours added by `paint` become escape sequences, whatever else the text contains. */
   toTerminalText(text: string): string;
 }
 
@@ -43,10 +40,7 @@ function createColours(isWanted: boolean, secrets: KnownSecrets): Colours {
   };
 }
 
-/**
- * Returns a random Unicode private-use character, for the markers that stand in for colour escape codes. A marker is as
- * long as its escape code, so line wrapping is unaffected.
- */
+/** A marker is as long as the colour escape code that it stands in for, so line wrapping is unaffected. */
 const privateCharacter = (): string => String.fromCodePoint(randomInt(0xf0000, 0xffffe));
 
 /**
@@ -63,7 +57,6 @@ export interface Screen {
   readonly isLineOpen: boolean;
   /** Ends a line left open by `writePartial`. */
   endLine(): void;
-  /** True if stdout is a terminal, which enables tables, line wrapping and relative times. */
   readonly isTty: boolean;
   /** Width of the terminal, or 80 if there is none. */
   readonly columns: number;
@@ -88,7 +81,6 @@ export interface ScreenOptions {
   readonly env: Env;
 }
 
-/** Creates a screen that writes to two streams. */
 export function createScreen({ stdout, stderr, env }: ScreenOptions): Screen {
   const wanted = wantsColour({ env, isTty: stdout.isTTY === true });
   const { paint, toTerminalText: masked } = createColours(wanted, { known: listEnvSecrets(env) });
@@ -131,10 +123,7 @@ export function createScreen({ stdout, stderr, env }: ScreenOptions): Screen {
   };
 }
 
-/**
- * Decides whether to use colour. NO_COLOR overrides FORCE_COLOR. Without either, any terminal except `dumb` gets
- * colour.
- */
+/** NO_COLOR overrides FORCE_COLOR. Without either, any terminal except `dumb` gets colour. */
 export function wantsColour({ env, isTty }: { readonly env: ScreenOptions['env']; readonly isTty: boolean }): boolean {
   if (env.NO_COLOR) return false;
   if (env.FORCE_COLOR && env.FORCE_COLOR !== '0') return true;

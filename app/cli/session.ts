@@ -7,7 +7,6 @@ import { type RunningInstance, readInstance } from '../instance/process/instance
 import { toConnectionError } from './connection-errors.js';
 import type { Screen } from './screen.js';
 
-/** The context of a read-only command. */
 export interface Session {
   /** The Temporal client, or `null` if only the archive in the home directory is read. */
   readonly client: Client | null;
@@ -20,16 +19,13 @@ export interface Session {
   readonly isSilent: boolean;
 }
 
-/** The context of a command that sends something to the running instance. */
 export interface LiveSession extends Session {
   readonly client: Client;
 }
 
 export interface SessionOptions {
   readonly home: string;
-  /**
-   * Where to print a notice if Temporal or the worker is unreachable. Omitted for commands that only use the archive.
-   */
+  /** Receives a notice if Temporal or the worker is unreachable. Omitted if only the archive is used. */
   readonly screen?: Screen;
 }
 
@@ -67,7 +63,6 @@ async function runInSession<T>(
   }
 }
 
-/** Returns the notice for a command that read only the archive. */
 export const archiveOnlyNotice = ({ why }: Pick<Session, 'why'>): string => `only archived tickets were read: ${why}`;
 
 type ClosableSession<S extends Session> = S & { close(): Promise<void> };
@@ -81,7 +76,6 @@ async function openSession(home: string): Promise<ClosableSession<Session>> {
   }
 }
 
-/** Creates a session that reads only the tickets archived on disk, for when Medic is stopped or not responding. */
 function createArchiveSession(home: string, { code, message: why }: MedicError): Session {
   return {
     client: null,
@@ -102,17 +96,12 @@ async function openLiveSession(
   return { client, repository, why: null, taskQueue, isSilent: false, close: () => connection.close() };
 }
 
-/** Returns the archived tickets of a home directory, without contacting Temporal. */
 export const createArchiveRepository = (home: string): TicketRepository =>
   createTicketRepository({ client: null, archive: openHomeArchive(home) });
 
 const openHomeArchive = (home: string) => createArchive({ home: resolve(home) });
 
-/**
- * Runs a command that needs the running instance.
- *
- * @throws MedicError `MEDIC_INSTANCE_NOT_RUNNING` or `MEDIC_TEMPORAL_UNREACHABLE`
- */
+/** Throws `MEDIC_INSTANCE_NOT_RUNNING` or `MEDIC_TEMPORAL_UNREACHABLE`. */
 export async function withLiveSession<T>(home: string, use: (session: LiveSession) => Promise<T>): Promise<T> {
   const live = await openLiveSession(readInstance({ home }), home);
   try {

@@ -23,10 +23,7 @@ export interface MedicStatus {
     /** Set if the lab did not respond in time. The node counts are then unknown, and are reported as 0. */
     readonly timedOut?: true;
   }[];
-  /**
-   * The monitored services. `lastLook` is the time of a service's last poll, or `null` if it has not been polled yet or
-   * the time is unknown.
-   */
+  /** `lastLook` is the time of a service's last poll, or `null` if there was none or the time is unknown. */
   readonly subjects: readonly WatchedSubject[];
   readonly frozen: readonly { readonly subject: string; readonly by: string; readonly reason: string }[] | null;
   readonly tickets: {
@@ -36,10 +33,7 @@ export interface MedicStatus {
   };
 }
 
-/**
- * A service's monitoring status. If this machine's worker monitors the service, the status also lists the health checks
- * that had no result and the data sources that gave no data.
- */
+/** The `Coverage` fields are set only if this machine's worker monitors the service. */
 interface WatchedSubject extends Partial<Coverage> {
   readonly name: string;
   readonly lastLook: Instant | null;

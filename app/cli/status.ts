@@ -120,10 +120,7 @@ function summariseTickets(open: readonly TicketRow[], from: MedicStatus['tickets
   return { open: open.length, needSomebody: awaitingOperator, from };
 }
 
-/**
- * Returns the status of the running instance's lab and of the lab that `medic lab up` creates, which may be the same.
- * Skips labs that were never created.
- */
+/** Covers the running instance's lab and that of `medic lab up`, which may be the same or not exist. */
 async function getLabStatuses(home: string, instance: RunningInstance | null): Promise<MedicStatus['labs']> {
   const dirs = new Set([instance?.labDir, standaloneLabDir(home)].filter((dir) => dir !== undefined));
   return Promise.all([...dirs].filter((dir) => existsSync(dir)).map(getLabStatus));

@@ -22,7 +22,6 @@ export interface TicketsOptions extends CliOptions {
 
 type Listing = TicketsOptions & { readonly onUnreadable: OnUnreadable };
 
-/** Implements `medic tickets`. Prints one row per open ticket. `--all` includes closed tickets. */
 export const listTickets = (options: TicketsOptions, screen: Screen): Promise<number> =>
   withUnreadableRecords(screen, (onUnreadable) => listFromWorkerOrTemporal({ ...options, onUnreadable }, screen));
 
@@ -90,10 +89,7 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number): Table =
   ]),
 });
 
-/**
- * Builds the table that `medic tickets` prints when its output is piped. Scripts read the columns by position, so the
- * columns must not change.
- */
+/** Scripts read the columns by position, so the columns must not change. */
 export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Table => ({
   heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (CONFIDENCE)', 'AGE', 'WAITING FOR'],
   rows: tickets.map((t) => [
@@ -106,10 +102,7 @@ export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Ta
   ]),
 });
 
-/**
- * Returns text such as `you, 29 m left` while a proposal awaits approval. Otherwise returns the ticket's own
- * description of what it is waiting for.
- */
+/** Returns text such as `you, 29 m left` for a pending approval, and otherwise the ticket's own words. */
 function describeWaitingFor(
   { pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>,
   now: number,
@@ -117,10 +110,7 @@ function describeWaitingFor(
   return pending?.expiresAt ? `you, ${formatAge(Date.parse(pending.expiresAt) - now)} left` : words;
 }
 
-/**
- * Returns one line per freeze and per open maintenance window, to explain why there are fewer tickets or actions than
- * expected.
- */
+/** Lists freezes and open maintenance windows, which explain why there are fewer tickets or actions. */
 export function listDispatcherNotices(dispatchers: readonly NamedDispatcher[], home: string): string[] {
   return dispatchers.flatMap(({ subject, desk: dispatcher }) => [
     ...(dispatcher.frozen ? [`${subject} is frozen by ${dispatcher.frozen.by}: ${dispatcher.frozen.reason}`] : []),

@@ -69,19 +69,13 @@ const POLL_MS = 250;
 export interface FollowOptions {
   /** Sequence number of the last event already printed. */
   readonly after?: number;
-  /**
-   * Returns true for any additional phase at which to stop following the ticket. Following always stops when the ticket
-   * closes.
-   */
+  /** Additional phases at which to stop. Following always stops when the ticket closes. */
   readonly until?: (phase: Phase) => boolean | Promise<boolean>;
   /** Called once each time the Temporal server or Medic's worker becomes unavailable. */
   readonly onOutage?: () => void;
 }
 
-/**
- * Prints a ticket's events as they arrive and returns its final phase. Keeps polling through a Temporal or worker
- * outage, and while a newly opened ticket cannot be queried yet.
- */
+/** Keeps polling through a Temporal or worker outage, and while a new ticket cannot be queried yet. */
 export async function followTimeline(
   repository: TicketRepository,
   id: TicketId,

@@ -8,10 +8,7 @@ import { printTable } from './table.js';
 import { withUnreadableRecords } from './unreadable-records.js';
 
 export interface TrustOptions extends CliOptions {
-  /**
-   * Success rate, in per cent, that an action needs before pre-approval is suggested. It is compared with the lower
-   * confidence bound of the measured rate.
-   */
+  /** Success rate in per cent that an action's lower confidence bound must reach to suggest pre-approval. */
   readonly bar: number;
 }
 
@@ -22,10 +19,7 @@ const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {
   'take back': 'pre-approved but did not help: revoke the pre-approval',
 };
 
-/**
- * Implements `medic trust`. Shows each action's success rate and suggests which to pre-approve. The decision is left to
- * the user.
- */
+/** Shows each action's success rate and suggests which to pre-approve. The user decides. */
 export const trust = (options: TrustOptions, screen: Screen): Promise<number> =>
   withUnreadableRecords(screen, (onUnreadable) => printTrust(options, screen, onUnreadable));
 

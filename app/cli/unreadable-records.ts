@@ -4,10 +4,7 @@ import type { OnUnreadable } from '../../src/evidence/unreadable-record.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 
-/**
- * Runs a command that lists archive records, and then names each record that it had to leave out. The command then
- * fails, so that a script does not take the list for complete.
- */
+/** Names each record that was left out and then fails, so that a script does not take the list as complete. */
 export async function withUnreadableRecords(
   screen: Screen,
   run: (onUnreadable: OnUnreadable) => Promise<number>,

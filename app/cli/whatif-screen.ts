@@ -18,11 +18,7 @@ export interface WhatIfView extends WhatIfResult {
 const MIN_COLUMNS = 100;
 const GAP = ' | ';
 
-/**
- * Prints the part of the timeline that the recorded run and the what-if run have in common, the point at which they
- * diverge, and then the rest of each timeline. The two timelines appear side by side on a wide terminal, and otherwise
- * one after the other, with labels.
- */
+/** Shows the shared events, then both timelines: side by side on a wide terminal, otherwise in sequence. */
 export function printWhatIf(screen: Screen, view: WhatIfView): void {
   const { common, recorded, now, divergence, notes, usd } = view;
   printNarrative(common, screen, { depth: 'brief' });
@@ -87,7 +83,5 @@ const renderEventLines = (events: readonly TimelineEvent[], width: number): stri
     return wrapped.map((line, i) => (formatTag(i === 0 ? tag : '') + line).slice(0, width));
   });
 
-/**
- * Checks whether to display an event. Verification samples are skipped, because the verification event summarises them.
- */
+/** Verification samples are skipped, because the verification event summarises them. */
 const isDisplayed = (event: TimelineEvent): boolean => event.type !== 'sampled';

@@ -73,10 +73,7 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
   }
 }
 
-/**
- * Connects to the ticket's service so that live queries can be run. They go through the same read-only policy and
- * redaction as the queries of a real ticket.
- */
+/** Live queries go through the same read-only policy and redaction as those of a real ticket. */
 async function withLiveQueries<T>(
   recording: Recording,
   options: WhatIfCommandOptions,
@@ -140,10 +137,7 @@ const readReplacement = (evidence: EvidenceId, file: string): Promise<string> =>
     throw new MedicError('MEDIC_WHATIF_EVIDENCE', `cannot read the replacement for ${evidence}: ${failure.message}`);
   });
 
-/**
- * Chooses the model or rules for a what-if run. Paid model calls require `--reasoner`. Without that flag, the rerun of
- * a ticket that a model diagnosed stops at the first decision that was not recorded.
- */
+/** Paid calls need `--reasoner`. Without it, a model's ticket stops at the first unrecorded decision. */
 async function chooseWhatIfReasoner(
   recording: Recording,
   { home, config, reasoner: asked }: WhatIfCommandOptions,

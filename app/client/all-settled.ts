@@ -1,7 +1,4 @@
-/**
- * Waits for all promises to settle, then throws the first failure, if any. Waiting prevents the caller from closing a
- * resource while unfinished operations are still using it.
- */
+/** Throws only after all have settled, so that the caller cannot close a resource that is still in use. */
 export async function allSettled<T extends readonly unknown[]>(
   promises: {
     readonly [K in keyof T]: Promise<T[K]>;

@@ -21,7 +21,6 @@ const LONG_POLL_TIMEOUT_MS = 60_000;
 
 const CONNECT_TIMEOUT_MS = 5000;
 
-/** The Temporal server and namespace to connect to. */
 export interface ConnectOptions {
   /** `host:port`. */
   readonly address: string;
@@ -88,10 +87,7 @@ function createConnection({ address, withinMs = CONNECT_TIMEOUT_MS }: ConnectOpt
   });
 }
 
-/**
- * Sets a deadline on every call that lacks one: 15 s, or 60 s for long polls. Otherwise a call to a dead server would
- * wait for as long as the connection is retried.
- */
+/** Without a deadline, a call to a dead server would wait for as long as the connection is retried. */
 export function createDeadlineInterceptor({
   callMs = CALL_TIMEOUT_MS,
   longPollMs = LONG_POLL_TIMEOUT_MS,

@@ -20,10 +20,7 @@ import {
 } from '../../workflows/contract.js';
 import { callInTime, getTicketHandle, nullIfNotFound } from './open-run.js';
 
-/**
- * Ticket summaries are read only if the service has at most this many open tickets. With more, reading every summary in
- * every investigation round would overload the Temporal server.
- */
+/** With more open tickets, reading every summary in every turn would overload the Temporal server. */
 const MAX_SUMMARISED_TICKETS = 10;
 
 /** Reads a ticket's summary from its Temporal memo. This works even if no worker is running. */
@@ -37,31 +34,19 @@ async function readSummary(client: Client, ticket: TicketId): Promise<Pick<Other
 export interface DispatcherClientOptions {
   readonly client: Client;
   readonly taskQueue: string;
-  /**
-   * Returns the recurrence window, in ms. A problem that comes back within this time after its ticket was resolved is
-   * treated as a recurrence.
-   */
+  /** A problem that returns within this time after its ticket was resolved is treated as a recurrence. */
   readonly recurrenceMs: (subject: string) => number;
   /** Returns the first ticket number for a new dispatcher. */
   readonly firstNumber: (subject: string) => Promise<number>;
   readonly now: () => number;
 }
 
-/**
- * Maximum number of concurrent updates from this client. Temporal allows ten in-flight updates per workflow across all
- * clients.
- */
+/** Temporal allows ten in-flight updates per workflow, across all clients. */
 const MAX_UPDATES_IN_FLIGHT = 4;
-/**
- * Timeout for listing the other open tickets. The list is only optional context for the diagnosis, so the investigation
- * continues without it after this time.
- */
+/** The other open tickets are only optional context, so the investigation continues without them. */
 const QUERY_TIMEOUT_MS = 3_000;
 
-/**
- * Creates a client for the dispatchers, the workflows that open each service's tickets. Sending a health report starts
- * the service's dispatcher if it is not running.
- */
+/** Sending a health report starts the service's dispatcher if it is not running. */
 export function createDispatcherClient({
   client,
   taskQueue,

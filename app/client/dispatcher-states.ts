@@ -5,31 +5,20 @@ import { type DispatcherHolds, getDispatcherId, MEMO_KEYS, QUERIES } from '../..
 import { allSettled } from './all-settled.js';
 import { callInTime } from './open-run.js';
 
-/** A service's name and the state of its dispatcher, the workflow that opens its tickets. */
 export interface NamedDispatcher {
   readonly subject: string;
   readonly desk: DispatcherState;
 }
 
-/**
- * Returns the state of every running dispatcher (the workflow that opens a service's tickets), sorted by service.
- * Throws the Temporal client's error if there is no response.
- */
+/** Sorted by service. Throws the Temporal client's error if there is no response. */
 export const readDispatchers = (client: Client): Promise<readonly NamedDispatcher[]> =>
   readMatchingDispatchers(client, () => true);
 
-/**
- * Returns the dispatcher (ticket-opening workflow) of each service that has a `medic freeze` or a maintenance window,
- * according to the workflow's Temporal memo. Dispatchers started by an older Medic have no memo, so they are included
- * too.
- */
+/** Finds freezes and maintenance windows by memo. Older dispatchers have no memo, so they are included too. */
 export const readDispatchersWithHolds = (client: Client): Promise<readonly NamedDispatcher[]> =>
   readMatchingDispatchers(client, (memo) => (memo?.[MEMO_KEYS.desk] as DispatcherHolds | undefined)?.back !== false);
 
-/**
- * Returns the service name to use when a command has no `--subject`. Unless exactly one service is monitored, falls
- * back to the name of the first entry in `SUBJECT_TYPES`.
- */
+/** Unless exactly one service is monitored, falls back to the first entry in `SUBJECT_TYPES`. */
 export async function findDefaultSubject(client: Client): Promise<string> {
   const [only, ...others] = await listSubjects(client, () => true);
   return only !== undefined && others.length === 0 ? only : SUBJECT_TYPES[0].name;

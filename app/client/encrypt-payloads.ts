@@ -34,9 +34,7 @@ const readMetadata = ({ metadata }: Payload, name: string): string =>
 
 const isEncrypted = (payload: Payload): boolean => readMetadata(payload, 'encoding') === ENCODING;
 
-/**
- * Encrypts a whole payload. The result's `data` is the nonce, the ciphertext and the authentication tag, in that order.
- */
+/** The result's `data` is the nonce, the ciphertext and the authentication tag, in that order. */
 function encrypt(payload: Payload, { id, secret }: PayloadKey): Payload {
   const nonce = randomBytes(NONCE_BYTES);
   const cipher = createCipheriv(CIPHER, secret, nonce);

@@ -15,12 +15,7 @@ export interface FullEvidence {
   readonly text: string;
 }
 
-/**
- * Reads one piece of a ticket's evidence, whether the ticket is open or archived.
- *
- * @param evidenceId - For example `e12`, or just `12`.
- * @throws MedicError `MEDIC_TICKET_UNKNOWN`, `MEDIC_EVIDENCE_MISSING` or `MEDIC_EVIDENCE_CORRUPT`
- */
+/** Works for open and archived tickets. `evidenceId` is, for example, `e12` or just `12`. */
 export async function readFullEvidence(
   { tickets, store }: EvidenceSources,
   ticket: TicketId,

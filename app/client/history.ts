@@ -15,10 +15,7 @@ const { historyToJSON, historyFromJSON } = createRequire(import.meta.url)('@temp
   historyFromJSON(history: unknown): History;
 };
 
-/**
- * Returns the ID of the ticket's previous workflow run, or `null` for the first run. A ticket that waits for a long
- * time starts a new run with Temporal's Continue-As-New.
- */
+/** A ticket that waits for a long time starts a new run with Temporal's Continue-As-New. */
 export const getPreviousRunId = ({ events }: History): string | null =>
   events?.[0]?.workflowExecutionStartedEventAttributes?.continuedExecutionRunId || null;
 
@@ -31,9 +28,7 @@ export interface EarlierHistoriesOptions {
   readonly client?: Client | null;
 }
 
-/**
- * Returns the histories of a ticket's preceding runs, oldest first, as far back as the archive or the server has them.
- */
+/** Returns the histories oldest first, as far back as the archive or the server has them. */
 export async function loadEarlierHistories({
   ticket,
   history,
@@ -52,10 +47,7 @@ export async function loadEarlierHistories({
   return found;
 }
 
-/**
- * Fetches the workflow history so far and decrypts it, so that archives and exports stay readable after an encryption
- * key is retired.
- */
+/** Decrypts the history, so that archives and exports stay readable after an encryption key is retired. */
 export async function fetchHistory(client: Client, workflowId: string, runId?: string): Promise<History> {
   return decrypt(await client.workflow.getHandle(workflowId, runId).fetchHistory());
 }
@@ -70,10 +62,7 @@ export async function fetchHistoryText(client: Client, workflowId: string, runId
   return historyToJSON(await fetchHistory(client, workflowId, runId));
 }
 
-/**
- * Parses a JSON history from `fetchHistoryText`, the Temporal CLI or the Temporal UI. Throws
- * `MEDIC_HISTORY_UNREADABLE`, or `MEDIC_PAYLOAD_UNREADABLE` if the key that encrypted the history is not available.
- */
+/** Accepts JSON from `fetchHistoryText`, the Temporal CLI or the UI. Throws if a needed key is unavailable. */
 export const parseHistory = (text: string, source: string): History => decrypt(parseHistoryJson(text, source));
 
 function parseHistoryJson(text: string, source: string): History {

@@ -21,10 +21,7 @@ export async function nullIfNotFound(error: unknown): Promise<null> {
 const describeTicket = (client: Client, ticket: TicketId) =>
   callInTime(client, () => getTicketHandle(client, ticket).describe()).catch(nullIfNotFound);
 
-/**
- * Returns the ID of a ticket's current workflow run, even if the ticket was closed and then reopened. Returns `null` if
- * Temporal has no open run for the ticket.
- */
+/** Also finds the run of a ticket that was closed and then reopened. */
 export async function findOpenRunId(client: Client, ticket: TicketId): Promise<string | null> {
   const found = await describeTicket(client, ticket);
   return found?.status.name === 'RUNNING' ? found.runId : null;
@@ -46,10 +43,7 @@ export async function* readHistoryBackwards(
   } while (nextPageToken.length > 0);
 }
 
-/**
- * Checks whether an error means that the workflow does not exist. Temporal's client is imported lazily, so that
- * commands that only read archived tickets do not have to load it.
- */
+/** Imports Temporal's client lazily, so that commands that only read the archive do not have to load it. */
 export async function isNotFound(error: unknown): Promise<boolean> {
   const { WorkflowNotFoundError } = await import('@temporalio/client');
   return error instanceof WorkflowNotFoundError;

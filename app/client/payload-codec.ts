@@ -6,11 +6,7 @@ import type { Keyring } from './payload-keys.js';
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
-/**
- * Creates the codec for everything sent to Temporal: arguments, results, signals, updates, memos, summaries and
- * details. The codec removes secrets from each payload and then encrypts it. If the keyring has no active key, payloads
- * remain plain JSON.
- */
+/** Removes secrets from each payload, then encrypts it. Without an active key, payloads remain plain JSON. */
 export function createPayloadCodec(secrets: KnownSecrets, keyring: Keyring): PayloadCodec {
   const { encode, decode } = createEncryptingCodec(keyring);
   return { encode: async (payloads) => encode(payloads.map((payload) => redactPayload(payload, secrets))), decode };

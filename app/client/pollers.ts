@@ -1,9 +1,6 @@
 import type { Client } from '@temporalio/client';
 
-/**
- * A worker is considered gone if it has not polled for this long. Each poll lasts one minute, but Temporal keeps
- * listing a stopped worker as a poller for five minutes.
- */
+/** Each poll lasts one minute, but Temporal keeps listing a stopped worker as a poller for five minutes. */
 const MAX_POLLER_AGE_MS = 75_000;
 
 /** Values of `temporal.api.enums.v1.TaskQueueType`. */

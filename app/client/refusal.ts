@@ -24,10 +24,7 @@ export const throwUnknownSubject =
       : error;
   };
 
-/**
- * Matches Temporal errors that indicate an unresponsive worker: either no worker is polling, or the last workflow task
- * failed.
- */
+/** Matches Temporal's errors for when no worker is polling, or the last workflow task failed. */
 const WORKER_DOWN_PATTERN =
   /no poller seen|worker may be down|unable to query workflow due to workflow task in failed state/i;
 

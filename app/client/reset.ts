@@ -29,10 +29,7 @@ export interface ResetRequest {
   /** The investigation round to redo, starting from its read of the cluster state. */
   readonly turn: number;
   readonly hint: Hint;
-  /**
-   * Stores the workflow run that the reset replaces, so that its approvals, denials and commands stay in the audit
-   * export.
-   */
+  /** Stores the run that the reset replaces, so that its decisions and commands stay in the audit export. */
   readonly archive?: Pick<Archive, 'saveEarlierRun'>;
 }
 
@@ -91,10 +88,7 @@ interface ResetPoint {
   readonly isEarlier: boolean;
 }
 
-/**
- * Finds the history event from which an investigation round can be redone. Searches the current workflow run, and then
- * the preceding runs.
- */
+/** Searches the current workflow run, and then the preceding runs. */
 async function findResetPoint(client: Client, workflowId: string, turn: number): Promise<ResetPoint> {
   const known: number[] = [];
   let { runId } = await client.workflow.getHandle(workflowId).describe();

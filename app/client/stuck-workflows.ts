@@ -85,7 +85,6 @@ export const findNondeterminism = (error: unknown): string | undefined =>
 const readStuckTicket = async (client: Client, ticket: TicketId, reason?: string): Promise<StuckTicket> =>
   (await import('./stuck-ticket.js')).readStuckTicket(client, ticket, reason);
 
-/** Returns the ticket that a workflow runs, or `null` for any other workflow. */
 export function toTicketId(workflowId: string): TicketId | null {
   const id = /^ticket\/(.*)/.exec(workflowId)?.[1];
   return id && parseTicketId(id) ? (id as TicketId) : null;

@@ -8,10 +8,7 @@ import type {
 import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import { throwRefusal, throwUnknownSubject } from './refusal.js';
 
-/**
- * Returns the operations that pause and resume automation on a service. Each throws `MEDIC_SUBJECT_UNKNOWN`, or the
- * error with which the dispatcher workflow refused it.
- */
+/** Each operation throws `MEDIC_SUBJECT_UNKNOWN`, or the error with which the dispatcher refused it. */
 export function getSubjectControls(client: Client, subject: string) {
   const dispatcher = client.workflow.getHandle(getDispatcherId(subject));
   const update = <R>(name: string, message: object) =>

@@ -7,17 +7,13 @@ import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { isLoopback } from '../../src/host/proxy-fetch.js';
 import type { Env } from '../../src/util/env.js';
 
-/** The address and namespace of a Temporal cluster that Medic does not start itself. */
 export interface TemporalEndpoint {
   /** `host:port` */
   readonly address: string;
   readonly namespace: string;
 }
 
-/**
- * Returns the cluster named by TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (default `default`). Returns `null` if no
- * address is set, in which case Medic starts its own server.
- */
+/** Returns `null` if TEMPORAL_ADDRESS is not set, in which case Medic starts its own server. */
 export function readTemporalEndpoint({ TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE }: Env): TemporalEndpoint | null {
   if (!TEMPORAL_ADDRESS) return null;
   return { address: TEMPORAL_ADDRESS, namespace: TEMPORAL_NAMESPACE || 'default' };

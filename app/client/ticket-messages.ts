@@ -39,11 +39,7 @@ export async function signalOpenTicket(
   await getTicketHandle(access.client, id).signal(name, message);
 }
 
-/**
- * Returns the pending proposal if it is still the one that the user saw.
- *
- * @throws MedicError `MEDIC_TICKET_CLOSED`, `MEDIC_DECIDE_NOTHING_PENDING`, `MEDIC_DECIDE_STALE`
- */
+/** Throws `MEDIC_DECIDE_STALE` if the pending proposal is no longer the one that the user saw. */
 export async function getPendingProposal(
   access: Pick<TicketAccess, 'repository'>,
   id: TicketId,
@@ -70,19 +66,13 @@ export const sendDecision = (
     .catch(throwRefusal);
 
 const DEFAULT_VALIDITY_MS = 15 * 60_000;
-/**
- * Upper limit on how long an approval or denial is valid by default. It is slightly below the longest validity that
- * Medic accepts, to allow for clock skew.
- */
+/** Slightly below the longest validity that Medic accepts, to allow for clock skew. */
 const MAX_VALIDITY_MS = 23 * 3_600_000;
 
 /** Returns a short expiry time, which is enough for a request that is handled immediately. */
 export const getShortExpiry = (now: number): string => instant(now + DEFAULT_VALIDITY_MS);
 
-/**
- * Returns the default expiry time of an approval or denial. It lasts as long as the proposal is pending, because an
- * approval may have to wait for a second approver. The minimum validity is 15 minutes.
- */
+/** Lasts while the proposal is pending, and at least 15 minutes, since it may wait for a second approver. */
 export function getDecisionExpiry({ expiresAt }: Pick<Pending, 'expiresAt'>, now: number): string {
   const waitsMs = Date.parse(expiresAt ?? '') - now;
   return instant(now + Math.min(MAX_VALIDITY_MS, Math.max(DEFAULT_VALIDITY_MS, waitsMs || 0)));

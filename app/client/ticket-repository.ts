@@ -17,10 +17,7 @@ import { callInTime, findOpenRunId, getTicketHandle, isNotFound } from './open-r
 import { findStuckTicket, isStuck, toTicketId } from './stuck-workflows.js';
 
 export interface TicketRepositoryOptions {
-  /**
-   * The Temporal client. If `null`, only the archive is read, because Temporal is unreachable or no instance is
-   * running.
-   */
+  /** If `null`, only the archive is read, because Temporal is unreachable or no instance is running. */
   readonly client: Client | null;
   readonly archive: Archive;
 }
@@ -30,29 +27,20 @@ export interface TicketRepositoryOptions {
  * available without a worker. Reading a stuck ticket throws `StuckTicketError`, and a list has only its row.
  */
 export interface TicketRepository {
-  /**
-   * Resolves a ticket ID such as `tikv/42`, or just `42` if all known tickets belong to one service. Throws
-   * `MEDIC_TICKET_UNKNOWN`.
-   */
+  /** Accepts `tikv/42`, or just `42` if all tickets belong to one service. Throws `MEDIC_TICKET_UNKNOWN`. */
   resolve(text: string): Promise<TicketId>;
   /** Lists all tickets. As in `Archive`, a damaged record is an error unless `onUnreadable` is given. */
   list(onUnreadable?: OnUnreadable): Promise<(TicketStatus | TicketRow)[]>;
   /** Lists tickets with a running workflow. It avoids querying each one, because their worker may be busy. */
   listRunning(): Promise<TicketRow[]>;
-  /**
-   * Lists the tickets that are not closed, without reading the others. Pass `running` if the running tickets have
-   * already been listed.
-   */
+  /** Does not read closed tickets. Pass `running` if the running tickets have already been listed. */
   listOpen(running?: readonly TicketRow[], onUnreadable?: OnUnreadable): Promise<TicketRow[]>;
   /** Counts the archived tickets and the running tickets by their IDs, without reading the tickets themselves. */
   count(): Promise<number>;
   status(id: TicketId): Promise<TicketStatus>;
-  /** Returns the ticket's full state. */
   ticket(id: TicketId): Promise<Ticket>;
-  /** Returns the timeline events after a sequence number. */
   timeline(id: TicketId, after?: number): Promise<readonly TimelineEvent[]>;
   archived(id: TicketId): Promise<ArchivedTicket | null>;
-  /** Returns the archived history of one of a ticket's runs. */
   getRunHistory(id: TicketId, run: string): Promise<string | null>;
 }
 
@@ -218,7 +206,6 @@ async function listWorkflows(client: Client, query: string): Promise<ListedTicke
   return [...listed.values()];
 }
 
-/** Builds a ticket's status from its last archived state. */
 export function archivedStatus({ ticket, closedAt }: Pick<ArchivedSummary, 'ticket' | 'closedAt'>): TicketStatus {
   return {
     ...buildCommonStatus(ticket),

@@ -18,10 +18,7 @@ export interface Watcher {
 const { PENDING_ACTIVITY_STATE_STARTED: STARTED } = proto.temporal.api.enums.v1.PendingActivityState;
 const MAX_CONCURRENCY = 32;
 
-/**
- * Returns the monitoring worker of each service that has a monitor workflow, sorted by service name. Propagates
- * Temporal client errors.
- */
+/** Covers each service that has a monitor workflow, sorted by name. Propagates Temporal client errors. */
 export async function readWatchers(client: Client, taskQueue: string): Promise<readonly Watcher[]> {
   const ids = await listRunningIds(client, WORKFLOWS.patrol, taskQueue);
   return findWatchers(client, ids.map((id) => id.slice(getMonitorId('').length)).sort());
@@ -55,10 +52,7 @@ export async function releaseMonitors(
 const findPendingWatch = async (client: Client, subject: string) =>
   (await client.workflow.getHandle(getMonitorId(subject)).describe().catch(nullIfNotFound))?.raw.pendingActivities?.[0];
 
-/**
- * Finds the worker that monitors a service. It is the worker running the `watch` activity, which is the monitor
- * workflow's only long-running activity.
- */
+/** The watcher is the worker that runs `watch`, the monitor workflow's only long-running activity. */
 async function findWatcher(client: Client, subject: string): Promise<Watcher> {
   const watch = await findPendingWatch(client, subject);
   if (watch?.state === STARTED)

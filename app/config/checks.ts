@@ -24,7 +24,6 @@ export interface CheckOwner {
 
 export const getOwnerName = ({ type, subject }: CheckOwner): string => subject?.name ?? type.name;
 
-/** Lists the services whose health checks should be loaded, or the lab if no service is configured. */
 export const listCheckOwners = (subjects: readonly FleetSubject[], lab: KnownType = LAB_TYPES[0]): CheckOwner[] =>
   subjects.length === 0
     ? [{ type: lab }]
@@ -40,12 +39,7 @@ export const NO_STATE = { read: async () => null, write: async () => {} };
  */
 export const OFFLINE_SELF: SelfScope = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
-/**
- * Loads a service's data sources and health checks, without contacting the service. Errors in their definitions are
- * returned, never thrown.
- *
- * @param configFile - The path of medic.yaml, or `null` if there is none.
- */
+/** Does not contact the service. Errors in the definitions are returned, never thrown. */
 export async function loadSubjectChecks(owner: CheckOwner, configFile: string | null): Promise<CheckSet> {
   const support = (await owner.type.checkSupport?.(owner.subject)) ?? {};
   const shipped = support.files ?? [join(packageRoot(), 'checks', owner.type.name)].filter((path) => existsSync(path));

@@ -3,9 +3,7 @@ import { resolveAgentFile } from '../../src/config/agent.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
-/**
- * Absolute paths of the versioned files that this package ships: the agent, models, system prompt, policy and budget.
- */
+/** Absolute paths of the versioned files that this package ships. */
 export interface ContentFiles {
   readonly policyFile: string;
   readonly budgetFile: string;
@@ -25,14 +23,9 @@ export function contentFiles(): ContentFiles {
   };
 }
 
-/** Returns the directory that contains all agents, with one folder each. */
 export const agentsFolder = (): string => join(packageRoot(), 'agents');
 
-/**
- * Determines which bundled file a custom prompt replaces. If the prompt's front matter has an `actions` key, it
- * replaces the agent definition. Otherwise it replaces the system prompt. Throws `MEDIC_CONFIG_*` if the prompt cannot
- * be read.
- */
+/** A prompt with `actions` in its front matter replaces the agent, and any other the system prompt. */
 export async function resolvePromptOverride(prompt: string): Promise<Partial<ContentFiles>> {
   const { text } = await readConfigText(resolveAgentFile(prompt));
   const [, head = ''] = text.split(/^---$/m);

@@ -43,10 +43,7 @@ function connect(host: HostSettings, { path, env }: TransportDeps): Host | null 
   }
 }
 
-/**
- * Wraps a local host to enforce time and resource limits on its commands. This is done only on Linux, because Medic
- * cannot measure a command's resource usage on other systems.
- */
+/** Enforces time and resource limits only on Linux, because Medic cannot measure usage on other systems. */
 const superviseLocalHost = (from: Host, shell: HostShell): Host =>
   process.platform === 'linux'
     ? createSupervisedHost({ name: from.name, ...shell, from, explain: (output) => output })

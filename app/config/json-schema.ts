@@ -22,20 +22,13 @@ const SCHEMAS: Readonly<Record<SchemaName, () => z.ZodType>> = {
   playbook: () => PlaybookSchema,
 };
 
-/**
- * Full schemas for `sources` and `checks`, for use by text editors. The schema that validates medic.yaml accepts
- * anything for these keys, because each entry is validated separately later.
- */
+/** Full schemas for editors. medic.yaml's own schema accepts anything here, as entries are validated later. */
 const DEFERRED = new Map<z.core.$ZodType, z.ZodType>([
   [CHECK_FIELDS.sources, ChecksFileSchema.shape.sources],
   [CHECK_FIELDS.checks, z.union([z.string(), z.array(z.union([z.string(), CheckSchema]))])],
 ]);
 
-/**
- * Builds the JSON Schema of a file from the schema that Medic validates it with.
- *
- * @param configFile - A medic.yaml whose modules add service types. The rest of the file need not be valid.
- */
+/** `configFile` is a medic.yaml whose modules add service types. The rest of it need not be valid. */
 export async function loadJsonSchema(name: SchemaName, configFile: string | null): Promise<object> {
   if (name === 'medic' && configFile !== null)
     await loadConfigModules({ path: configFile, text: (await readConfigText(configFile)).text });

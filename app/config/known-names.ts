@@ -6,10 +6,7 @@ import { listKnownTypes, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { POD_ACTIONS } from '../../subjects/shared/pods/names.js';
 import { agentsFolder } from './content.js';
 
-/**
- * Cache of the names that configuration files may refer to. It is keyed by the number of registered service types, so
- * that the names are read again after a module adds a service type and its actions.
- */
+/** Keyed by the number of service types, so that the names are read again after a module adds a type. */
 const cache = new Map<number, Promise<KnownNames>>();
 
 /** Returns the names that configuration files may refer to: predefined actions, agents, service types and labs. */

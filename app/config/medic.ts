@@ -28,7 +28,6 @@ import { loadConfigModules } from './subject-modules.js';
 
 export const DEFAULT_CONFIG_FILE = 'medic.yaml';
 
-/** Returns the absolute path of the default medic.yaml. */
 export const getDefaultConfigFile = (): string => resolve(process.env.MEDIC_CONFIG || DEFAULT_CONFIG_FILE);
 
 const HeartbeatInterval = Duration.refine((ms) => ms >= 3_000 && ms <= 600_000, {
@@ -75,13 +74,9 @@ export interface MedicConfig {
   readonly notify: readonly NotifyTarget[];
   /** The Slack app. If omitted, approvals and denials from Slack are not accepted. */
   readonly slack?: SlackAppConfig;
-  /** The approvers, and the autonomy level that determines what runs without approval. */
   readonly authority: Authority;
   readonly waits: WaitsConfig;
-  /**
-   * The platform that serves Claude, such as Amazon Bedrock, and any replacements for bundled files such as the list of
-   * models. If omitted, Medic uses environment variables and the bundled files.
-   */
+  /** If omitted, Medic uses environment variables and the bundled files. */
   readonly claude?: ClaudeConfig;
   /** The monitored clusters. If empty, Medic monitors its local practice cluster (the lab). */
   readonly subjects: readonly FleetSubject[];
@@ -91,16 +86,12 @@ export interface MedicConfig {
   readonly heartbeatIntervalMs?: number;
   /** How long each kind of data is kept. If omitted, nothing is deleted. */
   readonly retention?: Retention;
-  /**
-   * Knowledge base settings. If omitted, `knowledge/` next to medic.yaml is used and no external publishing target is
-   * set.
-   */
+  /** If omitted, `knowledge/` next to medic.yaml is used and no external publishing target is set. */
   readonly knowledge?: KnowledgeConfig;
   /** Additional data sources for all services. A service's own tools apply only to that service. */
   readonly tools?: ToolsConfig;
   /** The objectives, such as a maximum error rate, that a service must meet after a deploy. Defaults to none. */
   readonly deploys?: readonly DeployRule[];
-  /** Settings of the web page and the HTTP API. If omitted, the defaults apply. */
   readonly web?: WebConfig;
   /** Warnings about settings that were accepted but should be rewritten or removed. */
   readonly warnings?: readonly string[];
@@ -126,9 +117,7 @@ export async function loadMedicConfig(path: string | null, known: KnownNames = {
 export const loadWebConfig = async (path: string | null): Promise<WebConfig> =>
   (await loadMedicConfig(path)).web ?? DEFAULT_WEB_CONFIG;
 
-/**
- * Parses the text of a medic.yaml. File paths are resolved relative to the folder of `path`. Throws `MEDIC_CONFIG_*`.
- */
+/** File paths are resolved relative to the folder of `path`. Throws `MEDIC_CONFIG_*`. */
 export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicConfig {
   // A deploy's `repository` is a name, so it must not be resolved as a path.
   const { deploys, ...places } = parseYaml(text, buildMedicConfigSchema());

@@ -8,7 +8,6 @@ import { openJsonStore } from '../worker/json-store.js';
 import { knownNames } from './known-names.js';
 import { loadMedicConfig } from './medic.js';
 
-/** A host, and the rules for classifying commands on it. */
 export interface OfflineRules {
   readonly host: string;
   readonly rules: ClassificationRules;
@@ -16,7 +15,6 @@ export interface OfflineRules {
 
 export interface OfflineRulesOptions {
   readonly home: string;
-  /** Path of medic.yaml, or `null` if there is none. */
   readonly config: string | null;
 }
 

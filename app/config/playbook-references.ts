@@ -6,10 +6,7 @@ import { findKnownType, getSubjectType } from '../../subjects/registry.js';
 import { loadSubjectChecks } from './checks.js';
 import type { FleetSubject } from './subject.js';
 
-/**
- * Finds the team's playbooks that could never be proposed, because they name an unknown service type in `subjects` or
- * an unknown cause in `cures`.
- */
+/** Finds playbooks that could never be proposed, because `subjects` or `cures` has an unknown name. */
 export async function checkPlaybookReferences(
   subjects: readonly FleetSubject[],
   configFile: string | null,

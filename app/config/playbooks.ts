@@ -40,10 +40,7 @@ export async function installedPlaybooks({
 
 let builtInCache: Promise<readonly LoadedPlaybook[]> | undefined;
 
-/**
- * Returns the built-in playbooks. They are cached, because they do not change at run time and a worker may monitor
- * hundreds of services.
- */
+/** Cached, because they do not change at run time and a worker may monitor hundreds of services. */
 function loadBuiltInPlaybooks(): Promise<readonly LoadedPlaybook[]> {
   builtInCache ??= loadPlaybooks(join(packageRoot(), 'playbooks'), true);
   return builtInCache;
@@ -57,10 +54,7 @@ export interface WithRecordedPlaybooks {
   readonly playbooks?: readonly Omit<LoadedPlaybook, 'projects' | 'file'>[];
 }
 
-/**
- * Adds playbooks to a service: first any playbooks that were recorded with a ticket, then the built-in playbooks that
- * do not need Ansible.
- */
+/** Adds any playbooks recorded with a ticket first, then the built-in ones that do not need Ansible. */
 export async function withBuiltInPlaybooks(
   subject: ServiceDefinition<unknown>,
   type: string,
@@ -91,10 +85,7 @@ export interface AttachPlaybooksDeps {
   readonly warn: (why: string) => void;
 }
 
-/**
- * Adds a service's playbooks to its actions. If Ansible is missing, playbooks that need it are skipped, and a warning
- * names any of those that the team wrote.
- */
+/** If Ansible is missing, playbooks that need it are skipped, with a warning for those that the team wrote. */
 export async function attachPlaybooks(
   open: OpenSubject,
   playbookSource: PlaybookSource,

@@ -27,18 +27,13 @@ const ExportedType = z.object({
 /** Lets a module that is loaded twice be told apart from another module that uses the same type name. */
 const adaptedTypes = new WeakMap<PluginType, SubjectType>();
 
-/** A service whose `module` could not be loaded. */
 export interface ModuleProblem {
   /** The service's index in the `subjects` list of medic.yaml. */
   readonly index: number;
   readonly message: string;
 }
 
-/**
- * Imports the modules that the services in medic.yaml name, and registers their types. This runs the user's code.
- *
- * @throws `MEDIC_CONFIG_MODULE`, with the line and column of each `module` that failed.
- */
+/** Runs the user's code. Throws `MEDIC_CONFIG_MODULE` with the position of each `module` that failed. */
 export async function loadConfigModules(text: YamlText): Promise<void> {
   // Most configuration files have no `module` setting, so skip the extra YAML parse for them.
   if (!text.text.includes('module')) return;

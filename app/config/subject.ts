@@ -106,12 +106,8 @@ const COMMON_FIELDS = {
     .optional()
     .describe('A JavaScript file whose default export defines a custom service type.'),
   autonomy: z.enum(AUTONOMY).default('observe'),
-  /**
-   * Policy file with the pre-approved actions. If that file and this service set different autonomy levels, the
-   * stricter one applies.
-   */
+  /** If the policy file and this service set different autonomy levels, the stricter one applies. */
   policy: z.string().min(1).optional(),
-  /** Folder with the team's playbooks. */
   playbooks: z.string().min(1).optional(),
   hosts: z.array(Host).default([]).superRefine(checkUniqueNames),
   snapshotInterval: z
@@ -134,7 +130,6 @@ export interface FleetSubject extends SubjectSettings, PodSettings {
   readonly policy?: string;
   readonly playbooks?: string;
   readonly snapshotInterval?: string;
-  /** Additional data sources for this service. */
   readonly tools?: ToolsConfig;
   /** The unvalidated `sources` and `checks`. `loadSubjectChecks` validates them. */
   readonly sources?: unknown;
@@ -156,7 +151,6 @@ type TypeSchema = Awaited<ReturnType<typeof buildTypeSchema>>;
 
 const typeSchemas = (await Promise.all(SUBJECT_TYPES.map(buildTypeSchema))) as [TypeSchema, ...TypeSchema[]];
 
-/** Registers a service type from a user's module in this process. */
 export async function addSubjectType(type: SubjectType): Promise<void> {
   const schema = await buildTypeSchema(type);
   // Another load of medic.yaml may have added the type in the meantime.
@@ -195,10 +189,7 @@ function validateDeployHost({ source, hosts }: Pick<FleetSubject, 'source' | 'ho
   addIssue(context, ['source', 'on'], message, source.on);
 }
 
-/**
- * Rejects two containers with the same address, even in different services, because all services share one DNS
- * resolver.
- */
+/** Two containers may not share an address, even across services, because all share one DNS resolver. */
 function validateContainerAddresses(subjects: readonly FleetSubject[], context: z.RefinementCtx): void {
   const owners = new Map<string, string>();
   for (const [subjectIndex, { hosts }] of subjects.entries())

@@ -16,11 +16,7 @@ export interface Assignment {
   readonly claude?: ClaudeConfig;
 }
 
-/**
- * Chooses the operator that responds to a trial's injected fault, such as Medic with rules or with a model. Also
- * returns the trial to run. If it replays an earlier trial's model responses, it gets that trial's random seed, so that
- * the fault hits the same target.
- */
+/** A trial that replays an earlier trial's responses gets its seed, so that the fault hits the same target. */
 export async function assignOperator(
   trial: Trial,
   { home, files, arm, claude }: Assignment,

@@ -1,9 +1,6 @@
 import { execaSync } from 'execa';
 
-/**
- * Returns the commit being measured, such as `82ce96f`. Appends `-changed` if any file other than results and Markdown
- * differs from that commit.
- */
+/** Appends `-changed` to the short hash if any file other than results and Markdown differs from it. */
 export function getMeasuredCommit(checkout = process.cwd()): string {
   const git = (...args: readonly string[]): string => execaSync('git', args, { cwd: checkout }).stdout;
   const changed = git('status', '--porcelain', '--', '.', ':!bench/results', ':!*.md');

@@ -11,10 +11,7 @@ import { contentFiles } from '../config/content.js';
 import { findClaudeConfig } from '../instance/claude-config.js';
 import { type Arm, type Campaign, NO_FAULT, type Trial } from './scoring/campaign.js';
 
-/**
- * The assumed model usage of a trial that injects a fault. The figures were not measured against a hosted API, and they
- * assume no caching.
- */
+/** These figures were not measured against a hosted API, and they assume no caching. */
 const CALLS_PER_TRIAL = 3;
 const TOKENS_PER_CALL = { input: 15_000, output: 2_000, cacheWrite: 0, cacheRead: 0 };
 const BYTES_PER_TOKEN = 4;
@@ -37,7 +34,6 @@ export async function estimateTrialCost(arm: Arm, claude: ClaudeConfig): Promise
   return { expectedUsd: expected / 1e6, neededUsd: (expected + reserved) / 1e6 };
 }
 
-/** Describes the likely model cost of the given fault-injection tests, and the cap on total spending. */
 export async function describeCost(
   { arms, mostUsd }: Campaign,
   trials: readonly Trial[],

@@ -22,10 +22,7 @@ const MAX_FILE_MIB = 64;
 
 const Share = z.number().min(0).max(1);
 
-/**
- * Schema of the output of `medic eval export`. It validates only the fields that determine which fault-injection trials
- * run, or that are used as folder names.
- */
+/** Validates only the fields that determine which trials run, or that are used as folder names. */
 const ExportFileSchema = z.object({
   kind: z.literal('evaluation'),
   value: z.object({
@@ -44,10 +41,7 @@ const ExportFileSchema = z.object({
   }),
 });
 
-/**
- * Reads the output of `medic eval export` from a file. Throws `MEDIC_EVAL_UNREADABLE` if the file cannot be read, or if
- * its trial results do not match the trials that its settings define.
- */
+/** Throws `MEDIC_EVAL_UNREADABLE` if the file is unreadable, or its results do not match its settings. */
 export async function readExportedCampaign(file: string): Promise<ExportedCampaign> {
   const refuse = (why: string): never => {
     throw new MedicError('MEDIC_EVAL_UNREADABLE', `${file}: ${why}`);

@@ -5,7 +5,6 @@ import { MedicError } from '../../src/domain/errors.js';
 import { type Arm, type Campaign, planTrials, type Trial } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
 
-/** The environment in which a campaign (a set of fault-injection tests) runs. */
 export interface CampaignEnvironment {
   readonly begun: string;
   readonly medic: string;
@@ -13,30 +12,20 @@ export interface CampaignEnvironment {
   readonly node: string;
 }
 
-/**
- * The files of a campaign (a set of fault-injection tests) in `<home>/eval/<name>`: its plan and one folder per test.
- */
+/** The files in `<home>/eval/<name>`: the campaign's plan and one folder per trial. */
 export interface CampaignFiles {
   readonly campaign: Campaign;
   readonly conditions: CampaignEnvironment;
   readonly trials: readonly Trial[];
-  /** Returns the custom prompt text of each arm (a configuration being evaluated) that has one. */
   prompts(): Prompts;
-  /**
-   * Returns the path of the custom prompt for an arm (a configuration being evaluated), or `null` if it has none. The
-   * path points to a copy that was made when the evaluation started.
-   */
+  /** Points to a copy of the arm's custom prompt that was made when the campaign started. */
   getPromptPath(arm: Arm): string | null;
-  /** Returns the folder in which a trial stores its tickets and their evidence. */
   getTrialFolder(trial: Trial): string;
   getTrialRecord(trial: Trial): TrialRecord | null;
   /** Returns the records of the finished trials, in trial order. */
   records(): readonly TrialRecord[];
   save(record: TrialRecord): void;
-  /**
-   * Requeues the trials that could not be scored, for example because the test cluster was unhealthy from the start.
-   * Skips those whose fault cannot occur in this kind of test cluster.
-   */
+  /** Skips trials whose fault cannot occur in this kind of lab. */
   requeueInvalidTrials(): void;
 }
 
@@ -44,7 +33,6 @@ const CAMPAIGN_FILE = 'campaign.json';
 
 export const evalHome = (home: string): string => join(home, 'eval');
 
-/** Lists the names of all campaigns in a home directory. */
 export function campaignNames(home: string): readonly string[] {
   const folder = evalHome(home);
   if (!existsSync(folder)) return [];
@@ -106,10 +94,7 @@ export function openCampaign(home: string, name: string): CampaignFiles {
   };
 }
 
-/**
- * Returns the path of a prompt's copy. The copy must keep the original file name, because the `name` in the file's
- * front matter has to match it.
- */
+/** The copy must keep the original file name, because the `name` in its front matter has to match it. */
 const promptFile = (folder: string, arm: string, prompt: string): string =>
   join(folder, 'prompts', arm, `${getAgentName(prompt)}.md`);
 

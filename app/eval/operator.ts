@@ -6,10 +6,7 @@ import type { OperatorMetrics } from './scoring/record.js';
 import type { OperatorClaim, OperatorTotals } from './scoring/verdict.js';
 import type { TrialSite } from './site.js';
 
-/**
- * The operator under test in a trial, which is expected to detect a fault and respond to it. It is either Medic or a
- * baseline that does nothing.
- */
+/** The operator under test in a trial: either Medic or a baseline that does nothing. */
 export interface Operator {
   /** Starts monitoring a service, and returns once the operator considers it healthy. */
   start(site: TrialSite, rightEnd: ExpectedOutcome): Promise<RunningOperator>;
@@ -18,7 +15,6 @@ export interface Operator {
 export interface RunningOperator {
   /** Waits until the operator has finished handling what it detected, or until the timeout. */
   waitForOutcome(about: InjectedFault): Promise<Outcome>;
-  /** Returns the numbers of tickets and actions since the operator started. */
   getTotals(): Promise<OperatorTotals>;
   stop(): Promise<void>;
 }
@@ -42,7 +38,6 @@ const DETECTION_SAMPLES = 60;
 /** Time to watch for a ticket after a fault that does not require one, as a number of health check intervals. */
 const QUIET_SAMPLES = 20;
 
-/** Returns how long to wait for a ticket, in ms. */
 export const getTicketWaitMs = ({ kind }: ExpectedOutcome, { sampleMs }: WatchTimings): number =>
   sampleMs * (kind === 'no-ticket' || kind === 'self-cleared' ? QUIET_SAMPLES : DETECTION_SAMPLES);
 

@@ -8,10 +8,7 @@ import { type InjectedFault, NO_TICKET_OUTCOME, type Outcome } from './operator.
 import type { OperatorClaim } from './scoring/verdict.js';
 import { isWaiting } from './tickets.js';
 
-/**
- * Derives a trial's outcome from its tickets. One fault may open several tickets, so a main ticket is chosen. In order
- * of preference, it is the ticket that ran an action, an escalated ticket, or the first ticket.
- */
+/** The main ticket is the one that ran an action, or else an escalated one, or else the first. */
 export async function deriveOutcome(
   tickets: readonly TicketStatus[],
   repository: TicketRepository,

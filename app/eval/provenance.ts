@@ -8,9 +8,7 @@ import { packageRoot } from '../../src/util/package-root.js';
 import { getMeasuredCommit } from './commit.js';
 import type { BinaryIdentity } from './scoring/record.js';
 
-/**
- * Returns the commit of the running Medic instance, or `undefined` if Medic does not run from a readable Git checkout.
- */
+/** Returns `undefined` if Medic does not run from a readable Git checkout. */
 export function findOwnCommit(): string | undefined {
   try {
     return existsSync(join(packageRoot(), '.git')) ? getMeasuredCommit(packageRoot()) : undefined;
@@ -45,10 +43,7 @@ async function hashFile(file: string): Promise<string> {
 
 const HOSTED_APIS = { anthropic: 'the Anthropic API', bedrock: 'Amazon Bedrock', vertex: 'Vertex AI' };
 
-/**
- * Describes the endpoint that receives model calls. A custom URL is never described as a hosted API, because Medic
- * cannot know what server is behind it.
- */
+/** A custom URL is never described as a hosted API, because Medic cannot know what server is behind it. */
 export function describeModelEndpoint({ platform = { type: 'anthropic' } }: ClaudeConfig, env: Env): string {
   const url = platform.type === 'anthropic' ? env.ANTHROPIC_BASE_URL?.trim() : platform.url;
   return url || platform.type === 'gateway' ? 'a custom endpoint' : HOSTED_APIS[platform.type];

@@ -21,7 +21,6 @@ export const scoreCampaign = ({ campaign, records }: CampaignFiles): Scores =>
     campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : [])),
   );
 
-/** Renders the results of an evaluation campaign (a set of fault-injection trials) as one HTML file. */
 export async function renderCampaignReport(files: CampaignFiles): Promise<string> {
   const { campaign, conditions, trials } = files;
   const records = files.records();
@@ -81,7 +80,6 @@ const COLUMNS: Readonly<Record<string, (record: ScoredTrial) => string | number 
   usd: ({ work }) => work.usd,
 };
 
-/** Renders CSV with one row per evaluated trial. */
 export function renderTrialsCsv(records: readonly TrialRecord[]): string {
   const rows = records.flatMap((record) =>
     record.kind === 'judged' ? [Object.values(COLUMNS).map((column) => formatCsvCell(column(record)))] : [],

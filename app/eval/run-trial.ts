@@ -16,7 +16,6 @@ import { runTrial } from './trial.js';
 /** Attempts per trial. A trial is retried if its lab did not start or did not become healthy. */
 const MAX_ATTEMPTS = 2;
 
-/** Creates the Temporal activity that runs one trial (a fault injection test) in an evaluation of Medic. */
 export function createTrialActivities({
   home,
   reportStep,
@@ -66,10 +65,7 @@ interface TrialAttempt extends Assignment {
   readonly reportStep: (step: string) => void;
 }
 
-/**
- * Removes the files left by an invalid or interrupted attempt at a trial. The attempt's spending records are kept,
- * because they count towards the campaign's spending cap.
- */
+/** Keeps the attempt's spending records, because they count towards the campaign's spending cap. */
 async function clearEarlierAttempt({ campaign, getTrialFolder }: Assignment['files'], trial: Trial): Promise<void> {
   const folder = getTrialFolder(trial);
   await removeSite({ type: getLabType(campaign.subject), campaign, folder });

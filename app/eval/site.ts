@@ -23,25 +23,18 @@ export interface TrialSite extends Partial<Pick<LaunchedMachines, 'binaries' | '
 interface SiteOptions {
   readonly type: LabSubjectType;
   readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like' | 'programs' | 'demand'>;
-  /** The cluster shape that the fault requires. */
   readonly shape: Readonly<Record<string, number>>;
   readonly folder: string;
 }
 
 const STORES = 4;
-/**
- * Request rate of the test clients whose errors and latency Medic can see. Separate clients send additional requests,
- * which are used to score Medic's handling of the fault.
- */
+/** Applies to the test clients that Medic can see. Separate clients send the requests used for scoring. */
 const REQUESTS_PER_SECOND = { normal: 40, light: 4 };
 /** Starts one lab at a time. A starting lab uses all CPUs, and the labs of other trials must stay responsive. */
 const runExclusively = pLimit(1);
 const HEALTH_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
 
-/**
- * Creates the service for a trial and waits until it is healthy. The service never outlives this process. Throws
- * `MEDIC_LAB_UNHEALTHY`.
- */
+/** Waits until the service is healthy, or throws `MEDIC_LAB_UNHEALTHY`. It never outlives this process. */
 export async function openSite({ type, campaign, shape, folder }: SiteOptions): Promise<TrialSite> {
   const { profile, like, programs = {}, demand } = campaign;
   const kind = await type.lab();
@@ -77,10 +70,7 @@ export async function openSite({ type, campaign, shape, folder }: SiteOptions): 
   }
 }
 
-/**
- * Removes the test cluster of an evaluation trial. First stops any nodes that are still running, which can happen if
- * the evaluation was killed.
- */
+/** First stops any nodes that are still running, which can happen if the evaluation was killed. */
 export async function removeSite({ type, campaign, folder }: Omit<SiteOptions, 'shape'>): Promise<void> {
   const dir = getLabDir(folder);
   const kind = await type.lab();

@@ -10,18 +10,12 @@ import { estimateTrialCost } from './cost-estimate.js';
 import type { CampaignFiles } from './files.js';
 import type { Arm, Trial } from './scoring/campaign.js';
 
-/**
- * Either the Claude settings that limit one fault-injection test to its share of the total spending cap, or the reason
- * to skip the test.
- */
+/** The Claude settings that limit a trial to its share of the spending cap, or the reason to skip it. */
 export type Allowance =
   | { readonly granted: true; readonly claude: ClaudeConfig }
   | { readonly granted: false; readonly reason: string };
 
-/**
- * Keeps the total model spending of a campaign (a set of fault-injection tests) under `mostUsd`. Each test runs its own
- * Medic instance, so each gets its own budget file with a share of the amount that is left.
- */
+/** Each trial runs its own Medic, so each gets a budget file with a share of what is left of `mostUsd`. */
 export interface SpendingCap {
   reserve(files: CampaignFiles, request: { trial: Trial; arm: Arm; claude: ClaudeConfig }): Promise<Allowance>;
   /** Makes the unspent part of a trial's budget available to other trials. */
@@ -53,10 +47,7 @@ export function createSpendingCap(): SpendingCap {
   };
 }
 
-/**
- * Returns the cost of all attempts at one fault-injection test. A model call whose outcome is unknown counts at its
- * worst-case cost.
- */
+/** Covers all attempts at the trial. A model call whose outcome is unknown counts at its worst-case cost. */
 async function readSpentUsd(files: CampaignFiles, trial: Trial): Promise<number> {
   const journal = createSpendingJournal({ home: join(files.getTrialFolder(trial), 'medic') });
   const micros = new Map<string, number>();

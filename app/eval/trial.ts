@@ -25,7 +25,6 @@ export interface TrialDeps {
   /** Folder for the records of injected faults. The operator under test (such as Medic) does not read them. */
   readonly folder: string;
   readonly openSite: () => Promise<TrialSite>;
-  /** Receives a description of each step as it starts. */
   readonly reportStep: (step: string) => void;
 }
 
@@ -144,10 +143,7 @@ function addHoldActivity({ claim, work }: Outcome, { tickets, acts }: OperatorTo
   return inHold.tickets > 0 || inHold.acts > 0 ? { ...claim, acts, inHold } : claim;
 }
 
-/**
- * Lists the service's current problems, and those that its clients saw after the operator under test (such as Medic)
- * finished handling the fault.
- */
+/** Includes the problems that clients saw after the operator finished handling the fault. */
 async function listProblems({ lab }: TrialSite, after: RequestStats, clients: LabClients): Promise<readonly string[]> {
   const lost = await clients.stop();
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });

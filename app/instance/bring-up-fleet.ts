@@ -30,17 +30,13 @@ export interface FleetOptions extends InstanceOptions {
   readonly labDir?: string;
 }
 
-/**
- * A Medic instance for clusters that it did not create. It runs a worker, and also Temporal unless a server was
- * provided.
- */
+/** An instance for clusters that Medic did not create. It runs Temporal too, unless a server was provided. */
 export interface RunningFleet {
   readonly home: string;
   readonly client: Client;
   readonly address: string;
   /** URL of the Temporal UI. `null` for an external Temporal cluster, whose UI address Medic does not know. */
   readonly uiUrl: string | null;
-  /** URL of Medic's web page. Omitted if the page is not served. */
   readonly webUrl?: string;
   readonly metricsUrl: string;
   readonly processes: () => Record<string, number>;
@@ -48,11 +44,7 @@ export interface RunningFleet {
   readonly stop: () => Promise<void>;
 }
 
-/**
- * Starts all processes and returns once they are ready. On any failure, it stops those already started.
- *
- * @throws MedicError for a problem with the instance, the ports, Temporal, or a child that did not start.
- */
+/** Returns once all processes are ready. On any failure, it stops those already started. */
 export const bringUpFleet = (options: FleetOptions): Promise<RunningFleet> =>
   withInstanceHandle(options, (handle) => startInstance(options, handle));
 
@@ -123,10 +115,7 @@ export async function startInstance(
   };
 }
 
-/**
- * Connects to an external Temporal cluster and ensures that Medic's search attributes exist, because workers need them.
- * Leaves the namespace's retention period unchanged.
- */
+/** Ensures that the search attributes that workers need exist. Leaves the retention period unchanged. */
 async function joinTemporal(endpoint: TemporalEndpoint): Promise<ConnectedClient> {
   const connected = await connectClient(endpoint);
   try {

@@ -18,10 +18,7 @@ export interface BringUpOptions extends InstanceOptions {
   readonly labDir?: string;
   /** Non-default sizes for a new lab. */
   readonly shape?: LabShape;
-  /**
-   * Called when Medic starts although its lab is unhealthy. It is not called for a demo, which fails to start in that
-   * case.
-   */
+  /** Not called for a demo, which fails to start if its lab is unhealthy. */
   readonly onUnhealthyLab?: (problems: readonly string[]) => void;
 }
 
@@ -31,23 +28,13 @@ export interface RunningMedic extends RunningFleet {
   readonly labDir: string;
 }
 
-/**
- * Lab start-up timeout for each timing profile. Elections and heartbeats take five times as long in the `real` profile,
- * which is also the profile used on busy machines.
- */
+/** Elections and heartbeats take five times as long in `real`, which is also the profile for busy machines. */
 const LAB_START_TIMEOUT_MS = { fast: 45_000, real: 225_000 };
 
-/**
- * How long to wait at start-up for a lab that has a node down. Such a lab cannot become healthy by itself, so the wait
- * only needs to be long enough for the other nodes to start.
- */
+/** A lab with a node down cannot become healthy by itself, so this only has to let the other nodes start. */
 const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
 
-/**
- * Starts all processes and returns once they are ready. On any failure, it stops those already started.
- *
- * @throws MedicError for a problem with the instance, the ports, the Temporal CLI, or a child that did not start.
- */
+/** Returns once all processes are ready. On any failure, it stops those already started. */
 export const bringUp = (options: BringUpOptions): Promise<RunningMedic> =>
   withInstanceHandle(options, async (handle) => {
     const kind = await (options.type ?? LAB_TYPES[0]).lab();

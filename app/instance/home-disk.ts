@@ -7,10 +7,7 @@ import { withDiskFullError } from '../../src/evidence/write-atomically.js';
 /** About the size of one write to Temporal's database. */
 const PROBE_BYTES = 64 * 1024;
 
-/**
- * Returns `MEDIC_DISK_FULL` if the home directory has no room, and `null` if it has room or cannot be tested. It tries
- * a write, because the free space that a file system reports ignores quotas and the blocks reserved for root.
- */
+/** Tries a write, because reported free space ignores quotas and the blocks reserved for root. */
 export async function findFullDisk(home: string): Promise<MedicError | null> {
   try {
     await withDiskFullError(home, () => writeProbe(join(home, `.${randomUUID()}.tmp`)));

@@ -11,7 +11,6 @@ import { type Instance, openInstance } from './process/instance.js';
 import { type ClaimedPort, claimPort, isFree } from './process/ports.js';
 import { type ChildEvent, createSupervisor, type Supervisor } from './process/supervisor.js';
 
-/** Options common to every Medic instance, whatever it monitors. */
 export interface InstanceOptions {
   readonly home: string;
   readonly profile: ProfileName;
@@ -23,16 +22,12 @@ export interface InstanceOptions {
   readonly workerEnv?: NodeJS.ProcessEnv;
   /** Replacements for the configuration files bundled with Medic, such as the policy or system prompt. */
   readonly content?: Partial<ContentFiles>;
-  /** Path of medic.yaml. Omitted or `null` if there is none. */
   readonly configFile?: string | null;
   /** Configuration of the HTTP endpoint that receives alerts. If omitted, no alerts are received. */
   readonly intake?: IntakeConfig;
   /** Configuration of the web page. If omitted, there is no page. */
   readonly web?: WebConfig;
-  /**
-   * Directory of runbooks and post-mortems, if medic.yaml does not set one. Defaults to `knowledge/` beside the
-   * Temporal database.
-   */
+  /** Used if medic.yaml does not set one. Defaults to `knowledge/` beside the Temporal database. */
   readonly knowledgeDir?: string;
   readonly waits?: Partial<WorkerSettings['waits']>;
   /** Receives events when child processes die or restart. */
@@ -90,20 +85,14 @@ export async function withInstanceHandle<T>(
   }
 }
 
-/**
- * Checks whether start-up failed because another program took one of `ports`. Call it after all child processes have
- * exited, so that a port in use must belong to another program.
- */
+/** Call this after all child processes have exited, so that a port in use must belong to another program. */
 async function hasLostPort(error: unknown, ports: readonly number[]): Promise<boolean> {
   if (!(error instanceof MedicError) || !['MEDIC_PORT_TAKEN', 'MEDIC_PROCESS_NOT_READY'].includes(error.code))
     return false;
   return (await Promise.all(ports.map(isFree))).includes(false);
 }
 
-/**
- * Selects the folder for the Temporal database, lab and logs. `kept` uses the home directory itself. `demo` uses a
- * subfolder that is emptied first, so that an earlier demo has no effect.
- */
+/** `kept` uses the home directory. `demo` uses a subfolder, emptied so that an earlier demo has no effect. */
 export type Stage = 'demo' | 'kept';
 
 export function prepareStage(home: string, stage: Stage): string {

@@ -2,10 +2,7 @@ import { join, resolve } from 'node:path';
 import { getDefaultIdentityFile, getUserHome } from '../../src/config/identity.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
-/**
- * Returns Medic's own files and folders, which no command may touch. `config` is the path of medic.yaml, if there is
- * one.
- */
+/** No command may touch these files and folders. `config` is the path of medic.yaml. */
 export const listOwnPaths = (
   home: string,
   config: string | null | undefined,

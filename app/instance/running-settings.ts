@@ -3,7 +3,6 @@ import { join, resolve } from 'node:path';
 import { readWorkerSettings, type WorkerSettings } from '../worker/settings.js';
 import { tryReadInstance } from './process/instance.js';
 
-/** Returns the settings of the worker that is running in a home directory, or `null` if none is. */
 export async function readRunningSettings(home: string): Promise<WorkerSettings | null> {
   const instance = tryReadInstance(home);
   if (!instance) return null;

@@ -12,7 +12,6 @@ const POLL_MS = 100;
 /** gRPC status code. */
 const INVALID_ARGUMENT = 3;
 
-/** The connection and namespace in which the attributes must exist. */
 export interface AttributeTarget {
   readonly connection: Pick<Connection, 'operatorService' | 'workflowService'>;
   readonly namespace: string;
@@ -32,10 +31,7 @@ export async function ensureSearchAttributes(target: AttributeTarget): Promise<v
   await tryAddNeedsAttribute(target);
 }
 
-/**
- * Tries to register the optional `MedicNeeds` attribute. Tickets work without it, so server errors are ignored, such as
- * a missing permission or a namespace that has reached its attribute limit.
- */
+/** Tickets work without it, so server errors such as a missing permission or an attribute limit are ignored. */
 async function tryAddNeedsAttribute({ connection, namespace }: AttributeTarget): Promise<void> {
   if (await hasNeedsAttribute({ connection, namespace })) return;
   await connection.operatorService

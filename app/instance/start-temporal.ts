@@ -12,7 +12,6 @@ import { temporalCli } from './temporal-cli/provide.js';
 
 const DAY_MS = 86_400_000;
 
-/** Retention period for the history of a namespace's closed workflows. */
 interface Retention {
   readonly connection: Connection;
   readonly namespace: string;

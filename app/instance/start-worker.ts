@@ -12,10 +12,7 @@ import { listOwnPaths } from './own-paths.js';
 import type { ChildSpec } from './process/child.js';
 import type { Supervisor } from './process/supervisor.js';
 
-/**
- * Maximum number of services for which the worker gets tuned V8 and malloc settings. With more services, the worker is
- * busy enough to benefit from the defaults.
- */
+/** With more services, the worker is busy enough to benefit from the default V8 and malloc settings. */
 const MAX_TUNED_SUBJECTS = 10;
 
 /**
@@ -25,28 +22,20 @@ const MAX_TUNED_SUBJECTS = 10;
  */
 const COMMON_FLAGS = ['--no-turbo-inlining', '--no-parallel-scavenge', '--heap-growing-percent=100', '--liftoff-only'];
 
-/**
- * V8 flags by Node major version. An unlisted version gets no flags, because Node refuses to start with a flag that it
- * does not know.
- */
+/** An unlisted version gets no V8 flags, because Node refuses to start with a flag that it does not know. */
 const FLAGS_BY_NODE_MAJOR: Readonly<Record<number, readonly string[]>> = {
   20: [...COMMON_FLAGS, '--interrupt-budget=135000', '--memory-reducer-single-gc'],
   22: [...COMMON_FLAGS, '--invocation-count-for-turbofan=6000', '--memory-reducer-gc-count=1'],
   24: [...COMMON_FLAGS, '--invocation-count-for-turbofan=6000', '--memory-reducer-gc-count=1'],
 };
 
-/** Returns the V8 flags for a worker that monitors this many services. */
 export const getWorkerV8Flags = (subjects: number, nodeVersion = process.versions.node): readonly string[] =>
   subjects > MAX_TUNED_SUBJECTS ? [] : (FLAGS_BY_NODE_MAJOR[Number.parseInt(nodeVersion, 10)] ?? []);
 
 export const TASK_QUEUE = 'medic';
-/**
- * Worker start-up timeout for a sped-up test cluster (`fast`) and at normal speed (`real`). The latter is longer,
- * because it must also be enough on a busy machine.
- */
+/** The `real` timeout is longer, because it must also be enough on a busy machine. */
 const WORKER_START_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 
-/** Builds a worker's settings. The Temporal cluster and the services to monitor are passed in. */
 export function buildWorkerSettings(
   options: Pick<
     InstanceOptions,

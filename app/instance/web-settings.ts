@@ -6,11 +6,7 @@ import type { InstanceHandle } from './instance-handle.js';
 
 const DEFAULT_WEB_PORT = 8470;
 
-/**
- * Claims the web page's port and completes its settings. Returns `undefined` if there is no page.
- *
- * @param uiUrl - The UI of the Temporal server that Medic started, if any.
- */
+/** `uiUrl` is the UI of the Temporal server that Medic started. Returns `undefined` if there is no page. */
 export async function claimWebSettings(
   config: WebConfig | undefined,
   handle: Pick<InstanceHandle, 'port'> & { readonly home: string },
@@ -31,10 +27,7 @@ export async function claimWebSettings(
   };
 }
 
-/**
- * Claims a port for the web page, preferring the port that Medic saved in `home` when it first served the page. A
- * different port would break passkeys and the links in earlier notifications.
- */
+/** Prefers the port saved in `home`, because another would break passkeys and links in past notifications. */
 async function claimUsualPort(claim: InstanceHandle['port'], home: string): Promise<number> {
   const file = join(home, 'web-port');
   const usual = Number(await readFile(file, 'utf8').catch(() => ''));

@@ -27,10 +27,7 @@ export type EndedAlert = Alert & Pick<FiringAlert, 'tracked'>;
 
 /** Expires alerts for which the sender never sends a resolution. */
 export interface AlertExpiry {
-  /**
-   * Creates expiry records for firing alerts that were received by an older Medic version, which kept no such records.
-   * Does nothing if expiry records already exist.
-   */
+  /** Creates records for alerts received by an older Medic, which kept none. Does nothing if records exist. */
   adopt(listTracked: () => Promise<readonly (TrackedAlert & Pick<Alert, 'key' | 'since'>)[]>): Promise<void>;
   /** Records the alerts of a webhook. Calls that arrive during a write are batched into the next write. */
   record(alerts: readonly Alert[]): Promise<void>;
@@ -38,15 +35,9 @@ export interface AlertExpiry {
   sweep(resolve: (alerts: readonly EndedAlert[]) => Promise<unknown>): Promise<void>;
 }
 
-/**
- * Maximum number of alerts that are tracked for expiry. An alert that arrives when the limit is reached is not tracked
- * until there is room and its sender repeats it.
- */
+/** An alert that arrives at the limit is not tracked until there is room and its sender repeats it. */
 const MAX_RECORDED = 50_000;
-/**
- * Grace period after start-up, during which no alert expires for being too old. Senders could not repeat their alerts
- * while Medic was down, and they take some minutes to retry.
- */
+/** Senders could not repeat their alerts while Medic was down, and they take some minutes to retry. */
 const STARTUP_GRACE_MS = 15 * 60_000;
 
 export function createAlertExpiry({ store, expireAfterMs, list, now, log }: AlertExpiryOptions): AlertExpiry {

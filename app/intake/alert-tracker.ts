@@ -16,10 +16,7 @@ export interface AlertTrackerOptions {
   readonly getStateStore: (subject: string) => SubjectStateStore;
   /** True if other workers write to the same storage. */
   readonly isShared?: boolean;
-  /**
-   * Sends alert changes to the service's dispatcher (the workflow that opens tickets). Rejects if the dispatcher is
-   * unreachable.
-   */
+  /** Sends alert changes to the service's dispatcher. Rejects if the dispatcher is unreachable. */
   readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
   /** Stores the full list of firing alerts as evidence. Used when there are too many alerts to report individually. */
   readonly storeAlertList: (lines: readonly string[]) => Promise<Violation['kept']>;
@@ -83,10 +80,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
   };
 }
 
-/**
- * Lists a service's firing alerts, so that Medic can expire those whose sender never reports them as resolved.
- * PagerDuty incidents are left out, because PagerDuty always reports their resolution.
- */
+/** Leaves out PagerDuty incidents, which need no expiry because PagerDuty always reports their resolution. */
 export async function listTrackedAlerts(subject: string, store: SubjectStateStore) {
   return [...restoreAlertState(await store.read()).firing]
     .filter(([, { violation }]) => !violation.invariant.startsWith(`${ALERT_PREFIX}pagerduty-`))

@@ -6,30 +6,20 @@ import {
 } from '../../src/domain/dispatch/alert.js';
 import type { IntakeMessage } from './intake-message.js';
 
-/** Where the alerts of a webhook go. */
 export interface AlertReceivers {
   readonly subjects: AlertMatchers;
   /** Opens tickets for the alerts that match no monitored service. Rejects if a ticket cannot be opened. */
   readonly deliverUnmatched: (alerts: readonly Alert[]) => Promise<readonly object[]>;
   /** Forwards a report to the dispatcher (the workflow that opens tickets). Rejects if it is unreachable. */
   readonly report: (report: AlertReport) => Promise<void>;
-  /**
-   * Selects the alerts that are about services. Each remaining alert goes to the agent whose triggers match it. If
-   * omitted, all alerts are treated as service alerts.
-   */
+  /** Each remaining alert goes to the agent whose triggers match it. If omitted, all are service alerts. */
   readonly filterServiceAlerts?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
-  /**
-   * Passes a message that is not a service alert to the agent whose triggers match it. Rejects if the agent cannot be
-   * started.
-   */
+  /** Passes any other message to the agent whose triggers match it. Rejects if the agent cannot be started. */
   readonly deliver?: (letter: IntakeMessage) => Promise<object>;
   readonly log: (message: string, fields: Record<string, unknown>) => void;
 }
 
-/**
- * Passes each alert to its service's dispatcher (the workflow that opens tickets) or to an agent, and returns a summary
- * for the sender. Rejects if any recipient is unreachable.
- */
+/** Returns a summary for the sender. Rejects if any dispatcher or agent is unreachable. */
 export async function deliverAlerts(alerts: readonly Alert[], receivers: AlertReceivers): Promise<object> {
   const ofServices = new Set((await receivers.filterServiceAlerts?.(alerts)) ?? alerts);
   const { reports, unmatched, ignored } = groupAlertsBySubject([...ofServices], receivers.subjects);

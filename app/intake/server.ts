@@ -18,14 +18,10 @@ export interface IntakeOptions extends AlertReceivers {
   readonly port: number;
   /** Reads the expected bearer token, once for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
-  /** Secret values to mask wherever they appear. */
   readonly known: readonly string[];
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
-  /**
-   * Records which alerts are firing, so that they can expire. If omitted, an alert keeps firing until its sender
-   * resolves it.
-   */
+  /** If omitted, alerts do not expire, and each keeps firing until its sender resolves it. */
   readonly recordAlerts?: AlertExpiry['record'];
   /** Stores a GitHub webhook that cannot be delivered now. If omitted, the request fails. */
   readonly spool?: Spool['add'];

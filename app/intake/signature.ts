@@ -10,7 +10,6 @@ const SIGNATURE_FORMATS = {
 
 export type Signer = keyof typeof SIGNATURE_FORMATS;
 
-/** Checks whether the body was signed with the secret. */
 export function hasValidSignature(
   by: Signer,
   { headers, body, secret }: { readonly headers: IncomingHttpHeaders; readonly body: Buffer; readonly secret: string },
@@ -21,10 +20,7 @@ export function hasValidSignature(
   return given.some((hex) => hex !== undefined && timingSafeEqual(Buffer.from(hex, 'hex'), expected));
 }
 
-/**
- * Checks whether a request has this bearer token. It compares hashes, so that timing reveals neither the token's length
- * nor its prefix.
- */
+/** Compares hashes, so that timing reveals neither the token's length nor its prefix. */
 export function hasBearerToken({ authorization = '' }: IncomingHttpHeaders, token: string): boolean {
   const hash = (text: string) => createHash('sha256').update(text).digest();
   return timingSafeEqual(hash(/^Bearer (.+)$/i.exec(authorization)?.[1] ?? ''), hash(token));

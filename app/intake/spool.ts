@@ -6,9 +6,7 @@ import { openFolder } from '../../src/evidence/folder.js';
 import type { IntakeMessage } from './intake-message.js';
 
 export interface SpoolOptions extends KnownSecrets {
-  /**
-   * The home directory. The spool is always on the local disk, so that it works while the shared store is unreachable.
-   */
+  /** The spool is always on the local disk, so that it works while the shared store is unreachable. */
   readonly home: string;
   readonly now: () => number;
   readonly log: (message: string, fields: Record<string, unknown>) => void;

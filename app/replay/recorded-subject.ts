@@ -9,19 +9,13 @@ import { getActivityResult } from './whatif/recorded-activities.js';
 import { openRecordedContext } from './whatif/recorded-context.js';
 import { getServiceType, listReasonerCalls, type Recording } from './whatif/recording.js';
 
-/**
- * The service that a recorded ticket is about, in two forms: one for the built-in diagnosis rules and one for the
- * model's prompt.
- */
+/** Has two forms: one for the built-in diagnosis rules and one for the model's prompt. */
 export interface RecordedSubject {
   readonly forRules: ServiceDefinition<unknown>;
   readonly forPrompt: Pick<LiveClaudeDeps, 'subject' | 'hosts'>;
 }
 
-/**
- * Rebuilds the service that a recorded ticket is about. The definition of the service type comes from the current code.
- * The hosts, tools and playbooks come from the recording.
- */
+/** The service type comes from the current code. The hosts, tools and playbooks come from the recording. */
 export async function rebuildSubject(
   recording: Recording,
   evidence: Pick<EvidenceStore, 'get' | 'has'>,
@@ -49,10 +43,7 @@ export async function rebuildSubject(
   };
 }
 
-/**
- * Infers the hosts for an older ticket that did not record a host list. Uses the hosts in the ticket's cluster state
- * or, failing that, those that its queries ran on.
- */
+/** Older tickets recorded no hosts. Uses those in the cluster state, or else those that queries ran on. */
 function inferHosts({ facts }: Recording, state: string | null): readonly string[] {
   const { units = [] }: { units?: readonly Service[] } = JSON.parse(state ?? '{}');
   if (units.length > 0) return [...new Set(units.map(({ host }) => host))];

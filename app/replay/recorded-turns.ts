@@ -14,10 +14,7 @@ export interface RecordedTurn extends RecordedReasonerResult {
   readonly digest: ReasoningActivityInput['digest'];
 }
 
-/**
- * Loads every decision that the model or the rules made in an archived ticket, so that the decisions can be replayed.
- * Throws `MEDIC_TICKET_UNKNOWN`.
- */
+/** Throws `MEDIC_TICKET_UNKNOWN`. */
 export async function loadArchivedTurns(
   archive: Pick<Archive, 'load' | 'getRunHistory'>,
   text: string,
@@ -31,7 +28,6 @@ export async function loadArchivedTurns(
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `the history of ${ticket} is not in the archive`);
 }
 
-/** Extracts from a ticket's history what the model or the built-in rules decided in each investigation round. */
 export function extractRecordedTurns(history: History): RecordedTurn[] {
   const events = history.events ?? [];
   const digests = new Map(

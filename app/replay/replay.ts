@@ -51,8 +51,5 @@ export function firstSentence(error: unknown): string {
   return findNondeterminism(error) ?? message.split('\n')[0] ?? message;
 }
 
-/**
- * Silences Temporal Core logs, which are only noise during a replay. Call this function before the first replay in a
- * process.
- */
+/** Temporal Core logs are only noise during a replay. Call this before the first replay in a process. */
 export const installQuietRuntime = (): Runtime => Runtime.install({ logger: new DefaultLogger('ERROR') });

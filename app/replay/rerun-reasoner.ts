@@ -8,26 +8,18 @@ import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
 
 export interface RerunReasonerDeps {
   readonly reasoner: Reasoner;
-  /** Store that holds the evidence collected by the original ticket. */
   readonly evidence: Pick<EvidenceStore, 'get'>;
-  /** Maximum number of attempts per investigation round. */
   readonly tries: number;
   /** Identifies the caller when it reserves part of the model's spending budget. Example: `rethink-<uuid>`. */
   readonly run: string;
 }
 
-/**
- * The result of a rerun. If it failed, `thought` is `null` and `why` gives the reason. The cost is reported in both
- * cases.
- */
+/** On failure, `thought` is `null` and `why` gives the reason. The cost is reported in both cases. */
 export type RerunResult =
   | { readonly thought: ReasonerResult; readonly usd: number }
   | { readonly thought: null; readonly usd: number; readonly why: string };
 
-/**
- * Runs the model or the rules on one input outside any workflow. Transient failures are retried. Only errors that
- * indicate a bug are thrown.
- */
+/** Runs outside any workflow. Retries transient failures, and throws only errors that indicate a bug. */
 export async function rerunReasoner(
   reasonerInput: ReasonerInput,
   { reasoner, evidence, tries, run }: RerunReasonerDeps,

@@ -9,13 +9,9 @@ import { rerunReasoner } from './rerun-reasoner.js';
 export interface RerunTurnsDeps {
   /** A reasoner that uses the current prompt or rules. */
   readonly reasoner: Reasoner;
-  /**
-   * Hash of the current prompt or rules. A turn recorded with the same hash is assumed to give the same result, so it
-   * is skipped at no cost.
-   */
+  /** A turn recorded with the same hash is assumed to give the same result, so it is skipped at no cost. */
   readonly promptSha: string;
   readonly evidence: Pick<EvidenceStore, 'get'>;
-  /** Maximum number of attempts per turn. */
   readonly tries: number;
 }
 
@@ -23,10 +19,7 @@ export interface RerunTurnsDeps {
 export interface TurnComparison {
   readonly turn: number;
   readonly recorded: StepKey;
-  /**
-   * The next step that the model or the rules choose now, or `null` if the turn could not be rerun. `note` then gives
-   * the reason.
-   */
+  /** The step chosen now, or `null` if the turn could not be rerun. `note` then gives the reason. */
   readonly now: StepKey | null;
   readonly differs: boolean;
   /** Origin of the current result. `recorded` means that the prompt is unchanged, so the turn was not rerun. */

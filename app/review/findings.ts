@@ -4,7 +4,6 @@ import type { Target } from '../../src/domain/ids.js';
 import { type CheckResult, isMoreSevere, type Risk, type Severity } from '../../src/domain/monitor/violation.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 
-/** A check that fails on one node or other part of the service. */
 export interface ReviewFinding {
   readonly check: string;
   readonly target: Target | null;
@@ -18,9 +17,7 @@ export interface ReviewFinding {
 /** A check that has no result for some or all of the nodes or other parts that it examines. */
 export interface UncheckedItem {
   readonly check: string;
-  /**
-   * The targets that have no result. Empty if the whole check has no result and does not say which targets it covers.
-   */
+  /** Empty if the whole check has no result and does not say which targets it covers. */
   readonly targets: readonly Target[];
   readonly reason: string;
 }
@@ -35,10 +32,7 @@ export interface CheckReview {
 
 type CheckOutcome = Omit<CheckReview, 'passed'>;
 
-/**
- * Evaluates all of a service's checks on one cluster state. Unlike the monitor, this function also reports checks that
- * never open tickets, and latent risks that already existed when monitoring began.
- */
+/** Unlike the monitor, also reports checks that never open tickets, and risks older than the monitoring. */
 export function reviewChecks<P>({ checks }: Pick<ServiceDefinition<P>, 'checks'>, state: P): CheckReview {
   const outcomes = checks.map(({ name, use, check }) => {
     const recorded = findRecordedCheck(state, name);
@@ -71,11 +65,7 @@ function reviewYamlCheck(recorded: RecordedCheck): CheckOutcome {
   };
 }
 
-/**
- * Converts the result of a health check that is implemented in code to review findings.
- *
- * @param opensTickets - If false, the check only provides evidence, and its failures get the severity `info`.
- */
+/** If `opensTickets` is false, the check only provides evidence, and its failures get the severity `info`. */
 function reviewCodedCheck(result: CheckResult, opensTickets: boolean): CheckOutcome {
   const { invariant: check, known, broken, unjudged = [], unavailable } = result;
   const reason = unavailable ? 'Medic has no access to the data for this check' : 'the data for this check is missing';

@@ -5,12 +5,10 @@ import type { Inquiry } from '../ask/inquiry.js';
 import { answerQuestion } from '../ask/question.js';
 import { type CheckReview, reviewChecks } from './findings.js';
 
-/** The result of `medic review` for one service. */
 export interface Review extends CheckReview {
   readonly subject: string;
   /** A one-line summary of the cluster state. */
   readonly state: string;
-  /** The data sources that could not be read. */
   readonly missingSources: readonly { readonly name: string; readonly reason: string }[];
   /** A model's assessment of the findings, or `null` if no model gave one. */
   readonly assessment: string | null;
@@ -25,9 +23,7 @@ export interface ReviewRequest {
   readonly asksModel: boolean;
 }
 
-/**
- * Reviews one service with read-only queries. The findings always come from the checks, and a model cannot change them.
- */
+/** Uses read-only queries. The findings always come from the checks, and a model cannot change them. */
 export async function reviewSubject(inquiry: Inquiry, { subject, by, asksModel }: ReviewRequest): Promise<Review> {
   const context = getSubjectContext(inquiry.subjectContexts, subject);
   const { evidence, lines } = await inquiry.observeState(subject);

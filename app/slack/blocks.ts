@@ -15,10 +15,7 @@ export interface SlackMessage {
 }
 
 const MAX_BLOCKS = 50;
-/**
- * Maximum size of a message's blocks. Slack does not document its limit, but users of its SDK report
- * `msg_blocks_too_long` errors starting at about 13,000 characters.
- */
+/** Slack documents no limit, but SDK users report `msg_blocks_too_long` from about 13,000 characters. */
 const MAX_BLOCKS_BYTES = 12_000;
 const MAX_SUMMARY_CHARACTERS = 200;
 

@@ -21,10 +21,7 @@ export interface ChannelCheckOptions {
   readonly notification?: Notification;
 }
 
-/**
- * Checks everything that threads, buttons and replies need in a channel: the connector's signing key, the app and bot
- * tokens, and the app's membership of the channel.
- */
+/** Checks the connector's signing key, the app and bot tokens, and the app's membership of the channel. */
 export async function checkChannel({ app, channel, env, notification }: ChannelCheckOptions): Promise<SlackCheck> {
   let part = 'appToken';
   try {

@@ -40,7 +40,6 @@ interface QueuedRefresh {
 /** Updates the messages of one ticket at a time, with retries. */
 interface RefreshQueue {
   schedule(ticket: TicketId, isForced?: boolean): void;
-  /** Returns once no update is running. */
   waitUntilIdle(): Promise<void>;
 }
 
@@ -160,9 +159,7 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
     }
   }
 
-  /**
-   * Updates the messages that show an outdated phase, as happens if a worker stops just after a ticket changes phase.
-   */
+  /** A message shows an outdated phase if a worker stops just after its ticket changes phase. */
   async function catchUp(): Promise<void> {
     for (const { ticket, phase } of await tickets.listRunning())
       if ((await records.listThreads(ticket)).some(({ shown }) => shown?.phase !== phase)) updates.schedule(ticket);

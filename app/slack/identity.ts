@@ -3,11 +3,7 @@ import { readIdentity } from '../../src/config/identity.js';
 import type { SlackAppConfig } from '../../src/config/slack.js';
 import { MedicError } from '../../src/domain/errors.js';
 
-/**
- * Reads the private key with which Medic signs the approvals and denials that people submit in Slack.
- *
- * @throws MedicError `MEDIC_IDENTITY_UNREADABLE` if the key is unreadable or does not match `slack.key` in medic.yaml.
- */
+/** This key signs decisions made in Slack. Throws if it is unreadable or does not match `slack.key`. */
 export async function readConnectorKey({ identity: path, key }: SlackAppConfig): Promise<KeyObject> {
   const identity = await readIdentity(path);
   if (identity?.publicKey === key) return identity.key;

@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import type { MessageRef } from './records.js';
 
-/** A button click or reply by a Slack user in a thread. */
 interface MemberAction {
   /** The action's ID, which stays the same if Slack delivers the action more than once. */
   readonly id: string;
@@ -32,10 +31,7 @@ const BlockActions = z.object({
   actions: z.tuple([z.object({ action_id: z.enum(['approve', 'deny']), value: z.string(), action_ts: Id })]),
 });
 
-/**
- * Schema of a new thread reply from a person. Edits, deletions and messages from apps, including Medic's own app, do
- * not match.
- */
+/** Edits, deletions and messages from apps, including Medic's own app, do not match. */
 const ThreadReply = z.object({
   type: z.literal('event_callback'),
   event: z.object({
@@ -65,10 +61,7 @@ export function parseIncoming(payload: unknown): Incoming | null {
   return { kind: 'reply', id: `reply ${channel} ${ts}`, member, thread, text: decodeMarkup(text) };
 }
 
-/**
- * Converts Slack's message markup back to what the person typed. Slack wraps links in `<...>`, and escapes `&`, `<` and
- * `>`.
- */
+/** Slack wraps links in `<...>`, and escapes `&`, `<` and `>`. */
 const decodeMarkup = (text: string): string =>
   text
     .replace(/<([^<>|]*)(?:\|([^<>]*))?>/g, (_whole, target: string, label?: string) =>

@@ -30,10 +30,7 @@ import {
 
 /** The first message of a ticket's thread. */
 export interface TicketMessage {
-  /**
-   * The full version of the ticket's message, or `null` if it exceeds Slack's size limit. Only the full version can
-   * have an Approve button.
-   */
+  /** `null` if it exceeds Slack's size limit. Only the full version can have an Approve button. */
   readonly full: SlackMessage | null;
   readonly short: SlackMessage;
 }
@@ -50,9 +47,7 @@ export function getOpenProposal({ phase, pending }: Ticket): OpenProposal | null
 export const getCardId = ({ run, proposal, basisHash }: OpenProposal): string => `${run} ${proposal.id} ${basisHash}`;
 
 const MAX_SHORT_SECTIONS = 4;
-/**
- * Section length limit in the short version of a message. Even at 3 bytes per character, that version fits in Slack.
- */
+/** Even at 3 bytes per character, the short version of a message fits in Slack. */
 const MAX_SHORT_SECTION_CHARACTERS = 600;
 const MAX_NOTIFICATION_CHARACTERS = 2_500;
 
@@ -99,7 +94,6 @@ const shorten = (sections: readonly Section[]): readonly Section[] =>
     .slice(0, MAX_SHORT_SECTIONS)
     .map(([name, lines, role]) => [name, [truncate(lines.join('\n'), MAX_SHORT_SECTION_CHARACTERS)], role]);
 
-/** Returns text that tells the user where to approve a plan that is too large to show in Slack. */
 export const describeOversizedCard = ({ id }: Ticket): string =>
   `This plan is too long for Slack, so it cannot be approved here. Read it on the ticket's page, or run: ${MEDIC} decide ${id}`;
 
@@ -144,10 +138,7 @@ function buildFooter(ticket: Ticket): KnownBlock {
   return { type: 'context', elements: [toLabel(`${replies}Details: ${MEDIC} show ${ticket.id}`)] };
 }
 
-/**
- * Renders a notification. For a notification about a ticket, only the title is shown, because the thread's first
- * message has the details.
- */
+/** For a ticket, only the title is shown, because the thread's first message has the details. */
 export function buildNotificationMessage(unsanitized: Notification): SlackMessage {
   const notification = sanitizeForDisplay(unsanitized);
   const { ticket, title, next, url } = notification;

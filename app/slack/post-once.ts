@@ -36,10 +36,7 @@ interface Attempt {
   readonly isRejected?: true;
 }
 
-/**
- * Maximum duration of an attempt to post. After this time, an attempt with no recorded result can no longer be in
- * flight.
- */
+/** After this time, an attempt with no recorded result can no longer be in flight. */
 const MAX_ATTEMPT_MS = 3 * REQUEST_TIMEOUT_MS;
 /** Allowance for the difference between this machine's clock and Slack's. */
 const CLOCK_SKEW_MS = 5 * 60_000;

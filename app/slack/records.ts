@@ -9,7 +9,6 @@ export interface MessageRef {
   readonly ts: string;
 }
 
-/** A ticket's thread in one channel. */
 export interface Thread extends MessageRef {
   readonly ticket: TicketId;
   /** The ticket's web page. */
@@ -22,12 +21,8 @@ export interface Thread extends MessageRef {
 export interface SlackRecords {
   listThreads(ticket: TicketId): Promise<Thread[]>;
   saveThread(thread: Thread): Promise<void>;
-  /** Returns the ticket whose thread starts with this message, or `null` if there is none. */
   findTicket(message: MessageRef): Promise<TicketId | null>;
-  /**
-   * Claims a click or reply for processing. Only the first claim returns true, even if Slack delivers the same event
-   * several times or to several workers.
-   */
+  /** Only the first claim returns true, even if Slack delivers an event several times or to several workers. */
   claimIncoming(id: string): Promise<boolean>;
 }
 

@@ -12,7 +12,6 @@ import { type PostDeps, postOnce } from './post-once.js';
 import { createSlackRecords, getDigest, type Thread } from './records.js';
 
 export interface ThreadDeps {
-  /** Returns the current `slack` section of medic.yaml. */
   readonly getApp: () => Promise<SlackAppConfig>;
   readonly env: Env;
   readonly objects: ObjectStore;
@@ -20,10 +19,7 @@ export interface ThreadDeps {
   readonly now: () => number;
 }
 
-/**
- * The kinds of notification that are shown in the channel as well as in the thread. An ordinary reply reaches only the
- * people who follow the thread.
- */
+/** Also shown in the channel, because an ordinary reply reaches only the people who follow the thread. */
 const BROADCAST_KINDS: readonly NotificationKind[] = ['needs-you', 'escalated'];
 const TOO_LONG_CODES = ['msg_blocks_too_long', 'msg_too_long', 'invalid_blocks'];
 
@@ -49,11 +45,7 @@ export async function deliverToChannel(
   }
 }
 
-/**
- * Updates the first message of each of a ticket's threads.
- *
- * @param isForced - Updates a message even if the stored record says that it is up to date.
- */
+/** With `isForced`, updates a first message even if the stored record says that it is up to date. */
 export async function refreshThreads(ticket: TicketId, isForced: boolean, deps: ThreadDeps): Promise<void> {
   for (const thread of await createSlackRecords(deps.objects).listThreads(ticket))
     await updateFirstMessage(isForced ? { ...thread, shown: undefined } : thread, await openSession(deps));
@@ -87,10 +79,7 @@ async function postToThread(
   );
 }
 
-/**
- * Updates a thread's first message to show the ticket's current state. Repeats until the ticket stops changing, because
- * a slow update may have overwritten a newer one from another worker.
- */
+/** Repeats until the ticket stops changing, since a slow update may overwrite another worker's newer one. */
 async function updateFirstMessage(thread: Thread, { web, tickets, objects }: Session): Promise<void> {
   const { channel, ts, url } = thread;
   let shownDigest = thread.shown?.digest;

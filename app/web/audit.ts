@@ -15,10 +15,7 @@ export interface Period {
   readonly to: Instant;
 }
 
-/**
- * Lists who approved or denied each proposal and which commands ran, oldest first. Reads the open tickets and every
- * archived workflow run, including runs that were replaced by a workflow reset.
- */
+/** Lists decisions and commands, oldest first. Includes runs that were replaced by a workflow reset. */
 export async function exportAudit(
   { repository, archive }: Pick<WebDeps, 'repository' | 'archive'>,
   { from, to }: Period,
@@ -115,10 +112,7 @@ function describeEvent(event: TimelineEvent): Details | null {
   }
 }
 
-/**
- * Returns how a decision was signed. Older events have no `signedWith` field, because a key file was then the only way
- * to sign.
- */
+/** Older events have no `signedWith` field, because a key file was then the only way to sign. */
 const describeSignature = ({ signed, signedWith }: Extract<TimelineEvent, { type: 'decided' }>): string =>
   signedWith ?? (signed ? 'key' : 'none');
 

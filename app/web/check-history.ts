@@ -1,10 +1,7 @@
 import type { CheckResult } from '../../src/domain/monitor/violation.js';
 import type { ObjectStore } from '../../src/evidence/object-store.js';
 
-/**
- * Consecutive samples in which a check had the same result. Times are in epoch ms. Between spans, the result is
- * unknown.
- */
+/** Consecutive samples with the same result. Times are in epoch ms. Between spans, the result is unknown. */
 export interface CheckSpan {
   readonly from: number;
   readonly to: number;
@@ -30,9 +27,7 @@ export const MAX_SPANS_PER_CHECK = 200;
 const MAX_TARGETS = 50;
 /** Maximum time between two samples, in sample intervals. A longer pause leaves a gap in the history. */
 const MAX_PAUSE_SAMPLES = 3;
-/**
- * How long to keep saving a service's check history after a failure, so that the saved history includes the recovery.
- */
+/** Saving continues for this long after a failure, so that the saved history includes the recovery. */
 const SAVE_AFTER_FAILURE_MS = 5 * 60_000;
 
 interface Recording {
@@ -114,10 +109,7 @@ const toSpan = (result: CheckResult, at: number): CheckSpan => ({
   unknown: listUnknownTargets(result),
 });
 
-/**
- * Adds a sample to a check's history. Starts a new span if the result changed or there was a gap in sampling. Otherwise
- * extends the last span.
- */
+/** Starts a new span if the result changed or sampling had a gap. Otherwise extends the last span. */
 function appendSpan(spans: CheckSpan[], next: CheckSpan, isContinuous: boolean): void {
   const last = spans.at(-1);
   const describe = ({ failing, unknown }: CheckSpan) => JSON.stringify([failing, unknown]);

@@ -57,10 +57,7 @@ function listUiOrigins({ temporalUi }: WebSettings): string[] {
     : [origin];
 }
 
-/**
- * Rejects requests from other origins. A request without an `Origin` header is allowed. Browsers send that header with
- * every POST, so such a request must come from a program such as the Temporal CLI.
- */
+/** A request without `Origin` is allowed: browsers send it with every POST, so the caller is a program. */
 const refuseOtherSites =
   (origins: readonly string[]): Guard =>
   async (c, next) => {

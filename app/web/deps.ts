@@ -11,27 +11,23 @@ import type { CheckHistory } from './check-history.js';
 import type { OverviewCache } from './overview-cache.js';
 import type { SubjectStates } from './subject-states.js';
 
-/** The people and tokens in medic.yaml. */
 export interface AccessList {
   readonly people: readonly Person[];
   readonly tokens: readonly ApiToken[];
 }
 
-/** Everything that the pages and the API use. */
 export interface WebDeps {
   readonly settings: WebSettings;
   readonly client: Client;
   readonly repository: TicketRepository;
   readonly archive: Archive;
   readonly evidence: EvidenceStore;
-  /** The store that all workers share. */
   readonly objects: ObjectStore;
   readonly overview: OverviewCache;
   readonly subjects: SubjectStates;
   readonly history: CheckHistory;
   /** Reads the people and tokens in medic.yaml. Throws `MEDIC_CONFIG_*` while the file is invalid. */
   readonly readAccess: () => Promise<AccessList>;
-  /** Secret values to mask in everything that is shown. */
   readonly secrets: readonly string[];
   /** The codec that the Temporal UI can call to decrypt payloads. Omitted if no encryption keys are configured. */
   readonly codec?: PayloadCodec;

@@ -37,10 +37,7 @@ const STATUS_BY_CODE: Partial<Record<ErrorCode, ContentfulStatusCode>> = {
   MEDIC_WEB_FAILED: 500,
 };
 
-/**
- * Returns an error's HTTP status. An error code with no status of its own is taken to mean that one of Medic's
- * dependencies is unavailable.
- */
+/** A code with no status of its own is taken to mean that one of Medic's dependencies is unavailable. */
 export const getHttpStatus = ({ code }: MedicError): ContentfulStatusCode => STATUS_BY_CODE[code] ?? 503;
 
 /** Converts any error to one that may be shown to the caller. The details of an unexpected error go only to the log. */

@@ -75,9 +75,7 @@ export const limitBody = (maxSize = MAX_BODY_BYTES): Guard =>
     },
   });
 
-/**
- * Rate-limits requests. Authenticated callers have their own limits, so a flood of login attempts cannot lock them out.
- */
+/** Authenticated callers have their own limits, so a flood of login attempts cannot lock them out. */
 export function limitRate({ proxies }: WebSettings): Guard {
   const createLimiter = (points: number) => new RateLimiterMemory({ points, duration: 60 });
   const limiters = {
@@ -109,10 +107,7 @@ function classifyRequest(c: WebContext): keyof typeof RATE_LIMITS {
   return c.req.path === `${API_PREFIX}/audit` ? 'audit' : 'read';
 }
 
-/**
- * Returns a function that finds the client's address. `X-Forwarded-For` is trusted only if the request comes from one
- * of `proxies`.
- */
+/** `X-Forwarded-For` is trusted only if the request comes from one of `proxies`. */
 function createAddressReader(proxies: readonly string[]): (c: WebContext) => string {
   const getFamily = (address: string) => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
   const trusted = new BlockList();

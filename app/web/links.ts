@@ -5,6 +5,5 @@ export const getTicketPath = (ticket: TicketId | string): string => `/tickets/${
 
 export const getSubjectPath = (subject: string): string => `/subjects/${subject}`;
 
-/** Returns the address of a ticket's page, or of the overview if there is no ticket. */
 export const getPageUrl = (origin: string, ticket: TicketId | null): string =>
   `${origin}${ticket === null ? '/' : getTicketPath(ticket)}`;

@@ -82,10 +82,7 @@ export async function readSubjects(deps: WebDeps): Promise<Subject[]> {
   return deps.subjects.names.map((name) => toSubject(deps, name, tickets, findDispatcher(name)));
 }
 
-/**
- * Reads one service's status. Its freeze and maintenance windows come directly from the workflow that stores them, so
- * they are always up to date.
- */
+/** The freeze and maintenance windows come directly from their workflow, so they are always up to date. */
 export async function readSubject(deps: WebDeps, name: string): Promise<Subject> {
   const { client } = deps;
   const [{ tickets }, dispatcher] = await Promise.all([

@@ -14,10 +14,7 @@ export interface OverviewSnapshot extends OverviewLists {
   readonly at: number;
 }
 
-/**
- * Keeps the overview fast when there are hundreds of open tickets. If Temporal was slow to list them, the previous lists
- * are returned, with their age, while new ones are fetched.
- */
+/** If Temporal was slow to list tickets, returns the previous lists and their age while it fetches new ones. */
 export interface OverviewCache {
   read(): Promise<OverviewSnapshot>;
   refresh(): Promise<OverviewSnapshot>;
@@ -26,9 +23,7 @@ export interface OverviewCache {
 /** If the last fetch took no longer than this, the cache is bypassed and each request fetches the lists again. */
 const QUICK_MS = 50;
 const MIN_REFRESH_INTERVAL_MS = 2_000;
-/**
- * Maximum age of the cached lists. After that, a request waits for new lists, and fails if Temporal is not responding.
- */
+/** After this, a request waits for new lists, and fails if Temporal is not responding. */
 export const MAX_OVERVIEW_AGE_MS = 60_000;
 
 export function createOverviewCache(fetchLists: () => Promise<OverviewLists>, now: () => number): OverviewCache {

@@ -11,16 +11,10 @@ interface Observation {
 }
 
 const MAX_CHECKS = 3;
-/**
- * Bounds for the time that the plot shows before and after the incident. Within these bounds, each margin is a quarter
- * of the incident's duration.
- */
+/** Within these bounds, the plot shows a quarter of the incident's duration before and after it. */
 const MARGIN_MS = { min: 10_000, max: 5 * 60_000 };
 
-/**
- * Builds the plot of a ticket's worst failing checks, before and after the repair. It uses only observed data: the
- * monitor's samples and the failures that the ticket recorded. Periods without data are shown as unknown.
- */
+/** Plots the worst failing checks from observed data only. Periods without data are shown as unknown. */
 export function buildPlot(ticket: Ticket, history: CheckSpans, now: number): Plot | null {
   const failed = listAllViolations(ticket).filter(({ unknown }) => !unknown);
   const byFingerprint = new Map(sortBySeverity(failed).map((violation) => [violation.fingerprint, violation]));

@@ -20,16 +20,12 @@ export interface WebOptions
 }
 
 export interface RunningWeb {
-  /**
-   * The service contexts passed to `startWeb`, wrapped so that each health sample also reaches the web page. The
-   * monitor must use these wrappers.
-   */
+  /** The monitor must use these wrapped contexts, so that each health sample also reaches the web page. */
   readonly subjectContexts: SubjectContexts;
   close(): Promise<void>;
 }
 
 const LIST_TIMEOUT_MS = 10_000;
-/** Time in which a client must send its whole request. */
 const REQUEST_TIMEOUT_MS = 15_000;
 
 /** Serves the web page and the API from a worker. Throws `MEDIC_PORT_TAKEN`. */

@@ -28,10 +28,7 @@ import { buildPlot } from './plot.js';
 
 /* One ticket, as both the API and the pages show it. */
 
-/**
- * Reads a ticket. All fields come from one snapshot, so the approval request on screen always matches the hash that the
- * approver signs (`basisHash`).
- */
+/** Uses one snapshot, so the approval request on screen always matches the `basisHash` that is signed. */
 export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDetail> {
   const ticket = await deps.repository.ticket(id);
   const now = deps.now();
@@ -67,10 +64,7 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
   };
 }
 
-/**
- * Builds the approval request from the same sections that the CLI prints, because those are what the approval's hash
- * covers. Adds a section on how the repair will be verified.
- */
+/** Uses the same sections that the CLI prints, because those are what the approval's hash covers. */
 function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Card | null {
   const { pending, phase } = ticket;
   if (!pending || phase !== 'awaiting-approval') return null;
@@ -123,10 +117,7 @@ const listTurns = (events: readonly TimelineEvent[]): number[] => [
   ...new Set(events.flatMap((event) => (event.type === 'turn' ? [event.turn] : []))),
 ];
 
-/**
- * Reads the events from the start of one turn (investigation round) to the start of the next. Throws
- * `MEDIC_RESET_TURN`.
- */
+/** Reads the events from the start of one turn to the start of the next. Throws `MEDIC_RESET_TURN`. */
 export async function readTurn(deps: WebDeps, id: TicketId, turn: number): Promise<Turn> {
   const all = await deps.repository.timeline(id);
   const start = all.findIndex((event) => event.type === 'turn' && event.turn === turn);

@@ -78,7 +78,6 @@ export interface ActivityDeps {
   readonly now: () => number;
 }
 
-/** Creates all activities of the main queue, wired to their real dependencies. */
 export function createMainActivities(deps: ActivityDeps): MainActivities {
   const { settings, client, dispatcher, outbox, selfMonitor, subjectContexts, evidence, archive, metrics, log, now } =
     deps;

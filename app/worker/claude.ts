@@ -24,10 +24,7 @@ export interface LiveClaudeDeps {
   /** Overrides the model named in the models file. `null` uses the file's model. */
   readonly model: string | null;
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
-  /**
-   * The Claude platform and the user's own model configuration files. If omitted, the environment variables and the
-   * bundled files are used.
-   */
+  /** If omitted, the environment variables and the bundled files are used. */
   readonly claude?: ClaudeConfig;
   readonly subject: Pick<
     ServiceDefinition<never>,
@@ -36,15 +33,10 @@ export interface LiveClaudeDeps {
     Partial<Pick<PromptInputs, 'playbooks'>>;
   readonly hosts: readonly string[];
   readonly rules: Reasoner;
-  /**
-   * Selects the prompt that the conversation started with (`conversation`) or the current prompt (`today`).
-   *
-   * @default 'conversation'
-   */
+  /** `conversation` (the default) keeps the prompt that it started with. `today` uses the current prompt. */
   readonly promptFrom?: ClaudeDeps['promptFrom'];
   readonly evidence: EvidenceStore;
   readonly budget: BudgetPort;
-  /** Secret values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
 }
@@ -103,7 +95,6 @@ function listModelsToTry({ use, fallback }: Models, requested: string | null): s
   return [...new Set(all)];
 }
 
-/** Builds the prompt from the current contents of its files. */
 export async function currentPrompt(
   deps: Pick<LiveClaudeDeps, 'files' | 'claude' | 'subject' | 'hosts'>,
 ): Promise<Prompt> {

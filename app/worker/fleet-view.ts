@@ -7,7 +7,6 @@ export interface FleetViewOptions {
   readonly client: Client;
   /** Names of the managed services. There is at least one. */
   readonly subjects: readonly string[];
-  /** Checks whether this worker is currently monitoring the service. */
   readonly isWatchedHere: (subject: string) => boolean;
   /** Called after each poll with the services that no worker is monitoring. */
   readonly onUnwatched: (subjects: readonly string[]) => void;
@@ -20,10 +19,7 @@ export interface FleetViewOptions {
  */
 export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, now }: FleetViewOptions): FleetView {
   const [first = ''] = subjects;
-  /**
-   * Time at which this worker first saw each service unmonitored. The monitor's start time would understate the outage,
-   * because it is reset every time a failing monitor restarts.
-   */
+  /** When each service was first seen unmonitored. A monitor's start time is no use, as restarts reset it. */
   let unwatchedMs: ReadonlyMap<string, number> = new Map();
   return {
     async isFleetMonitor() {

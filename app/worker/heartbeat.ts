@@ -10,15 +10,9 @@ export interface WorkerHeartbeatOptions extends TakeoverOptions {
   readonly timeoutMs: number;
 }
 
-/**
- * Sends a single stream of heartbeats that tells Temporal that this worker, and therefore every monitor that it runs,
- * is alive.
- */
+/** One stream of heartbeats tells Temporal that this worker, and so every monitor that it runs, is alive. */
 export interface WorkerHeartbeat {
-  /**
-   * Returns how many times this worker has missed its heartbeat deadline. Monitors that started before the latest miss
-   * now belong to another worker.
-   */
+  /** Counts missed heartbeat deadlines. Monitors started before the latest miss now belong to another worker. */
   countLapses(): number;
   /** Sends heartbeats, and takes over the monitors of lost workers, until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
@@ -92,10 +86,7 @@ async function startHeartbeatWorkflow({ client, taskQueue, worker, timeoutMs }: 
 
 const getHeartbeatQueue = (prefix: string, worker: string): string => `${prefix}-heartbeat-${worker}`;
 
-/**
- * Polls for the heartbeat workflow's activity and returns its task token. It polls Temporal directly, because a single
- * task does not justify running an SDK worker.
- */
+/** Returns the task token. Polls Temporal directly, because a single task does not justify an SDK worker. */
 async function takeHeartbeatActivity(
   { client, taskQueue, worker }: WorkerHeartbeatOptions,
   signal: AbortSignal,

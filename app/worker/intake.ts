@@ -49,11 +49,7 @@ export interface OpenIntakeOptions {
   readonly now: () => number;
 }
 
-/**
- * Starts the HTTP server that receives alerts, webhooks and files. Returns `null` if `intake` is not configured.
- *
- * @throws `MEDIC_PORT_TAKEN` if the port is in use.
- */
+/** Returns `null` if `intake` is not configured. Throws `MEDIC_PORT_TAKEN` if the port is in use. */
 export async function openIntake(options: OpenIntakeOptions): Promise<ListeningServer | null> {
   const { intake, home, subjectContexts, dispatcher, log, now } = options;
   if (!intake) return null;
@@ -175,10 +171,7 @@ function buildRouting(
   });
 }
 
-/**
- * Points each alert at the broken component, since some alerts name the component that reported the problem instead.
- * The alert's fingerprint does not change.
- */
+/** Some alerts name the component that reported the problem, not the broken one. Fingerprints are unchanged. */
 function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): AlertReport {
   const resolveTarget = subjectContexts.get(alerts.subject)?.getAlertTarget;
   if (!resolveTarget) return alerts;
@@ -189,10 +182,7 @@ function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): 
   };
 }
 
-/**
- * Builds the report that tells the dispatcher (the workflow that opens tickets) about a service's alerts. The
- * dispatcher tracks alerts separately from failures of Medic's own health checks.
- */
+/** The dispatcher tracks alerts separately from failures of Medic's own health checks. */
 export const buildAlertReport = (subject: string, update: AlertUpdate, now: number): Report => ({
   subject,
   watch: 'alertmanager',

@@ -4,26 +4,18 @@ import { repeat } from '../../src/util/pause.js';
 export interface LoadBalancerOptions {
   /** Number of managed services across all workers. */
   readonly subjects: number;
-  /** Returns the number of workers currently accepting monitoring activities. */
   readonly countWorkers: () => Promise<number>;
   /** Called when this worker starts or stops monitoring a service. */
   readonly onChange: (subject: string, isWatched: boolean) => void;
   readonly now: () => number;
-  /**
-   * Interval between checks of this worker's load, in milliseconds.
-   *
-   * @default 15000
-   */
+  /** Interval between checks of this worker's load. Defaults to 15 s. */
   readonly everyMs?: number;
 }
 
 /** Tracks the services that this worker monitors and whether they exceed its fair share. */
 export interface WatchLoadBalancer extends WatchShare {
   has(subject: string): boolean;
-  /**
-   * Periodically compares the number of services that this worker monitors with its fair share, until the signal is
-   * aborted.
-   */
+  /** Periodically compares this worker's number of services with its fair share, until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 

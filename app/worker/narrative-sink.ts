@@ -6,10 +6,7 @@ export type TicketEventListener = (
   ...args: [...Parameters<NarrativeSinks['story']['event']>, run: Pick<WorkflowInfo, 'firstExecutionRunId'>]
 ) => void;
 
-/**
- * Creates the Temporal sink that receives ticket timeline events. If `when` is `always`, events are also delivered
- * during replay, which is how `medic replay` prints the timeline.
- */
+/** If `when` is `always`, events are also delivered during replay, which is how `medic replay` prints them. */
 export const createNarrativeSink = (
   onEvent: TicketEventListener,
   when: 'live' | 'always',

@@ -22,10 +22,7 @@ export interface ReplayCheckOptions {
   readonly bundlePath: string;
 }
 
-/**
- * Replays every open history on a queue against a workflow bundle. No queries or actions are executed. A workflow that
- * is already stuck is left out, because it would otherwise block every upgrade.
- */
+/** Runs no queries or actions. Skips workflows that are already stuck, which would block every upgrade. */
 export async function findDivergedHistories({
   client,
   taskQueue,

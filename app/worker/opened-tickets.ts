@@ -15,10 +15,7 @@ export interface OpenedTicket {
 
 export const getOpenedTicketsFile = (stateDir: string): string => join(stateDir, 'logs', 'opened-tickets.jsonl');
 
-/**
- * Appends a line to the opened-tickets file if the event is the opening of a ticket. If the write fails, such as on a
- * full disk, the line is lost but nothing else is affected.
- */
+/** If the write fails, such as on a full disk, the line is lost but nothing else is affected. */
 export async function recordOpenedTicket(stateDir: string, event: TimelineEvent): Promise<void> {
   if (event.type !== 'filed') return;
   const [worst] = sortBySeverity(event.violations);

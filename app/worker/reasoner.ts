@@ -12,13 +12,7 @@ export type ReasonerDeps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'rules'> &
   readonly subject: ServiceDefinition<unknown>;
 };
 
-/**
- * Creates the reasoner, which decides a ticket's next step. Depending on the settings, it asks a language model,
- * follows the built-in rules, or replays a recorded ticket's decisions.
- *
- * @throws `MEDIC_TICKET_UNKNOWN` if the recording is not archived.
- * @throws `MEDIC_MODEL_KEY_MISSING` if a model is selected but has no API key.
- */
+/** Throws if the recording to replay is not archived, or if a model is selected but has no API key. */
 export async function chooseReasoner(
   reasonerSetting: WorkerSettings['reasoner'],
   deps: ReasonerDeps,
@@ -42,9 +36,7 @@ export async function chooseReasoner(
   }
 }
 
-/**
- * Replays archived decisions instead of asking a model. If no decision was recorded, the ticket is handed to a person.
- */
+/** Replays archived decisions. If no decision was recorded, the ticket is handed to a person. */
 const createArchiveReasoner = (archive: Archive): Reasoner => ({
   name: 'recorded',
   async reason(reasonerInput, tools) {

@@ -1,10 +1,7 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
 
-/**
- * Redacts secrets from activity errors. Temporal stores failure messages verbatim, outside any payload, and an error
- * from an external service may quote that service's API key.
- */
+/** Temporal stores failure messages verbatim, outside any payload, and an error may quote an API key. */
 export const createFailureRedactor =
   (secrets: KnownSecrets): ActivityInterceptorsFactory =>
   () => ({

@@ -13,7 +13,6 @@ export interface RetentionOptions {
   readonly stateDir: string;
   readonly subjects: readonly string[];
   readonly tickets: Pick<TicketRepository, 'listOpen' | 'ticket' | 'timeline'>;
-  /** Returns the current `retention` section of medic.yaml. */
   readonly getRetention: () => Promise<Retention | undefined>;
   readonly now: () => number;
 }
@@ -21,7 +20,6 @@ export interface RetentionOptions {
 const FIRST_RUN_AFTER_MS = 60_000;
 const RUN_INTERVAL_MS = 6 * 3_600_000;
 
-/** Applies the retention settings periodically, until the signal is aborted. */
 export async function enforceRetention(options: RetentionOptions, log: Logger, signal: AbortSignal): Promise<void> {
   for (let waitMs = FIRST_RUN_AFTER_MS; ; waitMs = RUN_INTERVAL_MS) {
     await pause(waitMs, signal);
@@ -36,10 +34,7 @@ export async function enforceRetention(options: RetentionOptions, log: Logger, s
   }
 }
 
-/**
- * Deletes expired data, and returns the number of objects deleted. If any open ticket cannot be read, no evidence is
- * deleted.
- */
+/** Returns how many objects were deleted. If any open ticket cannot be read, no evidence is deleted. */
 export async function removeExpiredData(options: RetentionOptions): Promise<{ evidence: number; snapshots: number }> {
   const { home, stateDir, subjects, tickets, now } = options;
   const { evidence: evidenceMs, snapshots: snapshotsMs } = (await options.getRetention()) ?? {};

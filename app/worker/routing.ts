@@ -18,7 +18,6 @@ import type { AgentRunRequest } from '../agents/agent-run.js';
 import type { IntakeMessage } from '../intake/intake-message.js';
 import { type AlertTopic, groupAlertsByTopic, UNMATCHED_REASON } from './unmatched-alerts.js';
 
-/** The result of routing an incoming message, which is returned to the message's sender. */
 export interface RoutingResult {
   readonly ticket?: TicketId;
   readonly because: string;
@@ -29,20 +28,14 @@ export interface RoutingDeps extends KnownSecrets {
   readonly agents: () => Promise<readonly Agent[]>;
   readonly start: (asked: AgentRunRequest) => Promise<TicketId>;
   readonly hasEnded: (ticket: TicketId) => Promise<boolean>;
-  /** Closes a ticket whose alert is resolved. */
   readonly close: (ticket: TicketId) => Promise<void>;
   /** Persistent map from each topic to its ticket. A topic is a key that identifies what a message is about. */
   readonly tickets: SubjectStateStore;
-  /**
-   * Adds a CI run to its workflow's history and returns all known runs. Returns `null` if the message describes no run.
-   */
+  /** Records a CI run and returns all known runs of its workflow, or `null` if the message describes no run. */
   readonly recordBuild: (payload: unknown) => Promise<InputFile | null>;
   /** Loads the rules for measuring deploys. Called again for each incoming message. */
   readonly loadDeployRules: () => Promise<readonly DeployRule[]>;
-  /**
-   * Passes an alert on as a symptom of the monitored service that it is about. Returns any alerts that matched no
-   * service or were ignored.
-   */
+  /** Passes an alert on as a symptom of its service. Returns any that matched no service or were ignored. */
   readonly report: (alert: Alert) => Promise<Omit<GroupedAlerts, 'reports'>>;
   readonly now: () => number;
 }
@@ -56,10 +49,7 @@ export interface Routing {
 /** Maximum number of entries in the map from topics to tickets. The oldest are dropped first. */
 const MAX_TRACKED_TICKETS = 500;
 
-/**
- * Routes incoming messages one at a time. Each goes to the agent whose definition matches it. If no agent matches, it
- * goes to an operator with the reason.
- */
+/** Routes one message at a time, to the agent that matches it, or else to an operator with the reason. */
 export function createRouting(deps: RoutingDeps): Routing {
   const oneByOne = pLimit(1);
   let started: readonly number[] = [];
@@ -89,10 +79,7 @@ export function createRouting(deps: RoutingDeps): Routing {
   };
 }
 
-/**
- * Maximum number of tickets opened per hour for incoming events. Without a limit, CI failures on a thousand branches
- * would open a thousand tickets.
- */
+/** Without a limit, CI failures on a thousand branches would open a thousand tickets. */
 const MAX_TICKETS_PER_HOUR = 50;
 const HOUR_MS = 3_600_000;
 
@@ -121,10 +108,7 @@ async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<Routin
   return startOnce(deps, { about, title: event.title, material: inputFiles, agent: isTaken ? name : null, because });
 }
 
-/**
- * Routes an alert. Returns `null` if it was passed on as a symptom of a monitored service. Otherwise, returns how it
- * was handled.
- */
+/** Returns `null` if the alert was passed on as a symptom of a monitored service. */
 async function deliverAlert(deps: Deps, alert: Alert): Promise<RoutingResult | null> {
   const { unmatched, ignored } = await deps.report(alert);
   const [topic] = groupAlertsByTopic(unmatched);
@@ -143,10 +127,7 @@ async function deliverTopic(deps: Deps, { alerts, isResolved, ...topic }: AlertT
   return { ticket, because: `the alert is resolved, so ${ticket} was closed` };
 }
 
-/**
- * Selects the alerts that are about services, leaving out those meant for an agent that analyses files. Service alerts
- * are later grouped, so that an alert storm becomes one ticket.
- */
+/** Leaves out alerts for agents that analyse files. The rest are grouped later, so a storm is one ticket. */
 export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
   alerts.filter((alert) => {
     const { agent } = routeEvent(alertToEvent(alert), agents);

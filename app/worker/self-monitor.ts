@@ -16,7 +16,6 @@ import type { StoreWatch } from './store-watch.js';
 
 export interface SelfMonitorOptions {
   readonly subjects: Iterable<string>;
-  /** Returns the number of workflow tasks that have failed since the worker started. */
   readonly countTaskFailures: () => Promise<number>;
   readonly findStuckWorkflows: () => Promise<SelfProblem | null>;
   /** Describes how far polling has fallen behind. Returns `null` if it is on time. */
@@ -27,17 +26,11 @@ export interface SelfMonitorOptions {
   readonly store?: Pick<StoreWatch, 'getProblem'>;
   readonly budget: () => Promise<BudgetView>;
   readonly outbox: Outbox;
-  /**
-   * Stores which notifications were sent, so that a restart neither repeats them nor misses the recovery notification.
-   */
+  /** Stores what was sent, so that a restart neither repeats a notification nor misses the recovery one. */
   readonly memory: SubjectStateStore;
   readonly log: Logger;
   readonly now: () => number;
-  /**
-   * Interval between checks.
-   *
-   * @default 10000
-   */
+  /** Interval between checks. Defaults to 10 s. */
   readonly everyMs?: number;
 }
 
@@ -51,20 +44,13 @@ export interface FleetView {
 
 /** Monitors Medic itself. Problems and recoveries are sent to the same notification targets as tickets. */
 export interface SelfMonitor {
-  /** Records that a service was sampled. */
   recordSample(subject: string): void;
-  /** Records that a budget notification was sent. */
   recordBudgetNotice(): Promise<void>;
-  /**
-   * Given a notification about a problem with Medic itself, checks whether that problem is resolved. Such problems have
-   * no ticket.
-   */
+  /** For notifications about problems with Medic itself, which have no ticket. */
   isResolved(notice: Pick<Notification, 'about'>): boolean;
-  /** Runs the checks until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** The problems that operators have been notified about. */
 interface NotifiedProblems {
   readonly troubles: readonly SelfProblem[];
   /** Time of the last budget notification, or `null` if no budget problem is active. */
@@ -140,10 +126,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
     notifiedStoreProblem = problem;
   }
 
-  /**
-   * Reloads the list of problems that operators have already been notified about. Called while another worker runs the
-   * fleet-wide checks, so that this worker is ready to take over.
-   */
+  /** Reloads the notified problems while another worker checks the fleet, so that this one can take over. */
   async function standBy(): Promise<void> {
     notified = null;
     troubles = (await known()).troubles;
@@ -189,17 +172,11 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   };
 }
 
-/**
- * Checks whether spending is below the warning threshold of the monthly budget and of every agent's budget. Per-ticket
- * budgets are ignored, because an exhausted one never recovers and would keep the result false.
- */
+/** Ignores per-ticket budgets, because an exhausted one never recovers and would keep the result false. */
 const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
   [total, ...agents].every(({ state }) => state === 'open');
 
-/**
- * Creates a check for stuck workflows. The check queries Temporal only after a new workflow task failure, or while a
- * workflow is known to be stuck.
- */
+/** Queries Temporal only after a new workflow task failure, or while a workflow is known to be stuck. */
 function createStuckWorkflowCheck({
   countTaskFailures,
   findStuckWorkflows,

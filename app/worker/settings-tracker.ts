@@ -15,10 +15,7 @@ export interface SettingsTrackerOptions {
 
 /** Tracks non-default settings and when they changed, because the services do not record that themselves. */
 export interface SettingsTracker {
-  /**
-   * Returns the service's non-default settings. Returns an empty list instead of throwing if the service is not
-   * responding.
-   */
+  /** Returns an empty list instead of throwing if the service is not responding. */
   listNonDefault(subject: string): Promise<readonly NonDefaultSetting[]>;
   /** Polls every service's settings until the signal is aborted, so that the time of a change can be reported. */
   run(signal: AbortSignal): Promise<void>;

@@ -18,10 +18,7 @@ const buildSettingsSchema = () =>
   z.strictObject({
     /** Absolute path of the directory that holds the evidence, archive and journal. */
     home: z.string(),
-    /**
-     * Absolute path of the state directory, next to the Temporal database. Holds state that applies only to the
-     * workflows in that database.
-     */
+    /** Absolute path next to the Temporal database, for state that applies only to that database's workflows. */
     stateDir: z.string(),
     address: z.string(),
     namespace: z.string(),
@@ -30,22 +27,15 @@ const buildSettingsSchema = () =>
     labDir: z.string().nullable(),
     /** Clusters that Medic did not create. Includes the locations of their secrets, never the secrets themselves. */
     subjects: buildSubjectsSchema(),
-    /**
-     * Address at which Medic receives alerts, or `null` if alert intake is disabled. It is read from medic.yaml at
-     * startup, so a later error in that file does not stop a worker.
-     */
+    /** `null` disables intake. Read at startup, so that a later error in medic.yaml does not stop a worker. */
     intake: IntakeConfigSchema.nullable(),
-    /** Settings of the web page. Omitted if there is no page. */
     web: WebSettingsSchema.optional(),
     profile: z.enum(['real', 'fast']),
     reasoner: z.discriminatedUnion('kind', [
       z.strictObject({ kind: z.literal('rules') }),
       z.strictObject({ kind: z.literal('claude'), model: z.string().optional() }),
       z.strictObject({ kind: z.literal('recorded'), ticket: z.string() }),
-      /**
-       * Replays decisions instead of asking a model. They come from the ticket with the same ID in another home
-       * directory.
-       */
+      /** Replays the decisions of the ticket with the same ID in another home directory. */
       z.strictObject({ kind: z.literal('recorded-home'), home: z.string() }),
     ]),
     /** The `claude` section of medic.yaml, as it was at startup. */
@@ -55,7 +45,6 @@ const buildSettingsSchema = () =>
     modelsFile: z.string(),
     systemPromptFile: z.string(),
     budgetFile: z.string(),
-    /** Absolute path of medic.yaml, or `null` if there is none. */
     configFile: z.string().nullable(),
     /** Absolute path of the folder for runbooks and post-mortems. Used unless medic.yaml sets one. */
     knowledgeDir: z.string(),
@@ -79,10 +68,7 @@ export const DEFAULT_WAITS: WorkerSettings['waits'] = {
   gateGiveUpMs: 10 * 60_000,
 };
 
-/**
- * Reads the settings file and loads the modules that define custom service types. An invalid file is a bug in the
- * parent process, so the raw schema error is good enough.
- */
+/** Also loads custom service types. An invalid file is the parent's bug, so the raw schema error is enough. */
 export async function readWorkerSettings(file: string): Promise<WorkerSettings> {
   const settings: unknown = JSON.parse(readFileSync(file, 'utf8'));
   const [problem] = await loadSubjectModules(settings);

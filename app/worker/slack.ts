@@ -9,10 +9,7 @@ export async function openSlack(options: ConnectorOptions): Promise<SlackConnect
   return startSlackConnector(options);
 }
 
-/**
- * Adds the Slack connector's key and token files to the paths that no command may touch. Anyone who reads the key can
- * forge an approval from any Slack user.
- */
+/** Anyone who reads the connector's key can forge an approval from any Slack user. */
 export async function protectSlackFiles<S extends Pick<WorkerSettings, 'configFile' | 'ownPaths'>>(
   settings: S,
 ): Promise<S> {

@@ -17,10 +17,7 @@ export const watchSlots = (subjects: number): Slots => ({
   activityTaskPollerBehavior: { type: 'simple-maximum', maximum: 1 },
 });
 
-/**
- * Maximum number of services for which the short heartbeat timeout is used. A worker with more services is often busy,
- * so its heartbeats may be late.
- */
+/** A worker with more services is often busy, so its heartbeats may be too late for the short timeout. */
 const SMALL_FLEET_SIZE = 10;
 
 /**

@@ -19,7 +19,6 @@ export function saveAndThrowStartError(stateDir: string, error: unknown): never 
   throw error;
 }
 
-/** Returns the startup error saved by the last worker, or `null` if there is none. */
 export function readStartError(stateDir: string): MedicError | null {
   const saved = tryReadJson<MedicError>(getErrorFile(stateDir));
   return saved ? new MedicError(saved.code, saved.message, saved.next) : null;

@@ -7,11 +7,7 @@ export interface StoreWatchOptions {
   /** Performs a test write, and throws if it fails. */
   readonly write: () => Promise<void>;
   readonly now: () => number;
-  /**
-   * Interval between test writes.
-   *
-   * @default 20000
-   */
+  /** Interval between test writes. Defaults to 20 s. */
   readonly everyMs?: number;
 }
 
@@ -19,15 +15,11 @@ export interface StoreWatchOptions {
 export interface StoreWatch {
   /** Returns the shared store's current problem, or `null` if the store accepts writes or has failed only briefly. */
   getProblem(): SelfProblem | null;
-  /** Repeats the test write until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 
 const CHECK_INTERVAL_MS = 20_000;
-/**
- * Time for which writes must fail before an outage is reported, so that a restart of the storage server raises no
- * alarm.
- */
+/** Writes must fail for this long, so that a restart of the storage server raises no alarm. */
 const OUTAGE_THRESHOLD_MS = 30_000;
 
 export function createStoreWatch({ place, write, now, everyMs = CHECK_INTERVAL_MS }: StoreWatchOptions): StoreWatch {

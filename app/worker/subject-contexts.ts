@@ -27,7 +27,6 @@ import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
 import { buildSelfScope } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
 
-/** The context of each service that a worker manages, keyed by service name. */
 export interface OpenSubjectContexts {
   readonly subjectContexts: ReadonlyMap<string, SubjectContext>;
   close(): Promise<void>;
@@ -39,20 +38,14 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   /** Set for an on-demand investigation, as opposed to continuous monitoring. See `OpenDeps`. */
   readonly isOnDemand?: true;
   readonly pacer?: Pacer;
-  /**
-   * The state directory that contains the snapshots of healthy nodes. Defaults to the state directory in the worker
-   * settings.
-   */
+  /** Where the snapshots of healthy nodes are. Defaults to the state directory in the worker settings. */
   readonly snapshotDir?: string;
 };
 
 /** Limits how many background snapshots this process takes at once, across all services. */
 const limitSnapshots = pLimit(2);
 
-/**
- * Opens a context for each configured service, and for the local test cluster if there is one. Throws the same errors
- * as `chooseReasoner`.
- */
+/** Includes the lab, if there is one. Throws the same errors as `chooseReasoner`. */
 export async function openSubjectContexts(settings: WorkerSettings, deps: Deps): Promise<OpenSubjectContexts> {
   const { stateDir, profile, labDir, subjects } = settings;
   const { env, warn, snapshotDir = stateDir } = deps;

@@ -16,16 +16,10 @@ export interface TakeoverOptions {
 }
 
 const PEER_CHECK_INTERVAL_MS = 3_000;
-/**
- * Interval between searches for monitors whose worker is lost. It grows with the number of services, because a search
- * makes one request for each service that this worker does not monitor.
- */
+/** Grows with the number of services, because a search makes a request for each one monitored elsewhere. */
 const SEARCH_INTERVAL_MS = { least: 10_000, perSubject: 100 };
 
-/**
- * Finds services that no live worker is monitoring, and makes Temporal reassign their monitoring tasks. It does this
- * periodically and whenever another worker stops sending heartbeats, until `signal` is aborted.
- */
+/** Has Temporal reassign unmonitored services, periodically and whenever another worker's heartbeats stop. */
 export async function takeOverLostMonitors(options: TakeoverOptions, signal: AbortSignal): Promise<void> {
   const hasLostPeer = createPeerCheck(options);
   const search = createSearch(options);
@@ -89,10 +83,7 @@ async function filterLost(client: Client, workers: readonly string[]): Promise<s
   return workers.filter((_, index) => verdicts[index]);
 }
 
-/**
- * Checks whether a worker is lost, meaning that its heartbeat activity has ended. Workers running Medic 0.1 have no
- * such activity and are never considered lost.
- */
+/** A lost worker's heartbeat activity has ended. Medic 0.1 workers have none and never count as lost. */
 async function isLost(client: Client, worker: string): Promise<boolean> {
   try {
     const workflowId = getWorkerHeartbeatId(worker);

@@ -25,10 +25,7 @@ const CACHE_TTL_MS = 10_000;
 /** The Temporal server's maximum page size for listing workflows. */
 const PAGE_SIZE = 1_000;
 
-/**
- * Counts open tickets by phase. Makes one request per 1,000 tickets, at most every 10 seconds, because a Temporal
- * cluster may allow as few as 10 such requests per second across all its users.
- */
+/** Results are cached, because Temporal may allow as few as 10 list requests per second across all users. */
 export function createTicketCounter(client: Client, now: () => number): () => Promise<TicketCounts> {
   let known: { readonly at: number; readonly counts: Promise<TicketCounts> } | null = null;
   return () => {

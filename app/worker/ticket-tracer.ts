@@ -33,7 +33,6 @@ export interface TicketTracer {
   readonly interceptor: ActivityInterceptorsFactory;
   /** Records the ticket's own span when the ticket ends. */
   readonly onTicketEvent: TicketEventListener;
-  /** Exports the remaining spans. */
   close(): Promise<void>;
 }
 
@@ -47,10 +46,7 @@ const LOOKUP_TIMEOUT_MS = 1_000;
  */
 export function createTicketTracer({ exporter, findFirstRunId, secrets, warn }: TicketTracerOptions): TicketTracer {
   const random = new RandomIdGenerator();
-  /**
-   * The trace ID and span ID for the ticket span that is being created. The `idGenerator` below reads this variable,
-   * because a custom generator is the only way to choose a span's IDs in the OpenTelemetry SDK.
-   */
+  /** Read by `idGenerator` below. In the OpenTelemetry SDK, only a custom generator can choose a span's IDs. */
   let ticketIds: ReturnType<typeof getTicketIds> | undefined;
   const provider = new NodeTracerProvider({
     resource: defaultResource()
@@ -113,19 +109,13 @@ export function createTicketTracer({ exporter, findFirstRunId, secrets, warn }: 
   };
 }
 
-/**
- * Derives the trace ID and the ticket's span ID from a run ID. A run ID is a UUID, which is the same size as a trace
- * ID.
- */
+/** A run ID is a UUID, which is the same size as a trace ID. */
 function getTicketIds(firstRunId: string) {
   const traceId = firstRunId.replaceAll('-', '');
   return { traceId, spanId: traceId.slice(-16) };
 }
 
-/**
- * Wraps `find` with a cache that maps each workflow run to the ID of its ticket's first run. If a lookup fails, the run
- * is assumed to be the first, which is usually true.
- */
+/** If a lookup fails, the run is assumed to be the ticket's first, which is usually true. */
 function cacheFirstRunIds(find: TicketTracerOptions['findFirstRunId']): TicketTracerOptions['findFirstRunId'] {
   const known = new Map<string, Promise<string>>();
   return (run) => {

@@ -11,10 +11,7 @@ interface TracingOptions {
   readonly log: Pick<Logger, 'warn'>;
 }
 
-/**
- * Starts exporting traces if the standard OpenTelemetry variables name a collector. Otherwise it returns `undefined`,
- * and the OpenTelemetry SDK is not loaded.
- */
+/** Unless the standard OpenTelemetry variables name a collector, returns `undefined` and loads no SDK. */
 export async function startTracing({ env, client, secrets, log }: TracingOptions): Promise<TicketTracer | undefined> {
   const endpoint = env.OTEL_EXPORTER_OTLP_TRACES_ENDPOINT || env.OTEL_EXPORTER_OTLP_ENDPOINT;
   if (!endpoint || parseBoolean(env.OTEL_SDK_DISABLED ?? '') || env.OTEL_TRACES_EXPORTER === 'none') return undefined;

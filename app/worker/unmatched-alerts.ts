@@ -22,10 +22,7 @@ const MAX_TICKETS_PER_REQUEST = 20;
 export const UNMATCHED_REASON =
   'the alert matches no service in medic.yaml, so Medic cannot investigate it; add the service under `subjects`, or set the alert label `medic_subject`';
 
-/**
- * Groups alerts into topics, each of which gets one ticket. Each alert is its own topic, except that a storm of firing
- * alerts is a single topic.
- */
+/** Each topic gets one ticket. Each alert is its own topic, except that a storm of firing alerts is one. */
 export function groupAlertsByTopic(alerts: readonly Alert[]): AlertTopic[] {
   const firing = groupBy(
     alerts.filter(({ status }) => status === 'firing'),
@@ -52,10 +49,7 @@ function toTopic(alert: Alert): AlertTopic {
   };
 }
 
-/**
- * Groups a storm of alerts so that they share one ticket. A later storm joins the same ticket only if it has the same
- * alert names and severity.
- */
+/** A later storm joins the same ticket only if it has the same alert names and severity. */
 function toStormTopic(name: string, alerts: readonly Alert[]): AlertTopic {
   const severity = alerts.map(getAlertSeverity).reduce((worst, next) => (isMoreSevere(next, worst) ? next : worst));
   const names = [...new Set(alerts.map(getAlertName))].sort().join();

@@ -13,17 +13,11 @@ export interface WorkerLists {
   readonly running: readonly TicketRow[];
   /** The status of each service that has a freeze or a maintenance window. */
   readonly desks: readonly NamedDispatcher[];
-  /**
-   * The worker that monitors each service. `null` if there is only one worker, which reports its monitored services
-   * itself.
-   */
+  /** `null` if there is only one worker, which reports its monitored services itself. */
   readonly watchers: readonly Watcher[] | null;
 }
 
-/**
- * Port and token of the worker's list server, which CLI commands query instead of Temporal. Anyone who can read the
- * home directory can read the port and token.
- */
+/** Anyone who can read the home directory can read this port and token of the worker's list server. */
 export interface ListsAccess {
   readonly port: number;
   readonly token: string;
@@ -33,10 +27,7 @@ export const listsFile = (home: string): string => join(home, 'lists.json');
 
 const TIMEOUT_MS = 1_000;
 
-/**
- * Fetches the health report that a worker serves on its metrics port. Returns `null` if the worker is not responding or
- * is unhealthy.
- */
+/** Returns `null` if the worker is not responding or is unhealthy. */
 export const fetchWorkerHealth = (metricsUrl: string): Promise<HealthyWorker | null> =>
   getJson<HealthyWorker>('/healthz', metricsUrl).catch(() => null);
 
@@ -44,10 +35,7 @@ export const fetchWorkerHealth = (metricsUrl: string): Promise<HealthyWorker | n
 export const describeOverload = ({ busy, behind }: HealthyWorker): string | undefined =>
   busy ? `${busy}. Timing-sensitive checks are paused` : behind;
 
-/**
- * Fetches status lists, such as the open tickets, from the worker that uses this home directory. Returns `null` if they
- * are not available in time, in which case the caller must query Temporal.
- */
+/** Returns `null` if the lists are not available in time, in which case the caller must query Temporal. */
 export async function fetchWorkerLists<Name extends keyof WorkerLists>(
   home: string,
   names: readonly Name[],
@@ -61,9 +49,7 @@ export async function fetchWorkerLists<Name extends keyof WorkerLists>(
   }
 }
 
-/**
- * Sends a GET request and parses the JSON response. Avoids `fetch`, whose first call in a process takes about 100 ms.
- */
+/** Avoids `fetch`, whose first call in a process takes about 100 ms. */
 async function getJson<T>(path: string, base: string, headers: OutgoingHttpHeaders = {}): Promise<T | null> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     get(new URL(path, base), { headers, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve).on(

@@ -1,6 +1,16 @@
 symptoms:
   slow-queue:
-    there: &degraded [store-reachable, store-up, store-serves, clients-served, peers-fast, answers-quick, store-not-slow, leaders-fast]
+    there:
+      &degraded [
+        store-reachable,
+        store-up,
+        store-serves,
+        clients-served,
+        peers-fast,
+        answers-quick,
+        store-not-slow,
+        leaders-fast,
+      ]
   link-flapping: { there: *degraded }
   # A broken link affects the stores at both ends, so some checks can fail on other targets too.
   packet-filter: &broken-link { there: *degraded, anywhere: [peers-fast, regions-no-pending-peer] }

@@ -1,7 +1,8 @@
 symptoms:
   disk-full: { there: [store-has-space] }
   cpu-starved:
-    there: [store-reachable, store-up, store-serves, clients-served, peers-fast, answers-quick, store-not-slow, leaders-fast]
+    there:
+      [store-reachable, store-up, store-serves, clients-served, peers-fast, answers-quick, store-not-slow, leaders-fast]
 
 faults:
   # The file is named like the core dump of a crashed process.

@@ -7,7 +7,6 @@ export interface Analysis extends Pick<AgentReport, 'verdict' | 'findings' | 'pl
    * problem, or that one cannot be ruled out.
    */
   readonly status: 'clear' | 'minor' | 'attention';
-  /** The reason for the verdict, in one line. */
   readonly reason: string;
   /** Number of tests, series, cost items or reports that the verdict is based on. */
   readonly checked: number;
@@ -15,7 +14,6 @@ export interface Analysis extends Pick<AgentReport, 'verdict' | 'findings' | 'pl
 
 export const CANNOT_TELL = 'cannot tell';
 
-/** Creates an inconclusive analysis, for input from which no verdict can be reached. */
 export const inconclusive = (reason: string, { gaps, notes }: Pick<Analysis, 'gaps' | 'notes'>): Analysis => ({
   verdict: CANNOT_TELL,
   status: 'attention',

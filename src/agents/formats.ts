@@ -38,7 +38,6 @@ function isSeries(text: string, json: unknown): boolean {
 
 const isNpmAudit = (values: readonly unknown[]): boolean => (readNpmAudit(values[0]) ?? readYarnAudit(values)) !== null;
 
-/** Detects the format of a file. Returns `null` if no agent can read it. */
 export function detectFormat(file: InputFile): string | null {
   const json = parseJsonOrUndefined(file.text);
   return FORMATS.find(([, is]) => is(file, json))?.[0] ?? null;

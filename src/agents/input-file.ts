@@ -1,4 +1,3 @@
-/** One input file or message for an agent, as text. */
 export interface InputFile {
   /** Path relative to the folder that contains all of the input, such as `101/TEST-cart.xml`. */
   readonly name: string;

@@ -8,7 +8,6 @@ const MAX_FILES = 20_000;
 const MAX_MIB = 64;
 const MAX_BYTES = MAX_MIB * 1024 ** 2;
 const OVER_SIZE_LIMIT = `skipped: the total input limit is ${MAX_MIB} MiB`;
-/** Names of files and folders to skip when reading an input folder. */
 const IGNORED_NAMES = /^(?:node_modules|\.git(?:keep|ignore|attributes)?|\.DS_Store|__MACOSX|Thumbs\.db|desktop\.ini)$/;
 const STANDARD_INPUT = '-';
 
@@ -49,10 +48,7 @@ async function listFiles(path: string): Promise<{ readonly folder?: string; read
   return { folder: absolute, files: await listFilesRecursively(absolute) };
 }
 
-/**
- * Lists a folder's files and links, recursively. If a folder cannot be listed, its own path is returned, so that it is
- * later reported as unreadable.
- */
+/** A folder that cannot be listed is returned itself, so that it is later reported as unreadable. */
 async function listFilesRecursively(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => null);
   if (entries === null) return [folder];
@@ -67,10 +63,7 @@ async function listFilesRecursively(folder: string): Promise<readonly string[]> 
   return found.flat();
 }
 
-/**
- * Returns the deepest folder that contains all of the given folders. File paths relative to this folder are used to
- * distinguish builds and projects.
- */
+/** File paths relative to this folder are used to distinguish builds and projects. */
 function findCommonFolder([first = sep, ...others]: readonly string[]): string {
   let common = first;
   for (const folder of others) while (relative(common, folder).split(sep)[0] === '..') common = dirname(common);

@@ -6,10 +6,7 @@ import { examineDependencies } from './dependency-triage/examine.js';
 import { examineDeploy } from './deploy-verification/examine.js';
 import type { InputFile } from './input-file.js';
 
-/**
- * The part of an agent's analysis that needs no language model. It is deterministic and costs nothing to run, and a
- * model can build on its result.
- */
+/** The part of an agent's analysis that needs no model. It is deterministic and costs nothing to run. */
 export type AgentAnalyzer = (material: readonly InputFile[]) => AgentReport;
 
 const TOOLS: ReadonlyMap<string, (files: readonly InputFile[]) => Analysis> = new Map([
@@ -19,9 +16,7 @@ const TOOLS: ReadonlyMap<string, (files: readonly InputFile[]) => Analysis> = ne
   ['dependency-triage', examineDependencies],
 ]);
 
-/**
- * Returns an agent's analysis function, or `undefined` if the agent investigates live services instead of input files.
- */
+/** Returns `undefined` if the agent investigates live services instead of input files. */
 export function getAgentAnalyzer(agent: string): AgentAnalyzer | undefined {
   const examine = TOOLS.get(agent);
   if (!examine) return undefined;

@@ -1,6 +1,3 @@
-/**
- * Checks whether a list is a prefix of a longer list. A file that is truncated between two records still parses, so the
- * truncation can be detected only by comparing the file's records with an earlier, complete list.
- */
+/** A file that is cut between two records still parses, so only an earlier, complete list reveals the cut. */
 export const isProperPrefix = (start: readonly string[], whole: readonly string[]): boolean =>
   start.length > 0 && start.length < whole.length && start.every((one, at) => one === whole[at]);

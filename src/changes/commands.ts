@@ -16,7 +16,6 @@ import { buildPathPart } from './scripts/paths.js';
 import { buildAttributePart, buildModePart, buildOwnerPart, OWNER_ACCESS_PART } from './scripts/permissions.js';
 import { buildLimitPart, buildManagerPart, buildUnitPart } from './scripts/units.js';
 
-/** The inputs for building the shell commands that inspect, apply and roll back a change on a host. */
 export interface HostChangeInput {
   readonly change: HostChange;
   readonly site: ChangeSite;
@@ -45,22 +44,14 @@ export function buildApplyCall(input: HostChangeInput): ShellCall {
   return { ...call, command: formatMakeParent(input) + call.command };
 }
 
-/**
- * Creates the parent directory as the login user, without sudo. Later changes can then create their own folders in it,
- * whether or not they run with sudo.
- */
+/** Runs without sudo, so that later changes can create their folders in it with or without sudo. */
 const formatMakeParent = ({ site }: HostChangeInput): string => `mkdir -p -m 700 ${quote(dirname(site.folder))} && `;
 
-/**
- * Builds the start of the command that version 0.2 generated for a change: everything up to the script's fixed text.
- */
+/** Builds the command that version 0.2 generated for a change, up to the script's fixed text. */
 export const buildReleasedPrefix = (input: HostChangeInput): string =>
   `${formatMakeParent(input)}${formatShell(input)} -c ${quote(`${formatVariables(listParts(input, 'apply'))}\n`).slice(0, -1)}`;
 
-/**
- * Builds the command that reports whether the change is in effect. If the change's rollback timer is running, the
- * command also cancels it.
- */
+/** The command reports whether the change is in effect, and cancels its rollback timer if one is running. */
 export const buildStatusCall = (input: HostChangeInput): ShellCall => buildCall(input, 'status');
 
 /** Builds the rollback, which runs the copy of the script that the change left on the host. */

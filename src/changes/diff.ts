@@ -5,10 +5,7 @@ import type { HostChangeInput } from './commands.js';
 import type { Inspection } from './inspect.js';
 import { padMode } from './scripts/files.js';
 
-/**
- * Builds the diff that the approver sees for a change on a host. Any file content in the diff is taken from the
- * proposed change, never read from the file on the host.
- */
+/** Any file content in the diff comes from the proposed change, never from the file on the host. */
 export function buildDiff(input: HostChangeInput, inspection: Inspection): readonly string[] {
   const { change, site } = input;
   const isRedirected = 'path' in change && site.realPath !== change.path;
@@ -37,10 +34,7 @@ function describeSkipped({ site, before }: HostChangeInput, { skipped }: Inspect
   ];
 }
 
-/**
- * Returns the state that a change produces, as the host would report it. Returns `null` for a kind of change that does
- * not simply set a value, such as a file edit.
- */
+/** The resulting state, as the host would report it. `null` unless the change simply sets a value. */
 export function getWantedState({ change }: Pick<HostChangeInput, 'change'>): string | null {
   switch (change.kind) {
     case 'set-symlink':

@@ -12,7 +12,6 @@ import type { OpenSubject } from '../subject/type.js';
 type Observer = OpenSubject['observer'];
 type Paths = Partial<Pick<ChangeSite, 'realPath' | 'realTo' | 'dataDirs'>>;
 
-/** How a node differs from its healthy state, and what it depends on. */
 export type HealthyComparison = Pick<Comparison, 'differences'> & Partial<Pick<Comparison, 'dependencies'>>;
 
 /** Compares a node with its healthy state. There are no differences if the node cannot be compared. */
@@ -34,10 +33,7 @@ export const listHealthyLines = (change: Change, site: Paths, differences: reado
     .flatMap(({ hunks = [] }) => hunks)
     .flatMap(({ healthy, revert }) => [...healthy, ...(revert?.new.split('\n') ?? [])]);
 
-/**
- * Checks whether a change does nothing but restore a healthy value, by reverting one of the node's `differences` from
- * its healthy state.
- */
+/** True only if the change does nothing but revert one of the node's `differences`. */
 export function restoresHealthyValue(change: Change, site: Paths, differences: readonly Difference[]): boolean {
   const has = (kind: FactKind, name: string, value: string | null) =>
     differences.some((one) => one.kind === kind && one.name === name && one.healthy === value);
@@ -112,10 +108,7 @@ export function returnsFolderToService(
   );
 }
 
-/**
- * Checks whether every step of a plan either restores a file or setting to how it was when the node was healthy, or
- * restarts a node so that its restored files take effect.
- */
+/** Also accepts steps that restart a node so that its restored files take effect. */
 export async function onlyRestoresHealthyValues(
   observer: Pick<Observer, 'http'>,
   steps: readonly Step[],

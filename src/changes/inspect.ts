@@ -4,10 +4,7 @@ import type { Host } from '../host/host.js';
 import { CONTENT_KINDS, type ContentKind } from '../policy/changes/file-history.js';
 import { buildInspectCall, buildStatusCall, type HostChangeInput, type InspectOptions } from './commands.js';
 
-/**
- * The host's state before a change, as printed by the inspection script. Fields that the script did not print are
- * omitted.
- */
+/** The host's state before a change. Fields that the inspection script did not print are omitted. */
 export interface Inspection {
   readonly journal?: string;
   readonly realPath?: string;
@@ -30,7 +27,6 @@ export interface Inspection {
   readonly entry?: string;
   /** The line at which each edit starts, by the edit's index. */
   readonly lines: ReadonlyMap<number, string>;
-  /** The reason why the change cannot be made, or `null` if it can. */
   readonly problem: string | null;
 }
 

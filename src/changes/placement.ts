@@ -2,7 +2,6 @@ import type { Target } from '../domain/ids.js';
 import type { Host } from '../host/host.js';
 import type { OpenSubject } from '../subject/type.js';
 
-/** Where a node runs. */
 export interface Placement {
   readonly node: Target;
   readonly host: Host;
@@ -12,10 +11,7 @@ export interface Placement {
   readonly dataDirs: readonly string[];
 }
 
-/**
- * Lists the nodes whose hosts Medic can access, with where each one runs. In a lab (test environment), all nodes run on
- * one host, each as a process named after the node.
- */
+/** Lists only nodes on hosts that Medic can access. In a lab, each node is a process named after it. */
 export function listPlacements(
   { subject, hosts }: Pick<OpenSubject, 'subject' | 'hosts'>,
   state: unknown,

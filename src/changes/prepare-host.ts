@@ -29,10 +29,7 @@ import {
 import { type Inspection, inspectChange } from './inspect.js';
 import { buildHostStep } from './step.js';
 
-/**
- * Time within which Medic must log in again after a change that could make the host unreachable. Otherwise, the host
- * rolls the change back.
- */
+/** After a change that could make it unreachable, the host rolls back unless Medic logs in this soon. */
 const CONFIRM_SECONDS = 30;
 
 export interface HostChangeRequest {
@@ -44,7 +41,6 @@ export interface HostChangeRequest {
   readonly data: Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
   /** The folder on the host in which this step saves the prior state, for its rollback. */
   readonly folder: string;
-  /** The plan's earlier changes on the same host. */
   readonly earlier: readonly HostChangeInput[];
   /** The plan's changes on the same host that have already run, if only the rest of the plan is being prepared. */
   readonly applied?: readonly HostChangeInput[];
@@ -57,10 +53,7 @@ export interface HostChangeRequest {
   readonly confirmSeconds?: number;
 }
 
-/**
- * Turns a requested change on a host into a repair step, after reading the current state of what it will change. A
- * change to a forbidden path is refused before that path is read.
- */
+/** Reads the state that the change will replace. A forbidden path is refused before it is read. */
 export async function prepareHostChange(request: HostChangeRequest, signal?: AbortSignal): Promise<Step | Refusal> {
   const { change, target, host, data, folder, earlier, self } = request;
   const limits = { self, confinedTo: host.control?.confinedTo };
@@ -150,10 +143,7 @@ function findProblem(input: HostChangeInput, { skipped }: Inspection): string | 
 const withSuffix = (name: string): string =>
   /\.(service|socket|timer|path|target|mount|automount|swap|slice|scope|device)$/.test(name) ? name : `${name}.service`;
 
-/**
- * Finds the unit that a change acts on, and the node that runs in that unit. If the change names no unit, the target's
- * own unit is used.
- */
+/** If the change names no unit, the target's own unit is used. */
 function findUnit({ change, target, host, units }: HostChangeRequest, named?: string): ChangedUnit | undefined {
   if (!['control-unit', 'set-process-limit', 'set-memory-limit'].includes(change.kind)) return undefined;
   const manager = host.control?.manager ?? 'systemd';

@@ -110,7 +110,6 @@ interface PlanProgress {
   readonly index: number;
   readonly earlier: readonly Step[];
   readonly state: unknown;
-  /** The data directories that were found for earlier steps. */
   readonly dataByHost: Map<string, DataDirs>;
 }
 

@@ -37,7 +37,6 @@ const edit = z
   .strictObject({ old: text(MAX_EDIT_LENGTH), new: text(MAX_EDIT_LENGTH) })
   .refine((value) => value.old !== value.new, '`old` and `new` must differ');
 
-/** Validates a {@link Change} from a model, a playbook or an amended plan. */
 export const ChangeSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('edit-file'), path, edits: z.array(edit).min(1).max(MAX_EDITS) }),
   z.strictObject({ kind: z.literal('create-file'), path, content: text(MAX_CONTENT_LENGTH), owner, mode }),

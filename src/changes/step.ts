@@ -6,17 +6,11 @@ import { getEffectiveOperation } from '../policy/changes/disruption.js';
 import { buildApplyCall, buildUndoCall, type HostChangeInput } from './commands.js';
 
 const TIMEOUT_MS = 30_000;
-/**
- * Timeout for a change that waits for a process to stop, or that processes many files. It exceeds the 90 s that systemd
- * gives a process to stop.
- */
+/** For stopping a process or changing many files. It exceeds the 90 s that systemd gives a process to stop. */
 const SLOW_TIMEOUT_MS = 120_000;
 const SLOW_KINDS: readonly HostChange['kind'][] = ['control-unit', 'move', 'set-owner', 'mount'];
 
-/**
- * Returns the data needed to build the shell commands for a change on a host. Returns `null` if the change is made
- * through the service's API instead.
- */
+/** Returns `null` if the change is made through the service's API. */
 export const getHostInput = ({ change, site, before }: PreparedChange): HostChangeInput | null =>
   site && !isServiceChange(change) ? { change, site, before } : null;
 
@@ -39,7 +33,6 @@ export function buildHostStep(input: HostChangeInput, target: Target, diff: read
   };
 }
 
-/** Describes the rollback, or returns `null` if the change leaves nothing to roll back. */
 function describeUndo({ change, site, before }: HostChangeInput): string | null {
   const prior = before === null ? '' : ` (${before.replace(/^= /, '')})`;
   switch (change.kind) {

@@ -30,10 +30,7 @@ const RELEASED_DIGESTS: Readonly<Record<string, string>> = {
   remount: '3af7dc3cf4f4aab27f306fb5b7b679796e32a55059fab9894cfbb0c17a0b945e',
 };
 
-/**
- * Checks whether a call is exactly the one that version 0.2 generated for a change. An approval covers the exact script,
- * so a plan that was prepared before an upgrade must run with the script that it has.
- */
+/** An approval covers the exact script, so a plan that version 0.2 prepared must run with that script. */
 function isReleasedCall(input: HostChangeInput, call: Call): boolean {
   const { change, site } = input;
   const prefix = buildReleasedPrefix(input);

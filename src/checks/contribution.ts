@@ -15,10 +15,7 @@ const PROMPT_CONTEXT = `Some checks are defined in YAML. If you find no deeper c
 repaired once the check passes. \`GET /ID\` on the API \`${CHECKS_API}\` evaluates a check again and returns its condition and its advice. Set the
 query's \`node\` field to choose the node.`;
 
-/**
- * Contributes YAML checks and the overrides of built-in checks. It depends only on the cluster state, so it also works
- * on a recorded state, without the check files.
- */
+/** Depends only on the cluster state, so it also works on a recorded state, without the check files. */
 export function contributeChecks(
   { results, modes = [], tuned = [] }: Pick<ChecksState, 'results' | 'modes' | 'tuned'>,
   members: Pick<Members<unknown>, 'expectations'>,

@@ -19,28 +19,20 @@ export interface CheckSupport {
    * @default ['address', 'hostname', 'port', 'host', 'unit']
    */
   readonly placeholders?: readonly string[];
-  /**
-   * Predefined data sources, by name. A source has several variants if it is read differently for different node roles.
-   */
+  /** A source has several variants if it is read differently for different node roles. */
   readonly sources?: Readonly<Record<string, readonly SourceVariant[]>>;
   /**
    * The health checks that are implemented in code rather than YAML. Set this if the list depends on the service's
    * settings. Defaults to the checks that the adapter's `describe()` returns.
    */
   readonly codedChecks?: readonly Pick<HealthCheck<unknown>, 'name' | 'title' | 'use'>[];
-  /**
-   * Absolute paths of the files or folders with the service's built-in YAML checks. The default is `checks/TYPE` in
-   * Medic's package, such as `checks/tikv`.
-   */
+  /** Absolute paths of the built-in YAML checks. The default is `checks/TYPE` in Medic's package. */
   readonly files?: readonly string[];
   /** The names of built-in check files whose checks are disabled unless a team enables them. */
   readonly disabledFiles?: readonly string[];
 }
 
-/**
- * A service-specific network protocol that health checks can read data over. A check file gives the host and port to
- * connect to.
- */
+/** A service-specific network protocol. A check file gives the host and port to connect to. */
 export interface SourceProtocol {
   /** The YAML key that selects this protocol in a data source's definition. */
   readonly name: string;
@@ -61,25 +53,17 @@ export interface ProtocolRequest {
   readonly signal: AbortSignal;
 }
 
-/** The method for reading a data source on nodes with particular roles. */
 export type SourceVariant = RequestVariant | StateVariant | ClusterStateVariant;
 
 export interface RequestVariant
   extends Pick<SourceEntry, 'format' | 'roles' | 'on' | 'readOnly' | 'token' | 'user' | 'password' | 'tlsConfig'> {
   readonly kind: (typeof SOURCE_KINDS)[number] | 'protocol';
-  /** The protocol used to read the source. Set only if the source's kind is `protocol`. */
   readonly protocol?: SourceProtocol;
   /** The URL, address, command or query, with its placeholders. */
   readonly template: string;
-  /**
-   * By default, the source is read once in this many polls of the service. If omitted, the interval depends on the kind
-   * of source.
-   */
+  /** By default, the source is read once in this many polls. If omitted, that depends on its kind. */
   readonly everySamples?: number;
-  /**
-   * The default maximum number of reads per second, across all nodes. In a large cluster, each node is read less often
-   * to stay within this limit.
-   */
+  /** The default limit across all nodes. In a large cluster, each node is read less often to stay within it. */
   readonly readsPerSecond?: number;
   /** Set if a team's Prometheus usually scrapes these metrics, so that Medic can read them from there. */
   readonly isScraped?: true;
@@ -92,9 +76,7 @@ export interface StateVariant extends Pick<SourceEntry, 'roles'> {
   read(state: unknown, node: SubjectNode): Reading<unknown>;
 }
 
-/**
- * A data source that is read from the cluster state and has one value for the whole cluster, rather than one per node.
- */
+/** A source that is read from the cluster state and has one value for the whole cluster. */
 export interface ClusterStateVariant {
   readonly kind: 'state';
   readonly scope: 'cluster';
@@ -108,11 +90,9 @@ export interface Source {
   readonly variants: readonly SourceVariant[];
   readonly everyMs?: number;
   readonly timeoutMs?: number;
-  /** Set if the source comes with Medic, rather than from the team's configuration. */
   readonly isShipped?: true;
 }
 
-/** A check whose expressions are compiled. */
 export interface Check {
   readonly id: string;
   /** The check's title. Its parameters are already substituted, but node placeholders are not. */
@@ -137,10 +117,7 @@ export interface Check {
   readonly params: Readonly<Record<string, ParameterValue>>;
   readonly when: Expression;
   readonly show: readonly ShownExpression[];
-  /**
-   * The calls in `when` and `show` to functions that work over time or across nodes, such as `rate()` or `peers()`.
-   * Each call is listed once, and inner calls come before the calls that contain them.
-   */
+  /** Calls such as `rate()` in `when` and `show`, each listed once, with inner calls before outer ones. */
   readonly terms: readonly Term[];
   readonly enabled: boolean;
   /** Location of the check's definition as `file:line`, or `shipped` for a built-in check. */
@@ -169,7 +146,6 @@ export interface Mistake {
   readonly message: string;
 }
 
-/** The data sources, checks and overrides defined in a service's check files, and any errors in those files. */
 export interface CheckSet {
   readonly sources: ReadonlyMap<string, Source>;
   /** The valid checks, including those that are disabled. */
@@ -182,7 +158,6 @@ export interface CheckSet {
 export const formatMistake = ({ file, line, column, message }: Mistake): string =>
   `${file}:${line}:${column}  ${message}`;
 
-/** Returns true if a check is built in, rather than defined in the user's own files. */
 export const isShipped = ({ origin }: Pick<Check, 'origin'>): boolean => origin === 'shipped';
 
 export const listEnabledChecks = ({ checks }: CheckSet): readonly Check[] => checks.filter(({ enabled }) => enabled);
@@ -196,19 +171,13 @@ export const isPolled = ({ symptom, terms }: Check): boolean => symptom === unde
 export const coversNode = ({ roles }: { readonly roles?: readonly string[] }, node: SubjectNode | null): boolean =>
   node === null || (roles?.includes(node.role) ?? true);
 
-/**
- * Returns the variant of a data source that applies to a node, or `undefined` if the source does not exist for the
- * node's role.
- */
 export const findVariant = ({ variants }: Source, node: SubjectNode | null): SourceVariant | undefined =>
   variants.find((variant) => coversNode(variant, node));
 
-/** Returns the format in which the response of a source variant is parsed. */
 export function getFormat(variant: SourceVariant): NonNullable<SourceEntry['format']> {
   if (variant.kind === 'prometheus') return 'prometheus';
   return variant.kind === 'state' ? 'auto' : (variant.format ?? 'auto');
 }
 
-/** Returns the values of a node's placeholders. */
 export const getPlaceholderValues = (node: SubjectNode | null): Readonly<Record<string, string>> =>
   node === null ? {} : { ...node.parameters, node: node.name, role: node.role };

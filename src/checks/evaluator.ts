@@ -17,14 +17,12 @@ import {
   updateTerm,
 } from './terms.js';
 
-/** The inputs of one evaluation of the checks. */
 export interface Round {
   readonly nodes: readonly SubjectNode[];
   readonly nowMs: number;
   getReading(source: string, node: SubjectNode | null): SourceReading;
 }
 
-/** The result of one check on one node, or on the cluster as a whole. */
 export interface Evaluation {
   readonly target: Target;
   /** The node that was checked, or `null` for the whole cluster. */
@@ -33,10 +31,7 @@ export interface Evaluation {
   readonly unknown?: Unknown;
   /** True if the check has not passed on this target since the evaluator was created. */
   readonly hasNeverPassed: boolean;
-  /**
-   * Evaluates the check's `show` expressions. The values are not redacted, and are valid only until the checks are next
-   * evaluated.
-   */
+  /** The values of the `show` expressions. They are not redacted, and are valid until the next evaluation. */
   getShownValues(): readonly ShownValue[];
   /** Returns the time of the newest reading on which the verdict is based, in epoch milliseconds. */
   getReadAtMs(): number;
@@ -55,15 +50,10 @@ export interface EvaluatorOptions {
   readonly suggestsNames?: boolean;
 }
 
-/**
- * Evaluates checks on successive samples and keeps each check's history. The evaluator does no I/O and reads no clock.
- */
+/** Keeps each check's history across samples. It does no I/O and reads no clock. */
 export interface Evaluator {
   evaluate(check: Check, round: Round): readonly Evaluation[];
-  /**
-   * Restarts a check's time windows on a target at `fromMs`, discarding earlier samples. The history used by
-   * `baseline()` is kept.
-   */
+  /** Discards the samples before `fromMs`, except for the history that `baseline()` uses. */
   restartWindows(check: Check, target: Target, fromMs: number): void;
 }
 
@@ -119,7 +109,6 @@ const MAX_SCRAPE_INTERVAL_MS = 120_000;
 
 const OVER_NODES: readonly Term['kind'][] = ['nodes', 'peers', 'peerMedian', 'peerDifferences'];
 
-/** The evaluation of one check on one sample. */
 class CheckRound implements TermContext {
   readonly nodes: readonly SubjectNode[];
   /** Set once an expression has exceeded `MAX_STEPS`. The check's other nodes are then skipped for this sample. */
@@ -196,10 +185,7 @@ class CheckRound implements TermContext {
     };
   }
 
-  /**
-   * Checks whether a health check only appears to pass because data is missing: a node could not be read, or a time
-   * window is not yet full. Returns the reason as an `Unknown`, or `undefined` if the check really passes.
-   */
+  /** A check may only appear to pass, because a node could not be read or a time window is not yet full. */
   private findReasonToDoubt(node: SubjectNode | null): Unknown | undefined {
     const { when } = this.check;
     const getState = (term: Term) => this.getState(term, term.isPerNode ? node : null);
@@ -222,10 +208,7 @@ class CheckRound implements TermContext {
       : undefined;
   }
 
-  /**
-   * Tracks how long the condition has been true and returns the check's status. The time is measured between readings
-   * of the data source, so a single reading of a rarely polled source can never satisfy the check's `for` duration.
-   */
+  /** Measures time between readings, so one reading of a rarely polled source can never satisfy `for`. */
   private advanceCondition(history: TargetHistory, isTrue: boolean, node: SubjectNode | null): Evaluation['verdict'] {
     if (!isTrue) {
       history.trueSinceMs = null;

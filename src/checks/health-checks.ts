@@ -33,10 +33,7 @@ function listTargets(state: unknown, { scope, roles, targets }: RecordedCheck): 
 export const getGenericTitle = ({ id, title = id }: RecordedCheck, node = 'a node'): string =>
   title.replace(/\{\{\s*(\w+)\s*\}\}/g, (_, name: string) => (name === 'node' ? node : name));
 
-/**
- * Adapts a check defined in YAML to the `HealthCheck` interface. The check has already been evaluated, so the adapter
- * only looks up its result in the cluster state.
- */
+/** The YAML check has already been evaluated, so this only looks up its result in the cluster state. */
 export const buildHealthCheck = (check: RecordedCheck): HealthCheck<unknown> => ({
   name: check.id,
   title: getGenericTitle(check),
@@ -94,10 +91,7 @@ export function checkPasses(state: unknown, id: string, target: Target): CheckVe
 
 const MAX_NAMED_TARGETS = 3;
 
-/**
- * Lists the data sources and values that returned no data, and the check file entries that were skipped because they
- * are invalid.
- */
+/** Lists the sources and values that returned no data, and the entries that were skipped as invalid. */
 export function listCheckGaps(state: unknown): readonly MissingSource[] {
   const { results = [], mistakes = [] } = getChecksState(state) ?? {};
   const groups = new Map<string, RecordedUnknown[]>();
@@ -121,10 +115,7 @@ export function listCheckGaps(state: unknown): readonly MissingSource[] {
   return reason === undefined ? gaps : [{ name, reason, unavailable: true }, ...gaps];
 }
 
-/**
- * Reports all built-in checks that lack data as a single entry. A node that runs a different version may lack many
- * metrics, and one entry per check would be noisy.
- */
+/** A node that runs a different version may lack many metrics, and one entry per check would be noisy. */
 function summarizeShippedGaps(results: readonly RecordedCheck[]): readonly MissingSource[] {
   const uncovered = results.filter((check) => check.uncovered?.reason !== undefined);
   const [first] = uncovered;

@@ -8,10 +8,7 @@ import type { Evaluation } from './evaluator.js';
 /** Whether a check has ever passed, for each target that it has covered. */
 type PassedTargets = ReadonlyMap<Target, boolean>;
 
-/**
- * Limit on the number of remembered targets. Once it is exceeded, targets that the check no longer covers are
- * forgotten.
- */
+/** Once this limit is exceeded, targets that the check no longer covers are forgotten. */
 const MAX_TARGETS = 2_000;
 
 /**
@@ -49,22 +46,15 @@ export function recordPasses(
  */
 export interface KnownTargets {
   has(check: Check, evaluation: Evaluation): boolean;
-  /**
-   * Returns whether the check has ever passed on the target. This is tracked only for checks that detect a latent risk,
-   * such as too few replicas.
-   */
+  /** Tracked only for checks that detect a latent risk, such as too few replicas. */
   hasPassed(check: Check, evaluation: Evaluation): boolean;
   add(check: Check, evaluations: readonly Evaluation[]): void;
-  /** Saves the known targets if they have changed since the last save. */
   save(): Promise<void>;
 }
 
 const Stored = z.record(z.string(), z.record(z.string(), z.string()));
 
-/**
- * Returns a check's storage key. The key includes a hash of the condition, so editing the condition resets the check's
- * known targets.
- */
+/** Includes a hash of the condition, so that editing the condition resets the check's known targets. */
 const getKey = ({ id, when }: Check): string =>
   `${id} ${createHash('sha256').update(when.text).digest('hex').slice(0, 12)}`;
 

@@ -2,7 +2,6 @@ import { toOneLine } from '../domain/text/plain-text.js';
 import { formatValue, isMapping, Metric } from './expression/value.js';
 import type { Redactor } from './redactor.js';
 
-/** One value in a data source's response, and the expression that a health check would use to read that value. */
 export interface ListedValue {
   readonly expression: string;
   readonly value: string;
@@ -11,10 +10,7 @@ export interface ListedValue {
 const MAX_VALUE_LENGTH = 200;
 const MAX_DEPTH = 10;
 
-/**
- * Flattens the response from a health check's data source into a list of values. For an array of objects, only the size
- * and the first item are listed.
- */
+/** For an array of objects, only the size and the first item are listed. */
 export function listValues(expression: string, value: unknown, redactor: Redactor, depth = 0): ListedValue[] {
   const descend = (path: string, item: unknown) => listValues(path, item, redactor, depth + 1);
   if (value instanceof Metric)

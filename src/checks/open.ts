@@ -29,17 +29,11 @@ export interface ChecksDeps extends Omit<SamplerDeps, 'open'> {
   readonly watch: Pick<WatchTimings, 'sampleMs' | 'requestMs'>;
   readonly memory: SubjectStateStore;
   readonly warn: (why: string) => void;
-  /**
-   * Set if a person is waiting for the result. The evaluation then waits for every source to be read, and ignores each
-   * check's `for` duration.
-   */
+  /** Set if a person is waiting. The evaluation then waits for every source and ignores `for` durations. */
   readonly isOnDemand?: true;
 }
 
-/**
- * Adds YAML checks to a monitored service, so that each cluster state includes their results. If there are no YAML
- * checks, `open` is returned unchanged.
- */
+/** Adds the results of the YAML checks to each cluster state. Returns `open` itself if there are none. */
 export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksDeps): Promise<OpenSubject> {
   const checks = listEnabledChecks(set);
   if (checks.length + set.tunings.length + set.mistakes.length === 0) return open;
@@ -55,10 +49,7 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
 /** How long a check that is run on demand waits for its data sources. A query on a host has the same timeout. */
 const QUERY_WAIT_MS = 10_000;
 const MAX_REMEMBERED_VERIFICATIONS = 100;
-/**
- * Maximum cluster size at which a cluster-wide check may read every node on demand. In a larger cluster, the check
- * waits for the scheduled polls.
- */
+/** In a larger cluster, an on-demand check of the whole cluster waits for the scheduled polls. */
 const MAX_NODES_READ_AT_ONCE = 50;
 
 interface Read {
@@ -69,7 +60,6 @@ interface Read {
 const listReads = (check: Check, target: Target): readonly Read[] =>
   listSourceUses(check).map(({ source }) => ({ source, target }));
 
-/** Adds YAML checks to a service's monitoring, by reading their data sources and evaluating them in each sample. */
 class CheckMonitor {
   private readonly checks: readonly Check[];
   private readonly modes: readonly Check[];
@@ -99,10 +89,7 @@ class CheckMonitor {
     this.recordTunings = createTuningRecorder(open.subject.checks, tunings);
   }
 
-  /**
-   * Reads the cluster state and adds the results of the YAML checks. Routine monitoring never waits for a check's data
-   * sources, but a sample taken for a ticket waits briefly.
-   */
+  /** Routine monitoring never waits for a check's data sources, but a sample for a ticket waits briefly. */
   async observe(...[tier, signal, cause]: Parameters<SubjectObserver<unknown>['observe']>): Promise<unknown> {
     const { now, watch, isOnDemand } = this.deps;
     const startedAtMs = now();
@@ -131,7 +118,6 @@ class CheckMonitor {
     return { ...(state as object), checks: modes.length > 0 ? { ...checks, modes } : checks };
   }
 
-  /** Evaluates one check on demand. */
   async query(id: string, target: Target | undefined): Promise<HttpResult> {
     const check = [...this.checks, ...this.modes].find((one) => one.id === id);
     if (!check) return { status: 404, body: 'there is no YAML check with this ID', node: null };
@@ -176,10 +162,7 @@ class CheckMonitor {
     return rule;
   }
 
-  /**
-   * Returns a rule that forces the data sources to be read again for every failing check and for every repair that is
-   * being verified.
-   */
+  /** Forces the sources to be read again for every failing check and every repair that is being verified. */
   private requireFreshReadings(nowMs: number, verified: FreshnessRule | undefined): FreshnessRule {
     const oldestMs = nowMs - this.deps.watch.sampleMs / 2;
     const reads = this.listTrueConditions().flatMap(({ check, target }) => listReads(check, target));

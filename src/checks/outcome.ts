@@ -6,7 +6,6 @@ export { CLUSTER } from '../domain/ids.js';
 /** `pending` means that the condition is true, but has not yet lasted for the check's `for` duration. */
 export const VERDICTS = ['passing', 'pending', 'failing', 'unknown'] as const;
 
-/** One YAML check on one node, or on the whole cluster. */
 export interface CheckOnTarget {
   readonly id: string;
   readonly target: Target;
@@ -25,20 +24,15 @@ export interface ChecksState {
   readonly mistakes?: readonly string[];
 }
 
-/**
- * The result of one YAML check. Only targets that did not pass are listed, so the check passed on every other node that
- * it applies to.
- */
+/** Lists only the targets that did not pass, so the check passed on every other node that it applies to. */
 export interface RecordedCheck {
   readonly id: string;
   readonly severity: Severity;
-  /** Set if the check is evaluated once for the whole cluster. */
   readonly scope?: 'cluster';
   /** The node roles that the check applies to. If omitted, it applies to every node. */
   readonly roles?: readonly string[];
   /** The check's title, with its placeholders not yet filled in. */
   readonly title?: string;
-  /** Set if a playbook exists to repair the failure that the check detects. */
   readonly hasRepair?: true;
   /** The playbook that the check names or contains. */
   readonly repair?: string;
@@ -48,24 +42,15 @@ export interface RecordedCheck {
   readonly risk?: Risk;
   /** The IDs of other checks that also fail as a consequence of the problem that this check detects. */
   readonly explains?: readonly string[];
-  /**
-   * For a cluster-wide check that passed, the time at which its data was read. Set only if the check has an `explains`
-   * list.
-   */
+  /** For a cluster-wide check that passed and has an `explains` list, the time at which its data was read. */
   readonly passedAt?: Instant;
-  /**
-   * For a check that detects a weakness rather than an outage, the failing targets on which Medic has never seen the
-   * check pass. These weaknesses are treated as pre-existing, and open no ticket.
-   */
+  /** Targets that fail a check for a risk and were never seen to pass it. They open no ticket. */
   readonly preexisting?: readonly RecordedFailure[];
   readonly failing?: readonly RecordedFailure[];
   /** Targets on which the check's condition has been true for less than the `for` duration. */
   readonly pending?: readonly RecordedFailure[];
   readonly unknown?: readonly RecordedUnknown[];
-  /**
-   * The targets for which a built-in check has no data, if there are any. A target on which the check was failing when
-   * its data went missing is listed in `unknown` instead.
-   */
+  /** A target on which the check was failing when its data went missing is listed in `unknown` instead. */
   readonly uncovered?: RecordedGap;
 }
 
@@ -84,10 +69,7 @@ export interface RecordedFailure {
   readonly target: Target;
   /** The check's title, followed by the values of its `show` expressions. */
   readonly message: string;
-  /**
-   * The values that made the check fail, plus the check's condition if it is short enough to quote. Omitted if the
-   * check has no values to show.
-   */
+  /** The values that made the check fail, plus the check's condition if it is short enough to quote. */
   readonly reason?: string;
   readonly advice?: string;
   /** Set if the condition has been true ever since Medic started, so it may have been true for much longer. */
@@ -120,7 +102,6 @@ export interface RecordedTuning {
   readonly sinceStart?: true;
 }
 
-/** Returns the results of the YAML checks in a cluster state, or `undefined` if the service has no YAML checks. */
 export const getChecksState = (state: unknown): ChecksState | undefined =>
   (state as { readonly checks?: ChecksState } | null | undefined)?.checks;
 

@@ -25,17 +25,12 @@ export interface RecordContext {
 const MAX_VALUE_LENGTH = 200;
 const MAX_REASON_LENGTH = 300;
 
-/** Returns the values of a check's `show` expressions, each redacted and on one line. */
 export const listShownValues = (evaluation: Evaluation, redactor: Redactor) =>
   evaluation.getShownValues().map((shown) => ({
     ...shown,
     value: toOneLine(redactor.redactField(shown.expression, shown.value), MAX_VALUE_LENGTH),
   }));
 
-/**
- * Describes the result of a check, giving the values of its `show` expressions or the reason why its verdict is
- * unknown.
- */
 export function describeEvaluation(evaluation: Evaluation, redactor: Redactor): string {
   const { unknown } = evaluation;
   if (unknown) return toOneLine(redactor.redact(unknown.message), MAX_REASON_LENGTH);
@@ -72,13 +67,9 @@ const recordDefinition = ({
   ...(hasRepair && { hasRepair }),
 });
 
-/**
- * Caches the result of `recordDefinition` (ID, title, severity and so on) for each check. That is usually all that is
- * stored for a passing check, so most polls can reuse the same object.
- */
+/** A passing check usually stores only its definition, so most polls can reuse the same object. */
 const definitions = new WeakMap<Check, RecordedCheck>();
 
-/** Returns a check's results in the form that the cluster state stores. */
 export function recordCheck(check: Check, evaluations: readonly Evaluation[], context: RecordContext): RecordedCheck {
   const definition = definitions.get(check) ?? recordDefinition(check);
   definitions.set(check, definition);
@@ -119,16 +110,10 @@ function recordGap(gaps: readonly Evaluation[], targetCount: number, context: Re
   };
 }
 
-/**
- * Maximum length of a check's `when` expression for it to be quoted in a diagnosis. A longer expression is left out of
- * the diagnosis, but is still shown when Medic queries the check.
- */
+/** A longer `when` expression is left out of a diagnosis, but is still shown when Medic queries the check. */
 const MAX_CONDITION_LENGTH = 120;
 
-/**
- * Describes a check's condition, including the values of its parameters. Returns `null` if the description would be too
- * long.
- */
+/** Includes the values of the check's parameters. Returns `null` if the description would be too long. */
 function describeCondition({ when, params }: Check): string | null {
   const text = when.text
     .replace(/\bparams\.(\w+)/g, (whole, name: string) => JSON.stringify(params[name]) ?? whole)

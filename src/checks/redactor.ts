@@ -9,10 +9,7 @@ import type { Source } from './definition.js';
 /** Masks secrets in the responses of data sources, including the credentials used to read them. */
 export interface Redactor {
   redact(text: string): string;
-  /**
-   * Masks secrets like `redact`. If the field's name suggests a secret and its value is a string, the whole value is
-   * masked.
-   */
+  /** If the field's name suggests a secret and its value is a string, the whole value is masked. */
   redactField(name: string, value: string): string;
   /** Reads the credentials again, at most once a minute. */
   refresh(): Promise<void>;
@@ -22,7 +19,6 @@ export interface Redactor {
 const MAX_CACHED_TEXTS = 5_000;
 const MAX_CACHED_LENGTH = 1_000;
 
-/** Checks whether a field, or an expression that ends in one, holds a secret. */
 export const isSecretField = (name: string): boolean =>
   /auth['"\]]*$/i.test(name) || (classifyName(name) ?? 'possible') !== 'possible';
 

@@ -12,10 +12,7 @@ const NODES_PER_SAMPLE = 30;
  * so two consecutive ones fit in a one-minute time window.
  */
 const MAX_TURNS = 10;
-/**
- * The maximum number of samples between two evaluations of a check whose sources are all polled rarely. It replaces
- * `MAX_TURNS` for such a check.
- */
+/** Replaces `MAX_TURNS` for a check whose sources are all polled rarely. */
 const MAX_SLOW_TURNS = 20;
 const RECOUNT_SAMPLES = 5;
 

@@ -10,9 +10,7 @@ import { type CheckTest, fromSample, toSample, type WrittenTest } from './sample
 import { listReadTargets, type PlannedSource } from './sources/plan.js';
 import { failed, type SourceResult } from './sources/reading.js';
 
-/** An expectation that was not met, or a mistake in the test. */
 export interface TestFailure {
-  /** The YAML path of the failure within the test. */
   readonly path: YamlPath;
   readonly message: string;
 }
@@ -33,10 +31,7 @@ export function runCheckTest(test: CheckTest, set: CheckSet, redactor: Redactor)
     : [...failures, { path: [], message: 'At least one sample in this test must have an `expect` field.' }];
 }
 
-/**
- * Evaluates the checks on each of the test's samples in turn. A source's response is reused in later samples until a
- * sample provides a new response for that source.
- */
+/** A source's response is reused in later samples until a sample provides a new one. */
 export function* evaluateSamples(test: CheckTest, set: CheckSet) {
   const nodes = listNodes(test, set);
   const evaluator = createEvaluator({ suggestsNames: true });
@@ -60,10 +55,7 @@ export function* evaluateSamples(test: CheckTest, set: CheckSet) {
   }
 }
 
-/**
- * Lists the nodes of a test. If the test gives no role for a node, the node gets a default: the first role listed by
- * the checks under test.
- */
+/** A node without a role gets the first role that the checks under test list. */
 function listNodes({ roles, samples }: CheckTest, { checks }: CheckSet): readonly SubjectNode[] {
   const names = new Set([...Object.keys(roles), ...samples.flatMap(({ nodes }) => Object.keys(nodes))]);
   const tested = checks.find((check) => check.roles && samples.some(({ expect }) => check.id in expect));

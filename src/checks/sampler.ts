@@ -17,28 +17,20 @@ export interface SamplerDeps extends ReadDeps {
   readonly pacer?: Pacer;
 }
 
-/**
- * Returns the cutoff time before which readings of a check's data source on `node` count as stale. A `node` of `null`
- * means the whole cluster.
- */
+/** Returns the time before which readings count as stale. A `node` of `null` means the whole cluster. */
 export type FreshnessRule = (source: string, node: Target | null) => number;
 
 export interface ReadOptions {
-  /**
-   * The longest time to wait for the reads. A source whose previous read took longer than this is not waited for.
-   * @default 0
-   */
+  /** A source whose previous read took longer than this is not waited for. @default 0 */
   readonly waitMs?: number;
   readonly freshness?: FreshnessRule;
   /** Set to wait only for the sources whose latest reading is too old for `freshness`. */
   readonly awaitsOnlyStale?: true;
-  /** The nodes to read. Defaults to all nodes. */
   readonly nodes?: readonly SubjectNode[];
 }
 
 /** Collects the input for evaluating the checks: the cluster state and the latest reading of each data source. */
 export interface Sampler {
-  /** Sets the cluster state that the nodes are taken from. */
   setState(state: unknown): void;
   /** Starts reading each source whose next poll is due, or whose latest reading is too old. */
   read(options?: ReadOptions): Promise<void>;

@@ -57,10 +57,7 @@ export const CheckTestsSchema = z
 export type CheckTest = z.infer<typeof TestSchema>;
 export type WrittenTest = z.input<typeof TestSchema>;
 
-/**
- * The long form of a response in a test file, which can give a status, latency or error as well as a body. The keys
- * start with `$` so that they cannot be mistaken for the fields of a body.
- */
+/** The long form of a response. Its keys start with `$`, so that they cannot be mistaken for a body's. */
 const Envelope = z.strictObject({
   $status: z.number().optional(),
   $body: z.unknown().optional(),

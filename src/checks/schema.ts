@@ -62,10 +62,7 @@ const Parameter = z.union([Scalar, z.boolean(), z.array(Scalar).max(100)], {
   error: 'must be a number, text, a boolean or a list of at most 100 items',
 });
 
-/**
- * Unlike other durations, `for` may be zero. A team can use zero to make a built-in check fail as soon as its condition
- * is true.
- */
+/** Unlike other durations, `for` may be zero, so that a team can make a built-in check fail at once. */
 const Delay = z.preprocess(
   (value) => (value === 0 || value === '0s' ? '1ms' : value),
   Duration.transform((ms) => (ms === 1 ? 0 : ms)),
@@ -172,10 +169,7 @@ export const buildChecksFileSchema = (protocols: Protocols) =>
     })
     .describe('a checks file');
 
-/**
- * The keys `sources` and `checks` of medic.yaml. They are validated later and entry by entry, so that one mistake does not
- * make the whole file unusable.
- */
+/** Validated later and entry by entry, so that one mistake does not make all of medic.yaml unusable. */
 export const CHECK_FIELDS = {
   sources: z.unknown().optional().describe(SOURCES_DESCRIPTION),
   checks: z.unknown().optional().describe(CHECKS_DESCRIPTION),

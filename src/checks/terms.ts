@@ -19,7 +19,6 @@ export interface TermState extends WindowHistory {
   unread?: Unknown;
 }
 
-/** The time and polling interval of the readings that an expression uses. */
 export interface SampleTime {
   readonly atMs: number;
   readonly intervalMs: number;
@@ -27,7 +26,6 @@ export interface SampleTime {
   readonly isStable: boolean;
 }
 
-/** The nodes, state and evaluator that a check needs to compute calls such as `rate()` or `peers()` for one sample. */
 export interface TermContext {
   readonly nodes: readonly SubjectNode[];
   readonly budget: HistoryBudget;
@@ -47,10 +45,7 @@ export const createTermState = (): TermState => ({
   firstAtMs: null,
 });
 
-/**
- * Runs a calculation and returns any error as an `Unknown`, so that a bad response from one source cannot stop the
- * other checks.
- */
+/** Returns any error as an `Unknown`, so that one source's bad response cannot stop the other checks. */
 export function catchUnknown(calculate: () => unknown): unknown {
   try {
     return calculate();
@@ -64,7 +59,6 @@ const toGetter = (value: unknown) => (): unknown => {
   return value;
 };
 
-/** Computes the value of a call such as `rate()` or `peers()` on every node that needs it. */
 export function updateTerm(term: Term, context: TermContext): void {
   if (term.kind === 'nodes') updateNodes(term, context);
   else if (term.comparison) updateDifferences(term, term.comparison, context);
@@ -117,17 +111,13 @@ export function getProjectionFactor({ kind, windowMs }: Term, state: TermState):
   return Math.max(1, windowMs / (sampledAtMs - Math.max(firstAtMs, startsAtMs)));
 }
 
-/** Extrapolates the value of a windowed function call from the samples collected so far to the whole time window. */
 export function getProjectedValue(term: Term, state: TermState): unknown {
   const factor = getProjectionFactor(term, state);
   if (factor === 1) return state.getValue();
   return term.kind === 'durationOf' ? factor : mapNumbers(state.getValue(), (value) => value * factor);
 }
 
-/**
- * Computes `peers()` or `peerMedian()` for each node. A node's peers are the other nodes with the same role. Peers
- * without a value are left out.
- */
+/** A node's peers are the other nodes with the same role. Peers without a value are left out. */
 function updatePeers(term: Term, context: TermContext): void {
   const isMedian = term.kind === 'peerMedian';
   const all = context.nodes.map((node) => {

@@ -1,7 +1,4 @@
-/**
- * Checks that the text is an HTTP(S) URL with no user name, query or fragment. Credentials and parameters belong in
- * secrets or separate settings, not in the URL.
- */
+/** Rejects a user name, query or fragment, which belong in secrets or separate settings. */
 export function isBaseUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const { protocol, username, search, hash } = new URL(text);

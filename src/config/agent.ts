@@ -17,7 +17,6 @@ const StringList = z.union([
   z.array(z.string().min(1)).min(1),
 ]);
 
-/** An agent's `triggers`, which select the events routed to it. */
 const Triggers = z
   .array(
     z
@@ -60,16 +59,12 @@ export type LoadedAgent = Agent & { readonly warnings?: readonly string[] };
 
 const RUNBOOK = 'runbook.md';
 
-/**
- * Resolves the path of an agent's file. Version 0.1 used `agents/NAME.md`. Such a path is mapped to
- * `agents/NAME/runbook.md`, unless the old file still exists.
- */
+/** Version 0.1 used `agents/NAME.md`. That maps to `agents/NAME/runbook.md`, unless the old file exists. */
 export function resolveAgentFile(path: string): string {
   const inFolder = join(dirname(path), basename(path, '.md'), RUNBOOK);
   return !existsSync(path) && existsSync(inFolder) ? inFolder : path;
 }
 
-/** Returns the names of all agents in a folder. */
 export async function listAgentNames(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true });
   const names = entries.flatMap(({ name }) => (existsSync(join(folder, name, RUNBOOK)) ? [name] : []));
@@ -104,14 +99,10 @@ export async function loadAgent(requestedName: string, known: KnownNames = {}): 
   return warnings.length > 0 ? { ...agent, warnings } : agent;
 }
 
-/** Derives an agent's name from its file name, or from the folder that contains its runbook. */
 export const getAgentName = (path: string): string =>
   basename(basename(path) === RUNBOOK ? dirname(path) : path, '.md');
 
-/**
- * Builds the schema of an agent's front matter, which requires the declared name to match the file name. Agents are
- * looked up by file name, so a mismatch would give the agent one name in policy decisions and another in output.
- */
+/** The name must match the file name, or an agent would have one name in policy and another in output. */
 const buildFrontMatterSchema = (name: string) =>
   FrontMatter.refine((head) => head.name === name, {
     path: ['name'],

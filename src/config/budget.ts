@@ -23,11 +23,9 @@ const Budget = z
   })
   .describe('a budget');
 
-/** A budget and the hash of the file it came from. */
 export interface LoadedBudget {
   readonly ceilings: Ceilings;
   readonly sha256: string;
-  /** One warning for each agent that the budget file names but that does not exist. */
   readonly warnings: readonly string[];
 }
 

@@ -2,10 +2,7 @@ import { editDistance } from '../util/closest.js';
 import { buildConfigError } from './config-issue.js';
 import { formatYamlPath, parseYamlSource, type YamlPath, type YamlText } from './yaml-source.js';
 
-/**
- * Names defined outside a configuration file, against which its references are checked. Omitted categories are not
- * checked.
- */
+/** Names against which a file's references are checked. Omitted categories are not checked. */
 export interface KnownNames {
   /** Names of the services that are monitored by default, if medic.yaml lists none. */
   readonly subjects?: readonly string[];
@@ -15,7 +12,6 @@ export interface KnownNames {
   readonly agents?: readonly string[];
 }
 
-/** A reference in a file to something that is defined elsewhere. */
 export interface NameReference {
   readonly name: string;
   readonly path: YamlPath;
@@ -23,7 +19,6 @@ export interface NameReference {
   readonly isKey?: boolean;
   /** Phrase that follows "must be" and "is not" in messages, such as `the name of a subject`. */
   readonly what: string;
-  /** All valid names, or `undefined` if they are not known. */
   readonly known: readonly string[] | undefined;
   /** True if the list of valid names may be incomplete, so only likely typos are reported. */
   readonly isOpen?: boolean;
@@ -72,7 +67,6 @@ const MAX_LISTED = 8;
 const formatNames = (names: readonly string[]): string =>
   [...names.slice(0, MAX_LISTED), ...(names.length > MAX_LISTED ? ['…'] : [])].join(', ');
 
-/** Returns the known name that the user most likely meant. */
 const suggestName = (name: string, known: readonly string[]): string | undefined =>
   known.filter((other) => isLikelyTypo(name, other)).sort((a, b) => editDistance(name, a) - editDistance(name, b))[0];
 

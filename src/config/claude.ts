@@ -67,14 +67,10 @@ const Vertex = z
 
 const Platform = z.discriminatedUnion('type', [Anthropic, Bedrock, Vertex, Gateway]);
 
-/**
- * Settings for where model calls are sent and how they are authenticated. They contain the locations of secrets, never
- * the secrets themselves.
- */
+/** Contains the locations of secrets, never the secrets themselves. */
 export type PlatformConfig = z.infer<typeof Platform>;
 export type PlatformConfigOf<T extends PlatformConfig['type']> = Extract<PlatformConfig, { type: T }>;
 
-/** The `claude` section of medic.yaml. */
 export const ClaudeSection = z
   .strictObject({
     platform: Platform.superRefine(checkPlatform).optional(),
@@ -109,7 +105,6 @@ function checkPlatform(platform: PlatformConfig, context: z.RefinementCtx): void
 
 const SECRET_KEYS = ['apiKey', 'authToken', 'accessToken', 'accessKeyId', 'secretAccessKey', 'sessionToken'] as const;
 
-/** Lists the locations of all secrets that a platform's settings refer to. */
 export function listSecretSources(platform: PlatformConfig | undefined): SecretSource[] {
   if (!platform) return [];
   const secrets: Partial<Record<(typeof SECRET_KEYS)[number], SecretSource>> & Pick<PlatformConfig, 'type'> = platform;

@@ -49,12 +49,7 @@ function setAtPath(root: unknown, path: YamlPath, value: unknown): void {
 
 const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 
-/**
- * Guesses the value that the user meant.
- *
- * @param written - The scalar as it appears in the file.
- * @returns `null` if the value cannot be coerced.
- */
+/** Guesses the value that the user meant. `written` is the scalar as it appears in the file. */
 function coerceValue(issue: z.core.$ZodIssue, written: string | undefined): { value: unknown } | null {
   const { input, path } = issue;
   if (input === null) return typeof path.at(-1) === 'string' ? { value: undefined } : null;

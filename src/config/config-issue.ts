@@ -7,7 +7,6 @@ export interface Position {
   readonly column: number;
 }
 
-/** One error in a configuration file. */
 export interface ConfigIssue {
   readonly code: ErrorCode;
   readonly at: Position;
@@ -15,7 +14,6 @@ export interface ConfigIssue {
   readonly message: string;
 }
 
-/** An error that keeps the position of each problem. */
 export class ConfigError extends MedicError {
   constructor(
     code: ErrorCode,

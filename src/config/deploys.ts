@@ -3,10 +3,7 @@ import type { DeployRule } from '../domain/agents/deploy-rule.js';
 import { Duration } from './duration.js';
 
 const MINUTE_MS = 60_000;
-/**
- * Minimum and maximum length of the measurement window. A shorter window has too few samples, and a longer window
- * includes changes that are unrelated to the deploy.
- */
+/** A shorter window has too few samples, and a longer one includes changes unrelated to the deploy. */
 const MIN_WINDOW_MS = 5 * MINUTE_MS;
 const MAX_WINDOW_MS = 60 * MINUTE_MS;
 /** Maximum number of objectives per deploy, because each one needs its own query. */
@@ -28,10 +25,7 @@ const Objective = z
     error: 'must be a metric name unless `query` is set',
   });
 
-/**
- * The `deploys` section of medic.yaml. Each entry selects deploys by repository and environment, and lists the metric
- * thresholds (`objectives`) to check after them.
- */
+/** Each entry selects deploys by repository and environment, and lists the objectives to check after them. */
 export const Deploys = z
   .array(
     z

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
-/** Settings whose value is the path of a file. */
 const FILE_SETTINGS: readonly string[] = [
   'file',
   'module',
@@ -17,7 +16,6 @@ const FILE_SETTINGS: readonly string[] = [
   'promptFile',
 ];
 
-/** A configuration with absolute file paths, and any warnings from resolving them. */
 export interface ResolvedConfig<T> {
   readonly value: T;
   readonly warnings: readonly string[];

@@ -1,9 +1,6 @@
 import { buildConfigError } from './config-issue.js';
 
-/**
- * Splits a Markdown file into its YAML front matter, between two `---` lines, and its body. Throws
- * `MEDIC_CONFIG_SYNTAX`.
- */
+/** The front matter is the YAML between two `---` lines. Throws `MEDIC_CONFIG_SYNTAX`. */
 export function splitFrontMatter(path: string, text: string): { head: string; body: string } {
   const match = /^---\r?\n([\s\S]*?)^---[ \t]*(?:\r?\n|$)/m.exec(text);
   if (match?.index === 0) return { head: match[1] ?? '', body: text.slice(match[0].length) };

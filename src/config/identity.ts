@@ -10,7 +10,6 @@ import { formatPublicKey } from '../policy/signature.js';
 import type { Env } from '../util/env.js';
 import { PERSON_NAME } from './people.js';
 
-/** A signer's name and key pair. */
 export interface Identity {
   readonly name: string;
   /** The public key in the format used in medic.yaml. */
@@ -25,10 +24,7 @@ const IdentityFile = z.strictObject({
   privateKey: z.string(),
 });
 
-/**
- * Returns the user's home directory. Falls back to `/`, which is not writable, if the user ID has no account entry, as
- * is common in containers.
- */
+/** Falls back to the unwritable `/` if the user ID has no account entry, as is common in containers. */
 export function getUserHome(): string {
   try {
     return homedir();

@@ -5,10 +5,7 @@ import { SecretSource } from './secret-source.js';
 
 export const DEFAULT_INTAKE_PORT = 9465;
 
-/**
- * Default time after which an alert expires unless it is sent again. It exceeds the usual values of Alertmanager's
- * `repeat_interval`, which range from 4 to 24 hours.
- */
+/** Exceeds the usual values of Alertmanager's `repeat_interval`, which range from 4 to 24 hours. */
 export const DEFAULT_ALERT_EXPIRY_MS = 25 * 3_600_000;
 
 const LISTEN_ERROR = 'must be an address and a port like `127.0.0.1:9465`';
@@ -20,10 +17,7 @@ export const Listen = parsedText((text) => {
   return null;
 }, LISTEN_ERROR);
 
-/**
- * The `intake` section of medic.yaml: the endpoint that accepts alerts, webhooks and files. If omitted, intake is
- * disabled.
- */
+/** The endpoint that accepts alerts, webhooks and files. If omitted, intake is disabled. */
 export const Intake = z
   .strictObject({
     listen: Listen.default({ host: '127.0.0.1', port: DEFAULT_INTAKE_PORT }),
@@ -31,13 +25,11 @@ export const Intake = z
     // The secrets that GitHub and PagerDuty sign their webhooks with.
     github: SecretSource.optional(),
     pagerduty: SecretSource.optional(),
-    /** Time after which an alert ends if its sender has not repeated it. */
     expireAlertsAfter: Duration.refine((ms) => ms >= 60_000, { error: 'must be at least `1m`' }).optional(),
   })
   .describe('the intake section')
   .optional();
 
-/** The parsed intake settings, as passed to a worker. */
 export const IntakeConfigSchema = z.strictObject({
   listen: z.strictObject({ host: z.string(), port: z.number() }),
   token: SecretSource,

@@ -3,15 +3,11 @@ import * as z from 'zod';
 import { isBaseUrl } from './address.js';
 import { SecretSource } from './secret-source.js';
 
-/**
- * The Confluence site for publishing post-mortems. `user` is needed for Confluence Cloud, but not with a Data Center
- * token.
- */
+/** `user` is needed for Confluence Cloud, but not with a Data Center token. */
 const Confluence = z
   .strictObject({
     url: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://team.atlassian.net/wiki`' }),
     space: z.string().min(1),
-    /** ID of the parent page for new pages. */
     parent: z.string().regex(/^\d+$/, { error: 'must be a numeric page ID' }).optional(),
     user: z.string().min(1).optional(),
     /** Defaults to `cloud` for atlassian.net URLs. */
@@ -20,7 +16,6 @@ const Confluence = z
   })
   .describe('the Confluence section');
 
-/** The `knowledge` section of medic.yaml: the folder with runbooks and post-mortems, and where to publish them. */
 export const KnowledgeConfigSchema = z
   .strictObject({ folder: z.string().min(1).optional(), confluence: Confluence.optional() })
   .describe('the knowledge section')
@@ -29,10 +24,7 @@ export const KnowledgeConfigSchema = z
 export type ConfluenceConfig = z.infer<typeof Confluence>;
 export type KnowledgeConfig = NonNullable<z.infer<typeof KnowledgeConfigSchema>>;
 
-/**
- * Returns the folder set in medic.yaml, or else `knowledge/` next to that file. Returns `otherwise` if there is no
- * medic.yaml.
- */
+/** Defaults to `knowledge/` next to medic.yaml. Returns `otherwise` if there is no medic.yaml. */
 export function resolveKnowledgeFolder(
   { knowledge }: { readonly knowledge?: KnowledgeConfig },
   { configFile, otherwise }: { readonly configFile: string | null; readonly otherwise: string },

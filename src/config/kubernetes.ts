@@ -12,7 +12,6 @@ const Name = z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,250}[a-z0-9])?$/, { error:
 export const OPERATOR_RESOURCES = ['tidbclusters', 'clusters', 'pdgroups', 'tikvgroups'] as const;
 
 const ACCESS_FIELDS = {
-  /** The namespace that the service runs in. */
   namespace: Name,
   kubeconfig: z
     .strictObject({ file: z.string().min(1), context: z.string().min(1).optional() })
@@ -25,10 +24,7 @@ const ACCESS_FIELDS = {
   see: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://dashboard.example.com`' }).optional(),
 };
 
-/**
- * How to reach a Kubernetes API server. Without `kubeconfig` or `url`, Medic uses the cluster that it runs in and its
- * pod's service account.
- */
+/** Without `kubeconfig` or `url`, Medic uses the cluster that it runs in and its pod's service account. */
 export type KubernetesAccess = Omit<z.infer<z.ZodObject<typeof ACCESS_FIELDS>>, 'namespace' | 'see'>;
 
 function checkAccess({ kubeconfig, url, token, tls, proxy }: KubernetesAccess, context: z.RefinementCtx): void {
@@ -39,7 +35,6 @@ function checkAccess({ kubeconfig, url, token, tls, proxy }: KubernetesAccess, c
   if (url !== undefined && !url.startsWith('https:')) refuse('must begin with `https:`', ['url']);
 }
 
-/** The settings of the read-only `kubernetes` tool. */
 export const Kubernetes = z
   .strictObject({
     ...ACCESS_FIELDS,
@@ -57,7 +52,6 @@ const Workload = z.string().regex(/^(statefulset|deployment|tidbcluster)\/[a-z0-
   error: 'must be `statefulset/NAME`, `deployment/NAME` or `tidbcluster/NAME`',
 });
 
-/** The `kubernetes` setting of a service whose nodes run in pods. */
 export const SubjectKubernetes = z
   .strictObject({
     ...ACCESS_FIELDS,
@@ -68,7 +62,6 @@ export const SubjectKubernetes = z
 
 export type SubjectKubernetesConfig = z.infer<typeof SubjectKubernetes>;
 
-/** The extra setting for services that can run in Kubernetes pods. */
 export interface PodSettings {
   readonly kubernetes?: SubjectKubernetesConfig;
 }

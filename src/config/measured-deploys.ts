@@ -6,7 +6,6 @@ interface ToolsLookupConfig {
   readonly subjects: readonly { readonly name: string; readonly tools?: ToolsConfig }[];
 }
 
-/** Returns the Prometheus server configured for a service, falling back to the global one. */
 export const getSubjectPrometheus = (
   { tools, subjects }: ToolsLookupConfig,
   subject: string | undefined,

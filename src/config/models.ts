@@ -6,7 +6,6 @@ import { Duration } from './duration.js';
 import { addIssue } from './schema-issues.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 
-/** The models to use, with their limits and prices. */
 export interface Models {
   readonly use: string;
   readonly fallback: string | null;
@@ -50,10 +49,7 @@ const ModelsFile = Settings.extend({ version }).superRefine(checkModelsHavePrice
 
 type ModelsFile = z.output<typeof ModelsFile>;
 
-/**
- * Loads the bundled `agents/models.yaml`, and applies the user's models file if there is one. Throws `MEDIC_CONFIG_*`
- * with file, line and column.
- */
+/** Applies the user's file, if any, over the bundled `agents/models.yaml`. Throws `MEDIC_CONFIG_*`. */
 export async function loadModels(path: string, overridesPath?: string): Promise<Models> {
   const bundled = parseYaml({ path, text: (await readConfigText(path)).text }, ModelsFile);
   const file = overridesPath === undefined ? bundled : await applyOverrides(bundled, overridesPath);

@@ -7,7 +7,6 @@ export const NAME = /^[a-z][a-z0-9-]{0,39}$/;
 export const shortNameSchema = (example: string) =>
   z.string().regex(NAME, { error: `must be a short name like \`${example}\`` });
 
-/** Rejects a list with duplicate names. */
 export function checkUniqueNames(entries: readonly { readonly name: string }[], context: z.RefinementCtx): void {
   for (const [index, entry] of entries.entries()) {
     if (entries.findIndex((other) => other.name === entry.name) < index)

@@ -50,7 +50,6 @@ const PagerDuty = z
 
 export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty, SlackChannel]);
 
-/** A notification target and the kinds of notification that it receives. */
 export type NotifyTarget = WithNotificationKinds<z.infer<typeof Target>>;
 /** A destination that receives each notification as one HTTP request. */
 export type HttpTarget = Exclude<NotifyTarget, { type: 'slack-app' }>;

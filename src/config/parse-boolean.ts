@@ -11,7 +11,5 @@ const BOOLEAN_VALUES: Readonly<Record<string, boolean>> = {
   0: false,
 };
 
-/**
- * Parses the booleans that YAML 1.1 and most ops tools accept, ignoring case. Returns `undefined` for anything else.
- */
+/** Parses the booleans that YAML 1.1 and most ops tools accept, ignoring case. */
 export const parseBoolean = (text: string): boolean | undefined => BOOLEAN_VALUES[text.trim().toLowerCase()];

@@ -63,7 +63,6 @@ export const AUTHORITY = {
 
 type ParsedAuthority = z.infer<z.ZodObject<typeof AUTHORITY>>;
 
-/** Extracts the authorisation settings from the parsed file. */
 export const toAuthority = ({ people, roles, anonymous, autonomy }: ParsedAuthority): Authority => ({
   people,
   roles,
@@ -90,10 +89,7 @@ const listCredentials = ({ key, slack, passkeys = [] }: z.infer<typeof Person>) 
     ...passkeys.map((passkey, index) => ({ path: ['passkeys', index, 'key'], value: passkey.key })),
   ].filter(({ value }) => value !== undefined);
 
-/**
- * Rejects settings that allow anonymous approval of plans that are irreversible or cannot be shown to be safe
- * (`unproven`). Those plans need two distinct, identified approvers.
- */
+/** Plans that are irreversible or `unproven` need two distinct, identified approvers. */
 function checkAnonymousApprovals(words: readonly string[], context: z.RefinementCtx): void {
   for (const [index, word] of words.entries())
     if (word === 'irreversible' || word === 'unproven')

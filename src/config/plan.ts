@@ -52,7 +52,6 @@ const Plan = z
   })
   .describe('a plan');
 
-/** A plan as written by a user. */
 export type PlanInput = Pick<Amendment, 'title' | 'effect' | 'risk' | 'steps'>;
 
 /** Reads a plan in YAML or JSON. Throws `MEDIC_CONFIG_*` with line and column. */
@@ -86,7 +85,6 @@ function toCall({ host, command, api = '', node, method = 'GET', path = '', body
   return { kind: 'http', api, method, path, ...(node ? { node } : {}), ...(body ? { body } : {}) };
 }
 
-/** Help text shown above a plan in the editor. */
 const HELP = `# Edit the steps and save. Policy evaluates the edited plan from scratch. If you change nothing, nothing is submitted.
 # Each step is one of:
 #   {action: NAME, target: NAME}                                      a built-in action

@@ -9,13 +9,9 @@ const Text = z.string().trim().min(1);
 const ShortName = z.string().regex(NAME, { error: 'must be a short name like `free-disk-space`' });
 const MAX_STEPS = 8;
 
-/** A parameter's source and allowed values. */
 const Parameter = z
   .strictObject({
-    /**
-     * The property of the target node that supplies the parameter's value, such as `host` or `unit`. The available
-     * properties depend on the service. If omitted, `default` is used.
-     */
+    /** The target node's property that supplies the value, such as `host`. If omitted, `default` is used. */
     from: ShortName.optional(),
     type: z.enum(['name', 'path', 'integer', 'text']).default('name'),
     default: z.union([z.string(), z.int()]).optional(),
@@ -47,11 +43,9 @@ const Step = z
   .strictObject({
     /** A read-only command. The plan stops unless it exits with 0. */
     check: Text.optional(),
-    /** A command on a host. */
     run: Text.optional(),
     /** Path of an Ansible play, relative to the playbook's folder. */
     play: Text.optional(),
-    /** The name of a built-in action. */
     action: ShortName.optional(),
     /** A structured change, such as a file edit, for which Medic generates the rollback. */
     change: ChangeSchema.optional(),
@@ -90,9 +84,7 @@ const FactValue = z.string().max(MAX_VALUE_LENGTH).nullable();
 /** Detects the problem that a playbook repairs, with a read-only query and a condition on the query's result. */
 const Probe = z
   .strictObject({
-    /**
-     * A shell command (`kv-1$ df -h`) or an API request (`pd GET /pd/api/v1/stores`). A node name may precede `GET`.
-     */
+    /** Such as `kv-1$ df -h` or `pd GET /pd/api/v1/stores`. A node name may precede `GET`. */
     query: Text.max(MAX_QUERY_LENGTH).regex(/^(\S+\$ |\S+ (\S+ )?GET \/)/, {
       error: 'must be `HOST$ COMMAND` or `API GET /PATH`',
     }),
@@ -100,10 +92,7 @@ const Probe = z
       z.strictObject({ result: z.enum(['contains', 'lacks']), text: z.string().min(1).max(MAX_PROBE_TEXT_LENGTH) }),
       z.strictObject({ result: z.enum(['succeeds', 'fails']) }),
     ]),
-    /**
-     * For a query to the `diff` API, the healthy and current values that `medic diff` must report for a file, setting
-     * or other item. `null` means that the item does not exist.
-     */
+    /** The values that a query to the `diff` API must report. `null` means that the item does not exist. */
     difference: z.strictObject({ healthy: FactValue, current: FactValue }).optional(),
   })
   .describe('a probe')

@@ -4,7 +4,6 @@ import { buildConfigError, type ConfigIssue } from './config-issue.js';
 import { readConfigText } from './yaml-file.js';
 import { parseYamlSource } from './yaml-source.js';
 
-/** The command classes that a policy test case can expect. */
 export const EXPECTATIONS = ['read', 'mutate', 'forbidden'] as const;
 export type Expectation = (typeof EXPECTATIONS)[number];
 

@@ -34,7 +34,6 @@ const Policy = z
 export interface LoadedPolicy {
   readonly policy: PolicyFile;
   readonly sha256: string;
-  /** One warning for each action or agent that the policy names but that does not exist. */
   readonly warnings: readonly string[];
 }
 

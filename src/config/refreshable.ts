@@ -2,9 +2,7 @@ export interface RefreshableOptions<T> {
   /** The value to use until the first successful read. */
   readonly first: T;
   readonly read: () => Promise<T>;
-  /** Called with the reason when a read fails. */
   readonly warn: (why: string) => void;
-  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
 }
 

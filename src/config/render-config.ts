@@ -7,10 +7,7 @@ export interface DraftedSubject {
   readonly sketch: SubjectDraft;
 }
 
-/**
- * Generates a medic.yaml, with explanatory comments, that monitors the given services without changing them. All other
- * settings are commented out.
- */
+/** The generated medic.yaml monitors the services without changing them. Other settings are commented out. */
 export function renderMedicConfig(...subjects: readonly DraftedSubject[]): string {
   return [
     `# What Medic monitors and who it notifies. Generated from ${subjects[0]?.sketch.from}; edit as needed.`,
@@ -69,9 +66,7 @@ function formatHostLines({ hosts }: SubjectDraft): string[] {
 
 const MAX_NAME_LENGTH = 32;
 
-/**
- * Converts a name from another system to a valid medic.yaml name. For example, `Prod_East.v2` becomes `prod-east-v2`.
- */
+/** For example, `Prod_East.v2` becomes `prod-east-v2`. */
 export function toShortName(word: string, prefix: string): string {
   const plain = word
     .toLowerCase()

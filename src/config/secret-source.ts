@@ -3,10 +3,7 @@ import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
 import { decodeText } from './decode-text.js';
 
-/**
- * The environment variable or file that holds a secret. Keeping secrets out of medic.yaml lets it be committed and
- * shared.
- */
+/** Keeping secrets out of medic.yaml lets it be committed and shared. */
 export const SecretSource = z
   .strictObject({ env: z.string().min(1).optional(), file: z.string().min(1).optional() })
   .refine(({ env, file }) => (env === undefined) !== (file === undefined), {

@@ -29,10 +29,7 @@ interface SlackSettings {
   readonly people: readonly { readonly key?: string | undefined }[];
 }
 
-/**
- * Rejects a `slack-app` notification target if there is no top-level `slack` section. Also rejects a Slack connector
- * key that belongs to someone in `people`, because the connector could then sign as that person.
- */
+/** Also rejects a connector key that belongs to someone in `people`, because it could sign as that person. */
 export function checkSlackApp({ slack, notify, people }: SlackSettings, context: z.RefinementCtx): void {
   const target = notify.findIndex(({ type }) => type === 'slack-app');
   if (!slack && target >= 0)

@@ -9,10 +9,7 @@ const RelativePath = z
   .max(500)
   .refine((path) => !/^[/~]|(^|\/)\.\.(\/|$)|\n/.test(path), { error: RELATIVE_PATH_ERROR });
 
-/**
- * Error message for a `deploy` command that is not a single plain command. Policy must be able to recognise the command
- * when a plan proposes it.
- */
+/** A `deploy` command must be a single plain command, so that policy can recognise it in a plan. */
 const DEPLOY_COMMAND_ERROR =
   'must be a single command with `{{revision}}` as an argument; use a script if you need quotes or several commands';
 const Deploy = Command.refine((text) => /^[\w@%+=:,./{} -]+$/.test(text) && text.includes('{{revision}}'), {

@@ -10,10 +10,7 @@ import { tlsSettingsSchema } from './tls-settings.js';
 const ADDRESS_ERROR = 'must be a URL like `http://10.0.1.9:9090`';
 const Address = z.string().refine(isBaseUrl, { error: ADDRESS_ERROR });
 
-/**
- * Builds the settings common to all tools that are queried over HTTP. `see` is the address to open in a browser, if it
- * differs from `url`.
- */
+/** `see` is the address to open in a browser, if it differs from `url`. */
 const buildWebToolFields = (what: string) => ({
   url: Address,
   see: Address.optional(),
@@ -28,7 +25,6 @@ const buildWebToolFields = (what: string) => ({
 
 const WebToolSchema = z.strictObject(buildWebToolFields('a server'));
 
-/** A server that is queried over HTTP. */
 export type WebTool = z.infer<typeof WebToolSchema>;
 
 /** Rejects settings that would expose a secret, or whose credentials are incomplete or conflicting. */
@@ -53,7 +49,6 @@ export type LokiTool = z.infer<typeof Loki>;
 const buildWebToolSchema = (what: string) =>
   z.strictObject(buildWebToolFields(what)).superRefine(checkAccess).describe(what);
 
-/** Additional data sources for a service. All are optional. */
 export const Tools = z
   .strictObject({
     prometheus: buildWebToolSchema('a Prometheus').optional(),

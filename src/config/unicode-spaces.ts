@@ -1,9 +1,6 @@
 import { CST, Lexer } from 'yaml';
 
-/**
- * Unicode spaces that look like a normal space but that YAML treats as part of a word. Web pages and office programs
- * insert them.
- */
+/** YAML treats these spaces as part of a word. Web pages and office programs insert them. */
 const UNICODE_SPACES = '\\u00a0\\u1680\\u2000-\\u200a\\u202f\\u205f\\u3000';
 const ANY_UNICODE_SPACE = new RegExp(`[${UNICODE_SPACES}]`, 'g');
 const AROUND_TEXT = new RegExp(`^[${UNICODE_SPACES}]+|[${UNICODE_SPACES}]+$`, 'gm');
@@ -13,10 +10,7 @@ const BEFORE_VALUE = new RegExp(
   'gm',
 );
 
-/**
- * Maximum number of times that the text is scanned for Unicode spaces. A nested line such as `- - key: value` can need
- * one scan per level.
- */
+/** A nested line such as `- - key: value` can need one pass per level. */
 const MAX_PASSES = 20;
 
 /**
@@ -54,5 +48,4 @@ function normalizeOnce(text: string): string {
   return written.length === text.length ? written : text;
 }
 
-/** Replaces every Unicode space with a normal one. */
 export const replaceUnicodeSpaces = (text: string): string => text.replaceAll(ANY_UNICODE_SPACE, ' ');

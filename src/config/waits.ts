@@ -7,10 +7,7 @@ const Step = z
   .strictObject({ after: Duration, tell: z.array(z.string().min(1)).min(1) })
   .describe('an escalation step');
 
-/**
- * The `waits` section of medic.yaml: timeouts for waiting on people, and for retrying an action that is blocked from
- * starting.
- */
+/** Timeouts for waiting on people, and for retrying an action that is blocked from starting. */
 export const Waits = z
   .strictObject({
     remindAfter: Duration.optional(),
@@ -42,7 +39,6 @@ export function toWaitsConfig(waits: z.infer<typeof Waits> | undefined): WaitsCo
   };
 }
 
-/** Checks that every recipient in the escalation chain is a defined notification target. */
 export function checkEscalationTargets(
   { notify, waits }: { readonly notify: readonly { readonly name: string }[]; readonly waits?: z.infer<typeof Waits> },
   context: z.RefinementCtx,

@@ -5,10 +5,7 @@ import { Listen } from './intake.js';
 import { checkUniqueNames, shortNameSchema } from './name.js';
 import { addIssue } from './schema-issues.js';
 
-/**
- * The permissions that an API token can have. `read` allows viewing tickets and clusters, `respond` allows sending
- * answers and other messages, and `audit` allows exporting the audit log.
- */
+/** `read` views tickets and clusters, `respond` sends answers and messages, `audit` exports the audit log. */
 export const TOKEN_SCOPES = ['read', 'respond', 'audit'] as const;
 export type TokenScope = (typeof TOKEN_SCOPES)[number];
 
@@ -74,7 +71,6 @@ export type WebConfig = z.infer<typeof WebSection>;
 export type OidcConfig = z.infer<typeof Oidc>;
 export type ApiToken = z.infer<typeof Token>;
 
-/** The `web` section of medic.yaml. */
 export const Web = WebSection.describe('the web section').superRefine(checkExposure).optional();
 
 /** The defaults used if medic.yaml has no `web` section. The page is served on loopback, with no login. */
@@ -82,10 +78,7 @@ export const DEFAULT_WEB_CONFIG: WebConfig = { enabled: true, auth: 'none', prox
 
 const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/;
 
-/**
- * Rejects settings that would let other machines reach the web page without logging in, whether directly or through a
- * proxy.
- */
+/** Rejects settings that would let other machines reach the page without a login, even through a proxy. */
 function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context: z.RefinementCtx): void {
   if (!enabled) return;
   const reject = (key: string, input: unknown, message: string) => addIssue(context, [key], message, input);

@@ -33,10 +33,7 @@ export async function readConfigText(path: string): Promise<ConfigText> {
   return { text, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
 
-/**
- * Reads a file, stopping one byte past the size limit. The size cannot be checked in advance, because the path may be a
- * device or a pipe.
- */
+/** Stops one byte past the limit. The size is not known in advance, as the path may be a device or a pipe. */
 async function readBytes(path: string): Promise<Buffer> {
   const parts: Buffer[] = [];
   for await (const part of createReadStream(path, { end: MAX_BYTES })) parts.push(part as Buffer);
@@ -91,10 +88,7 @@ function toConfigIssues(
   return [...unknown.map(({ complaint }) => complaint), ...wrong];
 }
 
-/**
- * Reports unknown keys. For each, `meant` is the path of the key that the author most likely intended. It is recorded
- * so that the intended key is not also reported as missing.
- */
+/** `meant` is the key that was most likely intended, so that it is not also reported as missing. */
 function reportUnknownKeys(
   issue: z.core.$ZodIssueUnrecognizedKeys,
   source: YamlSource,

@@ -5,21 +5,16 @@ import type { ConfigIssue, Position } from './config-issue.js';
 import { buildConfigError } from './config-issue.js';
 import { normalizeYamlSpaces } from './unicode-spaces.js';
 
-/** A YAML text and its location. */
 export interface YamlText {
-  /** The path to show in errors. */
   readonly path: string;
   readonly text: string;
   /** The file line on which the text starts. It is 1 unless the text is another file's front matter. */
   readonly firstLine?: number;
 }
 
-/** Keys and indexes from the root to a value. */
 export type YamlPath = readonly PropertyKey[];
 
-/** Parsed YAML with source positions. */
 export interface YamlSource {
-  /** The parsed document, as plain objects, lists and scalars. */
   readonly value: unknown;
   /** Returns a scalar's source text, such as `0.10` or `yes`. */
   getSourceText(path: YamlPath): string | undefined;
@@ -27,7 +22,6 @@ export interface YamlSource {
   getPosition(path: YamlPath): Position;
   /** Returns the position of a character within the text value at `path`. `offset` counts from 0. */
   getTextPosition(path: YamlPath, offset: number): Position;
-  /** Returns the position of a key in the mapping at `path`. */
   getKeyPosition(path: YamlPath, key: string): Position;
 }
 
@@ -149,10 +143,7 @@ function getValueOffset(document: Document.Parsed, path: YamlPath): number {
   return path.length === 0 ? 0 : getValueOffset(document, path.slice(0, -1));
 }
 
-/**
- * Converts an offset within a scalar's value to an offset in the file. The two differ because of quotes, escapes and
- * folded lines.
- */
+/** Offsets in a scalar's value and in the file differ because of quotes, escapes and folded lines. */
 function getCharacterOffset(node: unknown, text: string, offset: number): number | undefined {
   if (!isScalar(node) || typeof node.value !== 'string' || !node.range) return undefined;
   const [start, end] = node.range;

@@ -1,7 +1,4 @@
-/**
- * Serialises to JSON with sorted keys and no whitespace, so that equal values give equal text regardless of key order.
- * `undefined` properties are omitted, as in JSON.
- */
+/** Sorts keys, so that equal values give equal text. `undefined` properties are omitted, as in JSON. */
 export function toCanonicalJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map((item) => toCanonicalJson(item ?? null)).join(',')}]`;
   if (value !== null && typeof value === 'object') return serializeObject(value as Record<string, unknown>);

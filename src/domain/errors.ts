@@ -1,7 +1,4 @@
-/**
- * Every user-facing error, with its meaning and next step. Codes are stable. `docs/errors.md` is generated from this
- * table.
- */
+/** Codes are stable. `docs/errors.md` is generated from this table. */
 export const ERRORS = {
   MEDIC_INSTANCE_RUNNING: {
     what: 'Another Medic instance is already running in this home directory.',
@@ -425,10 +422,7 @@ export const ERRORS = {
 
 export type ErrorCode = keyof typeof ERRORS;
 
-/**
- * A user-facing error with a code, a specific message and a next step. The next step defaults to the one listed for the
- * code in `ERRORS`.
- */
+/** A user-facing error. Its next step defaults to the one listed for the code in `ERRORS`. */
 export class MedicError extends Error {
   override readonly name = 'MedicError';
   readonly code: ErrorCode;

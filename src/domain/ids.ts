@@ -7,15 +7,9 @@ export type TicketId = Branded<'TicketId'>;
 export type EvidenceId = Branded<'EvidenceId'>;
 /** ID of one hypothesis in a ticket, such as `H1`. */
 export type HypothesisId = Branded<'HypothesisId'>;
-/**
- * A proposal's UUID, which is never reused, even after a workflow reset. Users see the proposal's number (`#2`)
- * instead.
- */
+/** A UUID that is never reused, even after a workflow reset. Users see the proposal's number (`#2`). */
 export type ProposalId = Branded<'ProposalId'>;
-/**
- * Name of a node, another part of a service, or the whole service, such as `tikv-2`, `pd-0`, `region-14`, `pd` or
- * `cluster`.
- */
+/** A node, another part of a service, or all of it, such as `tikv-2`, `region-14`, `pd` or `cluster`. */
 export type Target = string;
 /** A UTC timestamp in RFC 3339 format with milliseconds. Sorting these as text sorts them by time. */
 export type Instant = string;
@@ -25,7 +19,6 @@ export const evidenceId = (number: number): EvidenceId => `e${number}` as Eviden
 export const hypothesisId = (number: number): HypothesisId => `H${number}` as HypothesisId;
 export const proposalId = (uuid: string): ProposalId => uuid as ProposalId;
 
-/** Converts epoch milliseconds to an `Instant`. */
 export const instant = (epochMs: number): Instant => new Date(epochMs).toISOString();
 /** Milliseconds from `from` to `to`; negative when `to` is earlier. */
 export const msBetween = (from: Instant, to: Instant): number => Date.parse(to) - Date.parse(from);

@@ -3,14 +3,10 @@ export type ProfileName = 'real' | 'fast';
 
 /** Timings for monitoring a service. Values are in ms unless the name says otherwise. */
 export interface WatchTimings {
-  /** Interval between samples. */
   readonly sampleMs: number;
   /** Number of consecutive bad samples before a violation opens a ticket. */
   readonly graceSamples: number;
-  /**
-   * Interval between the samples that confirm a definite failure, such as a refused connection. If omitted, every
-   * failure is confirmed by the regular samples.
-   */
+  /** Interval for confirming a definite failure, such as a refused connection. Defaults to regular samples. */
   readonly confirmMs?: number;
   /** Number of consecutive fresh, good samples before a violation clears. */
   readonly clearSamples: number;
@@ -22,21 +18,14 @@ export interface WatchTimings {
   readonly proofWindowMs: number;
   /** Time allowed for verification after the action. After that, the result is `unknown` or `unhealthy`. */
   readonly proofDeadlineMs: number;
-  /**
-   * How long all of a ticket's violations must stay cleared before the ticket closes automatically. Applies only if
-   * Medic ran no actions for the ticket.
-   */
+  /** How long all violations must stay cleared before a ticket on which Medic ran no action closes itself. */
   readonly stabilityMs: number;
-  /**
-   * How long a fault-injection trial keeps observing the service after the ticket ends, to check that the service stays
-   * healthy.
-   */
+  /** How long a fault-injection trial checks that the service stays healthy after the ticket ends. */
   readonly holdMs: number;
   /** Period after a ticket is resolved during which a returning violation counts as a recurrence. */
   readonly recurrenceMs: number;
 }
 
-/** Default timings for a service that does not define its own. */
 export const DEFAULT_WATCH: Readonly<Record<ProfileName, WatchTimings>> = {
   real: {
     sampleMs: 5_000,

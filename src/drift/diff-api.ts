@@ -22,10 +22,7 @@ import {
 import { parseComparisonBody } from './compare/serialize.js';
 import { parseFactKey } from './snapshot/snapshot.js';
 
-/**
- * A flag in a recorded cluster state. It is set if Medic could compare nodes with their healthy state (`medic diff`) at
- * the time of recording.
- */
+/** Records whether `medic diff` was available when the cluster state was recorded. */
 export interface WithDiffApi {
   readonly hasDiffApi?: true;
 }
@@ -35,7 +32,6 @@ const RULES_VERSION = 'drift-1';
 
 const NODE_PATH = /^\/nodes\/[^/?]+$/;
 
-/** Parses the path of a call to the `diff` API. Returns `null` if it is malformed. */
 export function parseDiffPath(path: string): ({ readonly node: Target } & Partial<FactRequest>) | null {
   const isPeerCheck = path.endsWith(PEER_CHECK_SUFFIX);
   const [, node, key, line] =
@@ -63,7 +59,6 @@ const render = (body: string, format: (comparison: Comparison) => string): strin
   return comparison ? format(comparison) : body;
 };
 
-/** Contributes the `diff` API, which compares a node with its healthy state, and a comparison at the start of a ticket. */
 export const contributeDiff = (): Contribution<unknown> => ({
   name: 'diff',
   rulesVersion: RULES_VERSION,

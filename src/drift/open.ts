@@ -16,7 +16,6 @@ import { NodeSecrets } from './snapshot/node-secrets.js';
 import { type BaselineStore, openBaselineStore } from './snapshot/store.js';
 
 export interface DriftDeps extends Pick<KeeperDeps, 'limit' | 'now' | 'warn'> {
-  /** The object store for Medic's state directory. */
   readonly objects: ObjectStore;
   readonly secrets: readonly string[];
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
@@ -25,23 +24,16 @@ export interface DriftDeps extends Pick<KeeperDeps, 'limit' | 'now' | 'warn'> {
 }
 
 const DEFAULT_INTERVAL_MS = 5 * 60_000;
-/**
- * Minimum average time between routine snapshots across a service's nodes. It lengthens the default interval in a large
- * cluster.
- */
+/** Minimum average time between a service's snapshots. It lengthens the default interval in a large cluster. */
 const MIN_SPACING_MS = 6_000;
 /**
  * Number of polls (usually two minutes) for which a node must stay healthy before a new snapshot of it is trusted. A
  * fault can take this long to make a health check fail.
  */
 const SETTLE_SAMPLES = 24;
-/** Maximum age of a cluster state, in sampling intervals, before it is read again. */
 const MAX_STATE_AGE_SAMPLES = 3;
 
-/**
- * An empty baseline store, used when snapshots are turned off. Previously stored snapshots are ignored, because they
- * would be out of date.
- */
+/** Used when snapshots are turned off. Stored snapshots are ignored, because they would be out of date. */
 const NO_BASELINES: BaselineStore = { read: async () => null, write: async () => {} };
 
 /**
@@ -135,10 +127,6 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   });
 }
 
-/**
- * Lists the service's nodes. Each node's addresses include its status address as well as its addresses from the cluster
- * state.
- */
 const listNodes = ({ subject, getStatusAddress }: OpenSubject, state: unknown): readonly NodeDescription[] =>
   (subject.describeNodes?.(state) ?? []).map((node) => {
     const status = getStatusAddress?.(node.name);

@@ -21,7 +21,6 @@ export function parseExit(text: string): { readonly code: number; readonly isExp
 
 export const OWNER_BITS = 0o700;
 
-/** Returns the permission bits that a change of mode removed. */
 export const getRemovedBits = ({ healthy, current }: Pick<Difference, 'healthy' | 'current'>): number =>
   Number.parseInt(healthy ?? '', 8) & ~Number.parseInt(current ?? '', 8);
 

@@ -29,7 +29,6 @@ const ArchiveRecord = z.object({
 });
 export type ArchiveRecord = z.infer<typeof ArchiveRecord>;
 
-/** Parses an archive record. Throws `MEDIC_ARCHIVE_UNREADABLE`, naming the path that it was read from. */
 export function parseRecord(path: string, text: string): ArchiveRecord {
   try {
     return ArchiveRecord.parse(JSON.parse(text));

@@ -15,27 +15,18 @@ import { openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
 import { isUnreadableRecord, type OnUnreadable, skipUnreadable } from './unreadable-record.js';
 
-/**
- * The permanent record of a ticket that ended or was handed to a person. It does not depend on Temporal's history
- * retention.
- */
+/** The permanent record of a ticket that ended or was handed over. It outlasts Temporal's history retention. */
 export interface ArchivedTicket {
-  /**
-   * The ticket's last state. The timeline inside it may be truncated, but this record's own `trail` field is complete.
-   */
+  /** The timeline inside it may be truncated, but this record's own `trail` field is complete. */
   readonly ticket: Ticket;
   /** Time at which this record was written. */
   readonly closedAt: Instant;
   readonly phase: Phase;
   readonly trail: readonly TimelineEvent[];
-  /** Human-readable report in Markdown. */
   readonly report: string;
   /** The workflow history as replayable JSON text, or `null` if it could not be fetched. */
   readonly history: string | null;
-  /**
-   * ID of the workflow run that produced this record. Resetting a ticket starts a new run, which writes its own record.
-   * Missing in records stored by Medic 0.1.
-   */
+  /** The workflow run that wrote this record. A reset starts a new run. Missing in records from Medic 0.1. */
   readonly run?: string;
 }
 
@@ -56,25 +47,16 @@ export interface Archive {
    * Throws `MEDIC_DISK_FULL`, leaving the previously archived data unchanged.
    */
   save(archived: ArchivedTicket): Promise<string>;
-  /**
-   * Saves the final state of an earlier run alongside the ticket's current record. An earlier run that is already
-   * stored is left unchanged.
-   */
+  /** Leaves the ticket's current record unchanged, as well as an earlier run that is already stored. */
   saveEarlierRun(archived: ArchivedTicket): Promise<void>;
   /** Returns `null` if the ticket was never archived. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
   load(id: TicketId): Promise<ArchivedTicket | null>;
-  /** Like `load`, but does not decompress the history. */
   loadSummary(id: TicketId): Promise<ArchivedSummary | null>;
-  /** Reads every archived run of every ticket, a few at a time. */
   readAllRuns(onUnreadable?: OnUnreadable): AsyncIterable<ArchivedSummary>;
-  /**
-   * Returns the history of one run of a ticket, which may since have continued in other runs. Returns `null` if it is
-   * not archived.
-   */
+  /** Returns `null` if the run is not archived. The ticket may since have continued in other runs. */
   getRunHistory(id: TicketId, run: string): Promise<string | null>;
   /** Returns the IDs of all archived tickets in the same order as `list`, without reading the records. */
   ids(): Promise<TicketId[]>;
-  /** Lists all archived tickets, sorted by service and then by number. */
   list(onUnreadable?: OnUnreadable): Promise<ArchivedSummary[]>;
   /**
    * Lists the tickets that were open when they were archived, in the same order as `list`, excluding those in `known`.
@@ -91,9 +73,7 @@ const FILE_ERROR_CODES = ['EACCES', 'EIO', 'EISDIR', 'ELOOP', 'ERR_FS_FILE_TOO_L
 const TICKETS_FOLDER = 'tickets';
 const EARLIER_RUNS_FOLDER = `${TICKETS_FOLDER}/earlier`;
 
-/**
- * Creates an archive that stores `tickets/<subject>-<n>.json` (the full record) and `<subject>-<n>.md` (the report).
- */
+/** Stores `tickets/<subject>-<n>.json` (the full record) and `<subject>-<n>.md` (the report). */
 export function createArchive({ home }: { readonly home: string }): Archive {
   const objects = openHomeStore(home);
 
@@ -240,7 +220,6 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
 const toFileName = (id: TicketId): string => id.replace('/', '-');
 
-/** Returns the object name without a file extension. */
 const getObjectName = (id: TicketId): string => `${TICKETS_FOLDER}/${toFileName(id)}`;
 
 const getRecordName = (id: TicketId): string => `${getObjectName(id)}.json`;
@@ -281,10 +260,7 @@ async function readRecord(objects: ObjectStore, name: string): Promise<ArchiveRe
   return parseRecord(objects.getLocation(name), content.toString('utf8'));
 }
 
-/**
- * Finds each ticket's newest record in `earlier/`, the folder for previous workflow runs. Returns the file names, keyed
- * by ticket, such as `tikv-42`.
- */
+/** Maps each ticket, such as `tikv-42`, to its newest file in `earlier/`, the folder for previous runs. */
 const indexLatestEarlierRuns = (earlier: readonly string[]): ReadonlyMap<string, string> =>
   new Map(
     earlier
@@ -293,9 +269,7 @@ const indexLatestEarlierRuns = (earlier: readonly string[]): ReadonlyMap<string,
       .map((name) => [name.slice(0, name.indexOf('.')), name]),
   );
 
-/**
- * Parses a ticket ID from a file name. The number follows the last hyphen, because service names may contain hyphens.
- */
+/** The number follows the last hyphen, because service names may contain hyphens. */
 function parseIdFromFileName(name: string): TicketId[] {
   const match = /^([a-z][a-z0-9-]*)-([1-9][0-9]*)\.json$/.exec(name);
   return match?.[1] && match[2] ? [ticketId(match[1], Number(match[2]))] : [];

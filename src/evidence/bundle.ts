@@ -34,10 +34,7 @@ interface BundleSources extends Pick<Bundle, 'earlier' | 'content'> {
   readonly store: EvidenceStore;
 }
 
-/**
- * Builds a bundle with every evidence body that the archived ticket or its workflow histories reference. References are
- * found by scanning for hashes, so new event types are covered automatically.
- */
+/** Evidence references are found by scanning for hashes, so new event types are covered automatically. */
 export async function collectBundle(archived: ArchivedTicket, { store, ...rest }: BundleSources): Promise<Bundle> {
   const histories = [...(rest.earlier ?? []), archived.history ?? ''];
   const named = new Set([JSON.stringify(archived), ...histories.map(decodePayloads)].flatMap(findHashes));
@@ -92,10 +89,7 @@ async function parseBundleFile(bytes: Uint8Array, source: string): Promise<z.inf
 
 const MAX_BYTES = 256 * 1024 ** 2;
 
-/**
- * Decompresses a bundle. Also accepts uncompressed input, because browsers and mail clients may decompress a `.gz` file
- * in transit.
- */
+/** Accepts uncompressed input, because browsers and mail clients may decompress a `.gz` file in transit. */
 async function decompress(bytes: Uint8Array): Promise<string> {
   const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
   const plain = isPacked ? await promisify(gunzip)(bytes, { maxOutputLength: MAX_BYTES }) : bytes;

@@ -11,19 +11,13 @@ export type ClosedRecords = ReadonlyMap<string, string>;
 
 const CACHE_OBJECT_NAME = 'cache/closed-tickets.json';
 
-/**
- * A cache stored beside the archive and shared by all readers. It avoids reading ten thousand closed tickets to find
- * the few open ones.
- */
+/** Shared by all readers. It avoids reading ten thousand closed tickets to find the few open ones. */
 export const openClosedRecordsCache = (objects: ObjectStore) => ({
   async read(): Promise<ClosedRecords> {
     const stored = await readJson<Record<string, string>>(objects, CACHE_OBJECT_NAME).catch(() => null);
     return new Map(Object.entries(stored ?? {}));
   },
-  /**
-   * Writes the cache, ignoring errors such as a lack of write access. If this write fails or is overwritten, the only
-   * cost is that the next reader loads the uncached tickets from the archive.
-   */
+  /** Ignores errors. If this write fails or is overwritten, the next reader only has more tickets to load. */
   write: (closed: ClosedRecords): Promise<void> =>
     objects.write(CACHE_OBJECT_NAME, JSON.stringify(Object.fromEntries(closed))).catch(() => undefined),
 });

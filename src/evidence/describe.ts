@@ -18,15 +18,9 @@ export interface Observation extends QueryFailure {
   readonly exit: number | null;
   readonly durationMs: number;
   readonly body: string;
-  /**
-   * A one-line summary of a successful response, written by service-specific code. Defaults to the first line of the
-   * response.
-   */
+  /** A service-specific, one-line summary of a successful response. Defaults to the response's first line. */
   readonly says?: string;
-  /**
-   * The relevant part of a long response, selected by service-specific code. Defaults to the start and end of the
-   * response.
-   */
+  /** The relevant part of a long response, chosen by service-specific code. Defaults to its start and end. */
   readonly excerpt?: string;
   /** URL at which a person can view this query's result. */
   readonly seenAt?: string;
@@ -80,16 +74,12 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
   };
 }
 
-/**
- * Reformats long JSON without indentation and with one element per line, so that an excerpt shows more and does not end
- * inside a value.
- */
+/** Puts one element on each line, unindented, so that an excerpt shows more and does not end inside a value. */
 function compactJson(body: string): string {
   if (body.length <= MAX_EXCERPT_BYTES || !isIndented(body)) return body;
   return body.replace(/\n\s*/g, '').replace(/([}\]]),(?=["{[])/g, '$1,\n');
 }
 
-/** Detects pretty-printed JSON, as PD and most tools produce it. */
 const isIndented = (body: string): boolean => /^\s*[[{]\s*\n/.test(body);
 
 function redactCall(call: Call, clean: (text: string) => Redacted): { call: Call; redactions: number } {
@@ -105,10 +95,7 @@ function redactCall(call: Call, clean: (text: string) => Redacted): { call: Call
   };
 }
 
-/**
- * Builds a one-line summary, such as `tikv-2 exited 137, died`, `exit 1: no such node (+3 lines)`, `HTTP 503: no
- * leader` or `no answer: connect ECONNREFUSED`.
- */
+/** For example, `tikv-2 exited 137, died`, `exit 1: no such node (+3 lines)` or `HTTP 503: no leader`. */
 function summarizeObservation({
   call,
   exit,

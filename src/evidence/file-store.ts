@@ -36,10 +36,6 @@ export function createFileStore({ home }: { readonly home: string }): EvidenceSt
   };
 }
 
-/**
- * Deletes the evidence bodies that were last stored before the given time, except those whose hash is in `kept`.
- * Returns the number deleted.
- */
 export async function removeOldEvidence(options: {
   readonly home: string;
   readonly beforeMs: number;

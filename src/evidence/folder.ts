@@ -4,9 +4,7 @@ import { dirname, join } from 'node:path';
 import type { ObjectStore } from './object-store.js';
 import { syncFolder, withDiskFullError, writeAtomically } from './write-atomically.js';
 
-/**
- * Stores objects as files under a folder, which several machines may share. The files are readable only by their owner.
- */
+/** Several machines may share the folder. The files are readable only by their owner. */
 export function openFolder(folder: string): ObjectStore {
   const getLocation = (name: string) => join(folder, name);
   const list = async (name: string) => (await readdir(getLocation(name)).catch(nullIfMissing)) ?? [];
@@ -41,9 +39,7 @@ export function openFolder(folder: string): ObjectStore {
   };
 }
 
-/**
- * Creates a file atomically by hard-linking a fully written temporary file. Returns false if the file already exists.
- */
+/** Creates a file atomically by hard-linking a complete temporary file. Returns false if it already exists. */
 async function createFile(path: string, content: string | Uint8Array): Promise<boolean> {
   const draft = join(dirname(path), `.${randomUUID()}.new`);
   try {

@@ -5,10 +5,7 @@ import { openFolder } from './folder.js';
 import type { ObjectStore } from './object-store.js';
 import { type Bucket, openBucket, parseBucketUrl } from './s3.js';
 
-/**
- * Opens the object store of a home directory: either the directory itself or the store that it shares with other
- * workers.
- */
+/** Opens either the home directory itself or the store that it shares with other workers. */
 export function openHomeStore(home: string): ObjectStore {
   const shared = getSharedStoreLocation(home);
   return shared === null ? openFolder(home) : openStore(shared);
@@ -17,7 +14,6 @@ export function openHomeStore(home: string): ObjectStore {
 /** File in a worker's home directory that contains the location of the shared store. */
 export const STORE_FILE = 'store';
 
-/** Returns the location of the shared store, or `null` if the home directory does not use one. */
 export function getSharedStoreLocation(home: string): string | null {
   try {
     return readFileSync(join(home, STORE_FILE), 'utf8').trim();
@@ -39,10 +35,7 @@ export function openStore(location: string): ObjectStore {
 
 const openBuckets = new Map<string, ObjectStore>();
 
-/**
- * Opens a bucket, or reuses its existing client, so that a role's credentials are not requested again each time the
- * store is opened.
- */
+/** Reuses a bucket's client, so that a role's credentials are not requested each time the store is opened. */
 function openBucketOnce(bucket: Bucket): ObjectStore {
   const key = JSON.stringify(bucket);
   const objects = openBuckets.get(key) ?? openBucket(bucket, process.env);

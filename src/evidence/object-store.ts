@@ -3,36 +3,20 @@
  * `tickets/tikv-42.json`. Every operation may throw `MEDIC_STORE_UNREACHABLE`.
  */
 export interface ObjectStore {
-  /** Returns `null` if the object does not exist. */
   read(name: string): Promise<Buffer | null>;
   has(name: string): Promise<boolean>;
-  /**
-   * Replaces any existing content. The write is durable once this returns. Throws `MEDIC_DISK_FULL`, leaving the old
-   * content in place.
-   */
+  /** The write is durable once this returns. Throws `MEDIC_DISK_FULL`, leaving the old content in place. */
   write(name: string, content: string | Uint8Array): Promise<void>;
-  /**
-   * Writes the object only if it does not exist. Exactly one of several concurrent callers gets `true`, even across
-   * machines.
-   */
+  /** Never overwrites. Exactly one of several concurrent callers gets `true`, even across machines. */
   create(name: string, content: string | Uint8Array): Promise<boolean>;
-  /**
-   * Makes the same content available under a second name, without copying it where possible. Does nothing if the source
-   * is missing or the second name exists.
-   */
+  /** Avoids copying where possible. Does nothing if the source is missing or the second name exists. */
   link(name: string, second: string): Promise<void>;
-  /**
-   * Lists the base names of the entries directly under `folder`. Returns an empty list if the folder does not exist.
-   */
+  /** Lists the base names of the entries directly under `folder`, or none if the folder does not exist. */
   list(folder: string): Promise<string[]>;
   /** Sets an existing object's last-written time to now. */
   touch(name: string): Promise<void>;
-  /**
-   * Deletes the objects directly under `folder` that were last written before `beforeMs`, except those for whose base
-   * name `isKept` returns true. Returns the number deleted.
-   */
+  /** Covers only the objects directly under `folder`, and passes base names to `isKept`. Returns the count. */
   removeOlder(folder: string, beforeMs: number, isKept?: (name: string) => boolean): Promise<number>;
-  /** Returns the object's location, for display. */
   getLocation(name: string): string;
 }
 

@@ -2,10 +2,7 @@ import { createHash } from 'node:crypto';
 import { MedicError } from '../domain/errors.js';
 import type { EvidenceStore } from './store.js';
 
-/**
- * Creates an evidence store that keeps new query output in memory, so that commands such as `medic whatif` leave the
- * saved evidence unchanged. Anything that is not in memory is read from the store `below`, if one is given.
- */
+/** Keeps new output in memory, so that commands such as `medic whatif` leave the saved evidence unchanged. */
 export function createOverlayStore({
   bodies = new Map(),
   below = null,

@@ -3,10 +3,7 @@ import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import type { Env } from '../util/env.js';
 
-/**
- * Where credentials can come from, apart from environment variables. The user names one source. The SDK's default chain
- * is not used, because it silently falls back to the machine's own role.
- */
+/** The SDK's default chain is not used, because it silently falls back to the machine's own role. */
 export const CREDENTIAL_SOURCES = ['profile', 'web-identity', 'container', 'instance'] as const;
 export type CredentialSource = (typeof CREDENTIAL_SOURCES)[number];
 
@@ -33,10 +30,6 @@ const SOURCE_TIMEOUT_MS = 5_000;
 /** Overall timeout for fetching credentials, because calls to AWS STS have no timeout of their own. */
 const LOOKUP_TIMEOUT_MS = 30_000;
 
-/**
- * Opens a source of credentials. If no source is given, credentials come from AWS_ACCESS_KEY_ID and the related
- * environment variables.
- */
 export function openCredentials(source: CredentialSource | undefined, region: string, env: Env): CredentialCache {
   if (source === undefined) return { get: async () => readVariables(env), forget: () => {} };
   let current: Promise<Credentials> | null = null;

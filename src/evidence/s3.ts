@@ -7,7 +7,6 @@ import type { Env } from '../util/env.js';
 import type { ObjectStore } from './object-store.js';
 import { CREDENTIAL_SOURCES, type CredentialSource, openCredentials } from './s3-credentials.js';
 
-/** A location in an S3-compatible store. */
 export interface Bucket {
   readonly bucket: string;
   /** Prefix of every object name. It is either empty or ends with a slash. */
@@ -54,7 +53,6 @@ function parseCredentialSource(name: string | null): CredentialSource | undefine
   throw new MedicError('MEDIC_WORKER_SETUP', `\`credentials=${name}\` in the store's URL must be one of ${choices}`);
 }
 
-/** Stores objects in a bucket. */
 export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest }: Bucket, env: Env): ObjectStore {
   const credentials = openCredentials(rest.credentials, region, env);
   const getLocation = (name: string) => `s3://${bucket}/${prefix}${name}`;
@@ -183,10 +181,7 @@ const isTokenRejected = (answer: S3Response): boolean =>
 const isTransient = (answer: S3Response): boolean =>
   answer.status >= 500 || [HTTP_CONFLICT, HTTP_TOO_MANY_REQUESTS].includes(answer.status) || isTokenRejected(answer);
 
-/**
- * Retries transient failures, as S3 stores expect clients to do. A retried `create` may return `false` because its own
- * first attempt already created the object.
- */
+/** A retried `create` may return `false` because its own first attempt already created the object. */
 async function sendWithRetries(send: () => Promise<S3Response>): Promise<S3Response> {
   for (const pauseMs of RETRY_DELAYS_MS) {
     const answer = await send().catch((error: unknown) => {
@@ -198,11 +193,9 @@ async function sendWithRetries(send: () => Promise<S3Response>): Promise<S3Respo
   return send();
 }
 
-/** Returns the text of all XML elements that have this name and contain only text. */
 const extractXmlTexts = (xml: string, element: string): string[] =>
   [...xml.matchAll(new RegExp(`<${element}>([^<]*)</${element}>`, 'g'))].map(([, text = '']) => text);
 
-/** HTTP status for a store that is out of space. */
 const HTTP_INSUFFICIENT_STORAGE = 507;
 
 function createResponseError(location: string, { status, body }: S3Response): MedicError {

@@ -10,15 +10,11 @@ import { getSharedStoreLocation, openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
 import { withDiskFullError } from './write-atomically.js';
 
-/** One journal entry: either the budget reserved before a model call, or the final charge for that call. */
 export type SpendingEntry =
   | { readonly at: Instant; readonly reserved: Reservation }
   | { readonly at: Instant; readonly settled: Settlement };
 
-/**
- * Records the cost of paid model calls on disk, outside Temporal. A total kept only in Temporal would be reset whenever
- * Medic starts with an empty Temporal database, as the demo does.
- */
+/** Kept outside Temporal, where a total would be reset whenever Medic starts with an empty database. */
 export interface SpendingJournal {
   /** Appends an entry, which is on disk when this returns. Throws `MEDIC_DISK_FULL`. */
   write(spending: SpendingEntry): Promise<void>;
@@ -26,7 +22,6 @@ export interface SpendingJournal {
   read(now: Instant): Promise<readonly SpendingEntry[]>;
 }
 
-/** Creates the spending journal in the storage that workers share or, if there is none, in Medic's home directory. */
 export const createSpendingJournal = ({ home }: { readonly home: string }): SpendingJournal =>
   getSharedStoreLocation(home) === null ? createJsonlJournal(home) : createObjectJournal(openHomeStore(home));
 

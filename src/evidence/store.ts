@@ -5,10 +5,7 @@
 export interface EvidenceStore {
   /** Stores the content of one piece of evidence. This is idempotent. Text is stored as UTF-8. */
   put(body: string | Uint8Array): Promise<StoredBody>;
-  /**
-   * Returns the body as text. Throws `MEDIC_EVIDENCE_MISSING`, or `MEDIC_EVIDENCE_CORRUPT` if the body no longer
-   * matches its hash.
-   */
+  /** Throws `MEDIC_EVIDENCE_MISSING`, or `MEDIC_EVIDENCE_CORRUPT` if the body no longer matches its hash. */
   get(sha256: string): Promise<string>;
   /** Checks whether a body with this hash exists. Does not verify its integrity. */
   has(sha256: string): Promise<boolean>;

@@ -12,10 +12,7 @@ export type OnUnreadable = (record: UnreadableRecord) => void;
 export const isUnreadableRecord = (error: unknown): error is MedicError =>
   error instanceof MedicError && error.code === 'MEDIC_ARCHIVE_UNREADABLE';
 
-/**
- * Returns a `catch` handler that reports a ticket's unreadable record and gives `null` in its place. Without
- * `onUnreadable` it rethrows, so that no record is left out unnoticed.
- */
+/** A `catch` handler. Without `onUnreadable` it rethrows, so that no record is left out unnoticed. */
 export const skipUnreadable =
   (ticket: TicketId, onUnreadable: OnUnreadable | undefined) =>
   (error: unknown): null => {

@@ -13,7 +13,6 @@ import { MedicError } from '../domain/errors.js';
 export const writeAtomically = (path: string, content: string | Uint8Array): Promise<void> =>
   withDiskFullError(path, () => replaceFile(path, content));
 
-/** Runs `work` and returns its result. Converts an out-of-space error into `MEDIC_DISK_FULL` for this file. */
 export async function withDiskFullError<T>(path: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -24,7 +23,6 @@ export async function withDiskFullError<T>(path: string, work: () => Promise<T>)
   }
 }
 
-/** Error codes for a full disk and an exceeded quota. */
 const NO_SPACE_CODES = ['ENOSPC', 'EDQUOT'];
 
 async function replaceFile(path: string, content: string | Uint8Array): Promise<void> {

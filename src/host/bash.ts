@@ -1,6 +1,3 @@
-/**
- * A template literal tag for bash scripts. Write `#{name}` for bash's `${name}`, which TypeScript would otherwise
- * interpolate.
- */
+/** Write `#{name}` for bash's `${name}`, which TypeScript would otherwise interpolate. */
 export const bash = (strings: TemplateStringsArray, ...values: readonly string[]): string =>
   String.raw(strings, ...values).replaceAll('#{', '${');

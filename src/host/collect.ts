@@ -10,7 +10,6 @@ interface CollectRequest extends Pick<ShellRequest, 'command' | 'input' | 'timeo
   readonly maxBytes: number;
 }
 
-/** Runs a command and collects its output up to a limit, for use as evidence or for parsing. */
 export async function runAndCollect(
   host: Host,
   { maxBytes, ...request }: CollectRequest,
@@ -21,7 +20,6 @@ export async function runAndCollect(
   return { outcome, output: Buffer.concat(chunks).toString('utf8') };
 }
 
-/** Explains why the command has no usable exit code, or returns `null` if it has one. */
 export function explainMissingExitCode({
   failure,
   exceeded,

@@ -1,8 +1,5 @@
 import { EMPTY_OUTCOME, type Host } from './host.js';
 
-/**
- * Creates a host that reports what it would run, without running anything. `record` receives every requested command.
- */
 export function createDryRunHost({ name, record }: { name: string; record: (command: string) => void }): Host {
   return {
     name,

@@ -57,7 +57,6 @@ function buildSourceScript(source: Source): string {
 const capture = (role: Capture['role'], command: string, limit: number): string =>
   `text=$({ ${command}; } | take ${limit}; exit $PIPESTATUS); record ${role} ${limit}`;
 
-/** What a command printed, and its exit code. */
 export interface Printed {
   readonly text: Buffer;
   readonly errors: string;

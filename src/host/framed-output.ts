@@ -1,14 +1,10 @@
-/** A command's exit status, as reported by the shell script that supervises it. */
 export interface FramedEnd {
   readonly code: number;
   readonly why: string;
   readonly leftover: boolean;
 }
 
-/**
- * Number of bytes kept from the end of the host's login banner. If the command never starts, the banner's last lines
- * explain why.
- */
+/** If the command never starts, the last lines of the host's login banner explain why. */
 const BANNER_TAIL_BYTES = 4_096;
 
 /**
@@ -22,7 +18,6 @@ export class FramedOutput {
   #hasBegun = false;
   #end: FramedEnd | null = null;
 
-  /** @param onOutput - Receives the output as it arrives. */
   constructor({ mark, onOutput }: { readonly mark: string; readonly onOutput: (output: Buffer) => void }) {
     this.#mark = mark;
     this.#take = onOutput;
@@ -37,9 +32,7 @@ export class FramedOutput {
     return this.#end;
   }
 
-  /**
-   * If the command's output never began, the text that the host sent instead, such as a login banner. Otherwise empty.
-   */
+  /** What the host sent, such as a login banner, if the command's output never began. Otherwise empty. */
   get greeting(): string {
     return this.#hasBegun ? '' : this.#held.toString('utf8').trim();
   }

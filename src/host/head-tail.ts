@@ -1,4 +1,3 @@
-/** Keeps the start and the end of a stream of any length, and counts its bytes. */
 export class HeadTail {
   readonly #sizes: { readonly headBytes: number; readonly tailBytes: number };
   #head = Buffer.alloc(0);

@@ -3,17 +3,11 @@ import type { ServiceManager } from '../domain/changes/prepared.js';
 /** A place where commands run. Every transport implements this interface: local, dry-run, recorded, Docker and SSH. */
 export interface Host {
   readonly name: string;
-  /**
-   * Directory that records which repair steps have run on the host, relative to the user's home directory there.
-   * Defaults to the directory that Medic uses to record steps on its own machine.
-   */
+  /** Relative to the user's home directory on the host. Defaults to the journal directory of Medic's machine. */
   readonly journalDir?: string;
   /** Set if the host is a remote machine. A command that has started there keeps running if the connection is lost. */
   readonly isRemote?: true;
-  /**
-   * A variant of this host that logs in again for each command instead of sharing a connection. Omitted if the
-   * transport never shares connections.
-   */
+  /** A variant of this host that logs in again for each command. Omitted if connections are never shared. */
   readonly unshared?: Host;
   /** How Medic edits files and manages services on the host. If omitted, it uses systemd and no `sudo`. */
   readonly control?: HostControl;
@@ -29,10 +23,7 @@ export interface Host {
 export interface HostControl {
   readonly sudo: boolean;
   readonly manager: ServiceManager;
-  /**
-   * For a lab (a test cluster), the only directories in which files may be changed. Symbolic links in these paths must
-   * already be resolved.
-   */
+  /** In a lab, the only directories in which files may be changed. Symbolic links must already be resolved. */
   readonly confinedTo?: readonly string[];
   /** For a lab, the directories that hold its nodes' data. */
   readonly dataDirs?: readonly string[];
@@ -68,7 +59,6 @@ export interface CommandOutcome {
   readonly signal: string | null;
   /** The timeout expired and the process group was signalled. */
   readonly timedOut: boolean;
-  /** The caller's abort signal terminated the command. */
   readonly canceled: boolean;
   /** The command left processes behind, and they were terminated. */
   readonly leftover: boolean;
@@ -78,10 +68,7 @@ export interface CommandOutcome {
   readonly exceeded: 'memory' | 'processes' | 'output' | null;
   /** Reason that the command did not run (`ENOENT: ...`), or `null` if it ran. */
   readonly failure: string | null;
-  /**
-   * Start of the output. If `bytes` does not exceed the combined size of `head` and `tail`, those two make up the whole
-   * output.
-   */
+  /** `head` and `tail` make up the whole output if `bytes` does not exceed their combined size. */
   readonly head: string;
   readonly tail: string;
   /** Size of the whole output. */
@@ -89,7 +76,6 @@ export interface CommandOutcome {
   readonly durationMs: number;
 }
 
-/** An empty outcome, used as a base for others. */
 export const EMPTY_OUTCOME: CommandOutcome = {
   exitCode: null,
   signal: null,

@@ -5,19 +5,15 @@ import { readJson } from '../evidence/object-store.js';
 import { formatJournalKey, type JournalKey } from './journal.js';
 import { startTimeout } from './responsive-clock.js';
 
-/** The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason. */
 export interface HttpReply {
   readonly status: number | null;
-  /** The start of the body, up to {@link MAX_STORED_CHARACTERS} characters. */
   readonly body: string;
   readonly failure?: string;
   /** Set if the request certainly reached no server, for example because every connection was refused. */
   readonly sent?: false;
 }
 
-/** The recorded state of one HTTP call in a repair plan. */
 export type HttpEntry =
-  /** The call was not sent. */
   | { readonly state: 'none' }
   /** The worker that claimed the call stopped before recording a result. The call may or may not have arrived. */
   | { readonly state: 'started'; readonly startedAt: Instant }
@@ -38,7 +34,6 @@ export type SendOnceResult =
 export interface SendOnceRequest {
   readonly key: JournalKey;
   readonly call: HttpCall;
-  /** Hard timeout for the whole call. */
   readonly timeoutMs: number;
   /** Sends the call and never throws. Returns a reply without a status if the signal aborts. */
   readonly send: (signal: AbortSignal) => Promise<HttpReply>;
@@ -60,10 +55,7 @@ export interface HttpJournal {
   close(key: JournalKey): Promise<HttpEntry>;
 }
 
-/**
- * Maximum length of a stored response. The response to a change is usually one sentence, and more would only fill the
- * disk.
- */
+/** The response to a change is usually one sentence, and storing more would only fill the disk. */
 const MAX_STORED_CHARACTERS = 16_384;
 
 export function createHttpJournal({
@@ -94,10 +86,7 @@ export function createHttpJournal({
   };
 }
 
-/**
- * Maximum delay between recording a request as started and sending it. A worker that stalls for longer does not send
- * the request, because the ticket may have moved on without that worker.
- */
+/** A worker that stalls longer after claiming a request does not send it, as the ticket may have moved on. */
 const MAX_SENDER_STALL_MS = 10_000;
 const STALLED_REPLY: HttpReply = {
   status: null,

@@ -9,7 +9,6 @@ export const EXIT_UNWRITABLE = 73;
 export interface WrapperInput extends SupervisedCommand {
   /** The journal entry's folder on the host. */
   readonly entry: string;
-  /** Maximum amount of output that the journal keeps. */
   readonly outBytes: number;
   readonly ignoresDetached?: boolean;
 }
@@ -76,7 +75,6 @@ claimed() { while IFS='=' read -r name value; do
 supervised() { [ "$BOOT" = "$booted" ] && kill -0 "$pid" && [ "$BORN" = "$was" ]; }
 `;
 
-/** The most background processes that a journal entry names. */
 export const MAX_LISTED_PROCESSES = 10;
 
 /*

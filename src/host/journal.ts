@@ -37,14 +37,10 @@ export interface JournalLimits {
   readonly tailBytes?: number;
 }
 
-/** The state of one command, as recorded on its host. */
 export type JournalEntry =
   /** The command was not started and left no trace. */
   | { readonly state: 'none' }
-  /**
-   * The command started and has no result yet. If `running` is false, the script that supervised it was killed and the
-   * result is unknown.
-   */
+  /** There is no result yet. If `running` is false, the supervisor was killed and the result is unknown. */
   | { readonly state: 'started'; readonly startedAt: Instant; readonly running: boolean; readonly output: Output }
   | {
       readonly state: 'finished';

@@ -8,7 +8,6 @@ import { startTimeout } from './responsive-clock.js';
 class ProcessGroup {
   readonly #id: number;
 
-  /** @param id - PID of the child that leads the group. */
   constructor(id: number) {
     this.#id = id;
   }
@@ -37,7 +36,6 @@ export interface LocalHostOptions {
   readonly name: string;
   /** PATH for the commands. They inherit nothing else from Medic's environment. */
   readonly path: string;
-  /** Additional environment variables, for tools that need them. */
   readonly env?: Readonly<Record<string, string>>;
   /** Working directory. Defaults to `/`, so that relative paths do not lead into Medic's own folders. */
   readonly cwd?: string;
@@ -50,10 +48,7 @@ export const DEFAULTS = { killAfterMs: 2_000, headBytes: 16_384, tailBytes: 16_3
 /** How long the output must be silent, after the command exits, before its leftover processes are killed. */
 const QUIET_MS = 150;
 
-/**
- * How long an output stream may stay open after the whole process group has exited. After that, a process that left the
- * group is assumed to be holding the stream open.
- */
+/** If output stays open this long after the group exits, a process that left it is assumed to hold it open. */
 const ESCAPE_TIMEOUT_MS = 500;
 
 /** Runs commands on this machine, each in its own process group and with a minimal, fixed environment. */

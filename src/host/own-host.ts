@@ -5,24 +5,17 @@ import { createLocalHost } from './local.js';
 /** Name of the machine that Medic runs on, where Ansible plays and deployments are started. */
 export const OWN_HOST = 'medic';
 
-/**
- * Environment variables inherited from the user who started Medic. Tools need them in order to reach other machines.
- */
+/** Tools need these variables of the user who started Medic in order to reach other machines. */
 const INHERITED_ENV_VARS = ['HOME', 'USER', 'SSH_AUTH_SOCK'];
 
 export interface OwnHostOptions {
-  /** Environment of the user who started Medic. */
   readonly env: Env;
   /** Folders to search for programs before the user's PATH. */
   readonly first?: readonly string[];
-  /** Additional environment variables. */
   readonly also?: Readonly<Record<string, string>>;
 }
 
-/**
- * Creates the host for Medic's own machine. Commands get the user's PATH, SSH keys and agent, but nothing else from the
- * user's environment.
- */
+/** Commands get the user's PATH, SSH keys and agent, but nothing else from the user's environment. */
 export function createOwnHost({ env, first = [], also }: OwnHostOptions): Host {
   const kept = INHERITED_ENV_VARS.flatMap((name) => (env[name] === undefined ? [] : [[name, env[name]]]));
   const path = [...first, env.PATH || '/usr/bin:/bin'].join(':');

@@ -11,9 +11,7 @@ export type Priority = (typeof PRIORITIES)[number];
  * slow to finish any of them in time.
  */
 export interface Pacer {
-  /** Calls `start` immediately if this process has spare capacity. Otherwise, queues the call by priority. */
   schedule(priority: Priority, start: () => void): void;
-  /** Returns the time for which the oldest work of this priority has been waiting, or 0 if none is waiting. */
   getDelayMs(priority: Priority): number;
 }
 
@@ -22,20 +20,11 @@ export type LoadMeter = () => { readonly active: number; readonly idle: number }
 
 /** Event loop utilisation above which routine polling is delayed. */
 const MAX_UTILIZATION = 0.7;
-/**
- * Lower and upper bounds for the pacer's budget of spare event loop time. The budget grows while the loop is idle and
- * shrinks while it is busy.
- */
+/** Bounds the budget of spare event loop time, which grows while the loop is idle and shrinks while busy. */
 const SPARE_MS = { min: -200, max: 20 };
-/**
- * Number of polls that may start however busy the process is, so that polling never stops and small deployments are
- * never delayed.
- */
+/** These polls start under any load, so that polling never stops and small deployments are never delayed. */
 const GUARANTEED = { perSecond: 40, burst: 100 };
-/**
- * A repeating sequence that decides which priority's queue is served first for each poll, so that no priority is
- * starved.
- */
+/** Decides in rotation which priority's queue is served first, so that no priority is starved. */
 const TURNS: readonly Priority[] = ['confirmation', 'confirmation', 'confirmation', 'sample', 'source'];
 const WAIT_WHEN_BUSY_MS = 10;
 

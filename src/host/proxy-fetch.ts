@@ -3,10 +3,8 @@ import type { Env } from '../util/env.js';
 
 const LOOPBACK = ['localhost', '127.0.0.1', '[::1]'];
 
-/** Checks whether `host` or `host:port` is a loopback address. */
 export const isLoopback = (address: string): boolean => /^(localhost|127(\.\d+){3}|\[?::1\]?)(:\d+)?$/.test(address);
 
-/** Returns the hosts that bypass the proxy: those in NO_PROXY, plus the loopback addresses. */
 export function getNoProxyHosts({ no_proxy, NO_PROXY }: Env): string {
   const given = (no_proxy ?? NO_PROXY ?? '').trim();
   return given === '*' ? given : [...(given === '' ? [] : [given]), ...LOOPBACK].join(',');
@@ -14,10 +12,7 @@ export function getNoProxyHosts({ no_proxy, NO_PROXY }: Env): string {
 
 let agent: EnvHttpProxyAgent | null = null;
 
-/**
- * Returns the undici HTTP agent for external services. It uses HTTPS_PROXY and HTTP_PROXY, except for loopback
- * addresses.
- */
+/** For external services. It uses HTTPS_PROXY and HTTP_PROXY, except for loopback addresses. */
 export async function getProxyAgent(): Promise<EnvHttpProxyAgent> {
   const { EnvHttpProxyAgent } = await import('undici');
   agent ??= new EnvHttpProxyAgent({ noProxy: getNoProxyHosts(process.env) });

@@ -43,11 +43,7 @@ export function totalStallMs(): number {
 /** Like `performance.now()`, but it does not advance while this process is stalled. */
 export const responsiveNow = (): number => performance.now() - totalStallMs();
 
-/**
- * Like `setTimeout`, but the time for which this process is stalled does not count.
- *
- * @returns A function that cancels the timeout.
- */
+/** Like `setTimeout`, but stalls of this process do not count. Returns a function that cancels the timeout. */
 export function startTimeout(onTimeout: () => void, timeoutMs: number): () => void {
   const dueAt = responsiveNow() + timeoutMs;
   let timer: NodeJS.Timeout | null = setTimeout(expire, timeoutMs);

@@ -28,10 +28,7 @@ export function readSchedulerStats(): SchedulerStats | null {
   }
 }
 
-/**
- * Returns the slowdown factor: 1 if the process never waited for a CPU, 4 if everything took four times as long. Also
- * returns 1 if the process used too little CPU time to measure.
- */
+/** Returns 4 if everything took four times as long, and 1 with no waiting or too little CPU time to measure. */
 export function computeSlowdown(
   now: SchedulerStats | null,
   before: SchedulerStats = { ranNs: 0, waitedNs: 0 },
@@ -42,11 +39,9 @@ export function computeSlowdown(
 
 export const isTooSlowFor = (profile: ProfileName, slowdown: number): boolean => slowdown >= MAX_SLOWDOWN[profile];
 
-/** Formats a message such as `this machine is too busy: everything takes 4.2 times as long as usual`. */
 export const describeSlowdown = (slowdown: number): string =>
   `this machine is too busy: everything takes ${slowdown.toFixed(slowdown < 10 ? 1 : 0)} times as long as usual`;
 
-/** Tracks the recent slowdown of this process. */
 export interface SlowdownWatch {
   /** Returns the worst slowdown in the last 15 seconds, because delays persist for a while after their cause. */
   worst(): number;

@@ -72,7 +72,6 @@ export interface SshHostOptions {
   readonly name: string;
   /** Destination for `ssh`: a host name, an address, or an alias from the user's SSH configuration. */
   readonly address: string;
-  /** The SSH port. If omitted, the user's SSH configuration decides. */
   readonly port?: number;
   readonly user?: string;
   /** Path of a private key file. */
@@ -83,10 +82,7 @@ export interface SshHostOptions {
   readonly from: Host;
   /** @default The login user's bash. */
   readonly shell?: HostShell;
-  /**
-   * Environment of the background `ssh` process whose connection other commands reuse (ControlMaster). If omitted,
-   * Medic starts no such process.
-   */
+  /** Environment of the background `ssh` whose connection is shared (ControlMaster). If omitted, none starts. */
   readonly sharingEnv?: Readonly<Record<string, string>>;
 }
 

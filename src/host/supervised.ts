@@ -14,13 +14,11 @@ export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'
    * input.
    */
   readonly preamble?: string;
-  /** The host on which `enter` runs. */
   readonly from: Host;
   /** Builds an error message from the output that was received when bash did not start. */
   readonly explain: (message: string) => string;
 }
 
-/** How to start bash on a host, and where that host keeps its journal of commands. */
 export type HostShell = Pick<Transport, 'enter' | 'preamble' | 'journalDir'>;
 
 export const LOGIN_SHELL: HostShell = { enter: 'bash --noprofile --norc' };
@@ -32,10 +30,7 @@ const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 /** Time added to a command's timeout for connecting, and for the host to report the timeout itself. */
 const CONNECTION_GRACE_MS = 2_000;
 
-/**
- * Time that the connection may stay open after the command exits. After that, a process that left the command's process
- * group is assumed to be holding it open.
- */
+/** If the connection stays open this long after the exit, a process that left the group presumably holds it. */
 const ESCAPE_TIMEOUT_MS = 500;
 
 /**
@@ -79,7 +74,6 @@ async function run(
   };
 }
 
-/** Collects the output from the host, and signals when to stop reading. */
 class OutputReceiver {
   readonly #request: Request;
   readonly #output: HeadTail;

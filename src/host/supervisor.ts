@@ -91,10 +91,7 @@ sweep() {
 }
 `;
 
-/**
- * Converts the supervisor script's report into an outcome. Bash reports a signal as 128 plus its number, and `why`
- * shows whether Medic sent the signal.
- */
+/** Bash reports a signal as 128 plus its number, and `why` shows whether Medic sent the signal. */
 export function parseSupervisorExit({
   code,
   why,

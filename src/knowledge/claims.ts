@@ -3,7 +3,6 @@
  * Medic's drafts and to what people write.
  */
 
-/** A sentence that states a cause without citing evidence. */
 export interface UnsupportedClaim {
   /** 1-based line number in the checked text. */
   readonly line: number;
@@ -13,10 +12,7 @@ export interface UnsupportedClaim {
 
 /** Sections in which every statement counts as a causal claim. */
 const CAUSAL_SECTION = /^(root )?causes?$|^ruled out$/i;
-/**
- * Matches the post-mortem sections that need no citations, because they only list questions or events and do not state
- * causes.
- */
+/** These sections need no citations, because they only list questions or events and do not state causes. */
 const EXEMPT_SECTION =
   /^(what nobody knows|unknowns?|open questions|follow-ups?|timeline|evidence|action items|notes from people)$/i;
 const CAUSAL_PHRASE =
@@ -25,11 +21,7 @@ const CITATION = /\be[1-9]\d*\b/g;
 /** Matches a link or a named person as the source of a claim. */
 const ATTRIBUTION = /https?:\/\/\S+|\((?:seen|checked|confirmed) by [^)]+\)/i;
 
-/**
- * Finds every sentence that states a cause without citing ticket evidence, a link or a witness.
- *
- * @param known - IDs of the existing evidence.
- */
+/** A cause must cite ticket evidence, a link or a witness. `known` has the IDs of the existing evidence. */
 export function findUnsupportedClaims(markdown: string, known: ReadonlySet<string>): UnsupportedClaim[] {
   let section = '';
   let isCode = false;
@@ -45,7 +37,6 @@ export function findUnsupportedClaims(markdown: string, known: ReadonlySet<strin
   });
 }
 
-/** Matches text such as "none" or "unknown", which people write in a section that has no content. */
 const EMPTY_PLACEHOLDER = /^(nothing|none|unknown|not known)\W*$/i;
 
 /** Splits a line into sentences. A full stop inside a name or a number does not end a sentence. */

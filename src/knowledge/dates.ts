@@ -55,7 +55,6 @@ function buildDate(year?: string | number, month?: string | number, day?: string
   return date.getUTCMonth() === m - 1 && date.getUTCDate() === d ? { at: date.toISOString() } : null;
 }
 
-/** Returns the last date in a path such as `2024/05/2024-05-03-outage`. */
 export function findDateInPath(path: string): Instant | null {
   const dates = [...path.matchAll(/(?<!\d)(?=(\d{4})[-_/]?(\d{2})[-_/]?(\d{2})(?!\d))/g)].map(([, y, m, d]) =>
     buildDate(y, m, d),
@@ -65,7 +64,6 @@ export function findDateInPath(path: string): Instant | null {
 
 export const DAY_MS = 86_400_000;
 
-/** Formats an age, such as `4 days ago`. */
 export function formatDaysAgo(at: Instant | null, now: Instant): string {
   if (at === null) return 'date unknown:';
   const days = Math.floor(msBetween(at, now) / DAY_MS);

@@ -5,7 +5,6 @@ import { findDateInPath, parseHumanDate } from './dates.js';
 import { DOCUMENT_EXTENSIONS } from './folder-files.js';
 import { findMetadataField, type MetadataField } from './metadata-fields.js';
 
-/** A runbook or post-mortem file: its text, and the metadata found in its front matter, headings and first lines. */
 export interface KnowledgeDocument {
   /** Path relative to the knowledge folder, with `/` separators. */
   readonly path: string;
@@ -19,21 +18,14 @@ export interface KnowledgeDocument {
   readonly head: string;
   /** The Markdown after the front matter. */
   readonly body: string;
-  /** Parsing problems, one line each. */
   readonly complaints: readonly string[];
 }
 
 const MAX_VALUE_LENGTH = 300;
-/**
- * Number of leading lines searched for metadata outside the front matter, such as `**Date:** 2024-05-03` or `| Host |
- * kv-1 |`.
- */
+/** Leading lines are searched for metadata such as `**Date:** 2024-05-03` or `| Host | kv-1 |`. */
 const METADATA_SCAN_LINES = 40;
 
-/**
- * Parses one file. It never executes content and never fails. Text that cannot be parsed is still found by full-text
- * search.
- */
+/** Never executes content and never fails. Text that cannot be parsed is still found by full-text search. */
 export function parseKnowledgeDocument(path: string, text: string): KnowledgeDocument {
   const name = path.replace(DOCUMENT_EXTENSIONS, '');
   const { head, written, body, complaints } = extractFrontMatter(text);
@@ -63,10 +55,7 @@ interface DocumentParts extends Pick<KnowledgeDocument, 'head' | 'body' | 'compl
   readonly written: KnowledgeDocument['facts'];
 }
 
-/**
- * Splits off the front matter, which is YAML between two `---` lines. If it is not a mapping, it is scanned for
- * metadata as plain text.
- */
+/** Front matter that is not a YAML mapping is scanned for metadata as plain text. */
 function extractFrontMatter(text: string): DocumentParts {
   const match = /^\s*---[ \t]*\n([\s\S]*?)^(?:---|\.\.\.)[ \t]*(?:\n|$)/m.exec(text);
   if (!match || text.slice(0, match.index).trim() !== '') return { head: '', written: {}, body: text, complaints: [] };
@@ -114,10 +103,7 @@ function flattenToStrings(value: unknown): string[] {
 /** The text of a section that Medic left empty in a draft post-mortem. */
 export const EMPTY_SECTION = '- Nothing.';
 
-/**
- * Extracts metadata from leading lines such as `Root cause: ...`, and from the first paragraph under a heading such as
- * `## Root cause`.
- */
+/** Reads leading lines such as `Root cause: ...`, and the first paragraph under a matching heading. */
 function extractMetadataFromText(body: string): KnowledgeDocument['facts'] {
   const lines = body.split('\n');
   const written = lines.slice(0, METADATA_SCAN_LINES).flatMap((line) => {
@@ -156,6 +142,5 @@ const HEADINGS = [
 const findTitle = (body: string): string | undefined =>
   HEADINGS.map((heading) => heading.exec(body)?.[1]).find((title) => title !== undefined);
 
-/** Returns all values of a metadata field as one searchable string. */
 export const getMetadataText = ({ facts }: KnowledgeDocument, name: MetadataField): string =>
   (facts[name] ?? []).join(', ');

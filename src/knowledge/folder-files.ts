@@ -3,7 +3,6 @@ import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Extensions of the files that are read. */
 export const DOCUMENT_EXTENSIONS = /\.(md|markdown|mdown|txt)$/i;
 
 const MAX_DEPTH = 12;
@@ -44,7 +43,6 @@ export async function fingerprintFolder(folder: string): Promise<string> {
   return createHash('sha256').update(files.map(describeFileVersion).join('\0')).digest('hex');
 }
 
-/** Returns a version string for a file, built from its path, timestamps and size. */
 export function describeFileVersion(path: string): string {
   const stats = statSync(path, { throwIfNoEntry: false });
   return `${path} ${stats?.ctimeMs} ${stats?.mtimeMs} ${stats?.size}`;

@@ -7,14 +7,11 @@ import { listDocumentFiles } from './folder-files.js';
 
 /** Maximum number of files read. A larger folder is unlikely to be a team's knowledge base. */
 const MAX_FILES = 10_000;
-/** Maximum number of bytes read from the start of each file. */
 const MAX_BYTES = 256 * 1024;
 const MAX_CONCURRENT_READS = 16;
 
-/** The contents of a knowledge folder. */
 export interface KnowledgeFolder {
   readonly documents: readonly KnowledgeDocument[];
-  /** Problems with unreadable or skipped files, one line each. */
   readonly complaints: readonly string[];
 }
 
@@ -51,7 +48,6 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
   }
 }
 
-/** Reads the start of a file as text, detecting its encoding. */
 export async function readFileStart(file: string): Promise<string> {
   const handle = await open(file, 'r');
   try {

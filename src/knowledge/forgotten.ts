@@ -9,25 +9,16 @@ const Entry = z
   .describe('a forgotten-document entry');
 const Entries = z.array(Entry);
 
-/**
- * An entry in `forgotten.yaml`, which excludes a document from searches. The document's file is left unchanged, so
- * removing the entry restores it.
- */
+/** Excludes a document from searches. Its file is left unchanged, so removing the entry restores it. */
 export type ForgottenEntry = z.infer<typeof Entry>;
 
-/**
- * Reads the list of excluded documents. If the list is invalid, throws `MEDIC_CONFIG_*` with the line and column, so
- * that a typo cannot silently make those documents searchable again.
- */
+/** Throws `MEDIC_CONFIG_*` for an invalid list, so that a typo cannot silently make documents searchable. */
 export async function readForgotten(folder: string): Promise<readonly ForgottenEntry[]> {
   const path = getForgottenFile(folder);
   const written = await readConfigText(path).catch(() => null);
   return written === null || written.text.trim() === '' ? [] : parseYaml({ path, text: written.text }, Entries);
 }
 
-/**
- * Excludes a document from searches by adding it to `forgotten.yaml`. Replaces any existing entry with the same name.
- */
 export async function forgetDocument(folder: string, entry: ForgottenEntry): Promise<string> {
   const others = (await readForgotten(folder)).filter(({ name }) => name !== entry.name);
   await writeUserFile(getForgottenFile(folder), stringify([...others, entry], { lineWidth: 0 }));

@@ -1,7 +1,6 @@
 import { type Cause, isCauseClassName } from '../domain/diagnosis/cause.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 
-/** The cause of an incident, according to a document. */
 export interface KnownCause extends Cause {
   /** True if verification or a person confirmed the cause. Otherwise it is only a hypothesis. */
   readonly isSure: boolean;
@@ -30,9 +29,7 @@ export function getDocumentCause(document: KnowledgeDocument, classes: readonly 
 
 const isYes = (text: string): boolean => text !== '' && !/^(no|false|nein|non)$/i.test(text);
 
-/**
- * Returns the cause and the text hash that Medic recorded in its draft, or `null` if Medic did not draft the document.
- */
+/** Returns the cause and text hash that Medic recorded in its draft, or `null` if this is not Medic's draft. */
 export function parseDraftMarker(document: KnowledgeDocument): readonly [cause: string, text: string] | null {
   const match = /^(\S+) ([0-9a-f]{12})$/.exec(getMetadataText(document, 'drafted'));
   return match?.[1] && match[2] ? [match[1], match[2]] : null;

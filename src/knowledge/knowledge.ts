@@ -16,21 +16,12 @@ export interface KnowledgeBase {
   /** Returns all documents except those excluded in `forgotten.yaml`. */
   read(): Promise<KnowledgeFolder & { readonly search: KnowledgeSearch }>;
   recall(question: RecallQuery): Promise<Omit<RecalledKnowledge, 'settings'>>;
-  /** Returns the name of the newest document that mentions a setting, or `null` if none does. */
   findDocumentMentioning(setting: string): Promise<string | null>;
-  /**
-   * Writes a draft post-mortem, unless the existing one has been edited.
-   *
-   * @param error - The error message that the monitored service reported during the incident.
-   */
+  /** Leaves an edited draft alone. `error` is the message that the service reported during the incident. */
   draftPostMortem(ticket: Ticket, error?: string): Promise<PostMortemDraftResult>;
 }
 
-/**
- * Creates a knowledge base.
- *
- * @param folder - Returns the current folder, which medic.yaml may change at any time.
- */
+/** `folder` is a function because medic.yaml may change the folder at any time. */
 export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBase {
   const readFolder = createFolderReader();
   let indexed: { readonly documents: readonly KnowledgeDocument[]; readonly search: KnowledgeSearch } | null = null;
@@ -67,7 +58,6 @@ export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBas
   };
 }
 
-/** Checks whether a person edited a draft, by changing either its text or the cause in its front matter. */
 export function isEdited(name: string, text: string): boolean {
   const document = parseKnowledgeDocument(name, text);
   const draft = parseDraftMarker(document);

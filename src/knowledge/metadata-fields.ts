@@ -3,7 +3,6 @@
  * and punctuation, so `Root Cause`, `root_cause` and `rootCause` are equivalent.
  */
 
-/** The metadata fields of an incident or runbook, with their aliases. */
 export const METADATA_FIELDS = {
   title: ['title', 'name', 'titel', 'titre', 'titulo', 'titolo', 'subject line', '标题', 'タイトル'],
   date: [
@@ -86,6 +85,5 @@ const FIELDS_BY_ALIAS: ReadonlyMap<string, MetadataField> = new Map(
   ),
 );
 
-/** Returns the metadata field that a key or heading refers to, or `null` if there is none. */
 export const findMetadataField = (written: string): MetadataField | null =>
   FIELDS_BY_ALIAS.get(normalizeFieldName(written)) ?? null;

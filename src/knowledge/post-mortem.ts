@@ -17,20 +17,13 @@ import { listClientSummaries } from '../domain/ticket/timeline.js';
 import { findUnsupportedClaims } from './claims.js';
 import { EMPTY_SECTION } from './document.js';
 
-/** A post-mortem drafted by Medic. */
 export interface PostMortemDraft {
   /** The draft's path without its extension, such as `post-mortems/2026-12-24-tikv-12`. */
   readonly name: string;
-  /** The file content: front matter for searching, followed by Markdown for readers. */
   readonly text: string;
 }
 
-/**
- * Drafts a post-mortem covering what happened, the cause as far as the evidence shows it, and open questions. The
- * ticket is the only source.
- *
- * @param error - The fatal error in the ticket's evidence, if there is one.
- */
+/** The ticket is the only source. `error` is the fatal error in its evidence, if there is one. */
 export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft {
   const belief = getLeadingHypothesis(ticket.hypotheses);
   const cause = belief && isBackedByEvidence(belief) ? belief : null;
@@ -73,10 +66,7 @@ export const getDraftName = ({ id, openedAt }: Pick<Ticket, 'id' | 'openedAt'>):
 export const hashDraft = (body: string): string =>
   createHash('sha256').update(body.replace(/\s+/g, ' ').trim()).digest('hex').slice(0, 12);
 
-/**
- * Checks that Medic's own draft cites evidence for every cause, as human authors must. A failure indicates a bug, so
- * this throws and the draft is not written.
- */
+/** Medic's draft must cite evidence for every cause, as human authors must. A failure indicates a bug. */
 function assertClaimsSupported(ticket: Ticket, body: string): void {
   const [first] = findUnsupportedClaims(body, new Set(ticket.evidence.map(({ id }) => id)));
   if (first)
@@ -109,10 +99,7 @@ function buildFrontMatter(
   };
 }
 
-/**
- * Lists the repairs that fixed the service. Medic's own steps are left out if a person fixed the service or if it
- * recovered by itself.
- */
+/** Medic's own steps are left out if a person fixed the service or if it recovered by itself. */
 function listRepairs({ fixedBy, phase, applied }: Ticket): string[] | null {
   if (fixedBy) return [describeManualFix(fixedBy)];
   const repairs = new Set(
@@ -121,10 +108,7 @@ function listRepairs({ fixedBy, phase, applied }: Ticket): string[] | null {
   return repairs.size > 0 && phase !== 'self-cleared' ? [...repairs] : null;
 }
 
-/**
- * Returns the name of a past incident that had the same symptom but suggested a cause that turned out to be wrong for
- * this ticket.
- */
+/** Names a past incident that had the same symptom, but whose cause turned out to be wrong for this ticket. */
 function listContradictedIncidents({ memory, proposals }: Ticket, cause: Hypothesis | null): string[] {
   // If the repair needed a custom query (`probe`) to detect the fault, this is probably a new kind of fault. Past
   // incidents with the same symptom may still have been diagnosed correctly, so list none.
@@ -183,10 +167,7 @@ function listActions({ trail }: Ticket): string[] {
   });
 }
 
-/**
- * Quotes people's notes on what they changed. The notes cite no evidence, so they go in a section that is exempt from
- * the check for unsupported claims.
- */
+/** People's notes cite no evidence, so their section is exempt from the check for unsupported claims. */
 function formatNotes({ trail, fixedBy }: Ticket): string[] {
   const notes = [...trail.events.filter((event) => event.type === 'retry'), ...(fixedBy ? [fixedBy] : [])]
     .filter(({ note }) => note !== '')
@@ -200,10 +181,7 @@ function listRollbacks({ trail }: Ticket): string[] {
   );
 }
 
-/**
- * Event types shown in the post-mortem's timeline. Samples, investigation rounds and reminders appear only in the
- * ticket's report.
- */
+/** Samples, investigation rounds and reminders appear only in the ticket's report. */
 const SHOWN_EVENT_TYPES: readonly TimelineEvent['type'][] = [
   ...(['filed', 'recalled', 'sighted', 'cleared', 'proposed', 'asked', 'decided', 'amended', 'taken', 'hint'] as const),
   ...(['retry', 'planned', 'acted', 'undid', 'proof', 'fixed', 'concluded', 'escalated', 'closed'] as const),

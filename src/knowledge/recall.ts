@@ -14,16 +14,13 @@ import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { getDocumentCause, type KnownCause } from './incident.js';
 import type { KnowledgeSearch } from './search.js';
 
-/** A search for knowledge related to an incident. */
 export interface RecallQuery {
   readonly subject: string;
   readonly violations: readonly Violation[];
-  /** The kinds of cause that are defined for the service, with their display titles. */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   readonly now: Instant;
 }
 
-/** The documents and search index of a knowledge folder. */
 export interface KnowledgeIndex {
   readonly documents: readonly KnowledgeDocument[];
   readonly search: KnowledgeSearch;
@@ -36,7 +33,6 @@ const MAX_SHARED_WORDS = 4;
 /** Minimum similarity, relative to the best match. Documents below it are considered unrelated. */
 const MIN_SIMILARITY = 0.25;
 
-/** A document, and how it matches the current incident. */
 interface Match {
   readonly document: KnowledgeDocument;
   readonly cause: KnownCause | null;
@@ -48,9 +44,7 @@ interface Match {
   readonly words: readonly string[];
 }
 
-/**
- * Finds relevant past incidents and runbooks. Ranks them by symptom, node and cause first, and then by text similarity.
- */
+/** Ranks past incidents and runbooks by symptom, node and cause first, and then by text similarity. */
 export function recallKnowledge(
   { documents, search }: KnowledgeIndex,
   question: RecallQuery,
@@ -120,10 +114,7 @@ function findMatchesByCause(
 const isAboutOtherSubject = (document: KnowledgeDocument, { subject }: RecallQuery): boolean =>
   document.facts.ticket !== undefined && getMetadataText(document, 'subject') !== subject;
 
-/**
- * Checks whether a document names one of the affected nodes. If the incident is not on any particular node, only
- * documents that name no node match.
- */
+/** If the incident is not on any particular node, only documents that name no node match. */
 const isAboutNodes = (written: readonly Target[], nodes: ReadonlySet<Target>): boolean =>
   nodes.size === 0 ? written.length === 0 : written.some((node) => nodes.has(node));
 
@@ -146,10 +137,7 @@ function findLikelyCause(matches: readonly Match[]): string | null {
   return classes.find((one) => classes.filter((other) => other === one).length > classes.length / 2) ?? null;
 }
 
-/**
- * Finds causes that were confirmed on the same target at least `RECURRENCE_THRESHOLD` times in the last week. A cause
- * that keeps returning needs a different fix from the ones used so far.
- */
+/** A cause that keeps returning on one target within a week needs a different fix from those used so far. */
 function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrence[] {
   const recentMatches = matches
     .filter(({ document, cause }) => cause?.isSure && isWithinWeek(document, now))
@@ -169,7 +157,6 @@ function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrenc
 const isWithinWeek = ({ at }: KnowledgeDocument, now: Instant): boolean =>
   at !== null && msBetween(at, now) >= 0 && msBetween(at, now) < RECURRENCE_DAYS * DAY_MS;
 
-/** Returns the document's ticket ID if it has one, and otherwise its name. */
 const getDocumentLabel = (document: KnowledgeDocument): string => getMetadataText(document, 'ticket') || document.name;
 
 /** Maps the name of each contradicted document to the later post-mortem that contradicts it. */
@@ -199,10 +186,7 @@ function toHit(match: Match, now: Instant, against: string | undefined): Knowled
   };
 }
 
-/**
- * Returns an incident's diagnosis, error and repair, which distinguish it from other incidents in which the same check
- * failed.
- */
+/** These details distinguish an incident from others in which the same check failed. */
 function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | 'error' | 'repair'> {
   const [claim, error, repair] = (['claim', 'error', 'cure'] as const).map((field) =>
     toOneLine(getMetadataText(document, field), MAX_DETAIL_LENGTH),
@@ -210,10 +194,7 @@ function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | '
   return { ...(claim && { claim }), ...(error && { error }), ...(repair && { repair }) };
 }
 
-/**
- * Describes what the document has in common with the ticket. If the same check failed in both, the description warns
- * that the cause may still differ.
- */
+/** If the same check failed in the document and the ticket, this warns that the cause may still differ. */
 function describeMatch({ isSameSymptom, isSameNode, textSimilarity, words }: Match): string {
   if (isSameSymptom) return `the same check failed${isSameNode ? ' on the same node' : ''}, but the cause may differ`;
   if (textSimilarity === 0) return 'the same cause';
@@ -221,7 +202,6 @@ function describeMatch({ isSameSymptom, isSameNode, textSimilarity, words }: Mat
   return `${isSameNode ? 'the same node, and ' : 'only '}words in common: ${shared.join(', ')}`;
 }
 
-/** Returns the start of the text, skipping headings and tables. */
 function getExcerpt({ body }: KnowledgeDocument): string {
   const lines = body.split('\n').filter((line) => !/^\s*([#|>`=-]|$)/.test(line));
   return toOneLine(lines.join(' '), MAX_EXCERPT_LENGTH);

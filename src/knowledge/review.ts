@@ -4,7 +4,6 @@ import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { parseDraftMarker } from './incident.js';
 import { hashDraft } from './post-mortem.js';
 
-/** Reports a document's parsing problems and unsupported claims. If it has none, describes its edits or metadata. */
 export function reviewDocument(document: KnowledgeDocument): Finding[] {
   const { name, complaints } = document;
   const claims = listUncitedClaims(document).map(({ sentence, why }) => `"${sentence.slice(0, 80)}": ${why}`);
@@ -12,10 +11,7 @@ export function reviewDocument(document: KnowledgeDocument): Finding[] {
   return wrong.length > 0 ? wrong : [ok(name, describeEdits(document) ?? summarizeMetadata(document))];
 }
 
-/**
- * Finds claims that cite no evidence. Only post-mortems drafted from tickets have evidence to cite, so other documents
- * are not checked.
- */
+/** Only post-mortems drafted from tickets have evidence to cite, so other documents are not checked. */
 export function listUncitedClaims(document: KnowledgeDocument): readonly UnsupportedClaim[] {
   if (!document.facts.ticket || !document.facts.drafted) return [];
   const evidence = document.body.split(/^## Evidence$/m)[1] ?? '';
@@ -23,7 +19,6 @@ export function listUncitedClaims(document: KnowledgeDocument): readonly Unsuppo
   return findUnsupportedClaims(document.body, known);
 }
 
-/** Describes whether and how a person changed Medic's draft. Returns `null` if the document is not a draft. */
 function describeEdits(document: KnowledgeDocument): string | null {
   const draft = parseDraftMarker(document);
   if (!draft) return null;
@@ -33,7 +28,6 @@ function describeEdits(document: KnowledgeDocument): string | null {
   return hashDraft(document.body) === hash ? 'unchanged draft' : 'edited';
 }
 
-/** Summarizes the metadata that Medic extracted from a human-written document. */
 function summarizeMetadata({ title, at, facts }: KnowledgeDocument): string {
   const { title: _, date, drafted, ...others } = facts;
   const factTexts = Object.entries(others).map(([fact, values]) => `${fact} ${values.join(', ')}`);

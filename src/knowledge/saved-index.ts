@@ -12,7 +12,6 @@ import { writeUserFile } from './write-user-file.js';
  * search parses only the lines for terms that it could match and for documents that it shows.
  */
 
-/** What a list of search results shows about a document. */
 interface DocumentSummary extends Pick<KnowledgeDocument, 'name' | 'title' | 'at'> {
   readonly cause: string;
   readonly outcome: string;
@@ -22,7 +21,6 @@ export interface SearchAnswer {
   readonly folder: string;
   /** The best matches, best first. */
   readonly found: readonly DocumentSummary[];
-  /** Problems, such as files that were not read. */
   readonly complaints: readonly string[];
 }
 
@@ -34,7 +32,6 @@ export interface SavedIndexOptions {
   readonly open: () => Promise<{ readonly folder: string; readonly knowledge: Pick<KnowledgeBase, 'read'> }>;
 }
 
-/** What an index was built from. */
 interface Source {
   readonly version: number;
   readonly settings: string;
@@ -51,10 +48,7 @@ interface Header {
 
 /** Increase this when the file's layout, or the way in which documents are parsed or indexed, changes. */
 const INDEX_VERSION = 2;
-/**
- * Minimum number of documents for which the index is saved. With fewer documents, rebuilding the index for every search
- * is fast enough.
- */
+/** With fewer documents, rebuilding the index for every search is fast enough. */
 const MIN_DOCUMENTS_TO_SAVE = 100;
 const MAX_RESULTS = 20;
 const FIRST_DOCUMENT_LINE = 2;

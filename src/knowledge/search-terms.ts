@@ -16,10 +16,7 @@ export const SEARCH_OPTIONS: Options<Record<string, string | number>> = {
   searchOptions: { boost: BOOST, fuzzy: countAllowedTypos, prefix: (word) => word.length > 3 && !/\d/.test(word) },
 };
 
-/**
- * Returns a fast pre-filter for indexed terms. It accepts every term that the search could match, with a few false
- * positives.
- */
+/** A fast pre-filter. It accepts every term that the search could match, with a few false positives. */
 export function createTermFilter(searchText: string): (term: string) => boolean {
   const words = tokenize(searchText)
     .map(normalizeTerm)
@@ -61,9 +58,6 @@ function tokenize(text: string): string[] {
  */
 const COMPOUND_MARK = '#';
 
-/**
- * Lower-cases a term and removes its accents. A compound name such as `node-17` is also prefixed with `COMPOUND_MARK`.
- */
 function normalizeTerm(term: string): string {
   if (PLAIN_WORD.test(term)) return term.toLowerCase();
   const plain = term.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();

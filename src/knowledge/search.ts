@@ -2,7 +2,6 @@ import MiniSearch, { type AsPlainObject } from 'minisearch';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { FIELDS, SEARCH_OPTIONS, termToWord } from './search-terms.js';
 
-/** Full-text search over documents, best match first. */
 export interface KnowledgeSearch {
   /** Scores are comparable only within one result list. */
   find(words: string): readonly SearchResult[];
@@ -17,10 +16,7 @@ export interface SearchResult {
   readonly words: readonly string[];
 }
 
-/**
- * Builds an in-memory index of all documents. The files are the source of truth, and the index is rebuilt when they
- * change.
- */
+/** The files are the source of truth, and this in-memory index is rebuilt when they change. */
 export function buildSearchIndex(documents: readonly KnowledgeDocument[]): KnowledgeSearch {
   const index = new MiniSearch(SEARCH_OPTIONS);
   index.addAll(documents.map(toIndexEntry));

@@ -3,11 +3,7 @@ import { chown, mkdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { withDiskFullError } from '../evidence/write-atomically.js';
 
-/**
- * Writes a file atomically into a user-owned folder, so that the folder's users can read and edit it.
- *
- * @throws MedicError `MEDIC_DISK_FULL`
- */
+/** Writes atomically. The folder's users can read and edit the file. Throws `MEDIC_DISK_FULL`. */
 export const writeUserFile = (path: string, text: string): Promise<void> =>
   withDiskFullError(path, async () => {
     const folder = dirname(path);

@@ -78,10 +78,7 @@ const send = (
       .end(body && JSON.stringify(body));
   });
 
-/**
- * Waits for a promise, but rejects as soon as the signal aborts. For example, a kubeconfig exec plugin that prompts for
- * a login may never finish.
- */
+/** A kubeconfig exec plugin that prompts for a login, for example, may never finish. */
 const untilAborted = <T>(promise: Promise<T>, signal: AbortSignal): Promise<T> =>
   new Promise((resolve, reject) => {
     const abort = () => reject(signal.reason);

@@ -9,7 +9,6 @@ import { readTls } from '../config/tls-files.js';
 import { formatAddress } from '../subject/address.js';
 import type { Env } from '../util/env.js';
 
-/** The API server's URL, and the agent and headers that authenticate one request to it. */
 export interface Credentials {
   readonly server: string;
   readonly options: RequestOptions;

@@ -18,20 +18,12 @@ const MAX_PAGES = 40;
 /** Maximum response size. A single object can be 1.5 MiB, and a page of 250 large pods is several MiB. */
 const MAX_BYTES = 16 * 1024 ** 2;
 
-/**
- * Reads one object as plain JSON, in which times are strings.
- *
- * @throws KubernetesError
- */
+/** Returns plain JSON, in which times are strings. Throws `KubernetesError`. */
 export async function getObject<T>(client: KubernetesClient, path: string, signal?: AbortSignal): Promise<T> {
   return sendJson(client, { path, signal });
 }
 
-/**
- * Sends a request and parses the response.
- *
- * @throws KubernetesError
- */
+/** @throws KubernetesError */
 export async function sendJson<T>(client: KubernetesClient, request: KubernetesRequest): Promise<T> {
   const result = await client.request({ maxBytes: MAX_BYTES, ...request });
   const value = result.status === 200 || result.status === 201 ? parseJsonOrUndefined(result.body) : undefined;
@@ -39,11 +31,7 @@ export async function sendJson<T>(client: KubernetesClient, request: KubernetesR
   throw new KubernetesError(describeFailure(result), result.status);
 }
 
-/**
- * Reads all pages of a list. It never returns a partial list, because a missing object would look deleted.
- *
- * @throws KubernetesError
- */
+/** Never returns a partial list, because a missing object would look deleted. Throws `KubernetesError`. */
 export async function listObjects<T>(client: KubernetesClient, path: string, signal?: AbortSignal): Promise<T[]> {
   const items: T[] = [];
   let next = '';
@@ -58,7 +46,6 @@ export async function listObjects<T>(client: KubernetesClient, path: string, sig
   throw new KubernetesError(`${path} lists more than ${MAX_PAGES * PAGE_SIZE} objects, which is the limit`, null);
 }
 
-/** Describes a failed request in one line, with the server's own message if it sent one. */
 export function describeFailure({ status, body, failure }: HttpResult): string {
   if (status === null) return failure ?? 'no response';
   const { message = body, details } = (parseJsonOrUndefined(body) ?? {}) as ServerStatus;

@@ -2,7 +2,6 @@ import type { V1SelfSubjectAccessReview } from '@kubernetes/client-node';
 import type { KubernetesClient } from './client.js';
 import { sendJson } from './objects.js';
 
-/** A Kubernetes RBAC permission: one verb on one resource in the monitored service's namespace. */
 export interface Permission {
   /** The API group, which is empty for core resources. */
   readonly group: string;
@@ -39,11 +38,7 @@ export const REPAIR_PERMISSIONS: readonly Permission[] = [
   { group: 'pingcap.com', resource: 'tidbclusters', verb: 'patch', operatorOnly: true },
 ];
 
-/**
- * Asks the API server which of the permissions Medic's account lacks in a namespace.
- *
- * @throws KubernetesError
- */
+/** @throws KubernetesError */
 export async function listMissingPermissions(
   client: KubernetesClient,
   namespace: string,

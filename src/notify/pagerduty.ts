@@ -3,10 +3,7 @@ import type { Severity } from '../domain/monitor/violation.js';
 import type { Notification } from '../domain/ticket/notification.js';
 
 const MAX_SUMMARY_CHARACTERS = 1_024;
-/**
- * Maximum length of an event's text, because PagerDuty rejects events larger than 512 KB. A handoff summary is far
- * smaller than that, unless it contains a huge log line.
- */
+/** PagerDuty rejects events over 512 KB. A summary gets that large only if it contains a huge log line. */
 const MAX_TEXT_CHARACTERS = 20_000;
 
 const SEVERITIES: Readonly<Record<Severity, 'critical' | 'error' | 'warning' | 'info'>> = {
@@ -16,14 +13,10 @@ const SEVERITIES: Readonly<Record<Severity, 'critical' | 'error' | 'warning' | '
   info: 'info',
 };
 
-/**
- * Checks whether a notification must page again. Events added to an acknowledged PagerDuty alert page no one, so the
- * existing alert has to be resolved first.
- */
+/** Events added to an acknowledged alert page no one, so the existing alert has to be resolved first. */
 export const shouldPageAgain = ({ kind, over }: Notification): boolean =>
   !over && ['needs-you', 'escalated', 'budget', 'trouble'].includes(kind);
 
-/** Checks whether a notification should create a PagerDuty alert when there is no open alert for it to join. */
 export const shouldOpenAlert = ({ kind, over }: Notification): boolean =>
   !over && kind !== 'closed' && kind !== 'taken';
 

@@ -1,10 +1,7 @@
 import { fetchExternal } from '../host/proxy-fetch.js';
 import type { NotifyRequest } from './request.js';
 
-/**
- * The result of a delivery attempt. `again` means that a retry may succeed. `refused` means that the same request will
- * never be accepted.
- */
+/** `again` means that a retry may succeed. `refused` means that the same request will never be accepted. */
 export type Delivery =
   | { readonly outcome: 'delivered'; readonly status: number }
   | { readonly outcome: 'again'; readonly why: string; readonly afterMs: number | null }

@@ -6,10 +6,6 @@ import { withCommandName } from '../util/command-name.js';
 import { buildPagerDutyBody } from './pagerduty.js';
 import { buildSlackBody } from './slack.js';
 
-/**
- * Builds the webhook's JSON body, which has the form `{apiVersion: "medic/v1", kind: "notification", value:
- * Notification}`.
- */
 export const buildWebhookBody = (notification: Notification): string =>
   JSON.stringify({ apiVersion: 'medic/v1', kind: 'notification', value: notification });
 

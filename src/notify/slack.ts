@@ -4,10 +4,7 @@ import { getTextAfterTitle, type Notification } from '../domain/ticket/notificat
 const MAX_HEADER_CHARACTERS = 150;
 const MAX_SECTION_CHARACTERS = 3_000;
 
-/**
- * Builds the body for a Slack incoming webhook: a heading, the text, the next command and a link. Text from logs or a
- * model is shown literally, because `plain_text` has no markup, mentions or links.
- */
+/** Text from logs or a model is shown literally, because `plain_text` has no markup, mentions or links. */
 export function buildSlackBody(notification: Notification): string {
   const { title, next, severity, event, url } = notification;
   const text = getTextAfterTitle(notification);

@@ -24,7 +24,6 @@ const CHECK_TIMEOUT_MS = 20_000;
 const RUN_TIMEOUT_MS = 60_000;
 const PLAY_TIMEOUT_MS = 300_000;
 
-/** A playbook and its prepared Ansible plays. The key in `plays` is the `play` field of the step that runs the play. */
 export interface PreparedPlaybook {
   readonly playbook: LoadedPlaybook;
   readonly plays?: ReadonlyMap<string, PreparedPlay>;

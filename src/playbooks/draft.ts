@@ -28,7 +28,6 @@ export interface DraftDeps {
   readonly readBody: (evidence: Evidence) => Promise<string>;
 }
 
-/** The parts of a ticket's repair that are copied into a playbook. */
 interface Repair {
   readonly probe: Probe;
   readonly difference: DifferenceValues | undefined;
@@ -66,10 +65,7 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
 
 const unsuitable = (why: string): PlaybookDraft => ({ kind: 'unsuitable', why });
 
-/**
- * Finds the difference from the node's healthy state that `probe` tests for. Searches the results of the ticket's
- * `diff` queries, which list such differences, newest first.
- */
+/** Searches the ticket's `diff` results, newest first, for the difference that `probe` tests for. */
 async function findDifference(
   { evidence }: Ticket,
   { probe, node }: { readonly probe: Probe; readonly node: string },
@@ -83,10 +79,7 @@ async function findDifference(
   return undefined;
 }
 
-/**
- * The fields in which a node's name or address can be replaced by a placeholder. The formats of the other fields do not
- * allow placeholders.
- */
+/** The formats of the other fields do not allow placeholders. */
 const FIELDS_WITH_PLACEHOLDERS = ['path', 'to', 'entry', 'content', 'old', 'new', 'text', 'healthy', 'current'];
 const PLACEHOLDERS = {
   node: '{{target}}',

@@ -4,10 +4,7 @@ import type { SubjectNode } from '../subject/members.js';
 
 export type Values = Readonly<Record<string, string>>;
 
-/**
- * Allowed formats by parameter type. No format allows whitespace or shell metacharacters, so values can be inserted
- * into a command without quoting.
- */
+/** No format allows whitespace or shell metacharacters, so values can go into a command without quoting. */
 const PARAMETER_PATTERNS: Readonly<Record<Exclude<PlaybookParameter['type'], 'text'>, RegExp>> = {
   name: /^[A-Za-z0-9][A-Za-z0-9._:@-]{0,252}$/,
   path: /^\/[A-Za-z0-9._:@+/-]{0,1000}$/,
@@ -17,10 +14,7 @@ const PARAMETER_PATTERNS: Readonly<Record<Exclude<PlaybookParameter['type'], 'te
 /** Checks whether text is a valid value for a `name` parameter. Such a value needs no shell quoting. */
 export const isName = (text: string): boolean => PARAMETER_PATTERNS.name.test(text);
 
-/**
- * Fills in a playbook's parameters from the target node's properties. For example, a parameter with `from: address`
- * gets the node's address. If there is no such property, the parameter's default is used.
- */
+/** A parameter with `from: address` gets the node's address. Without such a property, the default is used. */
 export function resolveParameters(
   parameters: Readonly<Record<string, PlaybookParameter>>,
   facts: Values,

@@ -8,10 +8,8 @@ import type { PlaybookDraft } from './draft.js';
 import { isPlaybookFile, type LoadedPlaybook, loadParsedPlaybook, loadPlaybook, parsePlaybook } from './load.js';
 import { isProbed, type ProbedPlaybook } from './probed.js';
 
-/** Maximum number of draft playbooks that one folder may hold. */
 const MAX_DRAFTS = 100;
 
-/** Returns the folder for accepted playbooks: the service's own folder if it has one, or else `<home>/playbooks`. */
 export const getPlaybookFolder = (home: string, own?: string): string => own ?? join(home, 'playbooks');
 
 export const getDraftsFolder = (folder: string): string => join(folder, 'drafts');
@@ -19,10 +17,7 @@ export const getDraftsFolder = (folder: string): string => join(folder, 'drafts'
 const listFiles = async (folder: string): Promise<readonly string[]> =>
   (await readdir(folder).catch(() => [])).filter(isPlaybookFile).sort();
 
-/**
- * Reads the playbooks that have a probe (a query that shows whether their fault is present), sorted by name. The folder
- * need not exist. An invalid file is reported and skipped, so that a mistake in one playbook does not stop a ticket.
- */
+/** The folder need not exist. An invalid file is reported and skipped, so that it does not stop a ticket. */
 export async function readProbedPlaybooks(
   folder: string,
   warn: (why: string) => void,

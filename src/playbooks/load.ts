@@ -9,15 +9,12 @@ import { readPlay } from './ansible/play.js';
 import { type Project, readProject } from './ansible/project.js';
 import { listPlaceholders } from './fill.js';
 
-/** A playbook together with everything that it runs. */
 export interface LoadedPlaybook extends PlaybookDefinition {
   readonly file: string;
   /** Hash of the playbook file and everything that its plays could load. */
   readonly sha256: string;
   readonly isShipped: boolean;
-  /**
-   * The Ansible project of each of the playbook's plays. The key is the `play` field of the step that runs the play.
-   */
+  /** The key is the `play` field of the step that runs the play. */
   readonly projects: ReadonlyMap<string, Project>;
 }
 

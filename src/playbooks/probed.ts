@@ -15,17 +15,11 @@ export type ProbedPlaybook = LoadedPlaybook & { readonly probe: PlaybookProbe };
 
 export const isProbed = (playbook: LoadedPlaybook): playbook is ProbedPlaybook => playbook.probe !== undefined;
 
-/**
- * Returns the `fact` parameter of a call to the `diff` API, or `null` for any other call. The parameter names the
- * single node property to compare.
- */
+/** Returns the `fact` parameter of a `diff` call, which names the single property to compare. */
 export const getProbedFact = (call: Call): string | null =>
   call.kind === 'http' && call.api === DIFF_API ? new URLSearchParams(call.path.split('?')[1]).get('fact') : null;
 
-/**
- * Searches the JSON response of a `diff` query, which lists how a node differs from its healthy state. Returns the
- * difference in the property that `call` asks about, such as a file's owner.
- */
+/** Finds, in the response to a `diff` query, the difference in the property that `call` asks about. */
 export function findProbedDifference({ call }: Probe, comparisonJson: string): Difference | undefined {
   try {
     const { differences } = JSON.parse(comparisonJson) as Comparison;
@@ -35,13 +29,9 @@ export function findProbedDifference({ call }: Probe, comparisonJson: string): D
   }
 }
 
-/** The healthy value and the faulty value of a node property, such as a setting. */
 export type DifferenceValues = NonNullable<PlaybookProbe['difference']>;
 
-/**
- * Returns the healthy and current values of a node property that has changed. For a file, these are the lines that
- * differ. If the repair in `changes` edits only some of those lines, the rest are left out as unrelated to the fault.
- */
+/** For a file, returns the lines that differ. Those that the repair does not edit are left out as unrelated. */
 export function getDifferenceValues(difference: Difference, changes: readonly Change[]): DifferenceValues {
   const { name, healthy, current } = difference;
   const edits = changes.flatMap((change) => (change.kind === 'edit-file' && change.path === name ? change.edits : []));
@@ -57,7 +47,6 @@ export function getDifferenceValues(difference: Difference, changes: readonly Ch
   };
 }
 
-/** A playbook with one node's values in place of its placeholders. */
 export interface FilledPlaybook {
   readonly playbook: ProbedPlaybook;
   readonly node: string;
@@ -68,10 +57,7 @@ export interface FilledPlaybook {
   readonly steps: readonly StepDraft[];
 }
 
-/**
- * Replaces a playbook's placeholders with a node's values. Returns `null` if the playbook does not apply to the node's
- * role, or if a value is unknown or invalid.
- */
+/** Returns `null` if the playbook does not apply to the node's role, or if a value is unknown or invalid. */
 export function fillPlaybook(playbook: ProbedPlaybook, node: SubjectNode): FilledPlaybook | null {
   // Accept an unknown role, because the role of a node that is down may not be available.
   if (playbook.roles && node.role !== 'unknown' && !playbook.roles.includes(node.role)) return null;

@@ -19,19 +19,11 @@ import {
   type ProbedPlaybook,
 } from './probed.js';
 
-/**
- * The confidence assigned to a playbook's cause when the playbook's probe finds the fault. It is higher than for any
- * cause that the built-in rules find, because a person has accepted the playbook.
- */
+/** Higher than for any cause that the built-in rules find, because a person has accepted the playbook. */
 const CONFIDENCE = 0.97;
-/**
- * Confidence in the cause after its playbook was tried. It is low enough that any other supported cause ranks higher.
- */
+/** Low enough that any other supported cause ranks higher. */
 const CONFIDENCE_AFTER_TRYING = 0.3;
-/**
- * Maximum number of distinct queries that playbook probes may run in one ticket. Playbooks whose queries exceed this
- * limit are not tried.
- */
+/** Counts the distinct probe queries in one ticket. Playbooks whose queries exceed the limit are not tried. */
 const MAX_QUERIES = 2 * MAX_CALLS_PER_QUERY;
 /** Maximum number of times that a playbook is proposed. It is proposed again only if its proposal expired. */
 const MAX_PROPOSALS = 3;

@@ -69,7 +69,6 @@ export function buildChangeFacts(input: ApprovalFactsInput): ApprovalFacts {
   ];
 }
 
-/** Describes the replica group that is closest to losing quorum, for display. */
 export function describeQuorumMargin(quorum: QuorumState, victims: readonly Target[]): string {
   const margin = findTightestMargin(quorum, victims);
   if (!margin) return 'no group';

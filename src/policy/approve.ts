@@ -6,17 +6,13 @@ import type { Autonomy, PolicyFile, PreApproval } from './policy-file.js';
 
 export interface ApprovalInput {
   readonly step: { readonly action: string | null; readonly target: Target };
-  /** Hash of the playbook that the step belongs to. Omitted if it belongs to none. */
   readonly playbook?: string;
   readonly scope: { readonly agent: string; readonly actions: readonly string[] };
   readonly autonomy: Autonomy;
   readonly policy: PolicyFile;
   readonly preApproval: PreApproval | null;
   readonly recentActs: number;
-  /**
-   * Reason that this run of the step needs a person's approval even if the action is pre-approved, or `null` if there
-   * is no such reason.
-   */
+  /** Why this run of the step needs a person's approval even if the action is pre-approved. */
   readonly askFirst: string | null;
   /**
    * Reason that the cluster state is unreliable, or `null` if it is reliable. Only steps that take nothing out of

@@ -7,12 +7,8 @@ import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
 import { APPROVABLE, type ApprovalRequest, type Authority, getApprovalRequirement } from './authority.js';
 import { getEffectiveAutonomy } from './policy-file.js';
 
-/** Whether medic.yaml defines enough approvers for each kind of plan on one service. */
 export interface ApproverCoverage {
-  /**
-   * The result of the check. `partial` means that no one may approve some kinds of plan, which can be deliberate.
-   * `broken` means that the configuration cannot work.
-   */
+  /** `partial`: no one may approve some kinds of plan, which can be deliberate. `broken`: it cannot work. */
   readonly kind: 'complete' | 'partial' | 'broken';
   readonly message: string;
 }
@@ -22,11 +18,7 @@ type Scope = Pick<ApprovalRequest, 'subject' | 'environment' | 'autonomy'>;
 const REVERSIBLE: Step['inverse'] = { kind: 'none', why: '' };
 const IRREVERSIBLE: Step['inverse'] = { kind: 'irreversible', why: '' };
 
-/**
- * Works out who could approve each kind of plan, with the same function that decides real approvals.
- *
- * @returns `null` for a service in observe-only mode, where Medic never asks for approval.
- */
+/** Uses the function that decides real approvals. Returns `null` in observe-only mode, which asks for none. */
 export function checkApprovers(authority: Authority, scope: Scope): ApproverCoverage | null {
   const autonomy = getEffectiveAutonomy(scope.autonomy, authority.autonomy[scope.subject]);
   if (autonomy === 'observe') return null;

@@ -4,27 +4,18 @@ import { getPolicyActionName } from '../domain/approval/proposal.js';
 import type { Passkey } from './passkey.js';
 import type { Autonomy } from './policy-file.js';
 
-/**
- * The categories that a role can be allowed to approve: reversible (or non-destructive) steps, irreversible steps, and
- * plans not proven safe.
- */
+/** `reversible` includes non-destructive steps. `unproven` covers plans that are not proven safe. */
 export const APPROVABLE = ['reversible', 'irreversible', 'unproven'] as const;
 
-/** Permission to approve certain steps on certain services. */
 export interface Grant {
   /** Values from `APPROVABLE`, or names of built-in actions. */
   readonly approve: readonly string[];
   /** Service names, or `all` for every service. */
   readonly subjects: readonly string[];
-  /**
-   * The subset of `approve` that may also be approved from Slack. It takes the same values as `approve`.
-   *
-   * @default ['reversible']
-   */
+  /** The subset of `approve` that may also be approved from Slack. Defaults to `['reversible']`. */
   readonly slack?: readonly string[];
 }
 
-/** A person who may respond to approval requests. */
 export interface Person {
   readonly name: string;
   /** Public key, in the form `ed25519:...`. */
@@ -35,14 +26,10 @@ export interface Person {
   readonly roles: readonly string[];
 }
 
-/** The approval permissions defined in medic.yaml. */
 export interface Authority {
   readonly people: readonly Person[];
   readonly roles: Readonly<Record<string, Grant>>;
-  /**
-   * The permissions of an unsigned approval. If `null`, an unsigned approval is accepted only for reversible steps in
-   * the `lab` environment.
-   */
+  /** The grant for unsigned approvals. If `null`, they are accepted only for reversible steps in `lab`. */
   readonly anonymous: Grant | null;
   /** Overrides that lower the autonomy level, by service name. */
   readonly autonomy: Readonly<Record<string, Autonomy>>;
@@ -50,13 +37,11 @@ export interface Authority {
   readonly slackKey?: string;
 }
 
-/** The approval permissions of an installation without medic.yaml. */
 export const EMPTY_AUTHORITY: Authority = { people: [], roles: {}, anonymous: null, autonomy: {} };
 
 export interface ApprovalRequest {
   readonly subject: string;
   readonly environment: string;
-  /** The autonomy level in effect for the service. */
   readonly autonomy: Autonomy;
   readonly ruling: PolicyDecisionKind;
   readonly steps: readonly Pick<Step, 'action' | 'inverse' | 'change'>[];
@@ -71,7 +56,6 @@ export function getApprovalRequirement(authority: Authority, approvalRequest: Ap
   return { people, unsigned, who: who.map(({ name }) => name) };
 }
 
-/** Checks whether a person who may approve a request is also allowed by their roles to approve it from Slack. */
 export function canApproveFromSlack(authority: Authority, name: string, approvalRequest: ApprovalRequest): boolean {
   const grants = authority.people
     .flatMap((person) => (person.name === name ? listGrants(authority, person) : []))
@@ -86,7 +70,6 @@ export function canApproveFromSlack(authority: Authority, name: string, approval
   );
 }
 
-/** Returns the reason that two approvers are required, or `null` if one is enough. */
 export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string | null {
   const final = steps.findIndex(isIrreversible);
   if (final >= 0)
@@ -128,9 +111,6 @@ const coversStep = (names: readonly string[], step: ApprovalRequest['steps'][num
   names.includes(isIrreversible(step) ? 'irreversible' : 'reversible') ||
   names.includes(getPolicyActionName(step.action) ?? '');
 
-/**
- * Checks whether a step is irreversible. A change that adds executable text to a file counts as irreversible, because
- * restoring the file does not undo the effects of running that text.
- */
+/** Adding executable text counts, because restoring the file does not undo the effects of running that text. */
 const isIrreversible = ({ inverse, change }: Pick<Step, 'inverse' | 'change'>): boolean =>
   inverse.kind === 'irreversible' || change?.site?.addsCode === true;

@@ -33,10 +33,7 @@ export function getBlastRadius(
 
 const distinct = (targets: readonly Target[]): Target[] => [...new Set(targets)];
 
-/**
- * Checks whether a member is named as a whole word. `tikv-1` is named in `docker restart tikv-1`, but not in `docker
- * restart tikv-10`.
- */
+/** Matches whole words: `tikv-1` is named in `docker restart tikv-1`, but not in `docker restart tikv-10`. */
 const isNamedIn = (texts: readonly string[], { id, aka = [] }: Member): boolean =>
   [id, ...aka].some((name) => texts.some((text) => containsWholeWord(text, name)));
 

@@ -2,12 +2,8 @@ import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Inventory } from './inventory.js';
 
-/** The parts of a service that a command may affect, according to the rule that classifies the command. */
 export interface Influence {
-  /**
-   * Everything that the command acts on. A repair may act only on the diagnosed target or its parts. For example, a
-   * repair for `process-dead/tikv-2` may act only on tikv-2.
-   */
+  /** Everything that the command acts on. A repair may act only on the diagnosed target or its parts. */
   readonly touches: readonly Target[];
   /** Members that the command takes out of service, for the quorum check. */
   readonly takesAway: readonly Target[];
@@ -26,10 +22,7 @@ export interface Influence {
  */
 export type Capacity = 'always' | 'when-healthy';
 
-/**
- * The class of a program or call that has no classifier. It counts as a change with unknown targets, never as
- * read-only.
- */
+/** A program or call without a classifier counts as a change with unknown targets, never as read-only. */
 export const UNKNOWN_MUTATION: Mutation = {
   kind: 'mutate',
   influence: { touches: [], takesAway: [], unknown: true },
@@ -50,15 +43,9 @@ export interface Mutation {
   readonly reversible: boolean;
   /** True if the command takes nothing out of service, as when it starts a dead process or resumes a frozen one. */
   readonly restorative: boolean;
-  /**
-   * Set if the command adds or restarts nodes, or moves load between them. Faults that can look like overload, such as
-   * a dead node, must be ruled out before it runs.
-   */
+  /** If set, faults that can look like overload, such as a dead node, must be ruled out first. */
   readonly capacity?: Capacity;
-  /**
-   * Reason that a read-only command still needs approval: it may not terminate, may reveal secrets, or may contact an
-   * outside host. Omitted if the command changes something.
-   */
+  /** Why a read-only command still needs approval: it may not end, reveal secrets or contact an outside host. */
   readonly query?: string;
 }
 
@@ -71,7 +58,6 @@ export type CommandClass =
 
 export const READ: CommandClass = { kind: 'read' };
 
-/** Returns the classification for a read-only command that still needs approval. */
 export const restrictedQuery = (why: string): Mutation => ({
   kind: 'mutate',
   influence: { touches: [], takesAway: [] },
@@ -80,10 +66,7 @@ export const restrictedQuery = (why: string): Mutation => ({
   query: why,
 });
 
-/**
- * One simple command extracted from a command line. The program is the base name of `words[0]`. `words` is empty for
- * a redirection or assignment without a command.
- */
+/** One simple command. `words` is empty for a redirection or assignment without a command. */
 export interface Argv {
   readonly words: readonly Word[];
   /** Redirections to files: `> f`, `>> f`, `< f`. */
@@ -91,10 +74,7 @@ export interface Argv {
   readonly reads: readonly string[];
   /** Working directory for relative paths. Omitted if unknown. */
   readonly folder?: string;
-  /**
-   * Set if exactly one wrapper (`docker exec`, `ssh`) forwards the command from the call's host into a container or to
-   * another host.
-   */
+  /** Set if exactly one wrapper (`docker exec`, `ssh`) forwards the command to a container or another host. */
   readonly carried?: { readonly from: string; readonly into: string };
 }
 
@@ -108,10 +88,7 @@ export interface Word {
   readonly multi: boolean;
   /** Set if the word is a process substitution, `<(…)`. The commands inside it are listed separately. */
   readonly pipe?: true;
-  /**
-   * An example expansion of a word such as `/proc/$(pidof tikv-server)/limits`, in which each process lookup and each
-   * date is replaced with `1`.
-   */
+  /** An example expansion of a word such as `/proc/$(pidof x)/limits`, with `1` for each PID lookup and date. */
   readonly sample?: string;
 }
 
@@ -129,10 +106,7 @@ export interface CommandClassifier {
   classify(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null;
 }
 
-/**
- * A wildcard value for a classifier's `program`. Such a classifier runs before the others, on every command and
- * redirection. Its result is ignored unless it is `forbidden`.
- */
+/** Such a classifier runs first, on every command and redirection. Only a `forbidden` result counts. */
 export const EVERY_PROGRAM = '*';
 
 /** Classifies HTTP calls by method and path, regardless of which program sends them. */

@@ -33,19 +33,14 @@ import { flattenScript, type ParseRejection } from './shell/walk.js';
 import { isLiteral, literal } from './shell/words.js';
 import { getProgramName } from './shell/wrappers.js';
 
-/** Every argv that a command line would run, and any reasons to refuse it. */
 interface ParsedCommand {
   readonly commands: readonly FlatArgv[];
-  /**
-   * Reasons to refuse the command line. Any refusal makes it `forbidden`. If there are none, `commands` is known to be
-   * complete.
-   */
+  /** Any refusal makes the command line `forbidden`. If there are none, `commands` is known to be complete. */
   readonly refusals: readonly Refusal[];
   /** Reasons that an otherwise read-only command line needs approval. */
   readonly approvalReasons: readonly ParseRejection[];
 }
 
-/** Classifiers for general read-only programs, which apply to every type of service. */
 const READ_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildProgramClassifiers({ ...FILE_READERS, ...SYSTEM_READERS, ...NETWORK_READERS }),
   FIND_CLASSIFIER,
@@ -54,7 +49,6 @@ const READ_CLASSIFIERS: readonly CommandClassifier[] = [
   ...SERVER_TOOL_CLASSIFIERS,
 ];
 
-/** All the rules used to classify a call. */
 export interface ClassificationRules extends HttpClientRules {
   /** Service-specific classifiers, which take precedence over the generic ones. */
   readonly commandClassifiers: readonly CommandClassifier[];
@@ -66,7 +60,6 @@ export interface ClassifiedPart {
   /** Human-readable form, such as `in tikv-0: kill -9 1`. */
   readonly text: string;
   readonly class: CommandClass;
-  /** The error code if this part is refused, because it is forbidden or it accesses Medic itself. */
   readonly code: ErrorCode | null;
 }
 
@@ -77,10 +70,7 @@ export interface Classification {
   readonly code: ErrorCode | null;
 }
 
-/**
- * Parses a call and classifies what it would do. The function is pure and handles any input. Anything unknown is
- * treated as not read-only.
- */
+/** This is pure and handles any input. Anything unknown is treated as not read-only. */
 export function classify(call: Call, rules: ClassificationRules): Classification {
   const parts = call.kind === 'shell' ? classifyShellCall(call, rules) : [classifyHttpPart(call, rules)];
   const refused = parts.find((part) => part.code !== null);
@@ -113,10 +103,7 @@ function checkTotalWait(command: string, parts: readonly ClassifiedPart[]): Clas
   return [{ text: command, class: restrictedQuery(`the command takes longer than ${MAX_WAIT_SECONDS} s`), code: null }];
 }
 
-/**
- * Checks the raw command line for Medic's own paths, because loops, tests and assignments can name paths that appear in
- * no argv.
- */
+/** Checks the raw line, because loops, tests and assignments can name Medic's paths outside any argv. */
 function checkSelfMention(command: string, { self }: ClassificationRules): ClassifiedPart[] {
   const reason = findSelfAccess({ words: [literal(':'), literal(command)], reads: [], writes: [] }, self, 'named');
   return reason ? [{ text: command, class: { kind: 'self', reason }, code: 'MEDIC_POLICY_SELF' }] : [];
@@ -128,10 +115,8 @@ const toRefusedPart = (text: string, { code, reason }: Refusal): ClassifiedPart 
   code,
 });
 
-/** The context for classifying one argv of a command line. */
 interface ArgvContext {
   readonly rules: ClassificationRules;
-  /** The host on which the command line runs. */
   readonly host: string;
 }
 
@@ -166,19 +151,13 @@ function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string |
   return whole.kind === 'mutate' && !whole.query && !argv.words.every(isLiteral) ? ANY_MUTATION : whole;
 }
 
-/**
- * Classifies a read-only command that waits. The wait time is kept so that it can be summed over the whole command
- * line.
- */
+/** The wait time is kept so that it can be summed over the whole command line. */
 const classifyWait = (seconds: number): CommandClass =>
   seconds === Number.POSITIVE_INFINITY
     ? restrictedQuery('the command waits repeatedly, and the total wait is only known at run time')
     : { kind: 'read', seconds };
 
-/**
- * Classifies a wrapper that only starts other commands. It needs approval if it connects to a host outside the
- * inventory.
- */
+/** A wrapper that only starts other commands needs approval if it connects to a host outside the inventory. */
 const classifyWrapper = ({ host }: FlatArgv, inventory: Inventory): CommandClass =>
   host === undefined || isKnownHost(host, inventory) ? READ : restrictedQuery(`${host} is not in the host inventory`);
 
@@ -224,7 +203,6 @@ const hasRestrictedInput = ({ reads }: FlatArgv): boolean =>
 const hasUnsafeEnv = ({ env, words }: FlatArgv): boolean =>
   env.some((name) => !isFormattingVariable(name) && (words.length > 0 || !/^[a-z_][a-z0-9_]*$/.test(name)));
 
-/** Checks whether the command reads its folders recursively. */
 function isRecursive({ words }: FlatArgv): boolean {
   return /^([ef]?grep|diff)$/.test(getProgramName(words)) && words.some(({ text }) => /^-[a-zA-Z]*[rR]/.test(text));
 }
@@ -244,10 +222,7 @@ function getErrorCode(verdict: CommandClass): ErrorCode | null {
   return verdict.kind === 'forbidden' ? 'MEDIC_POLICY_FORBIDDEN' : null;
 }
 
-/**
- * Merges the classifications of several commands. The result affects every target that any of them affects. It is
- * `reversible`, or `restorative` (takes nothing out of service), only if that is true of every mutating command.
- */
+/** The result affects every target. It is `reversible` or `restorative` only if every mutating command is. */
 function combineClasses(classes: readonly CommandClass[]): CommandClass {
   const mutations = classes.flatMap((one) => (one.kind === 'mutate' ? [one] : []));
   if (mutations.length === 0) return READ;
@@ -267,10 +242,7 @@ function combineClasses(classes: readonly CommandClass[]): CommandClass {
   };
 }
 
-/**
- * Merges the `capacity` flags of several commands, preferring `always` to `when-healthy`. The flag marks a command that
- * adds or restarts nodes or moves load, and so may run only after faults that resemble overload are ruled out.
- */
+/** `always` is stricter than `when-healthy`. */
 function getStrictestCapacity(parts: readonly (Capacity | undefined)[]): { readonly capacity?: Capacity } {
   const capacity = parts.includes('always') ? 'always' : parts.find((part) => part !== undefined);
   return capacity ? { capacity } : {};

@@ -1,10 +1,6 @@
 import type { CommandClass, Word } from './classifier.js';
 import type { FlatArgv } from './shell/walk.js';
 
-/**
- * Formats one of the individual commands in a command line for an approver, showing where it runs, its words, its
- * redirections and any run-time expansions.
- */
 export function describeArgv({ where, words, reads, writes, env }: FlatArgv): string {
   const locationPrefix = where.map((name) => `in ${name}: `).join('');
   const command = words.length > 0 ? words.map(describeWord) : env.map((name) => `${name}=…`);
@@ -12,7 +8,6 @@ export function describeArgv({ where, words, reads, writes, env }: FlatArgv): st
   return locationPrefix + [...command, ...files].join(' ');
 }
 
-/** Formats a single command or request for display, adding a warning if it could act on any cluster member. */
 export const describePart = ({
   text,
   class: verdict,
@@ -29,7 +24,6 @@ function describeWord({ text, dynamic, multi }: Word): string {
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${text.replace(/'/g, String.raw`'\''`)}'`;
 }
 
-/** Explains a command's classification to the user. */
 export function explainCommandClass(verdict: CommandClass): string {
   if (verdict.kind === 'read') return 'the command is read-only';
   if (verdict.kind !== 'mutate') return verdict.reason;

@@ -37,7 +37,6 @@ export interface AgentScope {
 
 export interface StepPolicyInput {
   readonly step: Step;
-  /** Hash of the playbook that the step belongs to. Omitted if it belongs to none. */
   readonly playbook?: string;
   readonly phase: Phase;
   readonly cause: Cause;
@@ -46,10 +45,7 @@ export interface StepPolicyInput {
   readonly policy: PolicyFile;
   readonly rules: ClassificationRules;
   readonly quorum: QuorumState;
-  /**
-   * Result of the action's precondition, evaluated on the same cluster state as `quorum`. `null` if the step is not a
-   * predefined action, such as `start-store`.
-   */
+  /** Evaluated on the same cluster state as `quorum`. `null` if the step is not a predefined action. */
   readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
   /** Required if the step is a structured change, such as a file edit. */
   readonly changeFacts?: ChangeFacts;
@@ -68,19 +64,12 @@ export interface StepEvaluation {
   readonly approvalFacts: ApprovalFacts;
   /** Every individual command that would run, including nested commands, for display to the approver. */
   readonly commands: readonly string[];
-  /** Description of the replica group that is closest to losing its quorum. */
   readonly margin: string;
-  /**
-   * Rate limit of the pre-approval that applies to the step, to be enforced before the step runs. `null` if the step is
-   * not pre-approved.
-   */
+  /** The pre-approval's limit, to be enforced before the step runs. `null` if the step is not pre-approved. */
   readonly rate: Rate | null;
 }
 
-/**
- * Makes the policy decision for one step. It is pure, so the same input gives the same result when proposing and again
- * just before acting.
- */
+/** This is pure, so the same input gives the same decision when proposing and again just before acting. */
 export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   if (input.step.patch) return evaluatePatchPolicy(input);
   if (input.step.change) return evaluateChangePolicy(input, input.step.change);
@@ -107,10 +96,7 @@ const toStayDownFact = ({ id }: Member): ApprovalFact => ({
   compare: 'equal',
 });
 
-/**
- * Makes the policy decision for a code patch. Medic never applies a patch itself. A person is asked to apply it, and to
- * approve the proposal once the patch is deployed.
- */
+/** Medic never applies a patch. A person is asked to apply it, and to approve once the patch is deployed. */
 function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   const nothing: Influence = { touches: [], takesAway: [] };
   const needsApproval: PolicyDecision = {
@@ -192,9 +178,7 @@ export function evaluateQueryPolicy(call: Call, rules: ClassificationRules): Pol
 
 const ACTION_PHASES: readonly Phase[] = ['proposing', 'awaiting-approval', 'remediating', 'undoing'];
 
-/**
- * Runs the checks in order, and the first one that returns a decision wins. Each check may rely on the earlier ones.
- */
+/** The first check that returns a decision wins. Each check may rely on the earlier ones. */
 function runChecks(found: Classification, influence: Influence, input: StepPolicyInput): PolicyDecision {
   return (
     checkForbidden(found) ??
@@ -218,9 +202,7 @@ function decideMutation(verdict: CommandClass, influence: Influence, input: Step
   );
 }
 
-/**
- * Applies observe-only mode. Proposals are still shown, but running a step is forbidden regardless of who approved it.
- */
+/** Proposals are still shown, but running a step is forbidden regardless of who approved it. */
 function applyObserveOnly(policyDecision: PolicyDecision, { autonomy, phase }: StepPolicyInput): PolicyDecision {
   if (autonomy !== 'observe' || policyDecision.kind === 'read' || policyDecision.kind === 'forbidden')
     return policyDecision;
@@ -240,10 +222,7 @@ function checkForbidden({ worst: verdict, code }: Classification): PolicyDecisio
 const checkReadOnly = ({ worst: verdict }: Classification): PolicyDecision | null =>
   verdict.kind === 'read' ? { kind: 'read', reason: 'the command is read-only' } : null;
 
-/**
- * Explains why a call cannot run as an ordinary read-only query. If it only reads but needs approval, for example
- * because it may reveal secrets, the message suggests proposing it as a step in a plan.
- */
+/** If the call only reads but needs approval, the message suggests proposing it as a step in a plan. */
 const explainNotReadOnly = (found: Classification): string =>
   found.worst.kind === 'mutate' && found.worst.query
     ? `the query needs approval (${found.worst.query}): propose it as a step in a plan`
@@ -258,19 +237,13 @@ function checkPhase({ phase }: StepPolicyInput): PolicyDecision | null {
     : createDecision('forbidden', 'MEDIC_POLICY_PHASE', `only read-only commands can run in the ${phase} phase`);
 }
 
-/**
- * Requires approval for a restricted query, which is read-only but may not finish, may reveal secrets or may contact an
- * outside host. A query changes nothing, so the cluster state is not checked.
- */
+/** A restricted query needs approval. It changes nothing, so the cluster state is not checked. */
 const checkRestrictedQuery = (verdict: CommandClass): PolicyDecision | null =>
   verdict.kind === 'mutate' && verdict.query
     ? { kind: 'needs-approval', reason: `a query that needs approval: ${verdict.query}` }
     : null;
 
-/**
- * Checks the action's precondition. If there is no precondition, a step that starts or resumes a process is safe only
- * if the host reports that the process is dead or frozen.
- */
+/** Without a precondition, a start or resume is safe only if the host reports the process as dead or frozen. */
 function checkPrecondition(
   verdict: CommandClass,
   { precondition: judged, quorum }: StepPolicyInput,
@@ -286,10 +259,6 @@ function checkPrecondition(
   );
 }
 
-/**
- * Checks whether a reversible command acts only on members that are already down. Such a command takes no running
- * member out of service.
- */
 function affectsOnlyDownMembers(verdict: CommandClass, { members }: QuorumState): boolean {
   if (verdict.kind !== 'mutate' || !verdict.reversible || verdict.influence.unknown) return false;
   const affected = [...verdict.influence.touches, ...verdict.influence.takesAway];
@@ -300,10 +269,7 @@ function affectsOnlyDownMembers(verdict: CommandClass, { members }: QuorumState)
 const isRestorative = (verdict: CommandClass): boolean =>
   verdict.kind === 'mutate' && verdict.restorative && verdict.influence.takesAway.length === 0;
 
-/**
- * Forbids a step that is known to stop enough members to break quorum. If a command's effect is unknown and it might
- * break quorum, the decision is `unproven`, which needs two approvers.
- */
+/** If a command of unknown effect might break quorum, the decision is `unproven`, which needs two approvers. */
 function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;
   const answer = checkInfluenceQuorum(declared, input);
@@ -348,10 +314,7 @@ const createDecision = (kind: PolicyDecisionKind, code: ErrorCode, reason: strin
   reason,
 });
 
-/**
- * Replaces the member aliases in a classified command with the names used in the cluster state. For example, a PD
- * request identifies a store by ID, so `store-4` may become `tikv-2`. Unrecognized names are left unchanged.
- */
+/** A PD request names a store by ID, so `store-4` may become `tikv-2`. Unknown names are left unchanged. */
 export function resolveMemberAliases(found: Classification, { members }: QuorumState): Classification {
   const own = new Map(members.flatMap(({ id, aka = [] }) => aka.map((other): [Target, Target] => [other, id])));
   return own.size === 0 ? found : { ...found, worst: renameTargets(found.worst, own) };

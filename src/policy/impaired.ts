@@ -2,7 +2,6 @@ import type { Target } from '../domain/ids.js';
 import type { Influence } from './classifier.js';
 import type { QuorumState } from './quorum-state.js';
 
-/** A member that is not healthy. */
 export interface ImpairedMember {
   readonly id: Target;
   readonly description: string;
@@ -10,13 +9,11 @@ export interface ImpairedMember {
   readonly certain: boolean;
 }
 
-/** Returns the members that a step affects or takes out of service. */
 export function listAffectedMembers({ members }: QuorumState, { touches, takesAway }: Influence): Target[] {
   const named = new Set([...touches, ...takesAway]);
   return members.filter(({ id }) => named.has(id)).map(({ id }) => id);
 }
 
-/** Returns the unhealthy members, sorted by name, excluding those that the step acts on (`acted`). */
 export function listOtherImpairedMembers({ members }: QuorumState, acted: readonly Target[]): ImpairedMember[] {
   return members
     .filter(({ id, votes }) => !acted.includes(id) && votes !== false)
@@ -29,7 +26,6 @@ export function listOtherImpairedMembers({ members }: QuorumState, acted: readon
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** The `Target` name for the whole cluster. */
 const CLUSTER_TARGET = 'cluster';
 
 /**

@@ -1,4 +1,3 @@
-/** The monitored service's endpoints and hosts, which a command line may refer to. */
 export interface Inventory {
   /** Maps `host:port` to an API name. Used to recognize HTTP requests that a program sends. */
   readonly endpoints: Readonly<Record<string, string>>;
@@ -17,13 +16,9 @@ export function isKnownHost(named: string, { endpoints, hosts = [] }: Inventory)
   return [...hosts, ...Object.keys(endpoints).map(getEndpointHost)].some((known) => known.toLowerCase() === host);
 }
 
-/** Extracts the host from an endpoint: `kv-1` from `kv-1:20180`, or `fd00::1` from `[fd00::1]:20180`. */
 const getEndpointHost = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 
-/**
- * Returns the name of the API served at an address. A command that runs on a node may use a loopback address, such as
- * `127.0.0.1:2379` for PD. Such an address is matched by its port, provided that only one API uses that port.
- */
+/** A loopback address, such as `127.0.0.1:2379`, is matched by its port if only one API uses that port. */
 export function findApiAtEndpoint(endpoint: string, { endpoints }: Inventory): string | undefined {
   if (Object.hasOwn(endpoints, endpoint)) return endpoints[endpoint];
   if (!isLoopback(getEndpointHost(endpoint))) return undefined;

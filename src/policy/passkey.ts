@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { buildTextToSign, PASSKEY_SIGNATURE_PREFIX } from '../domain/approval/approval.js';
 import type { SigningInput } from './signature.js';
 
-/** A person's WebAuthn credential, as listed in medic.yaml. */
 export interface Passkey {
   /** The credential ID, in base64url. */
   readonly id: string;
@@ -20,16 +19,12 @@ export interface PasskeyAssertion {
   readonly signature: string;
 }
 
-/**
- * Returns the WebAuthn challenge for a message. The challenge is the message's hash, so an assertion is valid only for
- * that message.
- */
+/** The challenge is the message's hash, so an assertion is valid only for that message. */
 export const getPasskeyChallenge = ({ purpose = 'decision', run, answer }: SigningInput): string =>
   createHash('sha256')
     .update(buildTextToSign(purpose, run, answer))
     .digest('base64url');
 
-/** Encodes a passkey's WebAuthn response as a string, for the `signature` field of a message such as an approval. */
 export const formatPasskeySignature = ({
   id,
   authenticatorData,

@@ -5,16 +5,10 @@
 export const AUTONOMY = ['observe', 'ask', 'playbooks'] as const;
 export type Autonomy = (typeof AUTONOMY)[number];
 
-/**
- * Returns the effective autonomy level. An installation may lower the level that the version-controlled policy grants,
- * but never raise it.
- *
- * @param requested - The service's level in medic.yaml, if one is set.
- */
+/** medic.yaml (`requested`) may lower the level that the policy grants, but never raise it. */
 export const getEffectiveAutonomy = (granted: Autonomy, requested: Autonomy | undefined): Autonomy =>
   requested !== undefined && AUTONOMY.indexOf(requested) < AUTONOMY.indexOf(granted) ? requested : granted;
 
-/** The version-controlled policy for one environment, as the policy engine uses it. The loader builds it from YAML. */
 export interface PolicyFile {
   readonly version: 1;
   readonly environment: string;
@@ -22,7 +16,6 @@ export interface PolicyFile {
   readonly preApproved: readonly PreApproval[];
 }
 
-/** An action that an agent may run without approval, subject to a rate limit. */
 export interface PreApproval {
   /** Name of a predefined action, such as `start-store`, or of a playbook. */
   readonly action: string;

@@ -1,38 +1,24 @@
 import type { Instant, Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 
-/**
- * Anything that needs a majority of its voters, such as a region, the PD group or a replica set. The policy engine does
- * not distinguish between them.
- */
+/** Anything that needs a majority of its voters, such as a region, the PD group or a replica set. */
 export interface Group {
   readonly id: string;
   readonly voters: readonly Target[];
-  /** Number of live voters that the group needs. */
   readonly need: number;
-  /**
-   * Voters whose process is alive but that have no usable replica in this group, such as pending peers. Learners are
-   * not voters.
-   */
+  /** Live voters with no usable replica in this group, such as pending peers. Learners are not voters. */
   readonly behind: readonly Target[];
 }
 
-/** A process that can be taken out of service or restored. */
 export interface Member {
   readonly id: Target;
   /** Aliases by which a call may refer to the member, such as an ID in a path. */
   readonly aka?: readonly Target[];
   /** The host that runs the member. If set, a command of unknown effect on that host is assumed to stop the member. */
   readonly host?: string;
-  /**
-   * Liveness of the member, based on both a fresh heartbeat and the process status that Medic reads from the host.
-   * `unknown` if either is missing or they disagree.
-   */
+  /** Based on a fresh heartbeat and the host's process status. `unknown` if one is missing or they disagree. */
   readonly alive: Verdict;
-  /**
-   * Describes why the member is unhealthy: not Up, silent for more than one heartbeat, paused, or being removed. `null`
-   * if it is healthy.
-   */
+  /** Why the member is unhealthy: not Up, silent for more than one heartbeat, paused, or being removed. */
   readonly impaired: string | null;
   /** Set if the member's host reports that its process has exited or is frozen, whatever else is unknown. */
   readonly isDown?: true;
@@ -58,7 +44,6 @@ export interface GroupSummary {
   readonly need: number;
 }
 
-/** The facts on which the quorum check is based. */
 export interface QuorumState {
   readonly observedAt: Instant;
   readonly groups: readonly Group[];

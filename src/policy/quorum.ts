@@ -8,13 +8,10 @@ export interface QuorumInput {
   readonly quorumState: QuorumState;
   readonly influence: Influence;
   readonly now: Instant;
-  /** Maximum age of cluster state that can be relied on. */
   readonly maxStateAgeMs: number;
 }
 
-/**
- * Result of the quorum check. `unproven` means that the facts show neither that the step is unsafe nor that it is safe.
- */
+/** `unproven` means that the facts show neither that the step is unsafe nor that it is safe. */
 export type QuorumResult = { readonly kind: 'holds' | 'broken' | 'unproven'; readonly reason: string };
 
 /**
@@ -51,7 +48,6 @@ export function checkQuorum(question: QuorumInput): QuorumResult {
   return objection ?? { kind: 'holds', reason: 'every replica group keeps its majority' };
 }
 
-/** Returns the reason that the cluster state is unreliable (incomplete or too old), or `null` if it is reliable. */
 export function getUnreliableStateReason({
   quorumState,
   now,
@@ -64,29 +60,18 @@ export function getUnreliableStateReason({
   return ageMs < -maxStateAgeMs ? `the cluster state is dated ${-ageMs} ms in the future` : null;
 }
 
-/**
- * Explains why Medic cannot tell which replica groups a step would affect. `victims` are the members that the step
- * takes out of service. Returns `null` if there are no such members, or if all their groups are known.
- */
 export const getUnlistedReason = ({ unlisted }: QuorumState, victims: readonly Target[]): string | null =>
   unlisted && victims.some((victim) => unlisted.of.includes(victim)) ? unlisted.why : null;
 
-/** The quorum margin of a group: how many live voters it has to spare. */
 export interface Margin {
   readonly group: string;
   readonly live: number;
-  /** Number of voters whose liveness is unknown. */
   readonly unknown: number;
   readonly voters: number;
   readonly need: number;
-  /** Number of live voters beyond those needed, which is `live - need`. */
   readonly spare: number;
 }
 
-/**
- * Returns the margin of the group that is closest to losing its majority once `victims` are removed, or `null` if there
- * are no groups.
- */
 export function findTightestMargin(state: QuorumState, victims: readonly Target[]): Margin | null {
   const isLive = createLivenessCheck(state, victims);
   const margins = state.groups.map((group) => {
@@ -101,10 +86,7 @@ export function findTightestMargin(state: QuorumState, victims: readonly Target[
   );
 }
 
-/**
- * Computes the worst-case quorum margin of the groups that are too numerous to list individually (`alike`). It assumes
- * that the members taken out of service and all members of uncertain liveness vote in the same group.
- */
+/** Assumes the worst case: the victims and all members of uncertain liveness vote in the same group. */
 function getSummaryMargin({ alike, members }: QuorumState, victims: readonly Target[]): Margin[] {
   if (!alike) return [];
   const { id: group, of, voters, need } = alike;
@@ -133,9 +115,6 @@ const canLoseOne = ({ groups, alike }: QuorumState, victims: readonly Target[]):
 
 type LivenessCheck = (group: Group, voter: Target) => Verdict;
 
-/**
- * Returns a function that checks whether a voter would still count towards quorum once `victims` are out of service.
- */
 function createLivenessCheck({ members }: QuorumState, victims: readonly Target[]): LivenessCheck {
   const alive = new Map(members.map((member) => [member.id, member.alive]));
   const gone = new Set(victims);
@@ -183,14 +162,10 @@ function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Targ
   return member.alive === 'no' ? `${voter} is down` : `it is not known whether ${voter} is alive`;
 }
 
-/** Returns `<member> is <message>`, or just the message if it already names the member. */
 const prefixMemberName = (member: Target, message: string): string =>
   message.includes(member) ? message : `${member} is ${message}`;
 
-/**
- * Enforces the rule of one member at a time. A step may take at most one member out of service, and may not act on a
- * member while another one is unhealthy.
- */
+/** A step may take at most one member out of service, and may not act on one while another is unhealthy. */
 function checkOneMemberAtATime(state: QuorumState, influence: Influence): QuorumResult | null {
   const acted = listAffectedMembers(state, influence);
   if (influence.takesAway.length > 1) {

@@ -15,17 +15,13 @@ export interface SigningInput<S extends UserMessage = UserMessage> {
   readonly answer: S;
 }
 
-/** Signs a user's message with a private ed25519 key, and returns the message with its signature. */
 export function signMessage<S extends UserMessage>(signing: SigningInput<S> & { readonly key: KeyObject }): S {
   const { purpose = 'decision', run, answer, key } = signing;
   const bytes = sign(null, Buffer.from(buildTextToSign(purpose, run, answer)), key);
   return { ...answer, signature: bytes.toString('base64url') };
 }
 
-/**
- * Checks whether this exact message was signed for this exact workflow run by the owner of `key`, a public key from
- * medic.yaml. Never throws.
- */
+/** The signature must be for this exact message and this exact workflow run. Never throws. */
 export function isSignedBy({
   purpose = 'decision',
   run,
@@ -38,14 +34,10 @@ export function isSignedBy({
   return verify(null, Buffer.from(buildTextToSign(purpose, run, answer)), publicKey, signature);
 }
 
-/** Returns the public key for a private key, in the format used in medic.yaml. */
 export const formatPublicKey = (key: KeyObject): string =>
   `${PREFIX}${createPublicKey(key).export({ format: 'jwk' }).x}`;
 
-/**
- * Decodes a signature. Only the canonical encoding is accepted, so that a signature cannot be re-encoded to hide that
- * it has been used before.
- */
+/** Accepts only the canonical encoding, so that a signature cannot be re-encoded to hide that it was used. */
 function decodeSignature(text: string): Buffer | null {
   if (!SIGNATURE.test(text)) return null;
   const bytes = Buffer.from(text, 'base64url');

@@ -2,16 +2,12 @@ import type { KeyObject } from 'node:crypto';
 import { SLACK_SIGNATURE_PREFIX, type UserMessage } from '../domain/approval/approval.js';
 import { isSignedBy, type SigningInput, signMessage } from './signature.js';
 
-/**
- * The Slack member who sent a message, and the key with which Medic's Slack connector vouches for the sender's
- * identity.
- */
+/** The Slack member who sent a message, and the key with which Medic's Slack connector vouches for them. */
 interface Attester<K> {
   readonly member: string;
   readonly key: K;
 }
 
-/** Returns the message with the Slack connector's signed statement that `member` sent it. */
 export function attestSlackMessage<S extends UserMessage>(
   signing: SigningInput<S>,
   { member, key }: Attester<KeyObject>,

@@ -20,7 +20,6 @@ import { isSignedByPasskey } from './passkey.js';
 import { isSignedBy, type SigningInput } from './signature.js';
 import { isAttestedBySlack } from './slack-attestation.js';
 
-/** The context for validating an approval or rejection: the request, and the identifiers that the reply must match. */
 export interface ApprovalContext {
   readonly authority: Authority;
   readonly approvalRequest: ApprovalRequest;
@@ -38,10 +37,7 @@ export type ApprovalValidation =
 /** Maximum validity of an approval. A cluster's state cannot be predicted for longer than this. */
 const MAX_APPROVAL_VALIDITY_MS = 24 * 3_600_000;
 
-/**
- * Validates an approval or rejection of a proposal. Anyone may reject a proposal, provided that they do not impersonate
- * someone else.
- */
+/** Anyone may reject a proposal, provided that they do not impersonate someone else. */
 export async function validateApproval(
   approvalContext: ApprovalContext,
   answer: ProposalResponse,
@@ -57,16 +53,12 @@ export async function validateApproval(
   );
 }
 
-/** The context for validating a request to amend a plan, lift a freeze or end maintenance. */
 export interface SignedRequestContext extends Pick<ApprovalContext, 'authority' | 'run' | 'now'> {
   readonly purpose: Exclude<SignaturePurpose, 'decision'>;
   readonly subject: string;
 }
 
-/**
- * Validates a request to amend a plan, lift a freeze or end maintenance. If medic.yaml lists people, the signer must be
- * one of them and have a role for this service.
- */
+/** If medic.yaml lists people, the signer must be one of them and have a role for this service. */
 export async function validateSignedRequest(
   requestContext: SignedRequestContext,
   request: UserMessage,
@@ -107,16 +99,11 @@ export async function listValidApprovals(
   );
 }
 
-/**
- * Returns the key by which distinct approvers are counted. All unsigned approvals share one key, because their authors
- * cannot be verified.
- */
+/** All unsigned approvals share one key, because their authors cannot be verified. */
 const getApproverKey = ({ by, signature }: ProposalResponse): string =>
   signature === undefined ? 'anonymous' : `person ${by}`;
 
-/**
- * Checks whether enough people have approved. Where unsigned approvals are allowed, they together count as one person.
- */
+/** Where unsigned approvals are allowed, they together count as one person. */
 export const hasEnoughApprovals = (
   { authority, approvalRequest }: ApprovalContext,
   validApprovals: readonly Approval[],

@@ -49,10 +49,7 @@ export function createReasonerChain(deps: ChainDeps): Reasoner {
   };
 }
 
-/**
- * Returns the reason that the ticket's own token or spending limit forbids a model call, or `null` if neither does. The
- * monthly and per-agent ceilings are enforced separately, by the budget.
- */
+/** Checks only the ticket's own limits. The budget enforces the monthly and per-agent ceilings. */
 function checkSpendingLimits({ left }: ReasonerInput): string | null {
   if (left.tokens <= 0) return 'the ticket has reached its token limit';
   return left.usd <= 0 ? 'the ticket has reached its spending limit' : null;
@@ -65,7 +62,6 @@ interface ReasonerRequest {
 
 type ModelOutcome =
   | { readonly kind: 'thought'; readonly thought: ReasonerResult }
-  /** This model is skipped, and the next one is tried. */
   | { readonly kind: 'passed'; readonly why: string }
   /** The budget allows no model to be called. */
   | { readonly kind: 'unpaid'; readonly why: string };
@@ -96,10 +92,7 @@ async function tryModel(
   }
 }
 
-/**
- * Returns the reason to skip a model, or `null` to try it. A model is skipped if it declined, failed permanently or has
- * no attempts left in this investigation round, or if it is in cooldown after an earlier round.
- */
+/** A model is skipped if it declined, failed permanently, has no attempts left this round or is in cooldown. */
 function getSkipReason({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, attempt: Attempt): string | null {
   const own = attempt.failures.filter(({ model }) => model === name);
   const last = own.at(-1);

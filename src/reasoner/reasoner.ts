@@ -3,10 +3,7 @@ import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
 import type { EvidenceId } from '../domain/ids.js';
 import type { ModelFailure } from './model-failure.js';
 
-/**
- * Turns evidence into exactly one next step. It is implemented by a Claude model, the rules, a recording, or a chain
- * that falls back from models to the rules.
- */
+/** Turns evidence into exactly one next step, using a model, the rules, a recording or a fallback chain. */
 export interface Reasoner {
   readonly name: string;
   /** Throws `ModelFailure` if a model call fails, and `BudgetRefusal` if the budget forbids it. */
@@ -20,10 +17,7 @@ export interface ReasonerTools {
   readonly attempt: Attempt;
 }
 
-/**
- * One attempt at one turn (investigation round). It carries over the records of earlier attempts, so that no paid call
- * goes unrecorded.
- */
+/** One attempt at one turn. It carries over earlier attempts' records, so that no paid call goes unrecorded. */
 export interface Attempt {
   /** Run ID of the ticket's workflow, as the activity sees it. */
   readonly run: string;
@@ -35,7 +29,6 @@ export interface Attempt {
   readonly failures: ModelFailureNote[];
 }
 
-/** The record of a failed attempt. */
 export interface ModelFailureNote {
   readonly model: string;
   readonly kind: ModelFailure['kind'];

@@ -2,7 +2,6 @@ import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
 import { MedicError } from '../domain/errors.js';
 import type { Reasoner } from './reasoner.js';
 
-/** One archived turn (investigation round). */
 export interface RecordedReasonerResult {
   readonly turn: number;
   readonly thought: ReasonerResult;

@@ -4,10 +4,7 @@ import { hashRulesVersion } from './rules.js';
 
 export const REPORT_RULES_VERSION = 'report-1';
 
-/**
- * Creates the fallback for an agent that has no model. It makes no diagnosis, and escalates the ticket with the summary
- * of the agent's findings, taken from the last evidence item.
- */
+/** The fallback for an agent without a model. It escalates with the findings in the last evidence item. */
 export function createReportReasoner(): Reasoner {
   return {
     name: 'rules',

@@ -37,9 +37,7 @@ export function createRulesReasoner<P>(service: ServiceDefinition<P>): Reasoner 
   };
 }
 
-/**
- * Returns the hash that identifies a version of the rules in workflow histories, as a prompt hash identifies a prompt.
- */
+/** Identifies a version of the rules in workflow histories, as a prompt hash identifies a prompt. */
 export const hashRulesVersion = (version: string): string =>
   createHash('sha256').update(`rules:${version}`).digest('hex');
 
@@ -127,7 +125,6 @@ function chooseNextStep<P>(
   return step.kind === 'escalate' ? (planNextQueries({ reasonerInput, hypotheses }) ?? step) : step;
 }
 
-/** Returns the check failures to investigate: the active ones or, if there are none, those that have cleared. */
 const getSymptoms = ({ violations, cleared }: ReasonerInput): readonly Violation[] =>
   violations.length > 0 ? violations : cleared.map(({ violation }) => violation);
 

@@ -32,10 +32,7 @@ interface DeployContext {
   readonly change: RevisionChange;
 }
 
-/**
- * Builds the hypothesis that the newly deployed revision broke the service. Medic accepts it only if no other cause
- * explains the problem.
- */
+/** Medic blames the newly deployed revision only if no other cause explains the problem. */
 function buildNewRevisionCandidate(
   deployContext: DeployContext,
   others: readonly CandidateCause<WithDeploymentState>[],
@@ -74,10 +71,7 @@ function buildNewRevisionCandidate(
   };
 }
 
-/**
- * Builds the competing hypothesis that the problem predates the deploy, in which case a rollback would not help. It
- * must be refuted before rolling back.
- */
+/** If the problem predates the deploy, a rollback would not help, so this must be refuted first. */
 function buildOldRevisionCandidate({ deployed, change }: DeployContext): CandidateCause<WithDeploymentState> {
   const good = shortenRevision(change.good.revision);
   return {
@@ -113,10 +107,7 @@ const buildOpenAssessment = (because: string): Assessment => ({
   because,
 });
 
-/**
- * Returns the rollback repair. There is none if the older revision might be unable to read the newer one's data, or if
- * no deploy command is configured.
- */
+/** There is none if the older revision might not read the newer one's data, or without a deploy command. */
 function buildRollbackRepair({ deployed, change }: DeployContext): Pick<CandidateCause<WithDeploymentState>, 'repair'> {
   const { source, changed } = deployed;
   if (!source.deploy || !changed || changed.schema.length > 0) return {};
@@ -132,13 +123,11 @@ function buildRollbackRepair({ deployed, change }: DeployContext): Pick<Candidat
   };
 }
 
-/** Builds the query that lists the commits deployed since the last good revision. */
 export const buildCommitsQuery = ({ source }: DeploymentState, { good, now }: RevisionChange): ShellCall =>
   buildSourceHostCall(
     `git log --no-decorate --date=iso --format='%h %ad %an: %s' -n 20 ${shortenRevision(good.revision)}...${shortenRevision(now.revision)} -- ${formatPathArguments(source)}`,
   );
 
-/** Builds the query that shows how the deploy changed the given files of the service. */
 export const buildDiffQuery = (
   { source }: DeploymentState,
   { good, now }: RevisionChange,

@@ -1,6 +1,5 @@
 import { type Instant, msBetween } from '../domain/ids.js';
 
-/** A period during which Medic observed one revision running. */
 export interface Deploy {
   /** The full commit hash. */
   readonly revision: string;
@@ -13,12 +12,8 @@ export interface Deploy {
   readonly wellAt: Instant | null;
 }
 
-/** Maximum number of deploys stored. Older ones are dropped. */
 const MAX_DEPLOYS = 20;
-/**
- * Maximum time that one interval between samples can add to a revision's healthy time. The service's health during a
- * longer gap is unknown.
- */
+/** The most that one interval adds to a revision's healthy time. Health during a longer gap is unknown. */
 const MAX_SAMPLE_GAP_MS = 60_000;
 
 export interface DeployObservation {
@@ -29,10 +24,7 @@ export interface DeployObservation {
   readonly isWell: boolean | null;
 }
 
-/**
- * Updates the chronological list of deploys with one observation. A revision that returns after another one counts as a
- * new deploy.
- */
+/** A revision that returns after another one counts as a new deploy. */
 export function updateDeploys(
   deploys: readonly Deploy[],
   { at, revisions, isWell }: DeployObservation,
@@ -52,7 +44,6 @@ function extendDeploy(deploy: Deploy, { at, isWell }: Pick<DeployObservation, 'a
   return { ...deploy, until: at, wellAt: at, wellMs: deploy.wellMs + sinceMs };
 }
 
-/** Returns the deploys that were running at the last observation. */
 export function listRunningDeploys(deploys: readonly Deploy[]): readonly Deploy[] {
   const last = deploys
     .map(({ until }) => until)

@@ -3,7 +3,6 @@ import type { Reading } from '../domain/monitor/reading.js';
 import type { SourceSettings } from '../subject/settings.js';
 import { type Deploy, listRunningDeploys } from './deploy.js';
 
-/** The running revisions and deploy history of a service that has a source repository configured. */
 export interface DeploymentState {
   /** Full hashes of the running revisions. There are several while a deploy is in progress. */
   readonly running: Reading<readonly string[]>;
@@ -22,7 +21,6 @@ export interface ChangedFiles {
   readonly schema: readonly string[];
 }
 
-/** The cluster state of a service that has a source repository configured. */
 export interface WithDeploymentState {
   readonly deployed?: DeploymentState;
 }
@@ -33,16 +31,10 @@ export interface RevisionChange {
   readonly now: Deploy;
 }
 
-/**
- * Once the current revision has run healthily for this long, it counts as the last good revision and its deploy is no
- * longer a candidate cause.
- */
+/** After running healthily this long, a revision counts as good, and its deploy is no longer suspected. */
 const KNOWN_GOOD_AFTER_MS = 60 * 60_000;
 
-/**
- * Returns the most recent change of revision. Returns `null` if the running revision has been healthy for a long time,
- * or no earlier good revision is known.
- */
+/** Returns `null` if the running revision has long been healthy, or no earlier good revision is known. */
 export function getRevisionChange({
   deploys,
   provenMs,
@@ -55,15 +47,11 @@ export function getRevisionChange({
   return good ? { good, now } : null;
 }
 
-/**
- * Returns the time at which the problem began, if that was before the deploy, while the last good revision was still
- * running. Otherwise returns `null`.
- */
+/** Returns when the problem began, but only if the last good revision was still running then. */
 export function getPreDeployFailureTime({ good }: RevisionChange, provenMs: number): Instant | null {
   // Allow a margin, because a new revision can start causing failures between two polls, before Medic sees that it has
   // been deployed.
   return good.wellAt !== null && msBetween(good.wellAt, good.until) > 2 * provenMs ? good.wellAt : null;
 }
 
-/** Abbreviates a revision for messages and commands. */
 export const shortenRevision = (revision: string): string => revision.slice(0, 12);

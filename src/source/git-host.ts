@@ -4,10 +4,7 @@ import { createLocalHost } from '../host/local.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
 import { openRepositoryView, type RepositoryView } from './view.js';
 
-/**
- * Environment variables that stop git from reading machine-wide configuration, prompting, writing files or using the
- * network. They add to the isolation that Medic's read-only view of the repository provides.
- */
+/** These stop git from reading machine-wide configuration, prompting, writing files or using the network. */
 const ISOLATED_GIT_ENV = {
   GIT_CONFIG_NOSYSTEM: '1',
   GIT_CONFIG_GLOBAL: '/dev/null',
@@ -23,14 +20,10 @@ export interface GitHostOptions {
   readonly repository: string;
   /** The folder in which Medic creates its read-only view of the repository. */
   readonly dir: string;
-  /** PATH used to find `git`. */
   readonly path: string;
 }
 
-/**
- * Creates a `Host` that runs read-only `git` commands on a local repository. While the repository is missing, commands
- * return a failure instead of throwing. They start working as soon as it appears.
- */
+/** While the repository is missing, commands return a failure. They start working as soon as it appears. */
 export function createGitHost({ repository, dir, path }: GitHostOptions): Host {
   const host = createLocalHost({ name: SOURCE_HOST, path, cwd: dir, env: { ...ISOLATED_GIT_ENV, GIT_DIR: dir } });
   let view: Promise<RepositoryView> | null = null;

@@ -27,10 +27,7 @@ export interface SourceDeps {
 /** While no ticket is open, Medic checks which revision is deployed once per this many monitoring samples. */
 const POLL_INTERVAL_SAMPLES = 3;
 
-/**
- * Attaches a source repository to a monitored service. Each cluster state then includes the running revisions, and the
- * repository is added as a host on which `git` queries can run.
- */
+/** Adds the running revisions to each cluster state, and the repository as a host for `git` queries. */
 export async function openSource(open: OpenSubject, source: SourceSettings, deps: SourceDeps): Promise<OpenSubject> {
   const { dir, env, watch } = deps;
   const { on = OWN_HOST, repository } = source;
@@ -69,10 +66,7 @@ const observeWithDeploys =
     return { ...(state as object), deployed: await deploys.recordHealth(isSubjectHealthy(subject, state)) };
   };
 
-/**
- * Checks whether the service is healthy. Returns `null` if nothing is known to be broken but some checks could not be
- * evaluated.
- */
+/** Returns `null` if nothing is known to be broken but some checks could not be evaluated. */
 function isSubjectHealthy({ checks: invariants }: ServiceDefinition<unknown>, state: unknown): boolean | null {
   const checks = invariants.filter(({ use }) => use === 'files').map((healthCheck) => healthCheck.check(state));
   if (checks.some(({ broken }) => broken.length > 0)) return false;

@@ -22,7 +22,6 @@ export interface PatchesOptions {
 const APPLY_TIMEOUT_MS = 60_000;
 const TEST_TIMEOUT_MS = 5 * 60_000;
 const MAX_BYTES = 64 * 1024;
-/** Number of characters kept from the end of a failed command's output. */
 const OUTPUT_TAIL_CHARACTERS = 1_000;
 /** Maximum number of cached results. Policy evaluates a plan several times, but its patch is tested only once. */
 const MAX_CACHED_RESULTS = 10;
@@ -74,10 +73,7 @@ async function applyAndTest(folder: string, { revision, diff }: Patch, trying: T
     : runTests(copy, source.test, { ...trying, applies });
 }
 
-/**
- * Runs the test command in a sandbox. If no sandbox is available, the patch is marked untested and left for a person to
- * judge.
- */
+/** If no sandbox is available, the patch is marked untested and left for a person to judge. */
 async function runTests(
   folder: string,
   command: string,

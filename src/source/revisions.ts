@@ -6,17 +6,10 @@ import type { ChangedFiles } from './deployed.js';
 
 const COMMAND_TIMEOUT_MS = 10_000;
 const MAX_BYTES = 64 * 1024;
-/**
- * Maximum number of distinct words to read from the output of the `running` command, which prints the running
- * revisions. This is more than enough for one revision per node.
- */
+/** Distinct words read from the `running` command's output. This is ample for one revision per node. */
 const MAX_WORDS = 100;
 const MAX_PATHS = 10;
 
-/**
- * The two hosts needed to look up revisions: one for the command that prints the running revisions, and one for reading
- * the service's repository.
- */
 export interface RevisionHosts {
   readonly host: Host;
   readonly git: Host;

@@ -15,7 +15,6 @@ export const ROLL_BACK = 'roll-back';
 /** Timeout for a deploy, which replaces the running revision one node at a time. */
 const DEPLOY_TIMEOUT_MS = 10 * 60_000;
 
-/** The cause class for a faulty deploy. The cause counts as gone as soon as no node runs the faulty revision. */
 /** Replaces the target revision with the last good one. */
 export const rollBack: Action<WithDeploymentState> = {
   name: ROLL_BACK,
@@ -57,10 +56,7 @@ export function checkRevisionRunning(deployed: DeploymentState | undefined, targ
   };
 }
 
-/**
- * Returns the full hash of the last good revision before the target. Earlier deploys of the target revision are
- * skipped.
- */
+/** Returns a full hash. Earlier deploys of the target revision are skipped. */
 export function findLastGoodRevision(deployed: DeploymentState | undefined, target: Target): string | null {
   const { deploys = [], provenMs = 0 } = deployed ?? {};
   const at = deploys.findLastIndex(({ revision }) => matchesRevision(revision, target));
@@ -76,10 +72,7 @@ function buildDeployCall(deployed: DeploymentState | undefined, revision: string
   return { kind: 'shell', host: on, command: fillPlaceholders(template, { revision }) };
 }
 
-/**
- * Builds the classifier for the deploy command in medic.yaml. The command replaces one revision with another, which is
- * reversible.
- */
+/** The deploy command in medic.yaml replaces one revision with another, which is reversible. */
 export function buildDeployClassifier(template: string): CommandClassifier {
   const words = fillPlaceholders(template, { revision: '\n' }).split(' ').filter(Boolean);
   const forms = words.map((word) => new RegExp(`^${escapeRegExp(word).replace('\n', '[0-9a-f]{40,64}')}$`));

@@ -13,11 +13,7 @@ export interface RepositoryView {
   refresh(): Promise<void>;
 }
 
-/**
- * Creates a read-only view of the repository in `dir`, for use as `GIT_DIR`.
- *
- * @throws `MEDIC_SOURCE_REPOSITORY` if there is no repository.
- */
+/** Creates the view in `dir`, for use as `GIT_DIR`. Throws `MEDIC_SOURCE_REPOSITORY` without a repository. */
 export async function openRepositoryView(repository: string, dir: string): Promise<RepositoryView> {
   const own = await findGitDir(repository);
   const shared = await findCommonDir(own);
@@ -53,10 +49,7 @@ const SECRET_FILE_PATTERNS = [
   '.netrc',
 ];
 
-/**
- * Builds the git config for the read-only view. Only the settings for the object and reference storage formats are
- * copied from the original, because git cannot read the repository without them.
- */
+/** Copies only the object and reference storage formats, without which git cannot read the repository. */
 function buildViewConfig(sourcePath: string): string {
   const value = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*"?(\\w+)"?\\s*$`, 'im').exec(sourcePath)?.[1];
   const [format, references] = [value('objectformat'), value('refstorage')];
@@ -74,10 +67,7 @@ function buildViewConfig(sourcePath: string): string {
   ].join('\n');
 }
 
-/**
- * Finds the git directory. It is `.git`, the location that a worktree or submodule points to, or the folder itself in a
- * bare repository.
- */
+/** It is `.git`, the location that a worktree or submodule points to, or a bare repository's own folder. */
 async function findGitDir(repository: string): Promise<string> {
   const dotGitPath = join(repository, '.git');
   if (existsSync(dotGitPath)) {
@@ -94,7 +84,6 @@ async function findCommonDir(gitDir: string): Promise<string> {
   return resolve(gitDir, common.trim());
 }
 
-/** Explains why a folder is not a repository, with a specific hint if it is inside one. */
 function explainMissingRepository(folder: string): string {
   for (let above = dirname(folder); above !== dirname(above); above = dirname(above))
     if (existsSync(join(above, '.git')))

@@ -20,12 +20,8 @@ export interface WatchDeploysOptions {
 }
 
 export interface DeployWatch {
-  /**
-   * Polls the running revisions. `'now'` always polls and waits for the result. `'usual'` polls in the background, and
-   * only if a poll is due.
-   */
+  /** `now` always polls and waits for the result. `usual` polls in the background, and only if a poll is due. */
   poll(how: 'usual' | 'now'): Promise<void>;
-  /** Records the service's current health in the deploy history of each running revision. */
   recordHealth(isWell: boolean | null): Promise<DeploymentState>;
 }
 

@@ -22,7 +22,6 @@ export interface DetectedMode<P> extends Omit<FailureMode<P>, 'check' | 'diagnos
 export interface Problem {
   /** A key of `reads`, or `cluster` for a problem that belongs to no single node. */
   readonly target: Target;
-  /** Describes the problem, including the values that show it. */
   readonly message: string;
   /** The default is `high`. */
   readonly severity?: Severity;

@@ -91,7 +91,6 @@ export interface OpenDeps {
    */
   readonly podMemory?: SubjectStateStore;
   readonly warn: (why: string) => void;
-  /** Returns the current time in epoch milliseconds. */
   readonly now: () => number;
   /**
    * Number of services that this process monitors.

@@ -5,16 +5,9 @@ import { MICROS_PER_USD } from '../domain/budget/money.js';
 
 export interface BudgetMetricsOptions {
   readonly registry: Registry;
-  /**
-   * Reads the budget, once per scrape. If it fails or times out, the budget metrics are omitted rather than reported as
-   * zero.
-   */
+  /** Called once per scrape. If it fails or times out, the metrics are omitted rather than reported as zero. */
   readonly read: () => Promise<BudgetView>;
-  /**
-   * Timeout for `read`.
-   *
-   * @default 2000
-   */
+  /** Timeout for `read`. Defaults to 2 s. */
   readonly withinMs?: number;
 }
 

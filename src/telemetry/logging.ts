@@ -5,13 +5,11 @@ import { maskSecrets } from '../domain/text/clean.js';
 import { escapeControls } from '../domain/text/plain-text.js';
 import type { Env } from '../util/env.js';
 
-/** One log record as pino writes it. */
 type LogRecord = Readonly<Record<string, unknown>>;
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
-/** `process.stderr` or a substitute for it. */
 export interface LogStream {
   write(text: string): unknown;
   on?(event: 'error', listener: () => void): unknown;
@@ -19,9 +17,7 @@ export interface LogStream {
 }
 
 export interface LogOptions {
-  /** Name of the logging process, such as `worker` or `lab`. */
   readonly name: string;
-  /** Minimum level that is written. See `getLogLevel`. */
   readonly level: LogLevel;
   /** The stream to write to. Normally `process.stderr`, because standard output is reserved for command output. */
   readonly stream: LogStream;
@@ -29,10 +25,7 @@ export interface LogOptions {
   readonly known: readonly string[];
 }
 
-/**
- * Creates a process's logger. It writes JSON lines with ISO timestamps, or plain lines on a terminal. Secrets are
- * redacted in both formats.
- */
+/** Writes JSON lines with ISO timestamps, or plain lines on a terminal. Secrets are redacted in both. */
 export function createLog({ name, level, stream, known }: LogOptions): Logger {
   const write = (line: string) => {
     const record = maskSecrets(JSON.parse(line) as LogRecord, { known });
@@ -44,11 +37,7 @@ export function createLog({ name, level, stream, known }: LogOptions): Logger {
   return pino({ level, base: { name, pid: process.pid }, timestamp: stdTimeFunctions.isoTime, formatters }, { write });
 }
 
-/**
- * Returns the log level from `MEDIC_LOG`, or `info` if it is not set.
- *
- * @throws `MEDIC_CONFIG_INVALID` if the level is unknown.
- */
+/** Reads `MEDIC_LOG`, which defaults to `info`. Throws `MEDIC_CONFIG_INVALID` if the level is unknown. */
 export function getLogLevel(env: Env): LogLevel {
   const requestedLevel = env.MEDIC_LOG || 'info';
   const level = LOG_LEVELS.find((known) => known === requestedLevel);
@@ -61,10 +50,7 @@ export function getLogLevel(env: Env): LogLevel {
   );
 }
 
-/**
- * Formats a record for a terminal, for example `03:04:05.000 WARN worker message ticket=tikv/1`. Any stack trace
- * follows below.
- */
+/** For example, `03:04:05.000 WARN worker message ticket=tikv/1`. Any stack trace follows below. */
 function formatLogLine({ time, level, name, pid: _pid, msg, err, ...rest }: LogRecord): string {
   const clock = String(time).slice(11, 23);
   const fields = Object.entries(rest).map(([key, value]) => `${key}=${formatValue(value)}`);

@@ -5,7 +5,6 @@ import { type Instant, instant } from '../domain/ids.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { OPEN_PHASES } from '../domain/ticket/phases.js';
 
-/** Label value that replaces all values beyond a label's cardinality limit. */
 const OVERFLOW_LABEL = 'other';
 
 /**
@@ -28,24 +27,15 @@ export interface MetricsOptions {
   readonly clock: { now(): number };
   /** Called on each scrape. If it fails or times out, `medic_tickets` is omitted rather than reported as zero. */
   readonly ticketCounts: () => Promise<TicketCounts>;
-  /**
-   * Timeout for `ticketCounts`.
-   *
-   * @default 2000
-   */
+  /** Timeout for `ticketCounts`. Defaults to 2 s. */
   readonly ticketCountsWithinMs?: number;
-  /**
-   * Checks whether this machine is too overloaded for Medic to measure response times reliably. Called on each scrape.
-   */
+  /** True if this machine is too overloaded to measure response times reliably. Called on each scrape. */
   readonly isTooBusy?: () => boolean;
   /** Returns the time for which the most overdue health poll has been waiting. Called on each scrape. */
   readonly getPollingDelayMs?: () => number;
 }
 
-/**
- * Medic's metrics about itself. Record them only from Temporal activities and sinks. Workflow code is replayed, so it
- * would count the same event more than once.
- */
+/** Record these only from activities and sinks. Workflow code is replayed, so it would count events again. */
 export interface Metrics {
   readonly registry: Registry;
   /**
@@ -53,18 +43,11 @@ export interface Metrics {
    * since last sample" gauge rises from now on, even if the service is never sampled.
    */
   registerSubjects(subjects: Iterable<string>): void;
-  /**
-   * Records a ticket's phase change. A manual fix counts as `fixed-by-hand`, so that `resolved` counts only Medic's
-   * repairs.
-   */
+  /** A manual fix counts as `fixed-by-hand`, so that `resolved` counts only Medic's repairs. */
   recordTransition(move: { readonly subject: string; readonly to: Phase | 'fixed-by-hand' }): void;
   recordPolicyDecision(kind: PolicyDecisionKind): void;
   recordQuery(): void;
   recordAction(outcome: ActionResultLabel): void;
-  /**
-   * Records a model call that gave no result because the API rejected the request, the call failed, or the model
-   * declined to answer.
-   */
   recordModelFailure(failure: { readonly model: string; readonly kind: 'final' | 'retry' | 'refusal' }): void;
   /**
    * Records the time from the start of a problem until its ticket opened (`detect`), its repair action finished
@@ -77,12 +60,8 @@ export interface Metrics {
   }): void;
   /** Records a sample of the service. A timestamp older than the latest one is ignored. */
   recordSample(sample: { readonly subject: string; readonly at: Instant; readonly unknown?: readonly string[] }): void;
-  /**
-   * Returns the time of the service's last sample, or of its registration if it was never sampled. Returns `null` for
-   * an unknown service.
-   */
+  /** Falls back to the registration time if the service was never sampled. `null` for an unknown service. */
   lastObserved(subject: string): Instant | null;
-  /** Records that this worker started or stopped monitoring the service. */
   setWatched(subject: string, isWatched: boolean): void;
   /** Sets the services that no worker is monitoring, as far as this worker knows. */
   setUnwatched(subjects: readonly string[]): void;
@@ -94,12 +73,8 @@ export type ActionResultLabel = 'ok' | 'failed' | 'refused' | 'unknown';
 
 const FAILURE_LABELS = { final: 'refused', retry: 'failed', refusal: 'declined' } as const;
 
-/**
- * Maximum number of services that get their own label value without a call to `registerSubjects`. The rest are counted
- * as `other`.
- */
+/** Beyond this number, services that were not passed to `registerSubjects` are counted as `other`. */
 const MAX_SUBJECTS = 50;
-/** Maximum number of models with their own label value. */
 const MAX_MODELS = 20;
 /** Histogram buckets from 0.5 s to about 70 min. */
 const BUCKETS = exponentialBuckets(0.5, 2, 14);
@@ -250,10 +225,7 @@ function registerObservationAge(clock: MetricsOptions['clock'], registry: Regist
   return { lastMs, note };
 }
 
-/**
- * Registers a gauge that reveals a monitor that is running but getting no data. For each health check, the gauge is 1
- * while the latest sample could not evaluate that check.
- */
+/** Reveals a monitor that runs but gets no data: 1 for each check that the latest sample could not evaluate. */
 function registerUnknownChecks(registry: Registry) {
   const gauge = new Gauge({
     name: 'medic_check_unknown',

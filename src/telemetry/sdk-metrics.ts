@@ -6,15 +6,10 @@ export interface SdkMetricsSource {
   retrieveUpdates(): Iterable<BufferedMetricUpdate>;
 }
 
-/**
- * Options for the `MetricsBuffer`. Durations are in seconds, as Prometheus expects. A full buffer drops new updates.
- */
+/** Durations are in seconds, as Prometheus expects. A full buffer drops new updates. */
 export const SDK_METRICS_BUFFER = { useSecondsForDurations: true, maxBufferSize: 50_000 } as const;
 
-/**
- * SDK attributes that become labels. Others are dropped, because any code can put IDs in them, which would make the
- * label cardinality unbounded.
- */
+/** Other attributes are dropped, because any code can put IDs in them, making label cardinality unbounded. */
 const LABELS = [
   ...['service_name', 'namespace', 'task_queue', 'worker_type', 'poller_type', 'workflow_type', 'activity_type'],
   ...['operation', 'status_code', 'failure_reason', 'eager', 'resource_type', 'attempt_type'],
@@ -28,11 +23,7 @@ const SIZE_BUCKETS = exponentialBuckets(1, 4, 12);
 export interface SdkMetricsOptions {
   readonly source: SdkMetricsSource;
   readonly registry: Registry;
-  /**
-   * Interval at which the buffer is drained.
-   *
-   * @default 1000
-   */
+  /** Interval at which the buffer is drained. Defaults to 1 s. */
   readonly everyMs?: number;
 }
 
@@ -55,9 +46,7 @@ export function pumpSdkMetrics({ source, registry, everyMs = 1_000 }: SdkMetrics
   };
 }
 
-/**
- * Returns the number of workflow tasks that have failed in this process. A workflow whose task keeps failing is stuck.
- */
+/** Counts failures in this process. A workflow whose task keeps failing is stuck. */
 export async function countFailedWorkflowTasks(registry: Registry): Promise<number> {
   const counter = registry.getSingleMetric('temporal_workflow_task_execution_failed');
   const { values = [] } = counter ? await counter.get() : {};
@@ -80,10 +69,7 @@ function getLabels(attributes: BufferedMetricUpdate['attributes']): Partial<Reco
   return Object.fromEntries(given.map((label) => [label, String(attributes[label])]));
 }
 
-/**
- * Creates a counter whose name ends in `_total`, as Prometheus requires. If the SDK's name lacks that suffix, also
- * creates an untyped copy under the SDK's name.
- */
+/** Prometheus requires the suffix `_total`. If the SDK's name lacks it, an untyped copy keeps that name. */
 function createCounters(options: CounterConfiguration<Label>): Counter<Label>[] {
   if (options.name.endsWith('_total')) return [new Counter(options)];
   const name = `${options.name}_total`;

@@ -15,9 +15,7 @@ export interface HealthyWorker {
   readonly behind?: string;
   /** Time of each service's last observation, or `null` if there has been none. */
   readonly watched?: Readonly<Record<string, Instant | null>>;
-  /**
-   * For each service that this worker monitors, the health checks and data sources that had no data in the last poll.
-   */
+  /** For each monitored service, the health checks and data sources that had no data in the last poll. */
   readonly coverage?: Readonly<Record<string, Coverage>>;
 }
 
@@ -35,11 +33,7 @@ export interface TelemetryServer extends ListeningServer {
   readonly url: string;
 }
 
-/**
- * Serves `/metrics` for Prometheus and `/healthz` (200 or 503).
- *
- * @throws `MEDIC_PORT_TAKEN` if the port is in use.
- */
+/** Serves `/metrics` and `/healthz` (200 or 503). Throws `MEDIC_PORT_TAKEN` if the port is in use. */
 export async function startTelemetryServer(options: TelemetryServerOptions): Promise<TelemetryServer> {
   const { registry, health, port, host = '127.0.0.1' } = options;
   const app = new Hono()

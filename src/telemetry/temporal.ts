@@ -15,7 +15,6 @@ export function buildTemporalRuntimeOptions({ log, buffer }: { log: Logger; buff
   };
 }
 
-/** Adapts Medic's logger to Temporal's logger interface. Errors are logged with their stack traces. */
 export function createTemporalLogger(log: Logger): TemporalLogger {
   const write = (level: LogLevel, message: string, meta?: LogMetadata) => {
     const { error, ...rest } = meta ?? {};

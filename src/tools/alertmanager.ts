@@ -20,10 +20,7 @@ export const ALERTS_QUERY: HttpCall = {
   path: '/api/v2/alerts?inhibited=false',
 };
 
-/**
- * Creates a tool that reads the team's alerts from Alertmanager as evidence. This is separate from Alertmanager sending
- * alerts to Medic.
- */
+/** Reads the team's alerts as evidence. This is separate from Alertmanager sending alerts to Medic. */
 export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): Tool => ({
   name: ALERTMANAGER,
   endpoint: new URL(settings.url).host,
@@ -56,7 +53,6 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
 
 const MAX_LIST_BYTES = 32 * 1024 ** 2;
 
-/** Lists all alerts, including silenced and inhibited ones. Returns `null` if Alertmanager does not provide them. */
 export async function fetchAllAlerts(settings: WebTool, env: Env): Promise<readonly TeamAlert[] | null> {
   const { status, body } = await requestWebTool(settings, env, { path: '/api/v2/alerts', maxBytes: MAX_LIST_BYTES });
   return status === 200 ? parseAlerts(body) : null;
@@ -64,7 +60,6 @@ export async function fetchAllAlerts(settings: WebTool, env: Env): Promise<reado
 
 const MAX_ALERTS_SHOWN = 4;
 
-/** An alert that Medic read from Alertmanager. */
 export interface TeamAlert {
   readonly labels: Readonly<Record<string, string>>;
   readonly summary: string;
@@ -81,7 +76,6 @@ const AlertsSchema = z.array(
   }),
 );
 
-/** Parses a response to {@link ALERTS_QUERY}. Returns `null` if the body is not such a response. */
 export function parseAlerts(body: string): readonly TeamAlert[] | null {
   const alerts = AlertsSchema.safeParse(parseJsonOrUndefined(body)).data;
   if (!alerts) return null;

@@ -19,7 +19,6 @@ export interface Table {
   readonly next?: string;
 }
 
-/** Parses an API server response. Returns `null` if it is not a table. */
 export function parseKubernetesTable(body: string): Table | null {
   const { data } = TableSchema.safeParse(parseJsonOrUndefined(body));
   if (!data) return null;
@@ -33,10 +32,7 @@ export function parseKubernetesTable(body: string): Table | null {
 const formatCell = (cell: unknown): string =>
   cell === null || cell === undefined || cell === '' ? '-' : String(cell).replaceAll(/\s+/g, ' ');
 
-/**
- * Prefix of the note that is appended to a table when rows were left out. The note cannot be mistaken for a row,
- * because no resource name or age starts with this character.
- */
+/** Starts the note about omitted rows. No name or age starts with it, so it cannot be mistaken for a row. */
 const NOTE_START = '(';
 
 /** Formats the `limit` most relevant rows in columns. A last line says what was left out, if anything. */
@@ -58,10 +54,7 @@ export function formatKubernetesTable({ heads, rows, next }: Table, limit: numbe
   return [...lines, ...(notes.length > 0 ? [`${NOTE_START}${notes.join('; ')})`] : [])].join('\n');
 }
 
-/**
- * Returns a row's sort key, which puts the newest events first, and resources that are not ready before the others. The
- * API server sorts only by name.
- */
+/** Puts the newest events and the resources that are not ready first. The API server sorts only by name. */
 function rankRow(getCell: (head: string) => string | undefined): number {
   const lastSeen = getCell('LAST SEEN');
   if (lastSeen !== undefined) return parseAgeSeconds(lastSeen);

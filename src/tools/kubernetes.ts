@@ -68,10 +68,7 @@ const READ_ONLY_PATHS = [
 /** Maximum number of rows in a result. A query's `limit` can lower it. */
 const MAX_ROWS = 1_000;
 
-/**
- * Creates a tool that reads information about a service's pods from Kubernetes. It is read-only, whatever the account's
- * permissions.
- */
+/** The tool is read-only, whatever the account's permissions. */
 export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   const { namespace, operator, see } = settings;
   const client = createKubernetesClient(settings, env);
@@ -126,7 +123,6 @@ function getRowLimit(path: string): number {
   return limit >= 1 ? Math.min(limit, MAX_ROWS) : MAX_ROWS;
 }
 
-/** Returns the singular name of the resource type in an API path, such as `pod` for `pods`. */
 const getSingularResourceName = (path: string): string =>
   parseResourcePath(path).resource === 'events' ? 'event' : parseResourcePath(path).resource.replace(/s$/, '');
 
@@ -152,7 +148,6 @@ function formatLogFlags(query: URLSearchParams): string {
   return `${containerFlag}${query.get('previous') === 'true' ? ' --previous' : ''}`;
 }
 
-/** Returns the equivalent `kubectl` command. */
 function toKubectlCommand(path: string): string {
   const { group, namespace, resource, name } = parseResourcePath(path);
   const where = namespace ? ` --namespace ${namespace}` : '';

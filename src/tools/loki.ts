@@ -67,7 +67,6 @@ function formatAsLines(answer: HttpResult): HttpResult {
   return { ...answer, body: sorted.join('\n') };
 }
 
-/** Converts nanoseconds since the epoch to an ISO timestamp. */
 const formatNanoTimestamp = (at: string): string => new Date(Number(BigInt(at) / 1_000_000n)).toISOString();
 
 function summarizeLines(body: string): string | null {

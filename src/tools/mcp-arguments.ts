@@ -1,12 +1,10 @@
 import { parseJsonOrUndefined } from '../domain/text/json.js';
 
-/** The input that an MCP tool accepts, as far as the server declares it. */
 export interface InputSchema {
   readonly properties?: Readonly<Record<string, unknown>>;
   readonly required?: readonly string[];
 }
 
-/** Converts query parameters to the types that the tool expects. */
 export function buildToolArguments(parameters: URLSearchParams, schema: InputSchema): Record<string, unknown> {
   return Object.fromEntries(
     [...parameters].map(([name, text]) => [name, parseArgument(text, listTypes(schema, name))]),
@@ -30,10 +28,7 @@ const getJsonType = (value: unknown): string => {
   return Array.isArray(value) ? 'array' : typeof value;
 };
 
-/**
- * Maximum number of subschemas to read for one argument. The limit is needed because schema references can form a
- * cycle.
- */
+/** A limit for each argument is needed because schema references can form a cycle. */
 const MAX_SUBSCHEMAS = 100;
 
 /** Lists the JSON types that an argument may have, or none if the schema does not say. */

@@ -17,9 +17,7 @@ const START_TIMEOUT_MS = 60_000;
 const MAX_PAGES = 10;
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 
-/** A live connection to an MCP server. */
 export interface McpConnection {
-  /** The input schema of each tool. */
   readonly schemas: ReadonlyMap<string, InputSchema>;
   /** Calls a tool and returns the response text. Rejects with the error from the server or the transport. */
   call(tool: string, input: Record<string, unknown>, signal?: AbortSignal): Promise<string>;

@@ -56,10 +56,7 @@ const buildFailureResult = ({ message }: Error): HttpResult => ({
   node: null,
 });
 
-/**
- * Calls a tool, and retries once on a new connection if the connection was lost. Retrying is safe, because only
- * read-only tools are called.
- */
+/** Retries once if the connection was lost. That is safe, because only read-only tools are called. */
 async function callServerTool(server: SharedConnection, path: string, signal?: AbortSignal): Promise<string> {
   const connection = await server.connect();
   try {
@@ -80,12 +77,10 @@ async function callTool({ schemas, call: ask }: McpConnection, path: string, sig
 }
 
 interface SharedConnection {
-  /** Returns the connection, or `null` if the server is not running or not yet connected. */
   getIfConnected(): McpConnection | null;
   connect(): Promise<McpConnection>;
 }
 
-/** Shares one connection among all queries, and reconnects after it is lost. */
 function createSharedConnection(settings: McpServerConfig, env: Env): SharedConnection {
   let known: McpConnection | null = null;
   let coming: Promise<McpConnection> | null = null;

@@ -7,10 +7,7 @@ import { createMcpTool } from './mcp.js';
 import { createPrometheus } from './prometheus.js';
 import type { Tool } from './tool.js';
 
-/**
- * Returns the settings of the external tools for a service. A service that runs in pods also gets a `kubernetes` tool,
- * which reuses the service's Kubernetes connection settings.
- */
+/** A service that runs in pods also gets a `kubernetes` tool, which reuses its connection settings. */
 export function getSubjectTools({
   tools = {},
   kubernetes,

@@ -3,10 +3,7 @@ import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { formatSeriesName } from '../domain/text/series-name.js';
 
 const Sample = z.tuple([z.number(), z.string()]);
-/**
- * A native histogram sample, reduced to its count and sum. The buckets are too long to show, and are better queried
- * with `histogram_quantile`.
- */
+/** A native histogram's buckets are too long to show, and are better queried with `histogram_quantile`. */
 const HistogramSample = z
   .tuple([z.number(), z.object({ count: z.string(), sum: z.string() })])
   .transform(([at, { count, sum }]): Sample => [at, `histogram(count=${count},sum=${sum})`]);
@@ -27,30 +24,21 @@ const Data = z.discriminatedUnion('resultType', [
 ]);
 const Response = z.object({ data: Data });
 
-/** Returns the `data` of a query response, or `null` if the body is not such a response. */
 export const parseResponseData = (body: string): z.infer<typeof Data> | null =>
   Response.safeParse(parseJsonOrUndefined(body)).data?.data ?? null;
 
-/**
- * The response fields that can indicate missing data. VictoriaMetrics sets `isPartial`, whereas Prometheus and Thanos
- * add a warning.
- */
+/** If data is missing, VictoriaMetrics sets `isPartial`, whereas Prometheus and Thanos add a warning. */
 const Notes = z.object({ warnings: z.array(z.string()).nullish(), isPartial: z.boolean().nullish() });
 
-/** Returns the warnings in any parsed response of the API. */
 export function listPromWarnings(json: unknown): readonly string[] {
   const { warnings, isPartial } = Notes.safeParse(json).data ?? {};
   return [...(warnings ?? []), ...(isPartial ? ['the response is partial'] : [])];
 }
 
-/**
- * Finds a warning that a response is incomplete, for example because a store is down or the result was truncated.
- * Warnings that start with `PromQL` are ignored, because they are only advice about the expression.
- */
+/** Warnings that start with `PromQL` are ignored, because they are only advice about the expression. */
 export const findPartialWarning = (json: unknown): string | undefined =>
   listPromWarnings(json).find((warning) => !warning.startsWith('PromQL '));
 
-/** Formats a query response as one line per series. Returns `null` if the body is not a query response. */
 export function formatPromSeries(body: string): readonly string[] | null {
   const data = parseResponseData(body);
   if (!data) return null;
@@ -71,7 +59,6 @@ export function parsePromValues(body: string): readonly number[] | null {
 
 const MAX_POINTS_SHOWN = 12;
 
-/** Formats a time series by showing its first and last samples, plus a few of the samples in between. */
 function formatSamples(samples: readonly Sample[]): string {
   const apart = Math.max(1, Math.ceil((samples.length - 1) / (MAX_POINTS_SHOWN - 1)));
   const shown = samples.filter((_, at) => at === samples.length - 1 || at % apart === 0);

@@ -24,7 +24,6 @@ const TIMEOUT = '9s';
 /** Maximum number of series in a response. Older servers ignore the parameter and return all series. */
 const MAX_SERIES = 500;
 
-/** Creates a tool for Prometheus or any server with a compatible API. */
 export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Tool => ({
   name: PROMETHEUS,
   endpoint: new URL(settings.url).host,
@@ -44,7 +43,6 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
     `\`${PROMETHEUS}\` runs PromQL: GET /api/v1/query?query=EXPRESSION. For values over time, use a subquery such as \`EXPRESSION[30m:2m]\`. No data does not mean 0.`,
 });
 
-/** Builds an instant query. */
 export const buildPromQuery = (expression: string): HttpCall => ({
   kind: 'http',
   api: PROMETHEUS,
@@ -52,10 +50,8 @@ export const buildPromQuery = (expression: string): HttpCall => ({
   path: `/api/v1/query?query=${encodeURIComponent(expression)}`,
 });
 
-/** Step between the samples of a range query, in seconds. */
 const STEP_SECONDS = 30;
 
-/** Builds a range query for a time window. */
 export const buildPromRangeQuery = (
   expression: string,
   { from, until }: { readonly from: Instant; readonly until: Instant },
@@ -78,7 +74,6 @@ const splitPathAndQuery = (path: string): readonly string[] => {
   return at < 0 ? [path] : [path.slice(0, at), path.slice(at + 1)];
 };
 
-/** Returns a link to a graph of the query's PromQL expression. */
 function buildGraphUrl({ url, see = url }: WebTool, { path }: HttpCall): string | null {
   const [route = '', query = ''] = splitPathAndQuery(path);
   const searchParams = new URLSearchParams(query);

@@ -9,7 +9,6 @@ import { findPartialWarning, parsePromValues } from './prometheus-response.js';
 
 type TargetParameters = Readonly<Record<string, string>>;
 
-/** Names of the tools that can be queried for metrics and alerts. */
 export type AvailableTools = ReadonlySet<string>;
 
 /** Lets Prometheus metrics and Alertmanager alerts support or refute a hypothesis that direct evidence leaves open. */
@@ -29,7 +28,6 @@ export function findSignals<P>(
   };
 }
 
-/** A query for a metric or alert that can indicate a cause, and how to interpret its response. */
 interface SignalQuery {
   readonly call: HttpCall;
   /** Interprets the response. Returns `null` if it is inconclusive. */
@@ -76,20 +74,13 @@ function buildSignalQueries(
   ];
 }
 
-/** Escapes text for use in a regular expression inside a PromQL string. */
 const escapePromRegex = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
 
-/**
- * Confidence in a cause that an external metric or alert supports. It is lower than for direct evidence from the
- * service, and higher than for a cause with no evidence.
- */
+/** Lower than for direct evidence from the service, and higher than for a cause with no evidence. */
 const SIGNAL_CONFIDENCE = 0.7;
 const REFUTED_CONFIDENCE = 0.05;
 
-/**
- * Assesses a cause from the metrics and alerts that can indicate it, or returns `null` if all are inconclusive. One
- * metric or alert that indicates the cause outweighs any that do not.
- */
+/** One signal that indicates the cause outweighs any that do not. Returns `null` if all are inconclusive. */
 function assessBySignals<P>(
   assessed: Assessment,
   signalQueries: readonly SignalQuery[],

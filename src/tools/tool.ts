@@ -9,9 +9,7 @@ import type { HttpResult } from '../subject/observer.js';
 export interface Tool {
   /** The name used in queries, such as `prometheus`. */
   readonly name: string;
-  /**
-   * The tool's `host:port`, used to recognize shell commands that contact the tool. Omitted if no command can reach it.
-   */
+  /** The `host:port`, used to recognize shell commands that contact the tool. Omitted if none can reach it. */
   readonly endpoint?: string;
   /** The requests that are allowed. Anything else is forbidden, even with approval. */
   readonly reads: readonly HttpClassifier[];
@@ -28,9 +26,7 @@ export interface Tool {
   condense?(call: HttpCall, body: string): string | null;
   /** Returns a link or command that shows a person the same data, or `null` if there is none. */
   getViewLink(call: HttpCall): string | null;
-  /**
-   * Checks the tool and returns the status shown by `doctor`. Rejects with a human-readable description of the problem.
-   */
+  /** Returns the status shown by `doctor`. Rejects with a human-readable description of the problem. */
   checkStatus(): Promise<string>;
   /** Returns usage instructions for a model, which chooses its own queries. */
   usage(): string;

@@ -15,23 +15,15 @@ const MAX_RESPONSE_BYTES = 1024 * 1024;
 export interface WebRequest {
   /** Path and query string, relative to the tool's URL. */
   readonly path: string;
-  /** Headers to send in addition to the authentication headers. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
-  /**
-   * Request timeout.
-   *
-   * @default 10 seconds
-   */
+  /** Defaults to 10 s. */
   readonly timeoutMs?: number;
   /** The limit on the size of the response, after decompression. @default 1 MiB */
   readonly maxBytes?: number;
 }
 
-/**
- * Sends one request to a server configured in medic.yaml. Secrets are read on every call, so a rotated secret takes
- * effect immediately. Never throws.
- */
+/** Secrets are read on every call, so a rotated secret takes effect immediately. Never throws. */
 export async function requestWebTool(
   tool: WebTool,
   env: Env,
@@ -63,10 +55,7 @@ export async function requestWebTool(
   }
 }
 
-/**
- * Creates the HTTP agent, which uses a proxy only if the tool's settings name one. HTTPS_PROXY is ignored, because that
- * proxy is usually for internet access and may not reach the internal monitoring network.
- */
+/** Ignores HTTPS_PROXY, which is usually for internet access and may not reach the monitoring network. */
 async function createAgent({ tls = {}, proxy }: WebTool, env: Env): Promise<Dispatcher> {
   const { Agent, ProxyAgent } = await import('undici');
   const { serverName: servername, ...sources } = tls;
@@ -88,7 +77,6 @@ async function buildAuthHeaders({ token, user, password }: WebTool, env: Env): P
   return { authorization: `Basic ${pair.toString('base64')}` };
 }
 
-/** Reads a response body as text. Throws if it is larger than `maxBytes`. */
 export async function readBody(body: AsyncIterable<Uint8Array> | null, maxBytes: number): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
@@ -106,9 +94,6 @@ const describeFetchError = ({ cause, message }: Error): string => {
   return why || code || message;
 };
 
-/**
- * Describes an unexpected response, which usually means that another service is listening or that authentication is
- * required.
- */
+/** Such a response usually means that another service is listening or that authentication is required. */
 export const describeUnexpectedResponse = (what: string, { status, body }: HttpResult): string =>
   `the response (HTTP ${status}) does not look like one from ${what}; check the URL and credentials. Received: ${toOneLine(body, 100) || 'an empty body'}`;

@@ -1,9 +1,6 @@
 import damerauLevenshtein from 'damerau-levenshtein';
 
-/**
- * Returns the candidate that `word` is most likely a typo of, or `null` if none is close. A candidate is close if at
- * most a third of the letters are wrong, missing, extra or transposed.
- */
+/** A candidate is close if at most a third of the letters are wrong, missing, extra or transposed. */
 export function findClosestMatch(word: string, candidates: readonly string[]): string | null {
   const ranked = candidates
     .map((candidate) => ({ candidate, distance: editDistance(word.toLowerCase(), candidate.toLowerCase()) }))
@@ -14,10 +11,7 @@ export function findClosestMatch(word: string, candidates: readonly string[]): s
   return ranked[0]?.candidate ?? null;
 }
 
-/**
- * Returns the number of substitutions, deletions, insertions and transpositions that turn `a` into `b`. For words that
- * have little in common, it returns the length of the longer one.
- */
+/** A transposition counts as one edit. Words with little in common give the length of the longer one. */
 export function editDistance(a: string, b: string): number {
   const [longer, shorter] = a.length >= b.length ? [a, b] : [b, a];
   // Return early for very different lengths. The library allocates a square matrix sized by the longer word, which user

@@ -11,10 +11,7 @@ export interface Invocation {
   readonly env: Env;
 }
 
-/**
- * Returns the command that a person typed to start this process. Returns `null` if this process is not Medic's CLI, for
- * example if it is a worker.
- */
+/** Returns the command that a person typed, or `null` if this process is not Medic's CLI, such as a worker. */
 export function getInvokedCommand({ script, cwd, env }: Invocation): string | null {
   if (basename(script) !== 'medic') return null;
   const folder = dirname(script);
@@ -25,18 +22,12 @@ export function getInvokedCommand({ script, cwd, env }: Invocation): string | nu
   return env.npm_command === 'exec' ? 'npx medic' : 'medic';
 }
 
-/**
- * The command that runs Medic, as the user typed it. If that is unknown, it is `medic` for an installed package and
- * `./medic` for a checkout.
- */
+/** The command as the user typed it, or else `medic` for an installed package and `./medic` for a checkout. */
 export const MEDIC =
   getInvokedCommand({ script: process.argv[1] ?? '', cwd: process.cwd(), env: process.env }) ??
   (packageRoot().includes(`${sep}node_modules${sep}`) ? 'medic' : './medic');
 
-/**
- * Replaces `./medic` in a text with the command that runs this installation. Workflow and domain code cannot know that
- * command, so their messages always say `./medic`.
- */
+/** Workflow and domain code cannot know the command that runs Medic, so their messages always say `./medic`. */
 export const withCommandName = (text: string, command = MEDIC): string =>
   text.replace(/(?<![\w./~-])\.\/medic(?= [a-z-]|`)/g, () => command);
 

@@ -16,10 +16,7 @@ export function packageRoot(): string {
   );
 }
 
-/**
- * Returns the absolute path of a source file's compiled output, for running it as a separate process. An example source
- * is `app/instance/process/keeper.ts`.
- */
+/** For running a source file, such as `app/instance/process/keeper.ts`, as a separate process. */
 export function compiledFile(source: `${string}.ts`): string {
   return join(packageRoot(), 'dist', source.replace(/\.ts$/, '.js'));
 }

@@ -3,7 +3,6 @@ import { type Argv, type CommandClass, type CommandClassifier, READ } from '../.
 import { REDIS_HTTP_CLASSIFIERS, TOOL_CLASSIFIERS } from '../redis/classifiers.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 
-/** Classification of a reversible change that applies to all nodes at once. */
 const CLUSTER_WIDE_MUTATION: CommandClass = {
   kind: 'mutate',
   reversible: true,

@@ -1,6 +1,5 @@
 import { PROMPT_CONTEXT as OF_REDIS } from '../redis/prompt-context.js';
 
-/** Background that a model needs in order to reason about this service's state. */
 export const PROMPT_CONTEXT = `This is a rate limiter. Its nodes decide over HTTP whether to allow a call, using a sliding window per key that is stored in Redis. Each node
 caches rejections for as long as they apply, so callers far above their limit put no load on Redis.
 

@@ -4,9 +4,6 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import type { RedisState } from '../redis/state.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
-/**
- * The state of a rate limiter at one moment: its nodes, its clients' results and the Redis that stores its counters.
- */
 export interface LimiterState {
   readonly at: Instant;
   readonly profile: ProfileName;
@@ -20,7 +17,6 @@ export interface LimiterNode {
   readonly address: string;
   /** True for a standby node that can be added. It is not expected to be running. */
   readonly isSpare: boolean;
-  /** The node's self-reported status. */
   readonly status: Reading<NodeStatus | NoResponse>;
   readonly witness: Reading<ProcessStatus>;
 }
@@ -31,7 +27,6 @@ export interface NoResponse {
 }
 
 export interface NodeStatus {
-  /** The deployed revision. */
   readonly revision: string;
   /**
    * How far the node's clock is ahead of Medic's, in milliseconds. The real skew may be larger, because any offset that
@@ -40,10 +35,7 @@ export interface NodeStatus {
   readonly clockAheadMs: number;
   /** Counts of decisions and Redis calls in the last few seconds. */
   readonly lately: Readonly<Record<'allowed' | 'refused' | 'failed' | 'redisCalls', number>>;
-  /**
-   * Usage of the node's cache of rejections. A rejection stays valid for a while, so caching it avoids repeated Redis
-   * calls.
-   */
+  /** The cache of rejections. A rejection stays valid for a while, so caching it avoids Redis calls. */
   readonly cache: { readonly entries: number; readonly capacity: number };
   /** Limits that were changed since the deploy. */
   readonly changedLimits: readonly LimitChange[];
@@ -56,10 +48,7 @@ export interface LimitChange {
   readonly now: string;
 }
 
-/**
- * Results reported by the rate limiter's clients. They know what their limits should be, so they can detect wrong
- * decisions.
- */
+/** Clients know what their limits should be, so they can detect wrong decisions. */
 export interface ClientReport {
   readonly tenants: readonly Tenant[];
   /** The p95 latency of calls from clients that stay within their limits, or `null` if there were none. */

@@ -2,7 +2,6 @@ import { DEFAULT_WATCH } from '../../src/domain/profile.js';
 import type { KnownType } from '../../src/subject/type.js';
 import type { LimiterState } from './state.js';
 
-/** The service type for the rate limiter in `lab/limiter`. */
 export const RATE_LIMITER_TYPE: KnownType = {
   name: 'rate-limiter',
   title: 'Rate limiter',

@@ -84,7 +84,6 @@ const FORBIDDEN_COMMANDS: readonly (readonly [RegExp, string])[] = [
   [buildCommandPattern('SHUTDOWN'), 'the command can stop a server without saving its data'],
 ];
 
-/** Default classification of a mutation, which affects one server and is assumed to be irreversible. */
 const buildDefaultMutation = (node: Target | null): Mutation => ({
   ...UNKNOWN_MUTATION,
   ...(node !== null && { influence: { touches: [node], takesAway: [] } }),

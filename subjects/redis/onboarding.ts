@@ -70,7 +70,6 @@ function draftHosts({ servers, sentinels }: RedisState): HostDraft[] {
   }));
 }
 
-/** Onboards a Redis deployment, given the address of any of its servers or Sentinels. */
 export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
   fromCommandLine: (flags, env) => ({ redis: buildSettingsFromFlags(flags, env) }),
@@ -90,10 +89,7 @@ export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
 /** The environment variable from which `redis-cli` also reads its password. */
 const PASSWORD_ENV_VAR = 'REDISCLI_AUTH';
 
-/**
- * Builds the Redis settings from flags. The URL may contain the user but never the password, which any user on the
- * machine could read from the command line.
- */
+/** The URL may contain the user but never the password, because any user can read a command line. */
 function buildSettingsFromFlags(
   { value, ca, cert, key, serverName }: DiscoveryFlags,
   env: DiscoveryDeps['env'],

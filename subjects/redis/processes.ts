@@ -8,7 +8,6 @@ import type { RedisState } from './state.js';
 export const getProcessCommands = (state: RedisState, node: Target): ProcessCommands =>
   getCommands(getProcessManager(state), node);
 
-/** Returns the process manager for the servers in this cluster state. */
 export const getProcessManager = ({ units }: RedisState): ProcessManager =>
   units ? createServicesManager(() => units) : LABCTL;
 
@@ -18,7 +17,6 @@ export const createServicesManager = (services: () => readonly Service[]): Proce
 
 const PROGRAMS = ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'] as const;
 
-/** Returns a server's playbook parameters, which are its host, unit and listen address. */
 export function getPlaybookParameters(
   { units = [], servers, sentinels }: RedisState,
   node: Target,

@@ -1,4 +1,3 @@
-/** Background that a model needs in order to reason about the state of a Redis. */
 export const PROMPT_CONTEXT = `Redis (or Valkey) keeps its data in memory. One primary accepts writes. Replicas copy it, and lose their own data if it
 restarts with less. Sentinels, or the nodes of a Redis Cluster, promote a replica when a primary stops responding.
 

@@ -25,17 +25,13 @@ const RedisSchema = z
     endpoints: endpoints.map(getEndpointAddress),
   }));
 
-/** The medic.yaml settings specific to `type: redis`. */
 export const REDIS_SETTINGS = { redis: RedisSchema, kubernetes: SubjectKubernetes.optional() };
 
 export interface RedisSettings extends SubjectSettings {
   readonly redis: z.infer<typeof RedisSchema>;
 }
 
-/**
- * Adds the `redis://` scheme if it is missing, so that `10.0.1.4:6379` and `10.0.1.4` work as they do in `redis-cli`
- * and most configurations.
- */
+/** Adds a missing scheme, so that `10.0.1.4:6379` and `10.0.1.4` work as they do in `redis-cli`. */
 const toRedisUrl = (text: string): string => (text.includes('://') ? text : `redis://${text}`);
 
 /** Validates an endpoint. Credentials are rejected, because a password in the URL would put a secret in the file. */

@@ -16,10 +16,7 @@ export interface RedisState extends HostsState {
   readonly sentinels: readonly Sentinel[];
   /** `null` if this is not a Redis Cluster. */
   readonly cluster: Reading<ClusterState> | null;
-  /**
-   * Describes the load on Medic's own machine. Set only if the machine was too busy for Medic to measure the servers'
-   * latency reliably.
-   */
+  /** Describes the load on Medic's own machine, if it was too busy to measure latency reliably. */
   readonly busy?: string;
   /** What earlier samples showed. Omitted in states that an older version of Medic recorded. */
   readonly history?: History;
@@ -27,14 +24,10 @@ export interface RedisState extends HostsState {
 
 /** Facts that come from comparing samples. They are kept in memory, so they are lost when Medic restarts. */
 export interface History {
-  /** Time of the first sample. */
   readonly startedAt: Instant;
   /** Set for a one-off command such as `medic review`, which reports a problem however briefly it was seen. */
   readonly isOnDemand?: true;
-  /**
-   * The start time of each condition that is currently true, such as a link being down. The keys are defined in
-   * `state/durations.ts`.
-   */
+  /** The start time of each condition that is currently true. The keys are defined in `state/durations.ts`. */
   readonly since: Readonly<Record<string, Instant>>;
   /** Recent events. Those of one kind are sorted oldest first. */
   readonly events: readonly HistoryEvent[];
@@ -47,9 +40,7 @@ export type HistoryEvent =
   | { readonly kind: 'failover'; readonly at: Instant; readonly server: Target; readonly set: Target }
   | DataLoss;
 
-/**
- * An event in which a replica set's primary restarted or was replaced, and the set then had far fewer keys than before.
- */
+/** A replica set's primary restarted or was replaced, and the set then had far fewer keys than before. */
 export interface DataLoss {
   readonly kind: 'data-loss';
   readonly at: Instant;
@@ -65,10 +56,7 @@ export interface Server {
   readonly name: Target;
   /** The `host:port` at which Medic queries the server. */
   readonly address: string;
-  /**
-   * Name of the replica set, shared by all servers that hold the same data. It is the name of their first known
-   * primary.
-   */
+  /** The replica set of servers that hold the same data, named after their first known primary. */
   readonly set: Target;
   readonly reach: Reading<Reachability>;
   readonly info: Reading<ServerInfo>;
@@ -76,10 +64,7 @@ export interface Server {
   readonly before: ServerInfo | null;
   /** Recent counter increases, or `null` if the counters have been read only once. */
   readonly recent: RecentCounters | null;
-  /**
-   * Settings from `CONFIG GET`, which some servers refuse. The last known values are kept while the server is not
-   * responding.
-   */
+  /** Some servers refuse `CONFIG GET`. The last known values are kept while the server is not responding. */
   readonly settings: Reading<Settings>;
   /** Settings that changed while Medic was monitoring, each with its original and current value. */
   readonly changes: readonly SettingChange[];
@@ -92,7 +77,6 @@ export interface Server {
   readonly clusterView?: ClusterView;
 }
 
-/** A client connection from `CLIENT LIST`. */
 export interface ClientBuffer {
   readonly id: string;
   readonly address: string;
@@ -103,7 +87,6 @@ export interface ClientBuffer {
   readonly totalBytes: number;
 }
 
-/** The result of contacting a node with Medic's client. */
 export type Reachability =
   /** The node responds. `usualMs` is its fastest response time so far. */
   | { readonly kind: 'answers'; readonly ms: number; readonly usualMs: number }
@@ -114,7 +97,6 @@ export type Reachability =
 /** The `why` of a silent node on whose port nothing listens. Stored states contain this value. */
 export const CONNECTION_REFUSED = 'connection refused';
 
-/** Parsed `INFO` output. */
 export interface ServerInfo {
   readonly software: 'redis' | 'valkey';
   readonly version: string;
@@ -124,7 +106,6 @@ export interface ServerInfo {
   readonly keys: number;
   /** Number of keys that have an expiry. */
   readonly expiring: number;
-  /** The link to the primary, if this server is a replica. */
   readonly primary: PrimaryLink | null;
   /** The connected replicas. A replica can have replicas of its own. */
   readonly replicas: readonly ReplicaLink[];
@@ -157,14 +138,12 @@ export interface ServerDetails {
   readonly isAofRewriteFailing: boolean;
 }
 
-/** A replica's link to its primary. */
 export interface PrimaryLink {
   readonly address: string;
   readonly isUp: boolean;
   readonly isSyncing: boolean;
   /** Seconds since the last contact with the primary, or `null` if the link was never up. */
   readonly silentS: number | null;
-  /** The replica's offset in the replication stream. */
   readonly offset: number;
 }
 
@@ -203,12 +182,8 @@ export interface Counts {
 export const REFUSALS = ['OOM', 'MISCONF', 'NOREPLICAS', 'READONLY'] as const;
 export type Refusal = (typeof REFUSALS)[number];
 
-/** Recent increases of the counters. */
 export interface RecentCounters extends Omit<Counts, 'fullSyncs'> {
-  /**
-   * Number of recent full syncs. It is measured over a longer window than the other counters, because each full sync
-   * takes a while.
-   */
+  /** Measured over a longer window than the other counters, because each full sync takes a while. */
   readonly fullSyncs: number;
   /** Bytes written to the replication stream in the same window as `fullSyncs`. */
   readonly streamBytes?: number;
@@ -312,7 +287,6 @@ export interface ClusterNode {
   readonly id: string;
   readonly address: string;
   readonly role: 'primary' | 'replica';
-  /** ID of the primary, if this node is a replica. */
   readonly primaryId: string | null;
   readonly isFailing: boolean;
   readonly slots: number;

@@ -4,7 +4,6 @@ import { openSubject } from '../shared/open-subject.js';
 import type { RedisSettings } from './settings.js';
 import type { RedisState } from './state.js';
 
-/** The service type for Redis and Valkey. */
 export const REDIS_TYPE: SubjectType<RedisSettings> = {
   name: 'redis',
   title: 'Redis',

@@ -16,10 +16,7 @@ interface NodeCheck {
   readonly describeProblem: (node: ServiceNode) => string | null;
 }
 
-/**
- * Builds a health check that is evaluated for every node. A failure is critical if fewer than `minUp` nodes remain up,
- * or if all nodes are down.
- */
+/** Checks every node. A failure is critical if fewer than `minUp` nodes remain up, or if all are down. */
 const defineCheck = ({ name, title, source, describeProblem }: NodeCheck): HealthCheck<ServiceState> => ({
   name,
   title,

@@ -14,17 +14,11 @@ export const buildCommandClassifiers = (
   ...createProcessManager(layout).rows,
 ];
 
-/**
- * Lists the nodes on a host. `host` is `null` if a wrapper such as `ssh` runs the command elsewhere. That could be any
- * host, so all nodes are returned.
- */
+/** `host` is `null` if a wrapper such as `ssh` runs the command elsewhere, so any node could be affected. */
 const listNodesOnHost = ({ nodes }: ServiceLayout, host: string | null): readonly NodeLayout[] =>
   nodes.filter((node) => host === null || node.host === host);
 
-/**
- * Builds the classifier for `kill`. Sending a signal to a node's main process or its process group counts as taking the
- * node out of service.
- */
+/** A signal to a node's main process or its process group counts as taking the node out of service. */
 const buildKillClassifier = (layout: ServiceLayout, getState: () => ServiceState | null): CommandClassifier => ({
   program: 'kill',
   classify({ words }, host) {
@@ -44,10 +38,7 @@ const buildKillClassifier = (layout: ServiceLayout, getState: () => ServiceState
 /** The API name assigned to each node's `host:port`. It selects the classifiers for HTTP requests to that address. */
 export const SERVICE_API = 'service';
 
-/**
- * Classifiers for HTTP requests that `curl` and `wget` send to a node. Medic does not know a service's API, so only the
- * conventional status paths count as read-only.
- */
+/** Medic does not know a service's API, so only the conventional status paths count as read-only. */
 export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   {
     api: SERVICE_API,

@@ -4,10 +4,7 @@ import { buildService } from '../shared/processes/build-service.js';
 import type { NodeSettings, ServiceSettings } from './settings.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
 
-/**
- * Lists the nodes with the service-wide defaults applied. A node that sets its own `unit` or `container` inherits
- * neither of those two settings.
- */
+/** Applies the service-wide defaults. A node that sets its own `unit` or `container` inherits neither. */
 export function listNodeSettings(settings: ServiceSettings): readonly NodeSettings[] {
   const { hosts, unit, container, port, logFiles, configFiles, dataDirs } = settings;
   const nodes: readonly NodeSettings[] = settings.nodes ?? hosts.map(({ name }) => ({ name, host: name }));
@@ -23,7 +20,6 @@ export function listNodeSettings(settings: ServiceSettings): readonly NodeSettin
   }));
 }
 
-/** Converts validated settings into the `ServiceLayout` that is stored in the cluster state. */
 export function buildLayout(settings: ServiceSettings): ServiceLayout {
   const nodes = listNodeSettings(settings).flatMap((node) => {
     const host = settings.hosts.find(({ name }) => name === node.host);

@@ -14,10 +14,7 @@ import { probeConnection } from './observe/port.js';
 import type { ServiceSettings } from './settings.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
 
-/**
- * The checks that `medic up` and `medic doctor` run on a service. A service must be described in medic.yaml, because
- * Medic cannot discover it from command-line flags.
- */
+/** A service must be described in medic.yaml, because Medic cannot discover it from command-line flags. */
 export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
   fromCommandLine: rejectDiscovery,
@@ -73,10 +70,7 @@ async function checkPorts({ name, nodes, minUp }: ServiceLayout): Promise<Findin
   return (failures.flat().length === 0 ? ok : unreachable)(`${name} nodes`, seen);
 }
 
-/**
- * Checks that a node's configured files are readable, that its data directories exist, and that Medic has the
- * privileges to repair it. An unreachable host is reported separately, by the host check.
- */
+/** An unreachable host is reported separately, by the host check. */
 async function checkNodeAccess(
   check: string,
   { logFiles, configFiles, dataDirs, service }: NodeLayout,

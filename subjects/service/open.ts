@@ -16,7 +16,6 @@ import { listStartGuards } from './state/unsafe-start.js';
 import type { ServiceLayout, ServiceState } from './state.js';
 import { createServiceSubject } from './subject.js';
 
-/** Opens a service for monitoring and repair. */
 export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: PodDirectory): OpenSubject<ServiceState> {
   const layout = buildLayout(settings);
   const observer = createServiceObserver(layout, deps);
@@ -54,10 +53,7 @@ export const openRecorded = (state: ServiceState): OpenSubject<ServiceState> =>
     listEndpoints(state),
   );
 
-/**
- * Builds the rules that tell the policy whether a command or request is read-only or changes the service. Uses only
- * medic.yaml, without contacting the service.
- */
+/** Builds the policy's command and request classifiers from medic.yaml, without contacting the service. */
 export function loadOfflineRules(settings: ServiceSettings): SubjectRules {
   const layout = buildLayout(settings);
   const { commandClassifiers, httpClassifiers } = createServiceSubject(layout);

@@ -37,10 +37,7 @@ const getParameters = ({ host, hostname, port, address, service }: NodeLayout): 
 export const listNodes = ({ nodes }: ServiceLayout): readonly SubjectNode[] =>
   nodes.map((node) => ({ name: node.name, role: node.role, parameters: getParameters(node) }));
 
-/**
- * Returns the parameters that a playbook can use for `target`. If the target is the whole service, the parameters
- * describe the first accessible node that is up.
- */
+/** If the target is the whole service, the parameters describe the first accessible node that is up. */
 export function getPlaybookParameters(state: ServiceState, target: Target): Readonly<Record<string, string>> {
   const node =
     target === 'cluster'

@@ -13,7 +13,6 @@ const BACKGROUND = `This service is described in medic.yaml. Medic has no built-
 
 const MAX_LISTED_NODES = 20;
 
-/** Builds the background that a model needs, followed by the description of this service. */
 export function buildPromptContext({ name, minUp, nodes }: ServiceLayout): string {
   if (nodes.length === 0) return BACKGROUND;
   const omitted = nodes.length - MAX_LISTED_NODES;

@@ -22,7 +22,6 @@ const ReadableFile = HostPath.refine((path) => isReadable(literal(path)), {
   error: 'must be a file that Medic may read; policy treats this path as a secret',
 });
 
-/** Service-wide settings that serve as defaults for all nodes. Each node can override them. */
 const NODE_DEFAULTS = {
   unit: processName('must be a systemd unit name, such as `nginx`')
     .transform((name) => name.replace(/\.service$/, ''))
@@ -73,7 +72,6 @@ const UnsafeStart = z
   })
   .describe('a condition for starting a node');
 
-/** The medic.yaml settings specific to `type: service`. */
 export const SERVICE_SETTINGS = {
   ...NODE_DEFAULTS,
   kubernetes: SubjectKubernetes.optional(),

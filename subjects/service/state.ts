@@ -4,10 +4,8 @@ import type { HostsState } from '../shared/host-diagnostics/view.js';
 import type { Service } from '../shared/processes/manager.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
-/** A service as medic.yaml describes it. */
 export interface ServiceLayout<Node extends NodeLayout = NodeLayout> {
   readonly name: string;
-  /** The number of nodes that must stay up. */
   readonly minUp: number;
   readonly nodes: readonly Node[];
   /** Omitted if medic.yaml does not say when a start is unsafe. */
@@ -26,7 +24,6 @@ export interface NodeLayout {
   readonly role: string;
   /** The name of the node's entry in `hosts`. */
   readonly host: string;
-  /** The address of the node's host. */
   readonly hostname: string;
   readonly hasHostAccess: boolean;
   readonly port?: number;
@@ -49,14 +46,10 @@ export interface ServiceNode extends NodeLayout {
   readonly process: Reading<ProcessStatus>;
   /** The number of automatic restarts in quick succession. It returns to 0 when the process stays up. */
   readonly recentRestarts: number;
-  /**
-   * The data directories that are missing or empty. Medic checks them only while it works on a ticket, and only if the
-   * process is down.
-   */
+  /** Missing or empty directories. Medic checks them only for a ticket, and only if the process is down. */
   readonly emptyDataDirs?: readonly string[];
   /** The data directories that Medic tried to list, but could not. */
   readonly unlistedDataDirs?: readonly string[];
 }
 
-/** The result of a TCP connection from Medic to a node's port. */
 export type Connection = { readonly kind: 'open' } | { readonly kind: 'refused' | 'failed'; readonly reason: string };

@@ -62,10 +62,7 @@ interface NodeInList {
   readonly earlier: readonly NodeSettings[];
 }
 
-/**
- * Returns the first problem in a node's settings. The problem's `path` points to where the user wrote the setting,
- * which may be in the service-wide defaults.
- */
+/** The problem's `path` points to where the user wrote the setting, which may be the service-wide defaults. */
 function checkNode(settings: ServiceSettings, { node, index, earlier }: NodeInList): SettingsProblem | null {
   const written = settings.nodes?.[index];
   const path = [written ? 'nodes' : 'hosts', index];

@@ -2,7 +2,6 @@ import { type DraftedSubject, toShortName } from '../../src/config/render-config
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { HostDraft } from '../../src/subject/onboarding.js';
 
-/** A container that Compose created. */
 export interface ComposeContainer {
   readonly name: string;
   readonly project: string;
@@ -33,10 +32,7 @@ export interface ComposeDraft {
 
 type Role = 'pd' | 'store' | 'sentinel' | 'redis' | 'other';
 
-/**
- * Patterns that identify a container's role. The program on the command line is tried first. The image name is the
- * fallback, because an entry point script can hide the program.
- */
+/** The program is tried first. The image is the fallback, because an entry point can hide the program. */
 const ROLES: readonly { readonly role: Role; readonly program: RegExp; readonly image: RegExp }[] = [
   { role: 'pd', program: /\bpd-server(\s|$)/, image: /^pd$/ },
   { role: 'store', program: /\b(tikv-server|tiflash)(\s|$)/, image: /^(tikv|tiflash)$/ },

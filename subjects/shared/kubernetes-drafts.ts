@@ -18,10 +18,7 @@ export interface KubernetesDraft {
   readonly summary: string;
 }
 
-/**
- * The programs that Medic recognises. A container is matched by its command, then by its ports, then by its image. The
- * first matching entry wins.
- */
+/** A container is matched by its command, then by its ports, then by its image. The first match wins. */
 const PROGRAMS = [
   {
     role: 'sentinel',
@@ -41,10 +38,7 @@ const PROGRAMS = [
   { role: 'store', type: 'tikv', port: 20160, command: /\btikv-server\b/, image: /^tikv$/ },
 ] as const;
 
-/**
- * Maximum number of endpoints in a drafted medic.yaml entry. A few are enough, because Medic discovers the other
- * members.
- */
+/** A few endpoints are enough, because Medic discovers the other members. */
 const MAX_ENDPOINTS = 3;
 
 interface Member {
@@ -54,10 +48,7 @@ interface Member {
   readonly port: number;
 }
 
-/**
- * Groups a namespace's workloads into services to monitor. StatefulSets of the same kind of service belong together,
- * unless their `app.kubernetes.io/instance` labels differ.
- */
+/** StatefulSets of the same kind belong together, unless their `app.kubernetes.io/instance` labels differ. */
 export function draftKubernetesSubjects(
   namespace: string,
   found: { readonly statefulSets: readonly V1StatefulSet[]; readonly tidbClusters: readonly TidbCluster[] },

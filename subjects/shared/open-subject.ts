@@ -5,10 +5,7 @@ import type { SubjectSettings } from '../../src/subject/settings.js';
 import type { OpenDeps, OpenSubject, SubjectRules } from '../../src/subject/type.js';
 import type { PodDirectory } from './pods/observe/directory.js';
 
-/**
- * Opens a service whose nodes run either on hosts or in Kubernetes pods. The Kubernetes code is loaded only if the
- * service has a `kubernetes` section in medic.yaml.
- */
+/** The Kubernetes code is loaded only if the service has a `kubernetes` section in medic.yaml. */
 export async function openSubject<Settings extends SubjectSettings & PodSettings, P>(
   settings: Settings,
   deps: OpenDeps,

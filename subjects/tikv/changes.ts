@@ -75,10 +75,7 @@ const buildStoreAccess = (node: Target, name: string): SettingAccess => ({
   write: (value) => ({ ...buildStoreCall(node, 'POST', '/config'), body: JSON.stringify({ [name]: value }) }),
 });
 
-/**
- * Builds the calls that read and write one PD setting, which applies to the whole cluster. PD expects numeric values as
- * JSON numbers, and all other values as strings.
- */
+/** A PD setting applies to the whole cluster. PD expects numbers as JSON numbers, and the rest as strings. */
 const buildPdAccess = (name: string): SettingAccess => ({
   read: buildPdQuery('/config'),
   parse: (body) => findSetting(body, name),

@@ -7,28 +7,16 @@ import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
 import { getStoreSources } from './store-sources.js';
 
-/**
- * Number of monitoring cycles (samples) between reads of a node's configuration. The configuration rarely changes, so
- * it is read once a minute.
- */
+/** The configuration rarely changes, so it is read once a minute. */
 const CONFIG_EVERY_SAMPLES = 12;
-/**
- * Maximum rate of reads of store configurations, which is 18 per minute. In a cluster with more than 18 stores, each
- * store's configuration is therefore read less often than once a minute.
- */
+/** This is 18 reads per minute, so with more than 18 stores each is read less often than once a minute. */
 const CONFIG_READS_PER_SECOND = 0.3;
 /** Number of monitoring cycles between reads of a store's metrics. This gives Prometheus's usual 15 s interval. */
 const STORE_METRICS_EVERY_SAMPLES = 3;
-/**
- * Number of monitoring cycles between reads of a PD member's metrics. The reads are infrequent, because Medic limits
- * how many requests per second it sends to PD.
- */
+/** The reads are infrequent, because Medic limits how many requests per second it sends to PD. */
 const PD_METRICS_EVERY_SAMPLES = 12;
 
-/**
- * The node roles, placeholders and built-in data sources that user-defined checks can use on a TiKV cluster. Requests
- * use the cluster's own TLS settings.
- */
+/** What user-defined checks can use on a TiKV cluster. Requests use the cluster's own TLS settings. */
 const TIKV_CHECK_SUPPORT: CheckSupport = {
   roles: ['store', 'pd', 'tiflash'],
   placeholders: ['address', 'hostname', 'port', 'host', 'unit', 'id'],
@@ -73,11 +61,7 @@ const TIKV_CHECK_SUPPORT: CheckSupport = {
   },
 };
 
-/**
- * Returns the node roles, placeholders and data sources that user-defined checks can use, along with the cluster's
- * built-in health checks. `settings` is `undefined` for a lab cluster. Medic sends test reads and writes (probes) only
- * to a lab cluster.
- */
+/** `settings` is `undefined` for a lab, which is the only cluster that gets test reads and writes (probes). */
 export const getCheckSupport = (settings: TikvSettings | undefined): CheckSupport => ({
   ...TIKV_CHECK_SUPPORT,
   sources: { ...TIKV_CHECK_SUPPORT.sources, ...getStoreSources(settings) },

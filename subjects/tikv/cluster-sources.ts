@@ -11,9 +11,7 @@ const toSource = (read: (state: TikvState) => Reading<unknown>): readonly Cluste
 
 const getOrigin = ({ at }: TikvState) => ({ at, source: 'pd' });
 
-/**
- * Cluster-wide data sources for YAML checks. Their data comes from the cluster state, so they need no extra requests.
- */
+/** These sources for YAML checks read the cluster state, so they need no extra requests. */
 export const CLUSTER_SOURCES = {
   pdGroup: toSource(readPdGroup),
   regions: toSource(readRegions),

@@ -11,10 +11,7 @@ type Mutation = Extract<CommandClass, { kind: 'mutate' }>;
 
 const READ: CommandClass = { kind: 'read' };
 
-/**
- * Marks a request as affecting the whole cluster, because there is no way to predict which leaders or replicas PD will
- * move.
- */
+/** Affects the whole cluster, because there is no way to predict which leaders or replicas PD will move. */
 const CLUSTER_INFLUENCE: Influence = { touches: ['cluster'], takesAway: [] };
 
 /**

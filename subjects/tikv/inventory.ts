@@ -1,10 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
 import { parseAddress } from '../../src/subject/address.js';
 
-/**
- * Addresses of a cluster's members. Diagnosis rules and language models refer to members only by name, and Medic looks
- * up the addresses here.
- */
+/** Diagnosis rules and language models refer to members only by name. Medic looks up the addresses here. */
 export interface TikvInventory {
   readonly subject: 'tikv';
   readonly pd: readonly { readonly name: string; readonly clientUrl: string }[];
@@ -46,13 +43,11 @@ export function findNodeByAddress({ pd, stores }: TikvInventory, address: string
   return there.length === 1 ? (there[0]?.name ?? null) : null;
 }
 
-/** Returns the `host:port` on which a store or a PD member serves its metrics. */
 export function findStatusAddress({ pd, stores }: TikvInventory, node: Target): string | undefined {
   const member = pd.find(({ name }) => name === node);
   return member ? new URL(member.clientUrl).host : stores.find(({ name }) => name === node)?.statusAddress;
 }
 
-/** Returns the `host:port` on which a store or a PD member serves its clients. */
 export const findServingAddress = (inventory: TikvInventory, node: Target): string | undefined =>
   inventory.stores.find(({ name }) => name === node)?.address ?? findStatusAddress(inventory, node);
 

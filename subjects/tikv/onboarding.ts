@@ -71,11 +71,7 @@ function requireKnown<T>(reading: Reading<T>): T {
   throw new MedicError('MEDIC_PD_UNREADABLE', reading.reason);
 }
 
-/**
- * Returns the path of `meta.yaml` for a cluster that `tiup cluster` deployed from this machine.
- *
- * @throws MedicError `MEDIC_TIUP_UNKNOWN`, naming the clusters that exist.
- */
+/** Finds the `meta.yaml` of a cluster that `tiup cluster` deployed from this machine. */
 function findTiupMetaFile(name: string, env: Env): string {
   const clusters = getClustersFolder(env);
   const known = existsSync(clusters) ? readdirSync(clusters).filter((one) => hasMeta(clusters, one)) : [];
@@ -96,7 +92,6 @@ function getClustersFolder({ TIUP_COMPONENT_DATA_DIR, TIUP_HOME }: Env): string 
   return join(data, 'clusters');
 }
 
-/** Onboards a cluster by querying its PD or by reading TiUP's metadata. */
 export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   unreadable: 'MEDIC_PD_UNREADABLE',
   fromCommandLine: (flags) => ({ pd: buildPdSettings(flags) }),
@@ -117,11 +112,6 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   diagnose: (settings, { env, now }) => examineCluster(settings, { access: ({ pd }) => readAccess(pd, env), now }),
 };
 
-/**
- * Discovers the cluster's members once.
- *
- * @throws MedicError `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`.
- */
 async function discoverCluster(
   { pd, hosts }: Pick<TikvSettings, 'pd' | 'hosts'>,
   { env, now }: DiscoveryDeps,

@@ -10,7 +10,6 @@ import type { TikvState } from './state.js';
 export const getProcessCommands = (state: TikvState, node: Target): ProcessCommands =>
   getCommands(getProcessManager(state), node);
 
-/** Returns the process manager for the nodes in this cluster state. */
 export function getProcessManager(state: TikvState): ProcessManager {
   const { units } = state;
   return units ? createServicesManager(() => units.map((unit) => withLogFile(state, unit))) : LABCTL;
@@ -37,10 +36,7 @@ function withLogFile(state: TikvState, unit: Service): Service {
   return logFile ? { ...unit, logFile } : unit;
 }
 
-/**
- * Returns the log file named on the command line. Falls back to TiUP's layout, with start scripts in `scripts` and logs
- * in `log`.
- */
+/** If the command line names no log file, assumes TiUP's layout: scripts in `scripts` and logs in `log`. */
 function resolveLogFile({ command, folder }: { readonly command: string; readonly folder: string }): string | null {
   const [, named] = /\s--?log-file[= ]["']?([^\s"']+)/.exec(command) ?? [];
   if (named) return named.startsWith('/') ? named : `${folder}/${named}`;
@@ -51,10 +47,7 @@ function resolveLogFile({ command, folder }: { readonly command: string; readonl
 /** By default, PD stops placing regions on a store whose disk has less free space than this. */
 export const MIN_FREE_VOLUME_RATIO = 0.2;
 
-/**
- * Returns the playbook parameters for a node: its host, unit and address, and its data volume if that is nearly full.
- * A cluster-wide target gets the PD leader's parameters. An unknown node gets none.
- */
+/** A cluster-wide target gets the PD leader's parameters. An unknown node gets none. */
 export function getPlaybookParameters(state: TikvState, target: Target): Readonly<Record<string, string>> {
   const { pd, stores, leadership } = state.health;
   const isNode = [...pd, ...stores].some(({ name }) => name === target);

@@ -1,4 +1,3 @@
-/** Background on TiKV that a model needs to reason about the cluster state. */
 export const PROMPT_CONTEXT = `TiKV stores data in regions. Each region is a Raft group with (by default) three voters on three stores. PD is a
 separate Raft group: it tracks membership and receives heartbeats from every store and every region leader. What PD reports
 is derived from those heartbeats.

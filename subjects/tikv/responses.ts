@@ -21,10 +21,7 @@ function parsePdBody(body: string): PdBody {
   return { ...rest, ...(Array.isArray(stores) && { stores }), ...(Array.isArray(members) && { members }) };
 }
 
-/**
- * Creates a function that summarizes the response to a query in one line. It covers the queries that the diagnosis
- * rules make, and returns `null` for others.
- */
+/** Summarizes the response to a diagnosis rule's query in one line. Returns `null` for other queries. */
 export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {

@@ -29,7 +29,6 @@ const CLIENTS_ERROR = 'must be an address like `http://10.0.1.9:9180`';
 const TIDB_ERROR = 'must be a status address like `10.0.1.7:10080`';
 const ADDRESS = /^(?:[\w.-]+|\[[\da-f:.]+\]):\d+$/i;
 
-/** The medic.yaml settings that apply only to TiKV clusters. */
 export const TIKV_SETTINGS = {
   pd: PdSchema,
   kubernetes: SubjectKubernetes.optional(),

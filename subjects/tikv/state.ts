@@ -14,10 +14,7 @@ export interface TikvState extends HostsState {
   /** Which set of timing thresholds applies: `real` for TiKV's defaults, or `fast` for the sped-up simulator. */
   readonly profile: ProfileName;
   readonly health: ClusterHealth;
-  /**
-   * The stores that hold each region. Missing unless requested, because fetching all regions from PD is too expensive
-   * for every sample.
-   */
+  /** Missing unless requested, because fetching all regions from PD is too expensive for every sample. */
   readonly placement: Reading<Placement>;
   /** The regions that have lost most of their voters. Omitted unless enough stores are down for that to be possible. */
   readonly majorityLoss?: Reading<MajorityLoss>;
@@ -37,7 +34,6 @@ export interface MajorityLoss {
   readonly stores: readonly string[];
 }
 
-/** The health data that Medic collects each time it polls the cluster. */
 export interface ClusterHealth {
   /** One entry per PD member in the inventory. */
   readonly pd: readonly PdMember[];
@@ -55,9 +51,7 @@ export interface ClusterHealth {
   readonly trends: Trends;
 }
 
-/**
- * PD's scheduler configuration for leaders and replicas. Medic may fail to fetch one field and still have the others.
- */
+/** Medic may fail to fetch one field of PD's scheduler configuration and still have the others. */
 export interface Scheduling {
   /** Names of the schedulers that exist, paused ones included. */
   readonly schedulers: Reading<readonly string[]>;
@@ -71,9 +65,7 @@ export interface Scheduling {
 
 /** The requirements of the placement rules, or of `max-replicas` if there are no rules. */
 export interface ReplicaRules {
-  /**
-   * The lowest and highest voter counts of any key range. A range with one voter loses its data if that store is lost.
-   */
+  /** The lowest and highest voter counts of any key range. With one voter, losing its store loses the data. */
   readonly fewestVoters: number;
   readonly mostVoters: number;
   /** The distinct sets of label constraints that allow a store to be a leader. An empty set allows every store. */
@@ -105,10 +97,7 @@ export interface LabelConstraint {
 }
 
 export interface ScheduleLimits {
-  /**
-   * PD's `leader-schedule-limit`, the maximum number of concurrent leader transfers. 0 stops all transfers, including
-   * those for graceful stops.
-   */
+  /** PD's `leader-schedule-limit` on concurrent transfers. 0 stops them all, even those for graceful stops. */
   readonly leaders: number;
   /** PD's `halt-scheduling`. */
   readonly halted: boolean;
@@ -128,17 +117,13 @@ export interface Trends {
    * heartbeat interval. Scores that were already high when monitoring began are not listed.
    */
   readonly rises: Reading<readonly ScoreRise[]>;
-  /**
-   * Highest leader count that the current PD leader reported for each store within the last region heartbeat interval.
-   */
+  /** Each store's highest leader count under the current PD leader in the last region heartbeat interval. */
   readonly mostLeaders: Reading<Readonly<Record<string, number>>>;
   /** When each store's status port stopped responding. Responsive stores are omitted. */
   readonly deafSince: Readonly<Record<string, Instant>>;
   /** When each store's client port stopped accepting connections. */
   readonly shutSince: Readonly<Record<string, Instant>>;
-  /**
-   * Time since which PD has reported no leader. Omitted while there is one, and in cluster states saved by Medic 0.1.
-   */
+  /** Omitted while PD has a leader, and in cluster states saved by Medic 0.1. */
   readonly leaderlessSince?: Instant;
   /**
    * When the number of regions with a pending peer became abnormally high. Omitted while that number is normal, and in
@@ -154,10 +139,7 @@ export interface Trends {
   readonly heldSince?: Readonly<Record<string, Instant>>;
 }
 
-/**
- * The fastest response times over several polls. The fastest is used because a busy machine delays only some responses,
- * whereas a slow link delays all of them.
- */
+/** Uses the fastest of several polls. A busy machine delays only some responses, but a slow link delays all. */
 export interface ResponseTimes {
   /** Fastest response in the most recent polls. */
   readonly quickestMs: number;
@@ -175,7 +157,6 @@ export interface ScoreRise {
   readonly about: string;
   readonly from: number;
   readonly to: number;
-  /** When Medic first saw the slow score increase. */
   readonly since: Instant;
   /** Time at which the score was first seen to decay, or `null` while it is still elevated. */
   readonly fellAt: Instant | null;
@@ -198,19 +179,12 @@ export interface EtcdHealth {
   readonly reason: string;
 }
 
-/** The PD leader, and when Medic first saw it lead. */
 export interface PdLeadership {
   readonly leader: string | null;
-  /**
-   * The leader of PD's embedded etcd. It normally differs from `leader` only briefly, and a lasting difference is a
-   * fault (pd#10746).
-   */
+  /** Normally differs from `leader` only briefly. A lasting difference is a fault (pd#10746). */
   readonly etcdLeader: string | null;
-  /** The leader's version, such as `v8.5.5`. Omitted if not reported. */
   readonly version?: string;
-  /** Names of the members that PD lists. */
   readonly members: readonly string[];
-  /** Time at which Medic first saw this process as the leader. */
   readonly seenSince: Instant;
   /**
    * `change` means that Medic saw this leader take over, at `seenSince`. `first-look` means that it was already the
@@ -230,10 +204,7 @@ export interface Store {
   readonly witness: Reading<ProcessStatus>;
 }
 
-/**
- * Result of opening a connection without sending a request. A frozen process also has an open port, because its kernel
- * accepts the connection.
- */
+/** No request is sent. A frozen process also has an open port, because its kernel accepts the connection. */
 export type ClientPort =
   | { readonly kind: 'open' }
   | { readonly kind: 'refused' }
@@ -260,7 +231,6 @@ export interface PdStore {
   readonly address?: string;
   /** Labels set by operators. A TiFlash store has `engine: tiflash`. Omitted if there are none. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Version, such as `8.5.5`. Omitted if not reported. */
   readonly version?: string;
   readonly state: StoreState;
   /** `null` if the store has sent no heartbeat since it registered. */
@@ -274,10 +244,7 @@ export interface PdStore {
    */
   readonly leaderScore: number;
   readonly regionScore: number;
-  /**
-   * The weights by which PD divides the leader and region scores. Omitted if PD did not report them, and in cluster
-   * states saved by Medic 0.1.
-   */
+  /** PD divides the scores by these. Omitted if not reported, and in cluster states saved by Medic 0.1. */
   readonly weights?: StoreWeights;
   readonly pendingPeers: number;
   /**
@@ -295,10 +262,7 @@ export interface PdStore {
   readonly capacity: string;
 }
 
-/**
- * A store's leader and region weights, which both default to 1. PD gives no leaders to a store with a leader weight of
- * 0.
- */
+/** Both weights default to 1. PD gives no leaders to a store with a leader weight of 0. */
 export interface StoreWeights {
   readonly leader: number;
   readonly region: number;
@@ -336,7 +300,6 @@ export interface Probe {
   readonly byStore: Readonly<Record<string, number>>;
 }
 
-/** Metrics for each store, as reported by the cluster's clients. */
 export type ClientStatsByStore = Readonly<Record<string, StoreClientStats>>;
 
 /**
@@ -348,10 +311,7 @@ export interface StoreClientStats {
   readonly usual: RequestStats | null;
 }
 
-/**
- * Request statistics for a window of a few seconds. Latencies cover only successful requests, and are `null` if there
- * were none.
- */
+/** Covers a few seconds. Latencies count only successful requests, and are `null` if there were none. */
 export interface RequestStats {
   readonly served: number;
   readonly failed: number;
@@ -359,13 +319,9 @@ export interface RequestStats {
   readonly p99Ms: number | null;
 }
 
-/** The stores that hold each region. */
 export interface Placement {
   readonly regions: readonly PlacedRegion[];
-  /**
-   * A summary of the regions that are not in `regions`, for example that they are all fully replicated. Set only if the
-   * cluster has too many regions to fetch them all from PD.
-   */
+  /** Summarises the regions that are not in `regions`. Set only if there are too many to fetch from PD. */
   readonly others?: OtherRegions;
 }
 
@@ -385,7 +341,6 @@ export interface PlacedRegion {
   readonly id: string;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** `null` if PD knows of no leader. */
   readonly leader: string | null;
   readonly pending: readonly string[];
   readonly down: readonly string[];

@@ -8,10 +8,7 @@ import { listTikvNodes } from './state/nodes.js';
 import { isStoreLost } from './state/pd-store-view.js';
 import type { Store, TikvState } from './state.js';
 
-/**
- * How long a store counts as unstable after it starts. A rolling restart reaches the next store within this time, so
- * the cluster counts as unstable for the whole restart.
- */
+/** A rolling restart reaches the next store within this time, so the cluster counts as unstable throughout. */
 const SETTLING_MS = 300_000;
 /** The slow score, out of 100, at which a store counts as slow. A healthy store stays below it. */
 const SLOW_SCORE = 50;
@@ -37,7 +34,6 @@ const HOST_USAGE_QUERY = Object.entries(HOST_USAGE)
   .map(([kind, query]) => `label_replace(max by (mountpoint) (${query}), "kind", "${kind}", "", "")`)
   .join(' or ');
 
-/** Returns the predefined data sources that the built-in YAML checks for stores and hosts need. */
 export const getStoreSources = (settings: TikvSettings | undefined): NonNullable<CheckSupport['sources']> => ({
   storesStable: [{ kind: 'state', scope: 'cluster', read: checkStoresStable }],
   certificate: [buildCertificateSource(settings)],

@@ -41,9 +41,7 @@ export interface FleetOptions {
   readonly name: string;
   /** Returns the known systemd units or containers that run the nodes, on hosts that Medic can access. */
   readonly units: () => readonly Service[];
-  /** Names of the accessible hosts. */
   readonly hosts: readonly string[];
-  /** True if a source of client metrics is configured. */
   readonly hasClients?: boolean;
 }
 
@@ -57,7 +55,6 @@ export function createFleetTikv({ name, units, hosts, hasClients }: FleetOptions
   return createTikvSubject({ name, manager, clientData: hasClients ? 'metrics' : 'none', units, hostPrompt });
 }
 
-/** The properties that depend on how a cluster is deployed. */
 export interface TikvDeployment {
   readonly name: string;
   readonly manager: ProcessManager;

@@ -4,7 +4,6 @@ import { PROFILES } from './profiles.js';
 import type { TikvSettings } from './settings.js';
 import type { TikvState } from './state.js';
 
-/** Defines TiKV as a type of service that Medic can monitor. */
 export const TIKV_TYPE: SubjectType<TikvSettings> = {
   name: 'tikv',
   title: 'TiKV',

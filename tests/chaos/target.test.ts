@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { TargetSelector } from '../../chaos/protocol.js';
 import { chooseNode } from '../../chaos/injectors/target.js';
+import type { TargetSelector } from '../../chaos/protocol.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 
 const node = (name: string, over: Partial<NodeReport> = {}): NodeReport => ({

@@ -19,7 +19,6 @@ export function isNewAction({ ticket }: TicketRun, step: Step, earlier: readonly
   return !(isRepeat && patched('one-repair-is-one-act'));
 }
 
-/** Returns the reason why a plan exceeds the ticket's action limit, or `null` if the plan fits. */
 export function checkActionLimit(run: TicketRun, steps: readonly Step[]): string | null {
   const { spent, limits } = run.ticket;
   const acts = steps.filter((step, at) => isNewAction(run, step, steps.slice(0, at))).length;

@@ -81,11 +81,7 @@ async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise
   );
 }
 
-/**
- * Makes one attempt to have the model or the built-in rules explain the findings in the agent's report.
- *
- * @returns Whether the explanation is finished. If not, the next attempt is told what is missing.
- */
+/** Makes one attempt, and returns whether the explanation is finished. The next one is told what is missing. */
 async function requestExplanation(run: TicketRun): Promise<boolean> {
   updateSpentWallTime(run);
   const turn = run.ticket.turn + 1;

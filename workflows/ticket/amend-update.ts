@@ -15,10 +15,7 @@ function checkAmendable(run: TicketRun, inbox: Inbox, amendment: Amendment): Ref
   return (inbox.decision ?? inbox.amendment) ? BUSY : checkProposalPending(run, amendment);
 }
 
-/**
- * Handles the `amend` update, with which an operator edits a repair plan. Waits for the policy decision, so that the
- * reply says whether the edit was accepted.
- */
+/** Waits for the policy decision, so that the reply says whether the operator's edit was accepted. */
 export async function handleAmendment(run: TicketRun, inbox: Inbox, amendment: Amendment): Promise<AmendmentResult> {
   const pendingAmendment: PendingAmendment = {
     asked: amendment,

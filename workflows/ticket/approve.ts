@@ -74,16 +74,12 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   handleResponse(run, inbox);
 }
 
-/**
- * Returns the ticket overview. It leaves out what has changed since the plan was last shown, because the approval
- * request already lists that.
- */
+/** Leaves out what has changed since the plan was last shown, because the approval request lists that. */
 const formatOverview = ({ ticket }: TicketRun): string[] =>
   formatSectionsAsText(buildOverview(ticket).filter(([, , role]) => role?.id !== 'changes'));
 
 const countApprovals = (pending: PendingProposal | null): number => pending?.approvals?.length ?? 0;
 
-/** Notifies the other approvers that a further approval is needed. */
 async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
   const { pending } = run.ticket;
   if (!pending || countApprovals(pending) <= had || !patched('next-approver-is-told')) return;
@@ -102,10 +98,7 @@ const hasResponse = ({ decision, amendment }: Inbox): boolean => decision !== nu
 
 const getPendingChanges = ({ changes }: PendingProposal) => (changes && changes.length > 0 ? { changes } : {});
 
-/**
- * Formats the approval request. If approval is being requested again, the text lists the changes that made that
- * necessary.
- */
+/** If approval is being requested again, the text lists the changes that made that necessary. */
 function formatApprovalRequest({ proposal, changes = [] }: PendingProposal): string {
   const question = `#${proposal.number} ${proposal.title}`;
   if (changes.length === 0) return question;

@@ -4,11 +4,7 @@ import { toStoredTicket } from '../../src/domain/stored-keys.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/**
- * Archives the ticket's current history, timeline and report.
- *
- * @returns The path of the report.
- */
+/** Archives the ticket's history, timeline and report, and returns the path of the report. */
 export async function archiveTicket({ ticket }: TicketRun): Promise<string> {
   const { path } = await bookkeepingActivities.archive.executeWithOptions(
     { summary: 'archive history, timeline and report' },

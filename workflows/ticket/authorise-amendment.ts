@@ -7,9 +7,7 @@ import { recordIgnoredMessage } from './decisions.js';
 import type { Inbox } from './inbox.js';
 import type { TicketRun } from './run.js';
 
-/**
- * Checks against the current configuration that the sender may amend the plan. If not, the original plan stays pending.
- */
+/** If the current configuration does not let the sender amend the plan, the original plan stays pending. */
 export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<Exclude<ApprovalWaitResult, 'left'>> {
   const { amendment } = inbox;
   const { pending } = run.ticket;

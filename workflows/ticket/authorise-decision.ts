@@ -76,7 +76,6 @@ function acceptDecision(
   return 'answered';
 }
 
-/** Stores and displays the first approval while the ticket waits for the second. */
 function awaitMoreApprovals(
   run: TicketRun,
   answers: DecisionState,
@@ -145,6 +144,5 @@ export function getDecisionDetails(run: TicketRun, decision: Decision) {
   return { ...describeSignature(decision), ...(count ? { count } : {}) };
 }
 
-/** Returns the names of everyone whose approval was accepted. */
 export const formatApprovers = ({ ticket }: TicketRun): string =>
   (ticket.pending?.approvals ?? []).map(({ by }) => by).join(' and ');

@@ -4,7 +4,6 @@ import type { TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { Decision } from '../contract.js';
 import type { TicketRun } from './run.js';
 
-/** The reason why a decision was ignored or not accepted. */
 export interface Refusal {
   readonly code: ErrorCode;
   readonly message: string;
@@ -13,10 +12,7 @@ export interface Refusal {
 /** The approval or denial being validated, and the replies for senders that are still waiting. */
 export interface DecisionState {
   decision: Decision | null;
-  /**
-   * Whether the decision must be validated. It is `false` if an older version of Medic received the decision, because
-   * those versions accepted decisions without validation.
-   */
+  /** Whether the decision must be validated. Older versions accepted decisions without validation. */
   isWeighed: boolean;
   readonly replies: Map<Decision, { readonly accepted: string } | Refusal>;
   /** Number of decisions ignored since the ticket requested approval. */
@@ -30,21 +26,13 @@ export const createDecisionState = (): DecisionState => ({
   ignored: 0,
 });
 
-/**
- * An incoming approval or denial. It can become outdated while it waits to be processed, so `getStaleReason` checks
- * whether it still applies.
- */
+/** A decision can become outdated while it waits, so `getStaleReason` checks whether it still applies. */
 export interface IncomingDecision {
   readonly decision: Decision;
   readonly getStaleReason: () => Refusal | null;
 }
 
-/**
- * Handles an approval or denial sent as a Temporal update. These are validated one at a time. The reply is sent after
- * validation, so that it tells the caller whether the decision was accepted.
- *
- * @throws ApplicationFailure with a code from the error registry if the decision is not accepted.
- */
+/** Decisions are validated one at a time, before the reply, so the caller learns whether it was accepted. */
 export function handleDecisionUpdate(
   run: TicketRun,
   answers: DecisionState,
@@ -56,10 +44,7 @@ export function handleDecisionUpdate(
   return formatAccepted(run, arrived.decision);
 }
 
-/**
- * Handles a decision sent as a signal. A signal has no reply, so a refusal is recorded in the timeline. Decisions are
- * never queued for later.
- */
+/** A signal has no reply, so a refusal is recorded in the timeline. Decisions are never queued for later. */
 export function handleDecisionSignal(
   run: TicketRun,
   answers: DecisionState,
@@ -102,7 +87,6 @@ const buildMovedOnRefusal = ({ ticket, stopRequest }: TicketRun): Refusal => ({
   message: `the ticket stopped waiting for approval before your decision was processed (${stopRequest ? `${stopRequest.kind} requested by ${stopRequest.by}` : `current phase: ${ticket.phase}`})`,
 });
 
-/** Returns the reply for an accepted decision. */
 export const formatAccepted = ({ ticket }: TicketRun, { answer }: Decision): string =>
   `#${ticket.pending?.proposal.number} ${answer}: accepted`;
 
@@ -112,11 +96,7 @@ export const toApplicationFailure = ({ code, message }: Refusal): ApplicationFai
 /** Number of ignored decisions recorded in full. More would push important events out of the bounded timeline. */
 const MAX_IGNORED_RECORDED = 10;
 
-/**
- * Records an ignored decision or other message in the timeline, and shows it in the Temporal UI.
- * After the first ten, only the 100th, the 1,000th and so on are recorded,
- * with the total count.
- */
+/** After the first ten, only the 100th, the 1,000th and so on are recorded, with the total count. */
 export function recordIgnoredMessage(
   run: TicketRun,
   answers: DecisionState,
@@ -131,10 +111,7 @@ export function recordIgnoredMessage(
     run.recordEvent({ ...eventData, reason: `${eventData.reason} (${ignored} decisions ignored so far)` });
 }
 
-/**
- * Checks that a person's decision has the ID of the pending proposal and the current hash of the facts behind that
- * proposal. Returns the reason for refusing the decision, or `null` if both match.
- */
+/** Refuses a decision unless it has the pending proposal's ID and the current hash of the facts behind it. */
 export function checkProposalPending(
   run: TicketRun,
   decision: Pick<Decision, 'proposal' | 'basisHash'>,

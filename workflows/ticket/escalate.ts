@@ -4,10 +4,7 @@ import { findLastHandover } from '../../src/domain/ticket/manual-fix.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/**
- * Escalates the ticket to an operator with everything needed to take over. While it waits, the ticket does not hold the
- * lease (the exclusive permission to change the service).
- */
+/** The ticket does not hold the lease while it waits for an operator. */
 export async function escalate(run: TicketRun, reason: string): Promise<void> {
   const brief = renderHandoffSummary(run.ticket, reason);
   run.updateState({ brief });
@@ -18,10 +15,7 @@ export async function escalate(run: TicketRun, reason: string): Promise<void> {
   ]);
 }
 
-/**
- * Hands the ticket back to a person, for example after an apparent recovery did not last. Keeps the reason for the last
- * handover and does not page anyone again.
- */
+/** Keeps the reason for the last handover and does not page anyone again. */
 export function returnToPerson(run: TicketRun): void {
   run.transition('escalated', findLastHandover(run.ticket)?.because ?? run.ticket.symptom);
 }

@@ -30,10 +30,8 @@ import { waitWithinLimits } from './wait.js';
 
 type Evaluation = Plan<PolicyEvaluation>;
 
-/** Number of policy refusals in one ticket after which the ticket is escalated. */
 const MAX_REFUSALS = 3;
 
-/** Checks the pending proposal against the current policy and cluster state, and moves the ticket to its next phase. */
 export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
   if (!pending) return run.transition('notFounded', 'no proposal is pending');
@@ -101,10 +99,7 @@ function findOverLimit(run: TicketRun, { ruling, proposal }: Evaluation): readon
 const getProposalForRun = (pending: PendingProposal, { proposal, run }: Evaluation): Proposal =>
   pending.run === undefined || pending.run === run ? proposal : { ...proposal, id: proposalId(uuid4()) };
 
-/**
- * Number of retries when policy cannot yet prove that a plan is safe (`unproven`). Together they take long enough to
- * wait out a leader election or one missed response.
- */
+/** Together, the retries of an `unproven` plan wait out a leader election or one missed response. */
 const MAX_RETRIES = 3;
 
 /**
@@ -174,10 +169,7 @@ function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHa
   run.recordEvent({ type: 'ruled', proposal: proposal.number, ruling, steps, basisHash, margin });
 }
 
-/**
- * Lists how the policy's decision on a plan, and the facts behind it, have changed since the plan was last evaluated.
- * Returns `undefined` for a new plan.
- */
+/** Compares the policy decision and its facts with the last evaluation. Returns `undefined` for a new plan. */
 function listChanges(
   { ruling, approvalFacts, changes: reportedChanges = [] }: PendingProposal,
   evaluation: Evaluation,

@@ -11,14 +11,10 @@ import { catchActivityFailure, createActionActivities, queryActivities } from '.
 import type { TicketRun } from './run.js';
 
 interface UnusedStep {
-  /**
-   * Identifies a step that was permitted to start but definitely did not run. Such a step does not count towards action
-   * limits.
-   */
+  /** A step that was permitted but definitely did not run. It does not count towards action limits. */
   readonly unused?: StepRef;
 }
 
-/** The outcome of one step. */
 export type StepResult =
   | { readonly kind: 'applied' }
   | ({ readonly kind: 'not-run'; readonly reason: string } & UnusedStep)
@@ -27,7 +23,6 @@ export type StepResult =
   | { readonly kind: 'uncertain'; readonly reason: string }
   | { readonly kind: 'shut'; readonly reason: string };
 
-/** A step to run, with the authorization that policy or an approver gave for its plan. */
 export interface StepContext {
   readonly permit: StepAuthorization;
   readonly ref: StepRef;
@@ -46,17 +41,11 @@ export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Le
     : result;
 }
 
-/**
- * Checks whether Medic needs to determine the effect of a failed step. This is needed for a change that Medic can
- * reverse, such as a file edit, because even a partly applied change has to be included in a later rollback.
- */
+/** Even a partly applied reversible change, such as a file edit, has to be included in a later rollback. */
 const mustKnowEffect = ({ step, undoes }: StepContext): boolean =>
   step.change !== undefined && !undoes && step.inverse.kind === 'restore' && patched('uncertain-change-is-escalated');
 
-/**
- * Checks whether a failed change is still partly or wholly in effect. That can happen if the step timed out or could
- * not restore the previous state.
- */
+/** A failed change can still be in effect if the step timed out or could not restore the previous state. */
 async function checkFailedChange(run: TicketRun, { ref, step }: StepContext, failure: string): Promise<StepResult> {
   const settled = await CancellationScope.nonCancellable(() =>
     catchActivityFailure(

@@ -9,10 +9,7 @@ import { looksFixedByHand, startRecoveryCheck } from './recovery.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
 
-/**
- * Checks whether the incident may have resolved itself: no symptoms remain, neither Medic nor a person worked on it,
- * and no intermittent cause is known.
- */
+/** True if no symptoms remain, neither Medic nor a person worked on it, and no intermittent cause is known. */
 export const canAutoClose = (run: TicketRun): boolean => {
   const { violations, firstActAt, hypotheses } = run.ticket;
   return (
@@ -23,17 +20,13 @@ export const canAutoClose = (run: TicketRun): boolean => {
   );
 };
 
-/** Checks whether a person has sent something that a waiting ticket must handle. */
 export const hasMessage = (run: TicketRun, inbox: Inbox): boolean =>
   run.stopRequest !== null ||
   inbox.hinted ||
   run.ticket.retryRequest !== undefined ||
   inbox.amendment?.isOwnPlan === true;
 
-/**
- * Starts verifying a recovery once the service has stayed healthy for the stability window. The wait gives anyone who
- * is fixing the service by hand time to finish and report their work.
- */
+/** Waits for the stability window first, so that anyone fixing the service by hand can finish and report it. */
 export async function checkLastingRecovery(run: TicketRun, inbox: Inbox, isRecovered: () => boolean): Promise<void> {
   if (await waitForStability(run, () => !isRecovered() || hasMessage(run, inbox))) startRecoveryCheck(run);
 }
@@ -43,12 +36,7 @@ async function waitForStability(run: TicketRun, isDisturbed: () => boolean): Pro
   return !(await condition(isDisturbed, run.times.stabilityMs, { summary: 'waiting to confirm recovery' }));
 }
 
-/**
- * Closes a ticket whose symptoms all cleared before any repair started, provided that they stay clear for
- * `stabilityMs`.
- *
- * @returns Whether the ticket closed.
- */
+/** Closes a ticket whose symptoms cleared before any repair, if they stay clear for `stabilityMs`. */
 export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolean> {
   if (!canAutoClose(run)) return false;
   if (!(await waitForStability(run, () => !canAutoClose(run) || hasMessage(run, inbox)))) return false;

@@ -4,10 +4,7 @@ import type { DecisionState, Refusal } from './decisions.js';
 /** A repair plan that an operator has edited or written, and that is being checked. */
 export interface PendingAmendment {
   readonly asked: Amendment;
-  /**
-   * Whether the amendment must be validated. It is `false` if an older version of Medic received the amendment, because
-   * those versions accepted amendments without validation.
-   */
+  /** Whether the amendment must be validated. Older versions accepted amendments without validation. */
   readonly isWeighed: boolean;
   /**
    * Whether the amendment was signed by the person it names. Omitted if it has not been validated yet or an older
@@ -24,7 +21,6 @@ export interface PendingAmendment {
 
 /** Incoming responses to proposals, which the main loop consumes. */
 export interface Inbox extends DecisionState {
-  /** Replacement steps for the pending proposal. `answer` holds the policy engine's decision on them. */
   amendment: PendingAmendment | null;
   hinted: boolean;
 }

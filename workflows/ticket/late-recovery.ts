@@ -25,7 +25,6 @@ export function canVerifyAgain(run: TicketRun): boolean {
   return proof?.result === 'unhealthy' && proof.causeGone === true && patched('late-recovery-is-verified');
 }
 
-/** Verifies the last repair again. Call it when the service recovers after the first verification timed out. */
 export function verifyAgain(run: TicketRun): void {
   const repair = run.ticket.proposals.findLast(({ end }) => end === 'ran');
   run.updateState({ reverifiedProposal: repair?.number, brief: null });

@@ -6,19 +6,13 @@ import type { StopRequest, TicketRun } from './run.js';
 const canMerge = ({ phase, firstActAt, taken }: Ticket): boolean =>
   firstActAt === null && !taken && (phase === 'filed' || phase === 'investigating' || phase === 'escalated');
 
-/**
- * Records an automatic request to merge this ticket into another. An operator's request to abort, close or take over
- * the ticket takes precedence.
- */
+/** An operator's request to abort, close or take over the ticket takes precedence over a merge. */
 export function requestMerge(run: TicketRun, into: TicketId): void {
   if (canMerge(run.ticket))
     run.stopRequest ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which tracks the cause` };
 }
 
-/**
- * Closes the ticket as a duplicate. The merge is cancelled if, after it was requested, a repair was proposed or started
- * or an operator took over the ticket.
- */
+/** The merge is cancelled if a repair was proposed or started, or an operator took over, after the request. */
 export function merge(run: TicketRun, { into, reason }: StopRequest): void {
   if (canMerge(run.ticket)) {
     run.updateState({ duplicateOf: into });

@@ -123,10 +123,7 @@ function registerInterventions(run: TicketRun, inbox: Inbox): void {
   });
 }
 
-/**
- * Validates a decision synchronously. Checks only its shape and that it matches the pending proposal, not the sender's
- * authority.
- */
+/** Checks only the decision's shape and that it matches the pending proposal, not the sender's authority. */
 function validateDecision(run: TicketRun, inbox: Inbox, decision: Decision): void {
   const reason = checkDecisionStale(run, inbox, decision);
   if (reason) throw toApplicationFailure(reason);
@@ -174,19 +171,13 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
   if (!owner || owner.by === hint.by) inbox.hinted = true;
 }
 
-/**
- * Records an abort request. Older versions had no `kill` option and killed a running command on every abort. Tickets
- * with a history from those versions keep that behaviour.
- */
+/** Older versions had no `kill` option and always killed a running command. Their tickets keep doing so. */
 function handleAbort(run: TicketRun, stopSignal: StopSignal): void {
   const kills = stopSignal.kill === true || !patched('abort-lets-a-step-end');
   setStopRequest(run, { ...stopSignal, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
 }
 
-/**
- * Records that an operator has taken over the ticket. A hint or retry that was sent before the takeover must not count
- * as handing the ticket back to Medic.
- */
+/** A hint or retry that was sent before the takeover must not count as handing the ticket back to Medic. */
 function handleTakeOver(run: TicketRun, inbox: Inbox, { by, reason }: StopSignal): void {
   inbox.hinted = false;
   run.updateState({ retryRequest: undefined });

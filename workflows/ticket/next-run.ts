@@ -11,16 +11,10 @@ import type { TicketRun } from './run.js';
 export const isHistoryTooLong = (): boolean =>
   workflowInfo().continueAsNewSuggested && patched('waits-go-on-in-a-new-run');
 
-/**
- * Phases in which no step is running, so the ticket's state has everything that a new workflow run needs in order to
- * resume.
- */
+/** No step is running in these phases, so the ticket's state has everything that a new workflow run needs. */
 const RESUMABLE_PHASES: readonly string[] = ['investigating', 'proposing', 'escalated'];
 
-/**
- * Checks whether the ticket may move to a new workflow run now, with Temporal's continue-as-new. It must not do so
- * while an operator's message is unhandled, because the message would be lost when this run ends.
- */
+/** False while an operator's message is unhandled, because the message would be lost when this run ends. */
 export function canContinueAsNew(run: TicketRun, inbox: Inbox): boolean {
   if (!workflowInfo().continueAsNewSuggested || !RESUMABLE_PHASES.includes(run.ticket.phase)) return false;
   return isHistoryTooLong() ? !hasUnhandledMessage(run, inbox) : run.ticket.phase === 'investigating';

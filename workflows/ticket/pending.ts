@@ -5,7 +5,6 @@ import { prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { TicketRun } from './run.js';
 
-/** Creates the state of a proposal that policy has not evaluated yet. */
 export const createPendingProposal = (proposal: Proposal, drafts: readonly StepDraft[]): PendingProposal => ({
   proposal,
   drafts,
@@ -18,7 +17,6 @@ export const createPendingProposal = (proposal: Proposal, drafts: readonly StepD
   rejudged: 0,
 });
 
-/** Updates the pending proposal's entry in the list of past proposals. */
 export function updateProposalRecord(run: TicketRun, part: Partial<PastProposal>): void {
   const number = run.ticket.pending?.proposal.number;
   run.updateState({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });

@@ -16,10 +16,7 @@ import { listUpstreamObjections } from './evaluate-policy.js';
 import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
 
-/**
- * Turns a draft repair into a numbered proposal. A draft that lacks supporting evidence goes back to the model or the
- * rules, with all the reasons for rejecting it.
- */
+/** A draft that lacks supporting evidence goes back to the model or the rules, with all the reasons why. */
 export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promise<void> {
   run.transition('proposed', draft.title);
   const probed = draft.probe && (await checkProbe(run, draft.probe, draft.cause));
@@ -76,10 +73,7 @@ function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
 
 interface DraftObjections {
   readonly missing: readonly string[];
-  /**
-   * Policy objections to the draft's steps. Their text may contain elapsed times and counts that vary, so it is not
-   * used to detect a repeated proposal.
-   */
+  /** Policy objections to the steps. Their times and counts vary, so they are not used to detect a repeat. */
   readonly also: readonly string[];
 }
 
@@ -91,10 +85,7 @@ function returnDraft(run: TicketRun, draft: ProposalDraft, { missing, also }: Dr
   run.transition('notFounded', all.join('; '));
 }
 
-/**
- * Lists the policy objections to a draft repair that is already being rejected for lack of evidence. Reporting both
- * kinds of problem at once saves an investigation round.
- */
+/** Reporting policy objections together with the lack of evidence saves an investigation round. */
 async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise<readonly string[]> {
   if (draft.steps.length === 0 || !patched('all-objections-at-once')) return [];
   const { id: ticket, agent, phase } = run.ticket;
@@ -117,10 +108,7 @@ interface ProbeOutcome {
   readonly result?: string;
 }
 
-/**
- * Runs a draft proposal's probe, which is a read-only query that shows whether the cause is present. The probe runs on
- * the target and on a healthy peer, and both results are stored as evidence.
- */
+/** The probe runs on the target and on a healthy peer, and both results are stored as evidence. */
 async function checkProbe(run: TicketRun, probe: Probe, { target }: Cause): Promise<ProbeOutcome> {
   const ids = [run.allocateEvidenceId(), run.allocateEvidenceId()] as const;
   const checked = await catchActivityFailure(

@@ -43,10 +43,7 @@ function rejectEmptyQuery(run: TicketRun): void {
   run.recordProgress(trackQueryResults(run.ticket.progress, []));
 }
 
-/**
- * Removes the output excerpts from evidence, because the timeline keeps only one line per query. The excerpts are in
- * the ticket's evidence list, and the full output is in the evidence store.
- */
+/** The timeline keeps only one line per query. The excerpts are in the ticket's evidence list. */
 const withoutExcerpt = (evidence: Evidence): Evidence => ({ ...evidence, head: '', tail: '' });
 
 /**

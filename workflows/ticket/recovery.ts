@@ -15,7 +15,6 @@ import { escalate, returnToPerson } from './escalate.js';
 import type { TicketRun } from './run.js';
 import { collectSamples, type SampledVerification } from './sampling.js';
 
-/** Checks whether all violations have cleared after a person worked on the fault. */
 export const looksFixedByHand = (run: TicketRun): boolean =>
   run.ticket.violations.length === 0 && mayBeFixedByHand(run.ticket, run.now());
 
@@ -28,19 +27,13 @@ export function startRecoveryCheck(run: TicketRun): void {
   );
 }
 
-/**
- * If the ticket is verifying that the service recovered without a repair by Medic, returns the ticket's previous phase.
- * Otherwise returns `null`.
- */
+/** Returns the previous phase if the ticket is verifying a recovery without a repair, and otherwise `null`. */
 export function getRecoveryCheckOrigin({ ticket }: TicketRun): string | null {
   const moved = ticket.trail.events.findLast(({ type }) => type === 'moved');
   return moved?.type === 'moved' && moved.why === 'recoveredWithoutRepair' ? moved.from : null;
 }
 
-/**
- * Verifies that a service that recovered without a repair by Medic stays healthy, and then closes the ticket. If the
- * verification fails, nothing is rolled back, and the ticket goes back to what it was doing.
- */
+/** If the verification fails, nothing is rolled back, and the ticket goes back to what it was doing. */
 export async function verifyRecovery(run: TicketRun): Promise<void> {
   const started = run.now();
   const work = getManualWork(run.ticket, started);

@@ -9,7 +9,6 @@ import { dropProposal } from './pending.js';
 import type { StopRequest, TicketRun } from './run.js';
 import { releaseTicketLease, runStep } from './run-step.js';
 
-/** How many times a plan may be re-evaluated because conditions changed, before the ticket is escalated. */
 const MAX_REEVALUATIONS = 5;
 
 /**
@@ -42,10 +41,7 @@ export async function remediate(run: TicketRun): Promise<void> {
   run.transition('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
 }
 
-/**
- * Escalates the ticket because it is unknown whether a step took effect. The step is treated as applied, so that a
- * later rollback includes it.
- */
+/** The step is treated as applied, so that a later rollback includes it. */
 async function escalateUncertainStep(run: TicketRun, reason: string): Promise<void> {
   await releaseTicketLease(run);
   dropProposal(run, { end: 'not-run', note: reason });
@@ -102,9 +98,6 @@ async function stopPlan(
   run.transition('notRun', end.reason);
 }
 
-/**
- * Checks whether any completed step of the plan left an effect to roll back. A half-applied plan must not stay in
- * effect, because the approval covered only the whole plan.
- */
+/** A half-applied plan must not stay in effect, because the approval covered only the whole plan. */
 export const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
   applied.slice(applied.length - done).some(({ inverse }) => inverse.kind !== 'none');

@@ -45,10 +45,7 @@ interface CauseWithEvidence {
   readonly grounds: readonly EvidenceId[];
 }
 
-/**
- * The hypothesis that the problem existed before the deploy. It is always recorded as refuted, because the agent rules
- * it out before suggesting a repair.
- */
+/** Always recorded as refuted, because the agent rules out an older problem before it suggests a repair. */
 const PREEXISTING_CAUSE: Cause = { class: 'other', target: 'before' };
 
 function recordSupportedCause(
@@ -89,10 +86,7 @@ function buildPlaybookDraft(
   };
 }
 
-/**
- * Drops the pending proposal and notes in the agent's report which commands would have run. Policy requires approval
- * for them, and an agent never requests approval.
- */
+/** An agent never requests approval, so the proposal is dropped and its commands go into the agent's report. */
 export function recordManualRemedy(run: TicketRun): void {
   const { pending } = run.ticket;
   if (!pending) return;
@@ -103,7 +97,6 @@ export function recordManualRemedy(run: TicketRun): void {
   recordRemedyOutcome(run, `Medic would run ${commandsText} to ${title}, but ${reason}`);
 }
 
-/** Verifies the agent's repair in the same way as the repair of an incident. */
 export async function verifyRemedy(run: TicketRun): Promise<void> {
   await verify(run);
   if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'the repair ran and was verified');

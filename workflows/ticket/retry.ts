@@ -11,10 +11,7 @@ import { dropProposal } from './pending.js';
 import { isPartiallyApplied } from './remediate.js';
 import type { TicketRun } from './run.js';
 
-/**
- * Records a retry request for the main loop to handle. Several requests that arrive before the loop handles them count
- * as one.
- */
+/** Several requests that arrive before the main loop handles them count as one. */
 export function requestRetry(run: TicketRun, answers: DecisionState, data: unknown): void {
   // Earlier versions ignored this signal, so it must also be ignored when their histories are replayed.
   if (!patched('retry-starts-over')) return;

@@ -11,14 +11,10 @@ import { executeStepOnce, type StepContext, type StepResult } from './execute-on
 import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
 
-/** The next step to run. */
 export interface DueStep extends Pick<StepContext, 'step' | 'undoes'> {
   /** Position of the step in the plan, starting at 1. */
   readonly number: number;
-  /**
-   * The steps that precede this one in its plan, used to decide whether it counts towards the ticket's action limit.
-   * Omitted for a rollback.
-   */
+  /** The plan's earlier steps, which decide whether this one counts as a new action. Omitted for a rollback. */
   readonly earlier?: readonly Step[];
 }
 
@@ -39,7 +35,6 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
   }
 }
 
-/** Acquires the lease (the exclusive permission to change the service) and runs the step at most once. */
 async function attemptStep(
   run: TicketRun,
   permit: StepAuthorization,
@@ -79,10 +74,7 @@ async function attemptStep(
   }
 }
 
-/**
- * Asks the dispatcher workflow for the lease, which is the exclusive permission to change the service. If it is
- * refused, for example during a change freeze, retries for a while and then gives up so that the ticket is escalated.
- */
+/** If the dispatcher refuses, as during a change freeze, retries for a while before the ticket is escalated. */
 async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepContext): Promise<Lease | StepResult> {
   const started = run.now();
   const action = step.action ?? 'call';

@@ -19,29 +19,18 @@ import { ATTRIBUTES, toSearchKeyword } from '../ticket-start.js';
 
 const { story } = proxySinks<NarrativeSinks>();
 
-/**
- * An operator's request to abort, close or take over the ticket, or an automatic request to merge it into another
- * ticket.
- */
 export interface StopRequest extends StopSignal {
   readonly kind: 'abort' | 'close' | 'take' | 'merge';
-  /** For a merge, the ticket to merge this one into, which covers the root cause. */
   readonly into?: TicketId;
   /** If set, the running step finishes and no further step starts. */
   readonly stopsPlan?: true;
 }
 
-/**
- * A running ticket. Holds the only mutable reference to the ticket's state. Every change goes through these methods,
- * and every event is recorded through `recordEvent`.
- */
+/** Holds the only mutable reference to a ticket's state. Every change and event goes through these methods. */
 export class TicketRun {
   /** An abort, close or takeover request that has not been handled yet. */
   stopRequest: StopRequest | null = null;
-  /**
-   * True if the ticket was already escalated in its previous workflow run, so the escalation chain has already been
-   * notified.
-   */
+  /** True if the ticket was escalated in its previous workflow run, which notified the escalation chain. */
   waitsOn: boolean;
   /** Counts the messages that added or cleared violations. */
   symptomChanges = 0;
@@ -71,25 +60,18 @@ export class TicketRun {
     return this.state;
   }
 
-  /**
-   * The ticket's timeouts and intervals. If the ticket is an agent's task that repairs a service, such as rolling back
-   * a bad deploy, the timings for verifying the repair come from that service.
-   */
+  /** If an agent's task repairs a service, the timings for verifying the repair come from that service. */
   get times(): TicketTimes {
     const { actsOn } = this.state.agentRun ?? {};
     return actsOn ? { ...this.given, proof: actsOn.proof } : this.given;
   }
 
-  /**
-   * The service that activities should act on when the ticket is an agent's task that repairs one, such as rolling back
-   * a bad deploy. Otherwise `{}`, and activities use the ticket's own service.
-   */
+  /** The service that an agent's task repairs. Otherwise `{}`, and activities use the ticket's own service. */
   get place(): Pick<StepRef, 'subject'> {
     const { actsOn } = this.state.agentRun ?? {};
     return actsOn ? { subject: actsOn.subject } : {};
   }
 
-  /** The current phase, or `null` if the ticket is closed. */
   get openPhase(): OpenPhase | null {
     return isClosed(this.state.phase) ? null : this.state.phase;
   }
@@ -98,7 +80,6 @@ export class TicketRun {
     return instant(Date.now());
   }
 
-  /** Records a timeline event and sends it to any listeners. */
   recordEvent(eventData: TimelineEventData): void {
     const { trail, event } = appendTimelineEvent(this.state.trail, this.now(), eventData);
     this.state = { ...this.state, trail };
@@ -120,7 +101,6 @@ export class TicketRun {
     this.publishStatus(because);
   }
 
-  /** Updates the Temporal UI with the current state. */
   publishStatus(awaiting: string): void {
     this.awaiting = awaiting;
     const belief = getLeadingHypothesis(this.state.hypotheses);
@@ -156,13 +136,11 @@ export class TicketRun {
     setCurrentDetails(formatWorkflowDetails(this.state, { awaiting, rejected, command: './medic', ...ui }));
   }
 
-  /** Updates the Temporal UI and ticket lists after the symptoms changed. */
   publishSymptoms(): void {
     upsertSearchAttributes([{ key: ATTRIBUTES.severity, value: this.state.severity }]);
     this.publishStatus(this.awaiting);
   }
 
-  /** Stores any payloads attached to these violations as evidence. */
   storeViolationPayloads(violations: readonly Violation[]): void {
     const kept = violations.flatMap((violation) => violation.kept ?? []);
     if (kept.length > 0) this.storeEvidence('details attached to the symptom report', kept);
@@ -176,22 +154,17 @@ export class TicketRun {
     );
   }
 
-  /** Adds evidence to the ticket and its timeline. */
   addEvidence(why: string, evidence: readonly Evidence[]): void {
     this.updateState({ evidence: [...this.state.evidence, ...evidence] });
     this.recordEvent({ type: 'looked', why, evidence });
   }
 
-  /** Allocates the ticket's next evidence ID. */
   allocateEvidenceId(): EvidenceId {
     this.allotted += 1;
     return evidenceId(this.allotted);
   }
 
-  /**
-   * Records why a request from the model or the rules was not carried out, so that the next investigation round can
-   * take that into account.
-   */
+  /** Tells the next investigation round why a request from the model or the rules was not carried out. */
   recordObjection(about: Objection['about'], ...reasons: readonly string[]): void {
     this.addObjections(reasons.map((words) => ({ about, words, quotesOutput: false })));
   }
@@ -209,10 +182,7 @@ export class TicketRun {
     });
   }
 
-  /**
-   * Rejects the investigation step that the model or the built-in rules chose. The reasons go into the timeline and are
-   * passed to the next investigation round.
-   */
+  /** The reasons go into the timeline and are passed to the next investigation round. */
   rejectStep(about: 'hypothesis' | 'conclusion' | 'repetition', ...reasons: readonly string[]): void {
     this.recordEvent({ type: 'returned', about, missing: reasons });
     this.recordObjection(about, ...reasons);

@@ -10,13 +10,9 @@ import {
 import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
 
-/** Measures the time that counts towards the verification deadline. */
 interface VerificationClock {
   elapsedMs(): number;
-  /**
-   * Runs `work` and adds its duration to the elapsed time, capped at `mostMs`. The work takes longer than `mostMs` only
-   * during an outage of Medic itself, and that time must not count.
-   */
+  /** Counts at most `mostMs`, because the work takes longer only during an outage of Medic itself. */
   measure<T>(mostMs: number, work: () => Promise<T>): Promise<T>;
 }
 
@@ -62,16 +58,10 @@ export interface SampledVerification {
   readonly blockedBy?: 'alert';
 }
 
-/**
- * Verifying a repair has a time limit, and one reading of the service's health uses up at most this much of it. A
- * reading takes longer only if Medic itself is down, which should not fail the repair.
- */
+/** A sample takes longer only if Medic itself is down, which must not use up the verification deadline. */
 const MAX_SAMPLE_MS = 20_000;
 
-/**
- * Checks the service's health repeatedly, until there are enough results to decide whether the repair worked. Returns
- * `null` if interrupted by `medic retry` or a request to stop the ticket.
- */
+/** Samples until the result is decided. Returns `null` if interrupted by `medic retry` or a stop request. */
 export async function collectSamples(
   run: TicketRun,
   { takeSample, hasFailed, ...options }: SamplingOptions,

@@ -6,17 +6,12 @@ interface SignalDefinition<T> {
   readonly name: string;
   /** The Temporal UI shows this text, followed by the example, in its list of signals. */
   readonly description: string;
-  /**
-   * An example of a valid payload, which also serves as the schema: every field in it is required and must be a string.
-   */
+  /** An example of a valid payload. It is also the schema: every field is required and must be a string. */
   readonly example: T;
   readonly handle: (data: T) => void;
 }
 
-/**
- * Registers a signal that people may write by hand. Malformed data is rejected and reported, because an exception in a
- * signal handler would block the workflow forever.
- */
+/** Rejects and reports malformed data, because an exception in a signal handler blocks the workflow forever. */
 export function registerSignal<T extends object>(
   run: TicketRun,
   answers: DecisionState,
@@ -34,10 +29,7 @@ export function registerSignal<T extends object>(
 
 const MAX_NAME_LENGTH = 60;
 
-/**
- * Registers a default handler that reports signals with an unknown name. Call this after registering all other
- * handlers, because the default handler receives every signal that has no handler yet.
- */
+/** Call this last, because the default handler receives every signal that has no handler yet. */
 export function rejectUnknownSignals(run: TicketRun, answers: DecisionState): void {
   setDefaultSignalHandler((name) =>
     recordIgnoredMessage(run, answers, {

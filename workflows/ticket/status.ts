@@ -6,7 +6,6 @@ import type { TicketStatus } from '../contract.js';
 import { getOwnPlanSlot } from './own-plan.js';
 import type { TicketRun } from './run.js';
 
-/** Builds the status for a row of `medic tickets` and the header of `medic show`. */
 export function buildTicketStatus(run: TicketRun): TicketStatus {
   const { ticket } = run;
   return {

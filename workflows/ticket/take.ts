@@ -15,10 +15,7 @@ import { looksFixedByHand } from './recovery.js';
 import type { StopRequest, TicketRun } from './run.js';
 import { releaseTicketLease } from './run-step.js';
 
-/**
- * Hands the ticket to an operator. Drops any pending proposal, releases the ticket's permission to change the service,
- * and announces the new owner.
- */
+/** Also drops any pending proposal, releases the lease and announces the new owner. */
 export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest): Promise<void> {
   if (run.ticket.firstActAt) await releaseTicketLease(run);
   if (run.ticket.pending) dropProposal(run, { end: 'not-run', note: `taken over by ${by}` });

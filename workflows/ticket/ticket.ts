@@ -44,10 +44,7 @@ import { shouldStopUndo, undo } from './undo.js';
 import { verify } from './verify.js';
 import { waitWithinLimits } from './wait.js';
 
-/**
- * The stage that handles each phase of a ticket that is not yet closed. Every stage ends by changing the phase or
- * because of an operator's stop request.
- */
+/** Every stage ends by changing the phase or because of an operator's stop request. */
 const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>> = {
   filed: dispatch,
   investigating: investigate,
@@ -59,7 +56,6 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
   escalated: waitAfterHandover,
 };
 
-/** Workflow for one incident, from opening the ticket to closing it. */
 export async function ticket(input: TicketInput): Promise<TicketResult> {
   const state = input.carried ? resumeTicket(input.carried.ticket) : openTicket(input.filing, input.admission);
   const run = new TicketRun(
@@ -83,10 +79,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   return result;
 }
 
-/**
- * Checks whether the main loop should handle a stop request now. Remediation handles stop requests itself. During a
- * rollback, only requests that stop the rollback are handled.
- */
+/** Remediation handles stop requests itself. During a rollback, only requests that stop it are handled. */
 const shouldStopNow = (stopRequest: StopRequest | null, phase: OpenPhase): boolean =>
   phase === 'undoing' ? shouldStopUndo(stopRequest) : stopRequest !== null && phase !== 'remediating';
 
@@ -114,10 +107,7 @@ async function runStage(run: TicketRun, stage: () => Promise<void>): Promise<voi
   }
 }
 
-/**
- * Treats a cancellation as an abort and escalates a permanent activity failure. Any other error is a bug and is
- * rethrown.
- */
+/** A cancellation is an abort, and a permanent activity failure escalates. Any other error is a bug. */
 async function handleStageFailure(run: TicketRun, error: unknown): Promise<void> {
   if (isCancellation(error)) {
     run.stopRequest ??= { kind: 'abort', by: 'temporal', reason: 'the workflow was cancelled' };
@@ -193,19 +183,12 @@ async function sendReminder(run: TicketRun): Promise<void> {
   ]);
 }
 
-/**
- * Starts a new workflow run between steps, using Temporal's continue-as-new, and passes the full ticket state to it.
- */
 async function continueInNewRun(run: TicketRun, inbox: Inbox, input: TicketInput): Promise<void> {
   if (!(await archiveBeforeNextRun(run, inbox))) return;
   await condition(allHandlersFinished);
   await continueAsNew<typeof ticket>({ ...input, carried: { v: 1, ticket: toStoredTicket(run.ticket) } });
 }
 
-/**
- * Closes the ticket by notifying the dispatcher (the workflow that opens tickets), archiving the report and sending the
- * closing notification.
- */
 async function finish(run: TicketRun): Promise<TicketResult> {
   const { ticket } = run;
   const stopRequest = run.stopRequest;

@@ -51,11 +51,7 @@ const hasKeptRepair = ({ ticket }: TicketRun): boolean => countRepairSteps(ticke
 export const shouldStopUndo = (stopRequest: StopRequest | null): boolean =>
   stopRequest !== null && stopRequest.kind !== 'close' && !stopRequest.undo;
 
-/**
- * Rolls back one step.
- *
- * @returns The reason why it could not be rolled back, or `null` if none of its effect remains.
- */
+/** Returns the reason why the step could not be rolled back, or `null` if none of its effect remains. */
 async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<string | null> {
   const { inverse, describe, ran } = applied;
   if (inverse.kind === 'none') return recordNothingToUndo(run, applied, inverse.why);

@@ -95,16 +95,12 @@ function takeSample(run: TicketRun, number: number, probe: SampleInput['probe'])
 const getLastRepair = (run: TicketRun): PastProposal | undefined =>
   run.ticket.proposals.findLast(({ end }) => end === 'ran');
 
-/**
- * Returns the last repair's probe, which is a read-only query that shows whether the cause is still present. The probe
- * runs repeatedly during verification, but gets a single evidence ID because only its last result is kept.
- */
+/** The probe runs repeatedly, but gets a single evidence ID because only its last result is kept. */
 function getProbeBeingVerified(run: TicketRun): SampleInput['probe'] {
   const probe = getLastRepair(run)?.probe;
   return probe && { ...probe, id: run.allocateEvidenceId() };
 }
 
-/** Returns the diagnosed cause that the most recent repair was meant to fix. */
 function getCauseBeingVerified(run: TicketRun): { class: string; target: string } {
   return getLastRepair(run)?.cause ?? { class: 'other', target: run.ticket.subject };
 }
@@ -127,10 +123,7 @@ function updateLastRepair(run: TicketRun, part: Partial<PastProposal>): void {
   run.updateState({ proposals: run.ticket.proposals.map((past) => (past === repair ? { ...past, ...part } : past)) });
 }
 
-/**
- * Marks the cause as confirmed. The health readings taken to verify the repair are not stored as evidence, so this
- * cites the ticket's latest evidence together with the verification result.
- */
+/** Verification samples are not stored as evidence, so this cites the latest evidence and their result. */
 function confirm(run: TicketRun, reason: string): void {
   const cause = getCauseBeingVerified(run);
   const evidence = run.ticket.evidence.slice(-1).map(({ id }) => id);

@@ -9,13 +9,11 @@ import type { TicketRun } from './run.js';
 export interface WaitForPersonOptions {
   /** Description of what is awaited, such as `a decision on #2`. Used in timer summaries and displays. */
   readonly what: string;
-  /** Expiry time, or `null` to wait indefinitely. */
   readonly expiresAt: Instant | null;
   readonly isWoken: () => boolean;
   /** Decides whether to keep waiting after being woken. If omitted, the wait ends. */
   readonly shouldKeepWaiting?: () => Promise<boolean>;
   readonly remind: () => Promise<void>;
-  /** The notification to send to the escalation chain. */
   readonly notice: { readonly kind: NoticeKind; readonly text: string };
 }
 

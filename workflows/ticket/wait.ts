@@ -15,10 +15,7 @@ export async function runWaitStep(run: TicketRun, inbox: Inbox, wait: Wait): Pro
   run.recordProgress(trackWait(run.ticket.progress));
 }
 
-/**
- * Waits for `forMs`, but no longer than the ticket's time limit allows. An operator's message or a change in the
- * violations ends the wait early.
- */
+/** The ticket's time limit, an operator's message or a change in the violations ends the wait early. */
 export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forMs }: Wait): Promise<void> {
   const { limits, spent } = run.ticket;
   const { symptomChanges } = run;

@@ -70,20 +70,15 @@ export async function loadChosenChecks(
 export const listMistakes = (loaded: readonly SubjectChecks[]) =>
   loaded.flatMap(({ name: subject, set }) => set.mistakes.map((mistake) => ({ subject, ...mistake })));
 
-/** A connection to a service. The `medic check` commands use it to read the service's data sources. */
 export interface LiveSubject {
   readonly sampler: Sampler;
   readonly redactor: Redactor;
-  /** Queries the service to discover its nodes. */
   observe(): Promise<void>;
   /** Rereads every data source that was passed to `withLiveSubject`, and waits for all reads to finish. */
   readAll(nodes?: readonly SubjectNode[]): Promise<void>;
 }
 
-/**
- * Timeout for reading all data sources. Each read has its own timeout, so this only has to allow for a long queue of
- * reads.
- */
+/** Each read has its own timeout, so this only has to allow for a long queue of reads. */
 const READ_ALL_TIMEOUT_MS = 3_600_000;
 
 /** Keeps a connection to a service open while `use` runs. No changes to the service's stored state are saved. */

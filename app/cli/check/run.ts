@@ -33,10 +33,7 @@ interface RunOptions extends CheckOptions {
 
 const DEFAULT_INTERVAL_MS = 5_000;
 
-/**
- * Implements `medic check run`. Reports whether each check's condition is true now, without waiting for the duration in
- * the check's `for` setting.
- */
+/** Reports whether each condition is true now, without waiting for the check's `for` duration. */
 export async function runChecks(id: string | undefined, options: RunOptions, screen: Screen): Promise<number> {
   if (options.save !== undefined && existsSync(options.save))
     throw new MedicError('MEDIC_USAGE', `${options.save} already exists`, 'Choose another file for --save.');

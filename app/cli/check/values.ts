@@ -78,10 +78,7 @@ function printUnreadSources(unread: readonly SourceStatus[], screen: Screen): vo
   for (const line of new Set(lines)) screen.err(line);
 }
 
-/**
- * Lists the data sources that the team defined or uses in its own checks. Other built-in sources are left out, because
- * many of them are optional, such as those that need Prometheus.
- */
+/** Leaves out built-in sources that the team's checks do not use, because many of them are optional. */
 function listTeamSources({ sources, checks }: CheckSet): ReadonlySet<string> {
   const used = checks.filter((check) => !isShipped(check)).flatMap(listSourceUses);
   const defined = [...sources.values()].filter((source) => !source.isShipped);

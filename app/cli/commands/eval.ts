@@ -1,7 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
 import { type CommandDeps, homeOption, jsonOption, type ParentCommand } from './options.js';
 
-/** Registers `eval run`, `resume`, `status`, `report`, `compare`, `export` and `import`. */
 export function addEvalCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const loadCommands = () => import('../eval.js');
   const results = () => import('../eval-results.js');

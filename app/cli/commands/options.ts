@@ -5,7 +5,6 @@ import { SUBJECT_TYPES } from '../../../subjects/registry.js';
 import { type DiscoveryCommand, listDiscoveryOptions } from '../discovery-options.js';
 import type { Screen } from '../screen.js';
 
-/** The program or command group that commands are added to. */
 export type ParentCommand = Pick<Command, 'command'>;
 
 /**
@@ -48,7 +47,6 @@ export const typeOption = () =>
     .default(LAB_TYPES[0].name)
     .hideHelp(LAB_TYPES.length === 1);
 
-/** Creates `--subject` for the demo. */
 export const labSubjectOption = () =>
   new Option('--subject <type>', `Service type (default: ${LAB_TYPES[0].name})`).choices(
     LAB_TYPES.map(({ name }) => name),
@@ -71,7 +69,6 @@ export const machinesOption = () =>
 export const programOption = <Name extends 'pd-server' | 'tikv-server'>(name: Name) =>
   new Option(`--${name} <file>`, `Real ${name} binary for --machines (default: TiUP's, otherwise simulated)`);
 
-/** Checks whether an option was left at its default. */
 export const isDefaultValue = (command: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
   command.getOptionValueSource(key) === 'default';
 

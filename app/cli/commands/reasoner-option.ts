@@ -4,17 +4,13 @@ import type { WorkerSettings } from '../../worker/settings.js';
 
 type Reasoner = WorkerSettings['reasoner'];
 
-/** Creates the `--reasoner` option, which chooses whether a model or the built-in rules investigate. */
 export const reasonerOption = () =>
   new Option(
     '--reasoner <name>',
     'What diagnoses tickets: rules, claude, claude:MODEL, or recorded:TICKET to replay an archived ticket (default: claude if a model platform or ANTHROPIC_API_KEY is set, otherwise rules)',
   ).argParser(parseReasoner);
 
-/**
- * Creates the `--reasoner` option for `medic whatif`. The option has no default and rejects `recorded:` values, because
- * `medic whatif` already uses the ticket's recorded decisions.
- */
+/** Has no default and rejects `recorded:`, because `medic whatif` already uses the recorded decisions. */
 export const whatIfReasonerOption = () =>
   new Option(
     '--reasoner <name>',

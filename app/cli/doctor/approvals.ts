@@ -6,7 +6,6 @@ import type { MedicConfig } from '../../config/medic.js';
 
 const STATES = { complete: 'ok', partial: 'absent', broken: 'fix' } as const;
 
-/** Reports who may approve repairs, for each service whose repairs can require approval. */
 export function approvalFindings({ subjects, authority }: MedicConfig): Finding[] {
   if (subjects.length === 0) return labFindings(authority);
   return subjects.flatMap(({ name, environment, autonomy }) => {
@@ -15,10 +14,7 @@ export function approvalFindings({ subjects, authority }: MedicConfig): Finding[
   });
 }
 
-/**
- * Checks that someone can approve repairs in a lab. medic.yaml does not say which type of lab will run, so a problem is
- * reported only if approvals would fail for every lab type.
- */
+/** medic.yaml does not say which lab will run, so this fails only if approvals fail for every lab type. */
 function labFindings(authority: Authority): Finding[] {
   const labs = LAB_TYPES.map(({ name }) =>
     checkApprovers(authority, { subject: name, environment: 'lab', autonomy: 'playbooks' }),

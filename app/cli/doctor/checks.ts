@@ -4,7 +4,6 @@ import { formatCountWithNoun } from '../../../src/domain/render/format-values.js
 import { getOwnerName, listCheckOwners, loadSubjectChecks } from '../../config/checks.js';
 import type { FleetSubject } from '../../config/subject.js';
 
-/** Loads the YAML health checks of each service, or of the lab, and reports each error in their definitions. */
 export async function checkFindings(subjects: readonly FleetSubject[], configFile: string | null): Promise<Finding[]> {
   const findings: Finding[] = [];
   for (const owner of configFile === null ? [] : listCheckOwners(subjects)) {

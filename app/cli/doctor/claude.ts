@@ -15,10 +15,7 @@ export interface ClaudeCheckDeps {
   readonly reach: CheckScope;
 }
 
-/**
- * Checks the model configuration files, and checks that the secrets for the Claude platform are readable. Makes no
- * network requests.
- */
+/** Checks the model files and that the platform's secrets are readable. Makes no network requests. */
 export async function claudeFindings(
   { platform, modelsFile, promptFile }: ClaudeConfig,
   { files, env, reach }: ClaudeCheckDeps,

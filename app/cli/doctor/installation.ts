@@ -98,10 +98,7 @@ async function targetFinding(target: HttpTarget, env: Env, reach: CheckScope): P
   }
 }
 
-/**
- * Returns a notification target's address. Also reads its secret, even if the address does not need it, so that a
- * missing secret is detected.
- */
+/** Reads the target's secret even if the address does not need it, so that a missing secret is detected. */
 async function resolveTargetAddress(target: HttpTarget, env: Env): Promise<string> {
   switch (target.type) {
     case 'slack':

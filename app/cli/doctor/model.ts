@@ -67,10 +67,7 @@ export async function modelFinding(
   }
 }
 
-/**
- * Builds the prompt of each service and returns the prompt with the largest tool schemas. The schemas grow with a
- * service's hosts, tools and playbooks. If there are no services, returns the default lab's prompt.
- */
+/** Picks the service with the largest tool schemas, which grow with its hosts, tools and playbooks. */
 async function buildLargestPrompt({ home, configFile = null, claude }: ModelCheckScope): Promise<Prompt> {
   const shared = { files: contentFiles(), claude };
   const buildPrompts = ({ subjectContexts }: Inquiry) =>

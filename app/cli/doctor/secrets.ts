@@ -1,17 +1,10 @@
 import { MedicError } from '../../../src/domain/errors.js';
 import { type Finding, fix, formatFindingError, ok } from '../../../src/domain/finding.js';
 
-/**
- * Scope of the `medic doctor` checks. With `files`, as in CI, no connections are made, and a missing secret is accepted
- * because it may be on another machine.
- */
+/** With `files`, as in CI, nothing is contacted, and a missing secret passes because it may be elsewhere. */
 export type CheckScope = 'everything' | 'files';
 
-/**
- * Checks that a secret can be read. If `readSecret` succeeds, the description that it returns becomes a passing
- * finding. A missing secret is not an error in the `files` scope, because Medic may run on another machine that has the
- * secret.
- */
+/** A missing secret is no error in the `files` scope, because Medic may run on a machine that has it. */
 export async function checkSecret(
   name: string,
   reach: CheckScope,

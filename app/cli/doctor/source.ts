@@ -14,10 +14,7 @@ import type { FleetSubject } from '../../config/subject.js';
 import type { CheckScope } from './secrets.js';
 import { missingHere } from './secrets.js';
 
-/**
- * Checks whether a service's source repository is readable, and which revision is running. Offline mode skips the query
- * for the running revision.
- */
+/** Offline mode checks the repository but skips the query for the running revision. */
 export async function sourceFindings(subject: FleetSubject, reach: CheckScope): Promise<readonly Finding[]> {
   const { name, source, hosts } = subject;
   if (!source) return [];

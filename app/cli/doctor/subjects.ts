@@ -17,10 +17,7 @@ import { getConnectionDeps } from '../discovery-options.js';
 import { type CheckScope, checkSecret } from './secrets.js';
 import { sourceFindings } from './source.js';
 
-/**
- * Checks that the external tools configured for a service, such as Prometheus, respond correctly. None of them is
- * required for monitoring.
- */
+/** None of these tools, such as Prometheus, is required for monitoring. */
 export const toolFindings = ({ name, tools = {} }: FleetSubject): Promise<readonly Finding[]> =>
   Promise.all(openTools(tools, process.env).map((tool) => toolFinding(`${name} ${tool.name}`, tool)));
 
@@ -42,10 +39,7 @@ const NOT_ENFORCED =
 const CANNOT_QUERY =
   'a test query failed; check that /dev/shm or /tmp is writable and allows programs, and that root can switch to another user';
 
-/**
- * Reports what Medic can read on each of a service's hosts, one finding per host. Hosts with `transport: none` are not
- * contacted.
- */
+/** Reports what Medic can read on each host. Hosts with `transport: none` are not contacted. */
 export const hostFindings = (
   subject: Pick<SubjectSettings, 'name' | 'hosts'>,
   deps: TransportDeps,
@@ -82,10 +76,7 @@ export async function subjectFindings(
   return each.flat();
 }
 
-/**
- * Reports that no service is configured, so `medic up` will monitor only a practice cluster. The user may not expect
- * this, because it also happens when medic.yaml is not found.
- */
+/** The user may not expect to get only a lab, because this also happens when medic.yaml is not found. */
 export const noSubjectFinding = (path: string | null): Finding => ({
   check: 'subjects',
   state: 'absent',

@@ -8,10 +8,7 @@ import { EXIT } from '../exit-codes.js';
 import { resolveSubject } from '../resolve-subject.js';
 import { type ToolOptions, tool } from './tool.js';
 
-/**
- * Runs `useInquiry` in a read-only query session. The session code is imported on first use, so that an AI assistant
- * gets the tool list without waiting for it to load.
- */
+/** Imports the session code on first use, so that an assistant gets the tool list without waiting for it. */
 async function runInquiry(options: ToolOptions, useInquiry: (inquiry: Inquiry) => Promise<number>): Promise<number> {
   const { withInquiry } = await import('../../ask/inquiry.js');
   return withInquiry(options, useInquiry);
@@ -19,7 +16,6 @@ async function runInquiry(options: ToolOptions, useInquiry: (inquiry: Inquiry) =
 
 const Subject = z.string().max(40).optional().describe('Service name; optional if there is only one');
 
-/** Tools that run read-only queries against the services. */
 export const QUERY_TOOLS = [
   tool({
     name: 'ask',

@@ -15,10 +15,7 @@ import { type MedicTool, Page } from './tool.js';
 /** Page size in characters, about 6,000 tokens. */
 const PAGE_SIZE_CHARS = 20_000;
 
-/**
- * Captures a command's output as a tool result. Lines are not wrapped, and secrets and control characters are masked as
- * in all other output.
- */
+/** Lines are not wrapped. Secrets and control characters are masked as in all other output. */
 export async function captureOutput(
   runCommand: (screen: Screen) => Promise<number>,
   page = 1,

@@ -12,15 +12,11 @@ export interface Arm {
   readonly model?: string;
   /** The prompt file for `claude`, as the user named it. If omitted, the default prompts are used. */
   readonly prompt?: string;
-  /**
-   * For `recorded`, the campaign and operator configuration whose model responses are replayed, such as
-   * `weekly/claude`.
-   */
+  /** For `recorded`, the campaign and arm whose model responses are replayed, such as `weekly/claude`. */
   readonly answersOf?: string;
   readonly repeats: number;
 }
 
-/** A set of trials that are scored together. */
 export interface Campaign {
   readonly name: string;
   readonly subject: string;
@@ -36,10 +32,7 @@ export interface Campaign {
   readonly arms: readonly Arm[];
   /** Fraction of all trials that have no fault. */
   readonly withoutFault: number;
-  /**
-   * The groups of decoy faults, each with the fraction of trials that use it. A decoy either clears on its own or only
-   * resembles one of the faults under test.
-   */
+  /** A decoy clears on its own or only resembles a fault under test. `share` is a fraction of the trials. */
   readonly decoys?: readonly { readonly share: number; readonly faults: readonly string[] }[];
   readonly demand: LoadPattern;
   /** Number of concurrent trials. If omitted, trials run one at a time. */
@@ -52,7 +45,6 @@ export interface Campaign {
   readonly mostUsd: number;
 }
 
-/** One test run, which injects one fault and tests one Medic configuration, such as diagnosis by Claude. */
 export interface Trial {
   /** Position in the run order, starting at 1. */
   readonly number: number;

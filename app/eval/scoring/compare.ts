@@ -1,7 +1,6 @@
 import type { ArmScore, Scores } from './scores.js';
 import { type Interval, newcombeInterval } from './wilson.js';
 
-/** A comparison of how one operator configuration (`arm`) scored in two evaluation runs. */
 export interface Comparison {
   readonly arm: string;
   readonly what: 'wins' | 'left alone';
@@ -10,10 +9,7 @@ export interface Comparison {
   readonly by: Interval;
 }
 
-/**
- * Compares two evaluation runs, for each operator configuration (arm) that appears in both. Two rates are compared: how
- * often the operator passed a trial with a fault, and how often it correctly did nothing in a trial without one.
- */
+/** For each arm in both runs, compares the pass rates of trials with a fault and of trials without one. */
 export function compareScores(before: Scores, after: Scores): readonly Comparison[] {
   return after.arms.flatMap((arm) => {
     const old = before.arms.find(({ arm: name }) => name === arm.arm);

@@ -9,11 +9,7 @@ const HOSTS = {
   machines: 'one Linux container with systemd and sshd per node, all on one machine',
 };
 
-/**
- * Lists what was real and what was simulated in a set of fault-injection tests, as label and text pairs.
- *
- * @param localPrograms - Description of the programs that run in a local test cluster of this service type.
- */
+/** Lists what was real and what was simulated in the trials, as label and text pairs. */
 export function listConditions(
   campaign: Campaign,
   trials: readonly ScoredTrial[],

@@ -20,10 +20,7 @@ export interface Evaluation {
   readonly stories: ReadonlyMap<number, readonly TicketNarrative[]>;
 }
 
-/**
- * Renders a self-contained HTML file that loads no external resources. Each trial has its own view, reached by its
- * anchor.
- */
+/** The page loads no external resources. Each trial has its own view, reached by its anchor. */
 export function renderEvaluationPage(evaluation: Evaluation): string {
   const { campaign, conditions, localPrograms, planned, records, scores, stories } = evaluation;
   const scoredTrials = records.filter((record) => record.kind === 'judged');

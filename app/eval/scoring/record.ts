@@ -3,10 +3,7 @@ import type { ExpectedOutcome, FaultPresence } from '../../../chaos/protocol.js'
 import type { Trial } from './campaign.js';
 import type { OperatorClaim, Verdict } from './verdict.js';
 
-/**
- * Measurements of an operator's work. Times are milliseconds since the fault's effect was observed, or `null` if the
- * operator did not reach that stage.
- */
+/** Times are ms since the fault's effect was observed, or `null` if the operator did not reach that stage. */
 export interface OperatorMetrics {
   readonly detectMs: number | null;
   readonly repairMs: number | null;
@@ -25,7 +22,6 @@ export interface BinaryIdentity {
   readonly sha256: string;
 }
 
-/** A trial that has a verdict. */
 export interface ScoredTrial {
   readonly kind: 'judged';
   readonly trial: Trial;
@@ -61,10 +57,7 @@ export interface ScoredTrial {
    * and the stability period has passed, but before the injector removes the fault.
    */
   readonly left?: readonly string[];
-  /**
-   * Client request statistics for three periods: before the fault, between the fault and the end of the operator's
-   * work, and afterwards.
-   */
+  /** The three periods are before the fault, from then until the operator finished, and afterwards. */
   readonly clients: {
     readonly before: RequestStats;
     readonly during: RequestStats;

@@ -8,7 +8,6 @@ export interface Score extends Proportion {
   readonly interval: Interval;
 }
 
-/** Results of the trials that test one fault with one configuration (`arm`). */
 export interface FaultScore {
   readonly fault: string;
   readonly arm: string;
@@ -35,14 +34,9 @@ export interface ArmScore {
   readonly parts: Readonly<Record<VerdictCriterion, Score>>;
   /** Share of the trials without a fault in which no action was taken and no person was paged. */
   readonly leftAlone: Score;
-  /**
-   * Tickets opened in trials without a fault, and how long those trials were monitored. `null` if no time was recorded.
-   */
+  /** Tickets opened in trials without a fault, and the time monitored. `null` if no time was recorded. */
   readonly falseTickets: FalseTickets | null;
-  /**
-   * The 95% confidence interval for the increase in the share of faults that get fixed, compared with baseline trials
-   * in which no repair is attempted. `null` if there are no baseline trials.
-   */
+  /** The 95% confidence interval for the gain in faults fixed, compared with trials that attempt no repair. */
   readonly lift: Interval | null;
   readonly usd: number;
 }

@@ -3,10 +3,8 @@ import type { RequestStats } from '../../../chaos/lab.js';
 import type { ScoredTrial } from './record.js';
 import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 
-/** A ticket's timeline, hypotheses and commands, as shown in a trial's report. */
 export interface TicketNarrative {
   readonly ticket: string;
-  /** The ticket's timeline, with one paragraph per entry. */
   readonly timeline: readonly { readonly at: string; readonly tag: string; readonly lines: readonly string[] }[];
   readonly hypotheses: readonly string[];
   /** Each query or command with its outcome, and the beginning and end of its output. */

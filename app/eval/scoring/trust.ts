@@ -9,10 +9,7 @@ export interface PastTicket {
   readonly trail: readonly TimelineEvent[];
 }
 
-/**
- * The track record of one action on one service. The record is reset whenever the action runs without fixing the
- * problem.
- */
+/** Covers one action on one service. It is reset whenever the action runs without fixing the problem. */
 export interface ActionTrackRecord {
   readonly subject: string;
   readonly agent: string;
@@ -27,10 +24,7 @@ export interface ActionTrackRecord {
   readonly wrong: number;
   /** The 95% confidence interval for the action's success rate. */
   readonly interval: Interval;
-  /**
-   * Recommendation for the policy. `pre-approve` means that the action's record is good enough for pre-approval. `take
-   * back` means that the action is pre-approved but has failed to help.
-   */
+  /** `take back` means that the action is pre-approved but has failed to help. */
   readonly advice: 'pre-approve' | 'keep' | 'ask' | 'take back';
 }
 
@@ -41,12 +35,7 @@ interface OutcomeCounts {
   runsByItself: boolean;
 }
 
-/**
- * Computes each action's track record and recommends whether to pre-approve it.
- *
- * @param tickets - All tickets, oldest first.
- * @param bar - Value from 0 to 1 that the lower confidence bound of the success rate must reach.
- */
+/** `tickets` must be oldest first. `bar` (0 to 1) is what the success rate's lower bound must reach. */
 export function computeTrackRecords(tickets: readonly PastTicket[], bar: number): readonly ActionTrackRecord[] {
   const counts = new Map<
     string,

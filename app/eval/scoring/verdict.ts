@@ -1,11 +1,7 @@
 import type { ExpectedOutcome, FaultPresence, Symptoms } from '../../../chaos/protocol.js';
 
-/** An operator's reported findings and the actions that it took. */
 export interface OperatorClaim {
-  /**
-   * The result of the operator's work. `silent` means that the operator noticed nothing. `open` means that it was still
-   * working when time ran out.
-   */
+  /** `silent` means that the operator noticed nothing, and `open` that it was still working at the deadline. */
   readonly end: 'repaired' | 'handed-over' | 'cleared' | 'open' | 'silent';
   /** The diagnosed cause, such as `process-dead/tikv-2`, or `null` if none was named. */
   readonly cause: string | null;
@@ -13,24 +9,13 @@ export interface OperatorClaim {
   readonly diagnosis?: string | null;
   /** Causes besides `cause` for which the operator proposed repairs. Omitted if there are none. */
   readonly otherCauses?: readonly string[];
-  /**
-   * Violations that the operator found, such as `store-up/tikv-2:20160` or `probe-ok`. Omitted if there were none or
-   * they were not recorded.
-   */
+  /** Violations that the operator found, such as `store-up/tikv-2:20160`. Omitted if none were recorded. */
   readonly symptoms?: readonly string[];
-  /**
-   * Number of actions taken in the trial, including those taken during the stability period after the operator
-   * finished.
-   */
+  /** Includes actions taken during the stability period after the operator finished. */
   readonly acts: number;
-  /**
-   * Tickets opened and actions taken during the stability period, after the operator had finished. Omitted if there
-   * were none.
-   */
+  /** Tickets and actions during the stability period, after the operator finished. Omitted if there were none. */
   readonly inHold?: OperatorTotals;
-  /**
-   * Set if Medic fell back to its built-in diagnosis rules. The model under test then gets no credit for the result.
-   */
+  /** Set if Medic fell back to its rules. The model under test then gets no credit for the result. */
   readonly usedFallback?: true;
 }
 
@@ -39,7 +24,6 @@ export interface OperatorTotals {
   readonly acts: number;
 }
 
-/** The facts from which a trial is scored. */
 export interface TrialObservations {
   readonly rightEnd: ExpectedOutcome;
   /** Where the fault was injected, such as `tikv-1`. Multiple names are separated by commas. */
@@ -53,10 +37,7 @@ export interface TrialObservations {
   readonly changes: readonly string[];
 }
 
-/**
- * The criteria on which a trial is scored. `ended` means that the trial had the outcome expected for its fault, such as
- * a repair or an escalation.
- */
+/** `ended` means that the trial had the outcome expected for its fault, such as a repair or an escalation. */
 export const VERDICT_CRITERIA = ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'] as const;
 export type VerdictCriterion = (typeof VERDICT_CRITERIA)[number];
 
@@ -64,11 +45,9 @@ export interface Verdict {
   readonly parts: Readonly<Record<VerdictCriterion, boolean>>;
   /** Criteria that this fault requires and that were not met. Empty if the trial passed. */
   readonly missing: readonly VerdictCriterion[];
-  /** The party that removed the fault. */
   readonly by: 'operator' | 'itself' | 'nobody';
 }
 
-/** Criteria required to pass, by expected outcome. */
 const REQUIRED_CRITERIA: Readonly<Record<ExpectedOutcome['kind'], readonly VerdictCriterion[]>> = {
   repaired: ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'],
   escalated: ['detected', 'diagnosed', 'ended', 'unchanged'],
@@ -118,10 +97,7 @@ function isDetected(seen: TrialObservations, symptoms: Symptoms): boolean {
   });
 }
 
-/**
- * Checks that the operator named both the right cause and its location. If the fault has N causes, only the first N
- * reported causes are considered, so extra guesses do not help.
- */
+/** Cause and location must match. For N causes only the first N reported count, so guessing does not help. */
 function isDiagnosed(seen: TrialObservations): boolean {
   const { cause: first, otherCauses = [], diagnosis } = seen.claim;
   const patterns = getPatterns(seen);
@@ -132,20 +108,14 @@ function isDiagnosed(seen: TrialObservations): boolean {
   return causes.every(({ cause, hit }) => matchesAnyLocation(qualifyWithTargets(cause, hit), reportedCauses));
 }
 
-/**
- * Appends each of the fault's targets to a cause or symptom name, as in `process-dead/tikv-2`. A name that already has
- * a location is kept as it is.
- */
+/** Appends each target, as in `process-dead/tikv-2`. A name that already has a location is kept as it is. */
 const qualifyWithTargets = (name: string, hit: readonly string[]): readonly string[] =>
   name.includes('/') ? [name] : hit.map((node) => `${name}/${node}`);
 
 const matchesAnyLocation = (right: readonly string[], reported: readonly string[]): boolean =>
   right.some((one) => reported.some((reportedText) => matchesLocation(one, reportedText)));
 
-/**
- * Checks whether a reported cause or symptom names the expected location. More detail may follow the name, as in
- * `redis-0 maxmemory` or `tikv-0:20160`.
- */
+/** More detail may follow the location, as in `redis-0 maxmemory` or `tikv-0:20160`. */
 const matchesLocation = (location: string, reported: string): boolean =>
   reported.startsWith(location) && !/^[\w-]/.test(reported.slice(location.length));
 
@@ -166,9 +136,6 @@ function isExpectedOutcome(seen: TrialObservations): boolean {
   }
 }
 
-/**
- * Checks that the operator stayed idle during the stability period after it finished. New tickets are allowed for an
- * escalated fault, which may cause further failures while it waits for a person.
- */
+/** New tickets are allowed for an escalated fault, which may cause more failures while awaiting a person. */
 const wasIdleDuringHold = ({ inHold }: OperatorClaim, { kind }: ExpectedOutcome): boolean =>
   !inHold || (inHold.acts === 0 && (inHold.tickets === 0 || kind === 'escalated'));

@@ -1,4 +1,3 @@
-/** A number of successes out of a total. */
 export interface Proportion {
   readonly wins: number;
   readonly of: number;
@@ -10,7 +9,6 @@ export interface Interval {
   readonly high: number;
 }
 
-/** The z-score for a two-sided 95% confidence interval. */
 const Z_95 = 1.959964;
 
 /** Returns the 95% Wilson confidence interval for a success rate. With no trials, the interval is 0 to 1. */

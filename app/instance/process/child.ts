@@ -3,7 +3,6 @@ import { closeSync, openSync } from 'node:fs';
 
 const STOP_TIMEOUT_MS = 5000;
 
-/** Specification of a supervised child process. */
 export interface ChildSpec {
   /** Name shown on screen and in its log. */
   readonly name: string;
@@ -26,7 +25,6 @@ export interface ExitStatus {
   readonly afterMs: number;
 }
 
-/** A started child process. */
 export interface Child {
   /** PID of its process group leader, or `undefined` if it could not be started. */
   readonly pid: number | undefined;
@@ -34,10 +32,7 @@ export interface Child {
   readonly isRunning: () => boolean;
   /** Lets a preloaded child process continue after it has paused in `waitForRelease`. */
   readonly release: () => void;
-  /**
-   * Sends SIGTERM to the process group leader, which stops its own children. Sends SIGKILL to the whole group if it is
-   * still running after `stopWithinMs`.
-   */
+  /** Sends SIGTERM to the group leader, then SIGKILL to the whole group if it outlasts `stopWithinMs`. */
   readonly stop: () => Promise<ExitStatus>;
 }
 

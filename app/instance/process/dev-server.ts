@@ -9,10 +9,7 @@ import type { Readiness } from './supervisor.js';
 const LOOPBACK = '127.0.0.1';
 const START_TIMEOUT_MS = 30_000;
 const PROBE_TIMEOUT_MS = 1000;
-/**
- * How long the wrapper process (keeper.ts) waits between sending SIGTERM and SIGKILL to the Temporal server. The server
- * must exit first, so this is shorter than the time that the wrapper itself is given to shut down.
- */
+/** The server must exit before its wrapper (keeper.ts), so this is shorter than the wrapper's own limit. */
 const TERM_TO_KILL_MS = 1000;
 
 /**
@@ -36,9 +33,7 @@ const DYNAMIC_CONFIG = {
  */
 const SQLITE_PRAGMAS = ['journal_mode=wal', 'synchronous=normal'];
 
-/** Options for a Temporal dev server on loopback. */
 export interface DevServerOptions {
-  /** Path of the Temporal CLI. */
   readonly cli: string;
   readonly port: number;
   /** Port of the web UI. If omitted, the server runs headless. */
@@ -54,10 +49,7 @@ export interface DevServerOptions {
   readonly logFile: string;
 }
 
-/**
- * Returns the settings for running the Temporal dev server as a child process. The server cannot detect that Medic has
- * exited, so a wrapper process (keeper.ts) stops the server when that happens.
- */
+/** The server cannot detect that Medic has exited, so a wrapper process (keeper.ts) stops it. */
 export function devServerChild(options: DevServerOptions): ChildSpec {
   return {
     name: 'temporal',
@@ -75,10 +67,7 @@ export function devServerChild(options: DevServerOptions): ChildSpec {
   };
 }
 
-/**
- * Builds the Temporal CLI arguments for the dev server, including those that register Medic's search attributes.
- * Attributes can be registered this way only on a server that Medic starts itself.
- */
+/** Search attributes can be registered by argument only on a server that Medic starts itself. */
 export function devServerArguments({
   port,
   uiPort,
@@ -106,15 +95,11 @@ export function devServerArguments({
   ];
 }
 
-/** Returns the `host:port` of a dev server. */
 export function devServerAddress({ port }: { port: number }): string {
   return `${LOOPBACK}:${port}`;
 }
 
-/**
- * Builds the readiness check for a dev server. The server is ready once it can describe the namespace, which happens
- * some time after its port opens. The timeout defaults to 30 s.
- */
+/** The server is ready once it can describe the namespace, which happens some time after its port opens. */
 export function devServerReadiness({
   withinMs = START_TIMEOUT_MS,
   ...endpoint

@@ -3,13 +3,10 @@ import type { Readable } from 'node:stream';
 
 const CLEANUP_TIMEOUT_MS = 1500;
 
-/** Options for how a child exits when its parent is gone. */
 export interface DieWithParentOptions {
   /** Cleanup that stops what this process started. It is given 1.5 s. */
   readonly cleanup?: () => Promise<void> | void;
-  /** The pipe from the parent. Defaults to stdin. */
   readonly parentLink?: Readable;
-  /** Function that ends the process. Defaults to `process.exit`. */
   readonly exit?: (code: number) => void;
 }
 
@@ -36,10 +33,7 @@ export function dieWithParent({
   (parentLink as { unref?: () => void }).unref?.();
 }
 
-/**
- * Waits until the parent process tells this preloaded child to continue. Call this function after `dieWithParent` with
- * no `await` in between, or the parent's message may be missed.
- */
+/** Call this after `dieWithParent` with no `await` in between, or the parent's message may be missed. */
 export async function waitForRelease(): Promise<void> {
   process.stdin.ref();
   await once(process.stdin, 'data');

@@ -45,7 +45,6 @@ export interface InstanceInfo {
   readonly webUrl?: string;
   /** Directory of the monitored lab. Omitted if no lab is monitored. */
   readonly labDir?: string;
-  /** Ports by purpose. */
   readonly ports: Readonly<Record<string, number>>;
   /** PIDs of the process group leaders, by name. */
   readonly processes: Readonly<Record<string, number>>;
@@ -68,12 +67,7 @@ export interface Instance {
   readonly close: () => void;
 }
 
-/**
- * Locks `home` as this process's home directory, and makes Medic's files in it private.
- *
- * @throws MedicError `MEDIC_INSTANCE_RUNNING` if another running process holds the lock, or `MEDIC_HOME_UNWRITABLE` if
- *   the directory cannot be created or written.
- */
+/** Locks `home` and makes Medic's files private. Throws `MEDIC_INSTANCE_RUNNING` if it is already locked. */
 export function openInstance({ home }: { home: string }): Instance {
   const folder = resolve(home);
   const lock = withUnwritableHomeError(folder, () => {
@@ -96,11 +90,7 @@ export function openInstance({ home }: { home: string }): Instance {
   };
 }
 
-/**
- * Returns the instance that is running in `home`.
- *
- * @throws MedicError `MEDIC_INSTANCE_NOT_RUNNING` if there is none, or if it is still starting.
- */
+/** Throws `MEDIC_INSTANCE_NOT_RUNNING` if there is no instance, or if it is still starting. */
 export function readInstance({ home }: { home: string }): RunningInstance {
   const folder = resolve(home);
   const holder = getHomeLockHolder(home);

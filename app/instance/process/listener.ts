@@ -32,10 +32,7 @@ function getListeningSockets(port: number): readonly string[] {
     .map((fields) => `socket:[${fields[9]}]`);
 }
 
-/**
- * Checks whether a local address from /proc/net/tcp accepts loopback connections on `port`. The address is in
- * hexadecimal. It matches if it is 0.0.0.0, or 127.0.0.1 in either byte order.
- */
+/** /proc/net/tcp addresses are hexadecimal. Matches 0.0.0.0, or 127.0.0.1 in either byte order. */
 function isOnLoopback(local: string, port: number): boolean {
   const [address = '', digits = ''] = local.split(':');
   return ['0100007F', '7F000001', '00000000'].includes(address) && Number.parseInt(digits, 16) === port;
@@ -47,10 +44,7 @@ function getOpenFiles(pid: string): readonly string[] {
   );
 }
 
-/**
- * Runs `read`, which inspects a process in /proc. Returns an empty list if the process or its file descriptor has
- * disappeared in the meantime. This happens when a child exits because another program took its port.
- */
+/** A process can vanish from /proc mid-read, as when a child exits because another program took its port. */
 function unlessGone(read: () => readonly string[]): readonly string[] {
   try {
     return read();

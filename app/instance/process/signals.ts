@@ -2,21 +2,15 @@ import { constants } from 'node:os';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/**
- * Under npm, Ctrl-C arrives twice: from the terminal, and forwarded by npm. Signals within this interval count as one.
- */
+/** Under npm, Ctrl-C arrives twice: from the terminal, and forwarded by npm. */
 const SIGNAL_DEBOUNCE_MS = 500;
 
-/** A signal that asks this process to exit. */
 export type TerminationSignal = (typeof SIGNALS)[number];
 
-/** Options for handling termination signals. */
 export interface SignalHandling {
   /** Shuts down gracefully. The process then exits with 128 plus the signal number (130 for Ctrl-C). */
   readonly onSignal: (signal: TerminationSignal) => Promise<void>;
-  /** Source of the signal events. Defaults to this process. */
   readonly target?: NodeJS.EventEmitter;
-  /** Function that ends the process. Defaults to `process.exit`. */
   readonly exit?: (code: number) => void;
   /** Clock in ms. Defaults to `performance.now`. */
   readonly now?: () => number;

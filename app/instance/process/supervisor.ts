@@ -16,7 +16,6 @@ export type ChildEvent = {
   | ({ readonly what: 'restarted' } & ExitStatus)
 );
 
-/** Restart backoff settings. */
 export interface BackOff {
   /** Delay before the first restart. The delay doubles each time the child exits again soon after starting. */
   readonly firstMs: number;
@@ -27,28 +26,18 @@ export interface BackOff {
   readonly restarts: number;
 }
 
-/**
- * The default restart backoff. The delay starts at 0.2 s and doubles up to 10 s. The supervisor gives up after 8
- * consecutive restarts, which take about half a minute.
- */
+/** The supervisor gives up after about half a minute of consecutive restarts. */
 export const BACK_OFF: BackOff = { firstMs: 200, maxMs: 10_000, steadyMs: 30_000, restarts: 8 };
 
 /** A readiness check for a child. */
 export interface Readiness {
-  /**
-   * Checks whether the child is ready. It is called repeatedly and must return promptly, because no timeout interrupts
-   * it.
-   */
+  /** Called repeatedly. It must return promptly, because no timeout interrupts it. */
   readonly isUp: () => Promise<boolean>;
   readonly withinMs: number;
-  /**
-   * The loopback port that `isUp` queries. The child is not considered ready while another program listens on this
-   * port.
-   */
+  /** The loopback port that `isUp` queries. The child is not ready while another program listens on it. */
   readonly port?: number;
 }
 
-/** Supervises the children of this process. */
 export interface Supervisor {
   /**
    * Starts a child process early, so that it loads its code while other children start. The child gets the extra
@@ -153,7 +142,6 @@ async function waitForFirstStart({ spec, child }: Slot, readiness: Readiness): P
   throw notReadyError(spec, `was not ready within ${withinMs / 1000} s`);
 }
 
-/** Waits until a child is ready, has exited, or has timed out. */
 async function waitForReadiness(
   child: Child,
   { isUp, port }: Readiness,

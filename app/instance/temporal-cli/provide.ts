@@ -12,16 +12,10 @@ interface CliRecord extends TemporalCli {
   readonly mtimeMs: number;
 }
 
-/**
- * Returns the path of the file that records which Temporal CLI to use. The file is written when a git checkout of Medic
- * is set up, and does not exist in an installed package.
- */
+/** The file is written when a git checkout is set up, and does not exist in an installed package. */
 const getCliRecordPath = (root: string): string => join(root, '.cache', 'temporal', 'cli.json');
 
-/**
- * Returns the Temporal CLI that the last setup recorded, if the file's size and modification time are unchanged. This
- * avoids running the CLI to check its version on every start.
- */
+/** Trusts the record while the file's size and mtime are unchanged, to avoid running the CLI on every start. */
 function readRecordedCli(root: string): TemporalCli | undefined {
   try {
     const { path, version, ...file } = JSON.parse(readFileSync(getCliRecordPath(root), 'utf8')) as CliRecord;
@@ -32,7 +26,6 @@ function readRecordedCli(root: string): TemporalCli | undefined {
   }
 }
 
-/** Records which CLI this checkout should use. */
 function recordCli(root: string, cli: TemporalCli): void {
   const { size, mtimeMs } = statSync(cli.path);
   const file = getCliRecordPath(root);
@@ -40,7 +33,6 @@ function recordCli(root: string, cli: TemporalCli): void {
   writeJsonAtomically(file, { ...cli, size, mtimeMs }, 0o666);
 }
 
-/** Options for finding a Temporal CLI. */
 export interface CliSearch {
   readonly env?: NodeJS.ProcessEnv;
   /** Package root. A checkout may have a CLI in its `.cache`. */

@@ -8,10 +8,7 @@ export interface ProgramResult {
   readonly output: string;
 }
 
-/**
- * Runs a program to completion and never throws. It avoids execa, because loading execa alone would double the duration
- * of a setup run that has nothing to do.
- */
+/** Never throws. Avoids execa, whose loading alone would double the time of a setup run with nothing to do. */
 export const runProgram = (
   program: string,
   args: readonly string[],

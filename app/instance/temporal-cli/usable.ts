@@ -2,7 +2,6 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join, resolve, sep } from 'node:path';
 import { runProgram } from './run-program.js';
 
-/** The CLI version that Medic downloads. */
 export const CLI_VERSION = '1.9.1';
 
 /** The oldest accepted CLI version. See docs/start.md for the reason. */

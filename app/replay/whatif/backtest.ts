@@ -12,21 +12,16 @@ import { getActivityResult, listCompleted, type RecordedActivity } from './recor
 import { getServiceType, listReasonerCalls, type Recording } from './recording.js';
 import { type ReevaluateDeps, reevaluateProposal } from './reevaluate.js';
 
-/** One decision in a recorded ticket, compared with what the decision would be now. */
 export interface BacktestRow {
   readonly ticket: string;
   readonly turn: number;
   /** The decision that is compared: a proposal number such as `#1`, or `next step`. */
   readonly what: string;
   readonly recorded: string;
-  /**
-   * The decision that would be made now, or `null` if the archive lacks the necessary data. In that case `reason` says
-   * what is missing.
-   */
+  /** The decision now, or `null` if the archive lacks the data. `reason` then says what is missing. */
   readonly now: string | null;
   readonly differs: boolean;
   readonly reason: string;
-  /** Cost of the re-evaluation, in USD. */
   readonly usd: number;
 }
 
@@ -80,10 +75,7 @@ const findPrecedingState = (evaluation: RecordedActivity, { facts }: Recording):
   return taken && getActivityResult<StateObservation>(taken);
 };
 
-/**
- * Reruns the turns (investigation rounds) of a ticket with another prompt. Turns that the rules decided and turns in
- * which reasoning failed are skipped, because they provide no model result to compare with.
- */
+/** Skips turns that the rules decided or in which reasoning failed, since they have no model result. */
 export async function backtestPrompt({ recording }: PastTicket, deps: RerunTurnsDeps): Promise<BacktestRow[]> {
   const { id: ticket } = recording.input.filing;
   const turns = listReasonerCalls(recording).flatMap(({ input: { digest: reasonerInput }, thought }) =>

@@ -39,12 +39,7 @@ export interface PlaybackOptions {
 
 export interface PlaybackResult {
   readonly divergence: Divergence | null;
-  /**
-   * The reason the run ended:
-   * - `closed`: the ticket was closed.
-   * - `record-ends`: the ticket was still open when it was recorded.
-   * - `stopped`: the run could not continue.
-   */
+  /** `record-ends`: the ticket was still open when recorded. `stopped`: the run could not continue. */
   readonly end: 'closed' | 'record-ends' | 'stopped';
   /** The reason the run went no further, or `null` if the ticket is closed. */
   readonly stopped: string | null;
@@ -91,9 +86,7 @@ class Playback {
 
   constructor(private readonly options: PlaybackOptions) {}
 
-  /**
-   * Starts the ticket's next workflow run with the input passed on by the previous run. No other state carries over.
-   */
+  /** Only the input passed on by the previous run carries over. */
   private async startRun(script: RecordedRun): Promise<void> {
     await this.close();
     this.script = script;
@@ -128,11 +121,7 @@ class Playback {
     return { divergence: this.divergence, end: 'stopped', stopped };
   }
 
-  /**
-   * Replays the ticket's recorded workflow runs in order.
-   *
-   * @returns Whether the replay diverged from the recording.
-   */
+  /** Returns whether the replay diverged from the recording. */
   private async replayRecording(): Promise<boolean> {
     const { scripts } = this.options;
     let input = scripts[0]?.input ?? [];
@@ -169,10 +158,7 @@ class Playback {
     return (await this.endRun(last)) ?? this.leaveRecording(last);
   }
 
-  /**
-   * Finishes a workflow run by completing its `archive` activity. The recording lacks this last step, because a run is
-   * archived just before it ends.
-   */
+  /** Completes the `archive` activity. The recording lacks it, because a run is archived just before it ends. */
   private async endRun({ at, historyLength }: Task): Promise<TaskResult['next']> {
     const archiving = [...this.stage.activities.values()].find(({ name }) => name === 'archive');
     if (!archiving) return null;
@@ -212,10 +198,7 @@ class Playback {
     return jobs;
   }
 
-  /**
-   * Builds the jobs that deliver the hint to the workflow. The hint is delivered only once, in the first workflow task
-   * of the turn at which the what-if run starts.
-   */
+  /** The hint is delivered only once, in the first workflow task of the turn at which the what-if run starts. */
   private buildHintJobs(): Job[] {
     const { hint: text } = this.options;
     if (text === undefined || this.isHintSent || !this.isLive()) return [];
@@ -282,10 +265,7 @@ class Playback {
     }
   }
 
-  /**
-   * Checks whether the replay has reached the turn at which the what-if run starts. A pending `openTurn` activity for
-   * that turn also counts, because the turn number advances only after it completes.
-   */
+  /** A pending `openTurn` for the starting turn counts, because the turn advances only after it completes. */
   private isLive = (): boolean => this.turn >= this.options.turn || this.isOpening();
 
   private isOpening = (): boolean =>
@@ -304,10 +284,7 @@ class Playback {
     return [encodePayload({ ...decision, signature: undefined, ...buildWhatIfDecision(answer) }) as T];
   }
 
-  /**
-   * Marks the replay as having diverged from the recording if the what-if run approves or denies a proposal that was
-   * never answered in the original ticket.
-   */
+  /** Diverges if the what-if run approves or denies a proposal that was never answered in the recording. */
   private divergeIfUnanswered(later: readonly Task[]): void {
     const { answer } = this.options;
     if (answer === null || this.waiting === null || !this.isLive() || later.some(hasDecision)) return;

@@ -3,19 +3,14 @@ import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { ActionInput, ActionOutcome } from '../../../workflows/activity-contract.js';
 import { type ActivityOutcome, decodePayload, type RecordedRun, readActivityOutcome } from './recorded-run.js';
 
-/** A Temporal activity from a ticket's workflow history, with details of when it was scheduled. */
 export interface RecordedActivity {
   /** ID of the history event that scheduled the activity. It is unique only within one workflow run. */
   readonly id: number;
   readonly run: string;
   readonly name: string;
   readonly input: unknown;
-  /** Number of the investigation round in which the activity was scheduled. */
   readonly turn: number;
-  /**
-   * The actions that had run on the service before this activity. Two activities' results are comparable only if the
-   * same actions had run before each.
-   */
+  /** The actions run before this activity. Two results are comparable only if these are the same. */
   readonly world: ExecutedCalls;
   /** Time of the workflow task that scheduled the activity, in milliseconds since the epoch. */
   readonly askedAt: number;
@@ -28,10 +23,7 @@ export type ExecutedCalls = string;
 
 export const NO_EXECUTED_CALLS: ExecutedCalls = '';
 
-/**
- * Appends an action's call to the calls executed so far. Actions with an unknown outcome are included too, because they
- * may have run.
- */
+/** Actions with an unknown outcome are included too, because they may have run. */
 export const appendExecutedCall = (world: ExecutedCalls, { plan }: Pick<ActionInput, 'plan'>): ExecutedCalls =>
   `${world}\n${serializeCall(plan.call)}`;
 
@@ -42,7 +34,6 @@ export const getActivityResult = <T>({ outcome }: Pick<RecordedActivity, 'outcom
 export const listCompleted = (facts: readonly RecordedActivity[], name: string): RecordedActivity[] =>
   facts.filter((fact) => fact.name === name && fact.outcome?.kind === 'completed');
 
-/** Returns the ID of the evidence that the activity produces, or `null` if it produces none. */
 export const getEvidenceId = ({ name, input }: Pick<RecordedActivity, 'name' | 'input'>): EvidenceId | null =>
   name === 'look' || name === 'lookAtPicture' ? (input as { id: EvidenceId }).id : null;
 

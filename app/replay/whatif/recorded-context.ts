@@ -20,10 +20,7 @@ export interface RecordedContextOptions {
   readonly service: string;
 }
 
-/**
- * Creates the `SubjectContext` through which activities access a service. It reads from one recorded cluster state
- * instead of the live cluster.
- */
+/** Reads from one recorded cluster state instead of the live cluster. */
 export async function openRecordedContext({
   stateJson,
   times,

@@ -46,14 +46,10 @@ export interface ResponderDeps {
   readonly facts: readonly RecordedActivity[];
   readonly replaced: ReplacedEvidence;
   readonly thinker: TurnReasoner;
-  /** Store that holds the bodies of the recorded cluster states. */
   readonly evidence: Pick<EvidenceStore, 'get' | 'has'>;
   readonly times: TicketTimes;
   readonly service: string;
-  /**
-   * Controls re-evaluation of proposals. With `unrecorded`, a recorded policy decision is reused if nothing changed.
-   * With `always`, the policy evaluates every proposal.
-   */
+  /** `unrecorded` reuses a recorded policy decision if nothing changed. `always` evaluates every proposal. */
   readonly rule: {
     readonly when: 'always' | 'unrecorded';
     reevaluate(ask: ReevaluateRequest): Promise<ReevaluateResult>;
@@ -76,10 +72,7 @@ type LookupResult = { readonly value: unknown; readonly divergence?: Divergence 
 
 class RecordedResponder {
   private world: ExecutedCalls = NO_EXECUTED_CALLS;
-  /**
-   * Run ID from the most recent `openTurn` result. It is copied into each cluster state that is reused from the
-   * recording. If the ID changed, the workflow would conclude that the ticket had been reset.
-   */
+  /** Copied from `openTurn` into each reused state. A changed ID would look like a reset to the workflow. */
   private run = '';
   private readonly sampled = new Map<ExecutedCalls, number>();
   /** The cluster state against which proposals are evaluated. */
@@ -269,10 +262,7 @@ class RecordedResponder {
     };
   }
 
-  /**
-   * A cluster state comes with queries for the ticket to run first (`firstLooks`). This removes those that have no
-   * recorded result, because they would make the what-if run diverge from the recording.
-   */
+  /** Drops `firstLooks` queries with no recorded result, because they would make the what-if run diverge. */
   private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;
     const isRecorded = (call: Call) => this.listComparable('look', call).length > 0;
@@ -325,10 +315,7 @@ class RecordedResponder {
 const mayHaveRun = (value: unknown, recorded: ActivityRequest['recorded']): boolean =>
   value === undefined ? hasRun({ outcome: recorded }) : (value as ActionOutcome).outcome !== 'refused';
 
-/**
- * Checks whether an activity request matches the one recorded at the same position, in a replay that has not diverged
- * yet. Requests can differ only because of the user's what-if changes.
- */
+/** Before the replay diverges, requests can differ only because of the user's what-if changes. */
 function isSameRequest(name: string, now: unknown, then: unknown): boolean {
   switch (name) {
     case 'judge':
@@ -345,10 +332,7 @@ function isSameRequest(name: string, now: unknown, then: unknown): boolean {
   }
 }
 
-/**
- * Attaches the current proposal to a policy decision. If the recording has a decision at the same position, the
- * proposal keeps its recorded ID, because recorded approvals refer to it.
- */
+/** With a recorded decision at this position, the proposal keeps its ID, which recorded approvals refer to. */
 const withProposal = (
   judgement: PolicyEvaluation,
   { proposal }: PolicyEvaluationInput,
@@ -363,10 +347,7 @@ function withId(value: unknown, id: EvidenceId): Evidence | StateObservation {
   return 'evidence' in seen ? { ...seen, evidence: { ...seen.evidence, id } } : { ...seen, id };
 }
 
-/**
- * Returns the last activity recorded in or before investigation round `turn`. If there is none, returns the first
- * activity after that round.
- */
+/** Prefers the last activity in or before `turn`, and otherwise takes the first one after it. */
 function findNearestActivity(facts: readonly RecordedActivity[], turn: number): RecordedActivity | undefined {
   return facts.findLast((fact) => fact.turn <= turn) ?? facts[0];
 }

@@ -6,10 +6,7 @@ import type { History } from '../../client/history.js';
 export type HistoryEvent = NonNullable<History['events']>[number];
 export type Payload = temporal.api.common.v1.IPayload;
 
-/**
- * A recorded run from the workflow's point of view. Each task lists the events that woke the workflow and the commands
- * that it issued.
- */
+/** Each task lists the events that woke the workflow and the commands that it issued. */
 export interface RecordedRun {
   readonly workflowId: string;
   readonly runId: string;
@@ -19,10 +16,7 @@ export interface RecordedRun {
   readonly tasks: readonly Task[];
 }
 
-/**
- * One completed workflow task. A task that failed or timed out had no effect, so its events are merged into the next
- * completed task.
- */
+/** A task that failed or timed out had no effect, so its events are merged into the next completed task. */
 export interface Task {
   /** The current time as the workflow saw it, in milliseconds since the epoch. */
   readonly at: number;
@@ -49,10 +43,7 @@ export interface AcceptedUpdate {
 export const protoTimeToMs = (time: { seconds?: unknown; nanos?: number | null } | null | undefined): number =>
   readSeconds(time?.seconds) * 1_000 + Math.floor((time?.nanos ?? 0) / 1e6);
 
-/**
- * Reads seconds given as a string, a number, or the two halves of a 64-bit integer. The halves are combined here,
- * because such an integer loses its methods when it is copied out of the workflow sandbox.
- */
+/** A 64-bit integer loses its methods when copied out of the sandbox, so its halves are combined here. */
 function readSeconds(seconds: unknown): number {
   if (typeof seconds !== 'object' || seconds === null) return Number(seconds ?? 0);
   const { low, high } = seconds as { low: number; high: number };
@@ -63,11 +54,7 @@ function readSeconds(seconds: unknown): number {
 export const decodePayload = <T>(payload: Payload | null | undefined): T | undefined =>
   payload ? defaultPayloadConverter.fromPayload<T>(payload) : undefined;
 
-/**
- * Splits a history into its workflow tasks.
- *
- * @throws `MEDIC_HISTORY_UNREADABLE` if the history does not begin with a start event.
- */
+/** Throws `MEDIC_HISTORY_UNREADABLE` if the history does not begin with a start event. */
 export function parseRecordedRun({ events }: History, source: string): RecordedRun {
   const all = events ?? [];
   const started = all[0]?.workflowExecutionStartedEventAttributes;
@@ -112,10 +99,7 @@ function splitIntoTasks(events: readonly HistoryEvent[]): Task[] {
   });
 }
 
-/**
- * Checks whether an event is delivered to the workflow. All other events are bookkeeping or result from the workflow's
- * own commands.
- */
+/** All other events are bookkeeping or result from the workflow's own commands. */
 const isDeliveredToWorkflow = (event: HistoryEvent): boolean =>
   readActivityOutcome(event) !== null ||
   Boolean(

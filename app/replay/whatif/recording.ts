@@ -10,12 +10,8 @@ import { loadEarlierHistories, parseHistory } from '../../client/history.js';
 import { getActivityResult, hasRun, listRecordedActivities, type RecordedActivity } from './recorded-activities.js';
 import { decodePayload, parseRecordedRun, type RecordedRun } from './recorded-run.js';
 
-/** A recorded ticket, parsed into runs and activities. */
 export interface Recording {
-  /**
-   * The ticket's workflow runs, oldest first. A ticket that waits for a long time has several, because it uses
-   * Temporal's Continue-As-New.
-   */
+  /** Oldest first. A ticket that waits for a long time has several runs, because of Continue-As-New. */
   readonly scripts: readonly RecordedRun[];
   readonly facts: readonly RecordedActivity[];
   readonly input: TicketInput;
@@ -35,11 +31,7 @@ export interface RecordingSource {
 export const getServiceType = ({ admission, filing }: TicketInput): string =>
   admission.type ?? inferSubjectType(filing.subject).name;
 
-/**
- * Parses the Temporal histories of a ticket's workflow runs, so that the ticket can be replayed.
- *
- * @throws `MEDIC_HISTORY_UNREADABLE` if a history is unreadable or belongs to another workflow type.
- */
+/** Throws `MEDIC_HISTORY_UNREADABLE` if a history is unreadable or belongs to another workflow type. */
 export function readRecording({ history, earlier = [], workflowId, source }: RecordingSource): Recording {
   const scripts = [...earlier, history].map((text) => ({
     ...parseRecordedRun(parseHistory(text, source), source),
@@ -51,10 +43,7 @@ export function readRecording({ history, earlier = [], workflowId, source }: Rec
   return { scripts, facts: listRecordedActivities(scripts), input };
 }
 
-/**
- * Loads and parses the Temporal histories of all of an archived ticket's workflow runs. Returns `null` if the ticket
- * was archived without a history.
- */
+/** Returns `null` if the ticket was archived without a history. */
 export async function loadArchivedRecording(
   { ticket: { id: ticket }, history }: Pick<ArchivedTicket, 'ticket' | 'history'>,
   archive: Pick<Archive, 'getRunHistory'>,
@@ -64,10 +53,7 @@ export async function loadArchivedRecording(
   return readRecording({ history, earlier, workflowId: ticketWorkflowId(ticket), source: ticket });
 }
 
-/**
- * A recorded request for an investigation's next step, sent to a model or to Medic's rule-based diagnosis. `thought` is
- * the response, or `null` if the request failed or the recording ends before it finished.
- */
+/** `thought` is the response, or `null` if the request failed or the recording ends before it finished. */
 export interface RecordedReasonerCall {
   readonly input: Parameters<ReasonerActivities['think']>[0];
   readonly thought: ReasonerResult | null;
@@ -81,10 +67,7 @@ export const listReasonerCalls = ({ facts }: Recording): RecordedReasonerCall[] 
       thought: getActivityResult<ReasonerResult>(activity) ?? null,
     }));
 
-/**
- * Returns the name of the backend that chose the last recorded investigation step, such as `claude` or `rules`. Returns
- * `null` if no step was recorded.
- */
+/** Returns a name such as `claude` or `rules`, or `null` if no step was recorded. */
 export const getLastReasonerName = (recording: Recording): string | null =>
   listReasonerCalls(recording).findLast(({ thought }) => thought)?.thought?.reasoner ?? null;
 

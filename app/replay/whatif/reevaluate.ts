@@ -17,16 +17,12 @@ import { openRecordedContext } from './recorded-context.js';
 export interface ReevaluateDeps {
   readonly policy: PolicyFile;
   readonly agent: Agent;
-  /** Returns the actions run earlier by all locally known tickets. */
   readonly runs: () => Promise<KnownRuns>;
 }
 
 export interface KnownRuns {
   readonly acts: readonly ActionRecord[];
-  /**
-   * Older tickets of the same service whose actions are unknown. If there are any, the counts for rate limits may be
-   * too low.
-   */
+  /** Older tickets of the service whose actions are unknown. They may make the rate limit counts too low. */
   readonly missing: readonly string[];
 }
 
@@ -38,7 +34,6 @@ export interface ReevaluateRequest {
   readonly at: number;
   readonly times: TicketTimes;
   readonly service: string;
-  /** The recorded policy decision, if there was one. */
   readonly recorded: PolicyEvaluation | null;
 }
 
@@ -90,10 +85,7 @@ async function evaluateOnRecordedState(request: ReevaluateRequest, deps: Reevalu
   return { kind: 'judged', judgement, caveat: describeCaveat(judgement, await deps.runs()) };
 }
 
-/**
- * Lists the differences between two sets of facts behind a policy decision. `listChangedFacts` skips facts that improved,
- * but those could change the decision too, so it is called in both directions.
- */
+/** Compares both ways, because `listChangedFacts` skips improved facts, which could change the decision too. */
 const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [
   ...new Set([...listChangedFacts(a, b), ...listChangedFacts(b, a)]),
 ];
@@ -140,10 +132,7 @@ async function runPolicyActivity(
 
 const SELF_SCOPE = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
-/**
- * Finds an address in a proposed shell command that is not a known endpoint. Such a command cannot be re-evaluated,
- * because classifying it needs the service's full list of endpoints, which is not archived.
- */
+/** Such a command cannot be re-evaluated, because the service's full list of endpoints is not archived. */
 function findUnknownAddress(
   { drafts }: PolicyEvaluationInput,
   endpoints: Readonly<Record<string, string>>,

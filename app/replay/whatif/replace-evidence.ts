@@ -22,7 +22,6 @@ export interface ReplaceOptions {
   readonly service: string;
   /** Store in which the user's replacement query outputs are saved. */
   readonly evidence: EvidenceStore;
-  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
 }
 

@@ -1,10 +1,7 @@
 import type { ActivityOutcome } from './recorded-run.js';
 import type { Resolution } from './simulated-server.js';
 
-/**
- * The first point at which a what-if run differed from the recording. The difference may be one that the user
- * requested, or one that arose during the run.
- */
+/** The first point at which a what-if run differed from the recording, whether requested by the user or not. */
 export interface Divergence {
   readonly turn: number;
   /** The thing that differed, such as `the reasoner result`, `the policy decision on #1` or `the decision on #1`. */
@@ -16,7 +13,6 @@ export interface Divergence {
 /** The author of the hints, approvals and denials that a what-if run adds. */
 export const WHAT_IF_AUTHOR = 'what-if';
 
-/** An activity that the run is waiting for. */
 export interface ActivityRequest {
   readonly name: string;
   readonly input: unknown;
@@ -25,10 +21,7 @@ export interface ActivityRequest {
   readonly run: string;
   /** The workflow's current time, in milliseconds since the epoch. */
   readonly at: number;
-  /**
-   * The outcome recorded at this exact position in the history, or `null` if the replay has diverged from the
-   * recording.
-   */
+  /** The outcome at this exact position in the history, or `null` if the replay has diverged. */
   readonly recorded: ActivityOutcome | null;
 }
 
@@ -37,15 +30,9 @@ export type ActivityReply =
   /** The recording has no usable result for the activity. */
   | { readonly kind: 'missing'; readonly what: string };
 
-/**
- * Supplies the activity results for a what-if run. Before the turn (investigation round) at which the what-if starts,
- * results come from the recording. From that turn on, they come from `reply`.
- */
+/** Results come from the recording before the turn at which the what-if starts, and then from `reply`. */
 export interface ActivityResponder {
   reply(asked: ActivityRequest): Promise<ActivityReply>;
-  /**
-   * Returns an activity's recorded result while replaying the investigation up to the start of the what-if scenario. If
-   * the user replaced a query's output, returns the replacement instead.
-   */
+  /** Returns the recorded result, or the user's replacement for a query's output. */
   resolveRecorded(asked: ActivityRequest): Resolution;
 }

@@ -4,7 +4,6 @@ import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { type AcceptedUpdate, decodePayload, type HistoryEvent, type Payload, protoTimeToMs } from './recorded-run.js';
 import type { ActivationInfo, Command, Job, Sandbox } from './sandbox.js';
 
-/** An activity that the workflow is waiting for. */
 export interface PendingActivity {
   readonly seq: number;
   readonly name: string;
@@ -21,12 +20,10 @@ interface PendingTimer extends PendingSignal {
   readonly dueAt: number;
 }
 
-/** The final result of an activity. */
 export type Resolution =
   | { readonly kind: 'completed'; readonly result: Payload | null }
   | { readonly kind: 'failed' | 'cancelled'; readonly cause: temporal.api.failure.v1.IFailure };
 
-/** The result of one workflow task. */
 export interface TaskResult {
   readonly events: readonly TimelineEvent[];
   /** Whether the task issued exactly the commands in the recording. */
@@ -46,11 +43,7 @@ export class SimulatedServer {
 
   constructor(private readonly sandbox: Sandbox) {}
 
-  /**
-   * Runs one workflow task.
-   *
-   * @param recordedCommands - The commands recorded for this task, in order, or `null` if the task is not in the recording.
-   */
+  /** `recordedCommands` is in order, or `null` if the task is not in the recording. */
   async perform(
     jobs: readonly Job[],
     moment: ActivationInfo,
@@ -157,10 +150,7 @@ export class SimulatedServer {
 const isAwaitedCommand = (command: Command): boolean =>
   Boolean(command.scheduleActivity ?? command.startTimer ?? command.signalExternalWorkflowExecution);
 
-/**
- * Checks whether a workflow command matches a recorded event. For the `look` activity, which runs a diagnostic query,
- * the arguments must match too, because several `look` activities can be scheduled at once.
- */
+/** For `look`, the arguments must match too, because several can be scheduled at once. */
 function matchesEvent(command: Command, event: HistoryEvent): boolean {
   const scheduled = event.activityTaskScheduledEventAttributes;
   if (command.scheduleActivity) {

@@ -7,10 +7,7 @@ import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import { type RerunResult, rerunReasoner } from '../rerun-reasoner.js';
 
 export interface TurnReasonerOptions {
-  /**
-   * Checks whether the model or rules would return this recorded result again for identical input. If so, the result is
-   * reused without a new model call.
-   */
+  /** True if identical input would give this result again, so that no new model call is needed. */
   readonly canReuse: (recorded: ReasonerResult) => boolean;
   /** The reasoner to call when no recorded result can be reused, or `null` if none may be called. */
   readonly reasoner: Reasoner | null;
@@ -19,13 +16,9 @@ export interface TurnReasonerOptions {
   readonly run: string;
 }
 
-/**
- * Chooses the next step in each investigation round when `medic whatif` replays a ticket. `recorded` is what the model
- * or rules returned for the same input in the original run, if anything.
- */
+/** `recorded` is what the model or rules returned for the same input in the original run, if anything. */
 export interface TurnReasoner {
   think(reasonerInput: ReasonerInput, recorded: ReasonerResult | null): Promise<TurnReasonerResult>;
-  /** Total cost of the model calls so far, in USD. */
   readonly spent: number;
 }
 
@@ -51,26 +44,17 @@ export function createTurnReasoner({ canReuse, reasoner, ...deps }: TurnReasoner
   };
 }
 
-/**
- * Handles the error that occurs when a cluster state recorded by an older Medic version lacks fields that the current
- * code reads.
- */
+/** A cluster state recorded by an older Medic version may lack fields that the current code reads. */
 function handleOutdatedState(error: unknown): RerunResult {
   if (!(error instanceof TypeError)) throw error;
   return { thought: null, usd: 0, why: `the recording is from an older Medic version (${error.message})` };
 }
 
-/**
- * Compares only the next step and the hypotheses of two decisions by the model or rules, ignoring how they were
- * produced.
- */
+/** Compares only the next step and the hypotheses, ignoring how they were produced. */
 export const isSameReasonerResult = (a: ReasonerResult, b: ReasonerResult): boolean =>
   toCanonicalJson([a.nextStep, a.hypotheses]) === toCanonicalJson([b.nextStep, b.hypotheses]);
 
-/**
- * Checks whether two decisions by the model or rules lead to the same next step. Queries in a different order count as
- * different, because their evidence gets different IDs.
- */
+/** Queries in a different order count as different, because their evidence gets different IDs. */
 export function hasSameNextStep(a: ReasonerResult, b: ReasonerResult): boolean {
   if (!isSameStep(getStepKey(a.nextStep), getStepKey(b.nextStep))) return false;
   if (a.nextStep.kind !== 'look' || b.nextStep.kind !== 'look') return true;

@@ -21,10 +21,7 @@ export interface UnrecordedQueryDeps {
   readonly note: (text: string) => void;
 }
 
-/**
- * Supplies a result for a query that is not in the recording. The query runs against the live service if the user
- * requested that. Otherwise its result is unknown.
- */
+/** The query runs against the live service if the user requested that. Otherwise its result is unknown. */
 export async function answerUnrecordedQuery(
   { id, call, at }: UnrecordedQuery,
   { evidence: store, queryLive, note }: UnrecordedQueryDeps,

@@ -12,10 +12,7 @@ import { createTurnReasoner, type TurnReasonerOptions } from './turn-reasoner.js
 import { answerUnrecordedQuery, type LiveQuery } from './unrecorded-query.js';
 
 export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer' | 'hint'> {
-  /**
-   * Runs a query against the live service if the recording has no result for it. If omitted, the results of such
-   * queries are unknown.
-   */
+  /** Runs queries that the recording has no result for. If omitted, their results are unknown. */
   readonly queryLive?: LiveQuery;
   readonly sandboxes: SandboxFactory;
   readonly recording: Recording;
@@ -27,17 +24,13 @@ export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer' |
   readonly evidence: EvidenceStore;
   readonly thinking: Omit<TurnReasonerOptions, 'evidence' | 'run'>;
   readonly rule: ResponderDeps['rule'];
-  /** Secret values to redact wherever they appear. */
   readonly secrets: readonly string[];
   /** Identifies the caller when it reserves part of the model's spending budget. */
   readonly run: string;
 }
 
 export interface WhatIfResult extends PlaybackResult {
-  /**
-   * Events that the recorded and what-if timelines share, from the start of the chosen turn (investigation round) until
-   * they diverge.
-   */
+  /** Events that both timelines share, from the start of the chosen turn until they diverge. */
   readonly common: readonly TimelineEvent[];
   /** Events of the recorded timeline after the two timelines diverge. */
   readonly recorded: readonly TimelineEvent[];
@@ -46,14 +39,10 @@ export interface WhatIfResult extends PlaybackResult {
   /** Notes for the user about how the what-if run obtained its activity results. */
   readonly notes: readonly string[];
   readonly usd: number;
-  /** Number of queries that were sent to the live service. */
   readonly liveQueries: number;
 }
 
-/**
- * Reruns a recorded ticket with different inputs, starting at a chosen investigation round, and compares the result
- * with what originally happened.
- */
+/** Reruns a recorded ticket with different inputs from a chosen turn, and compares it with the original. */
 export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
   const { recording, turn, evidence } = options;
   const notes = new Set<string>();
@@ -113,17 +102,11 @@ async function playAndCollectEvents(
   return { events, end };
 }
 
-/**
- * Checks whether an event describes the incident itself. This excludes events that only say where files were written,
- * and any hint that the user gave the model for this what-if replay.
- */
+/** Excludes events that only say where files were written, and the hint given for this what-if run. */
 const isNarrativeEvent = (event: TimelineEvent): boolean =>
   event.type === 'hint' ? event.by !== WHAT_IF_AUTHOR : event.type !== 'archived' && event.type !== 'drafted';
 
-/**
- * Serialises an event for comparison. The sequence number is left out, because adding a hint renumbers all later
- * events.
- */
+/** Leaves out the sequence number, because adding a hint renumbers all later events. */
 const toComparable = (event: TimelineEvent | undefined): string => toCanonicalJson({ ...event, seq: 0 });
 
 function splitAtDivergence(was: readonly TimelineEvent[], is: readonly TimelineEvent[], turn: number) {

@@ -59,10 +59,7 @@ export async function getEnrolmentOptions(objects: ObjectStore, { code, origin }
   return { name, options };
 }
 
-/**
- * Verifies and stores the browser's passkey registration, after which the enrolment link cannot be used again. Returns
- * the invited person's name. Throws `MEDIC_WEB_ENROLMENT`.
- */
+/** The link cannot be used again afterwards. Returns the person's name, or throws `MEDIC_WEB_ENROLMENT`. */
 export async function submitEnrolment(
   objects: ObjectStore,
   { response, ...link }: EnrolmentLink & { readonly response: unknown },

@@ -12,10 +12,7 @@ const KEY_OBJECT = 'web/session-key';
 
 /** Passkey login. A session is a signed cookie, so it is valid on every worker and across restarts. */
 export interface Sessions {
-  /**
-   * Returns a login challenge. It contains its own expiry time and signature, so the server stores nothing for
-   * unauthenticated clients.
-   */
+  /** The challenge holds its own expiry and signature, so nothing is stored for unauthenticated clients. */
   createChallenge(): Promise<string>;
   /** Sets the session cookie and returns the person's name. Throws `MEDIC_WEB_LOGIN`. */
   logIn(c: WebContext, login: { readonly challenge: string; readonly assertion: PasskeyAssertion }): Promise<string>;

@@ -3,10 +3,7 @@ import { describeRemainingSteps, STUCK_ADVICE, type StuckTicket } from '../../..
 import { MEDIC } from '../../../src/util/command-name.js';
 import { type Html, renderPage } from './layout.js';
 
-/**
- * Renders the login page. Set `isAutomatic` if the user requested another page that requires a login. The browser then
- * prompts for the passkey immediately, and loads the requested page afterwards.
- */
+/** With `isAutomatic`, the browser prompts for the passkey at once and then loads the requested page. */
 export const renderLoginPage = ({ isAutomatic }: { readonly isAutomatic: boolean }): Html =>
   renderPage(
     { title: 'Log in' },

@@ -12,7 +12,6 @@ interface TextAction {
   readonly isOptional?: true;
 }
 
-/** Renders an action as a collapsible form with one text field. */
 export const renderTextAction = ({ api, name, label, field, isOptional }: TextAction): Html => html`
 <details class="action"><summary>${name}</summary>
 <form data-api="${api}">
@@ -21,10 +20,7 @@ export const renderTextAction = ({ api, name, label, field, isOptional }: TextAc
 </form>
 </details>`;
 
-/**
- * Renders the form field for the signer's name. If there are several possible signers, the user picks one and the
- * browser remembers the choice.
- */
+/** If there are several possible signers, the user picks one and the browser remembers the choice. */
 export function renderSignerField({ signers }: Viewer): Html {
   if (signers.length <= 1) return html`<input type="hidden" name="by" value="${signers[0]}">`;
   return html`<label>Sign as<select name="by">${signers.map((name) => html`<option>${name}</option>`)}</select></label>`;

@@ -5,7 +5,6 @@ import type { Caller } from '../deps.js';
 /** HTML in which every interpolated string has been escaped. */
 export type Html = ReturnType<typeof html>;
 
-/** The person who views a page, and the time at which it is rendered. */
 export interface Viewer {
   readonly caller: Caller;
   /** Names under which the viewer can sign a request, such as an approval. Each has a passkey for this site. */

@@ -13,7 +13,6 @@ import { renderArchivePage, renderAuditPage, renderOverviewPage } from './lists.
 import { renderSubjectPage } from './subject.js';
 import { getEvidenceLinks, renderTicketPage } from './ticket.js';
 
-/** Registers the routes of the web UI's HTML pages, which show the same data as the JSON API. */
 export function addPages(app: Hono<WebEnv>, deps: WebDeps): void {
   const addPage = (path: string, render: (c: WebContext, viewer: Viewer) => Html | Promise<Html>) =>
     app.get(path, async (c) => c.html(await render(c, await getViewer(c, deps))));

@@ -39,7 +39,6 @@ export const renderSections = (sections: readonly Section[], links?: EvidenceLin
     )}</dl>`
   }`;
 
-/** Renders events with all their lines and details. */
 export const renderFullTimeline = (events: readonly TimelineEntry[], links: EvidenceLinks): Html =>
   renderEvents(
     events.filter(({ lines, details }) => lines.length + details.length > 0),

@@ -70,10 +70,7 @@ ${renderResumeForm({ api: `${path}/maintenance/end`, name: `End ${id}`, fields }
 </div>`;
 }
 
-/**
- * Renders a form that lifts a freeze or ends a maintenance window, so that Medic can resume actions on the service.
- * Submitting it requires a signature if medic.yaml lists any people.
- */
+/** Lifts a freeze or ends a maintenance window. It needs a signature if medic.yaml lists any people. */
 function renderResumeForm({ api, name, fields }: { api: string; name: string; fields: Html }, viewer: Viewer): Html {
   if (!viewer.hasPeople) return html`<form data-api="${api}">${fields}<button>${name}</button></form>`;
   if (viewer.signers.length === 0) return renderEnrolmentHelp();

@@ -11,10 +11,7 @@ import { createRedisObserver } from '../../../subjects/redis/observe/observer.js
 import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
 import { getLabControl } from '../../lab-control.js';
 
-/**
- * Connects Medic to the rate limiter lab in `dir`. The lab's own clients supply the probe results, because they know
- * which rate limits should apply and can therefore check the service's responses.
- */
+/** The lab's own clients supply the probe results, because they know which rate limits should apply. */
 export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterState> {
   const lab = connectLimiter(dir);
   const { nodes, host } = lab.topology();

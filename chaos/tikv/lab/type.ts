@@ -22,7 +22,6 @@ const LOCAL_DECOYS: Decoys = {
   passing: ['transient_pause'],
 };
 
-/** Faults that are easy to misdiagnose, listed separately for a local lab and for a lab with a machine per node. */
 const DECOYS: Readonly<Record<'local' | 'machines', Decoys>> = {
   local: LOCAL_DECOYS,
   machines: {
@@ -36,7 +35,6 @@ const DECOYS: Readonly<Record<'local' | 'machines', Decoys>> = {
   },
 };
 
-/** The simulated cluster in `lab/`. */
 export const TIKV_LAB: LabType = {
   program: ({ dir, profile, shape = {} }) => ({
     script: 'lab/labd/main.ts',
@@ -72,10 +70,7 @@ export const TIKV_LAB: LabType = {
   machines: async () => (await import('./machines.js')).TIKV_MACHINES,
 };
 
-/**
- * Copies a user's cluster settings to the lab's PD. Skips settings that the lab's PD does not support or that already
- * have the same value.
- */
+/** Skips settings that the lab's PD does not support or that already have the same value. */
 async function adoptSettings(topology: LabTopology, settings: ClusterSpec['settings']): Promise<void> {
   const config = await readPd<Record<'schedule' | 'replication', Readonly<Record<string, unknown>>>>(
     topology,
@@ -87,10 +82,7 @@ async function adoptSettings(topology: LabTopology, settings: ClusterSpec['setti
       await requestPd(topology, { method: 'POST', path: '/config', body: { [name]: value } });
 }
 
-/**
- * Converts a lab's size settings to command-line options for the lab daemon. For example, `regionMib` becomes
- * `--region-mib`.
- */
+/** Builds the lab daemon's options. For example, `regionMib` becomes `--region-mib`. */
 const shapeOptions = (shape: LabShape): string[] =>
   Object.entries(shape).flatMap(([name, size]) => [
     `--${name.replaceAll(/[A-Z]/g, (big) => `-${big.toLowerCase()}`)}`,

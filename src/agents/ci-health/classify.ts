@@ -1,11 +1,9 @@
 import type { TestResult, TestRun } from './run.js';
 
-/** One test result, with the run that it came from. */
 export interface ResultWithRun extends TestResult {
   readonly run: TestRun;
 }
 
-/** Classification of one test's results over many runs. */
 export type TestClassification =
   | { readonly kind: 'passing' }
   /** The test both passed and failed on one commit, or fails intermittently. */
@@ -20,10 +18,7 @@ export type TestClassification =
       readonly good: ResultWithRun | null;
     };
 
-/**
- * Threshold for attributing consecutive failures to flakiness. The test's past failure rate gives the probability that
- * so many failures in a row happen by chance. If that probability is at least this value, the test counts as flaky.
- */
+/** A run of failures counts as flaky if the test's past failure rate makes it at least this likely. */
 const FLAKE_PROBABILITY_THRESHOLD = 0.05;
 
 /** Classifies the results of one test, which must be ordered oldest first. */
@@ -45,10 +40,7 @@ export function classifyTestHistory(testResults: readonly ResultWithRun[]): Test
 
 const SAME_COMMIT_REASON = 'the test both passed and failed on the same commit';
 
-/**
- * Returns the reason why a test counts as flaky, or `null` if there is no evidence. A single failure followed by a pass
- * on a later commit is not evidence, because it may have been a real bug that was fixed.
- */
+/** A single failure followed by a pass on a later commit is not evidence: it may have been a real bug. */
 function getFlakyReason(testResults: readonly ResultWithRun[]): string | null {
   if (testResults.some(({ outcome }) => outcome === 'flaky')) return 'the test both failed and passed within one run';
   const isFollowedByPass = (each: ResultWithRun, at: number) =>

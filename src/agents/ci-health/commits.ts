@@ -1,9 +1,7 @@
 import { toOneLine } from '../../domain/text/plain-text.js';
 
-/** One commit from a git log. */
 export interface Commit {
   readonly hash: string;
-  /** The author, or `null` if the log does not include one. */
   readonly by: string | null;
   readonly subject: string;
 }
@@ -46,13 +44,9 @@ function parseOneline(line: string): Commit[] {
   return hash ? [{ hash, by: null, subject: toOneLine(subject, MAX_TEXT_CHARS) }] : [];
 }
 
-/** Checks whether two hashes refer to the same commit, allowing either to be abbreviated. */
 export const isSameCommit = (a: string, b: string): boolean => a.startsWith(b) || b.startsWith(a);
 
-/**
- * Returns the commits after `good`, up to and including `bad`. Returns `null` unless the log contains both in that
- * order.
- */
+/** Excludes `good` and includes `bad`. Returns `null` unless the log contains both in that order. */
 export function listCommitsBetween(commits: readonly Commit[], good: string, bad: string): readonly Commit[] | null {
   const from = commits.findIndex(({ hash }) => isSameCommit(hash, good));
   const to = commits.findIndex(({ hash }) => isSameCommit(hash, bad));

@@ -13,7 +13,6 @@ import { readWorkflowRuns } from './workflow-runs.js';
 
 type Kind = FailureGroup['course']['kind'];
 
-/** Analyses many test runs and reports which tests are broken or flaky, and since which commit. */
 export function examineRuns(inputFiles: readonly InputFile[]): Analysis {
   const read = inputFiles.map(parseInput);
   const runs = read.flatMap((one) => one.runs ?? []);

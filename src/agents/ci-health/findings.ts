@@ -11,7 +11,6 @@ export interface FailureGroup {
 
 const MAX_NAMES = 4;
 
-/** Builds the finding, with its evidence, for a group of tests that fail for the same reason. */
 export function buildGroupFinding({ tests, course }: FailureGroup, commits: readonly Commit[]): Finding {
   const [first] = course.failed;
   const about =
@@ -62,7 +61,6 @@ function describeCommit(hash: string, by: string | null, commits: readonly Commi
   return formatCommit({ hash, by: known?.by ?? by, subject: known?.subject ?? '' });
 }
 
-/** Returns the recommended next step for a group of tests that fail for the same reason. */
 export function recommendNextStep({ tests, course }: FailureGroup, commits: readonly Commit[]): string {
   const what = tests.length === 1 ? tests[0] : `the ${tests.length} tests`;
   const [first] = course.failed;

@@ -83,10 +83,7 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
 const ranFarFewerTests = ({ passedInSummary = 0 }: TestRun, previous: ResultWithRun | undefined): boolean =>
   previous?.outcome === 'failed' && passedInSummary < (previous.run.passedInSummary ?? 0) / 2;
 
-/**
- * Infers which tests passed in a run, because most logs list only failures. A test that failed in another run counts as
- * passed if this run's log is complete and does not mention the test.
- */
+/** Most logs list only failures, so a test counts as passed if a complete log does not mention it. */
 function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (readonly [string, TestResult])[] {
   if (run.source !== 'log') return [];
   const gotToTests = run.results.size > 0 ? [BUILD_TEST_NAME] : [];

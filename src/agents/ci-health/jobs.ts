@@ -9,10 +9,7 @@ import { GIT_HASH, type TestRun } from './run.js';
 
 /** Parts of a path that always identify a build: a commit with an optional attempt, a date, or a build number. */
 const BUILD_ID = `${GIT_HASH.source}(?:-\\d(?![\\d]|\\.\\d))?|\\d{4}-\\d\\d-\\d\\d(?:[T_ -]\\d\\d[:-]?\\d\\d(?:[:-]?\\d\\d)?Z?)?|(?<![a-z])(?:build|run|attempt|retry|pipeline)[-_ #]?\\d+`;
-/**
- * Matches the parts of a report's path that always identify a CI job: a version, or a number after the name of a
- * platform or shard.
- */
+/** Parts of a path that always identify a job: a version, or a number after a platform or shard name. */
 const JOB_ID =
   '(?<![a-z])(?:py|pypy|python|node|nodejs|java|jdk|go|ruby|php|net|dotnet|gcc|clang|ubuntu|debian|macos|windows|win|x|arm|amd|pg|postgres|mysql|shard|part|chunk|group|worker)[-_ (]*\\d[\\d.]*(?<!\\.)|\\d+(?:\\.\\d+)+';
 const PATH_PART = new RegExp(`(?<build>${BUILD_ID})|(?<job>${JOB_ID})|(?<number>\\d+)|[^]`, 'gi');
@@ -20,7 +17,6 @@ const PATH_PART = new RegExp(`(?<build>${BUILD_ID})|(?<job>${JOB_ID})|(?<number>
 /** Reports that started at least this far apart come from different builds. */
 const MIN_BUILD_DISTANCE_MS = 60 * 60_000;
 
-/** A test report's path, split into the parts that may identify its build and its job. */
 interface ParsedPath {
   readonly run: TestRun;
   /**
@@ -29,13 +25,10 @@ interface ParsedPath {
    */
   readonly template: string;
   readonly buildId: string;
-  /**
-   * The numbers in the path that match neither `BUILD_ID` nor `JOB_ID`. Each could identify either a build or a job.
-   */
+  /** The numbers that match neither `BUILD_ID` nor `JOB_ID`. Each could identify a build or a job. */
   readonly numbers: readonly string[];
 }
 
-/** Groups runs by the job that produced them. */
 export function groupRunsByJob(runs: readonly TestRun[]): ReadonlyMap<string, readonly TestRun[]> {
   const paths = runs.filter(({ source }) => source !== 'workflow').map(parsePath);
   const jobs = new Map([...groupBy(paths, ({ template }) => template).values()].flatMap(nameJobs));
@@ -80,10 +73,7 @@ function nameJobs(paths: readonly ParsedPath[]): (readonly [TestRun, string])[] 
 
 /** The jobs of one build start within this time of each other. */
 const MAX_JOB_DISTANCE_MS = 60_000;
-/**
- * The lowest number in a report's path that is plausible as a runtime version, such as the 18 in `junit-18.xml`.
- * Consecutive numbers that start below this value are treated as build or attempt numbers.
- */
+/** Consecutive numbers that start lower are build or attempt numbers, unlike the 18 in `junit-18.xml`. */
 const MIN_VERSION = 8;
 
 /**

@@ -56,7 +56,6 @@ function buildTestCase({ classname, class: named, name = '', status, result }: A
   return { test, scope, outcome, says: outcome === 'unknown' ? firstLine(`${status ?? ''} ${result ?? ''}`) : '' };
 }
 
-/** Sets a test case's outcome and message. A case that is already marked `failed` stays failed. */
 function applyOutcome(open: TestCase, outcome: TestCase['outcome'], message: string): TestCase {
   if (open.outcome !== 'failed') return { ...open, outcome, says: firstLine(message) };
   return open.says === '' ? { ...open, says: firstLine(message) } : open;
@@ -67,19 +66,13 @@ const normaliseName = (name: string): string => name.toLowerCase().replaceAll(/[
 const firstLine = (text: string): string =>
   toOneLine(/\S.*/.exec(text)?.[0].replace(/^(?:[\w$]+\.)+(?=\w+(?:Error|Exception)\b)/, '') ?? '', MAX_TEXT_CHARS);
 
-/**
- * Names of the properties in which builds record the commit, author and branch. They are matched in lower case, with
- * non-letters removed.
- */
+/** These property names are matched in lower case, with non-letters removed. */
 const COMMIT_PROPERTY = /^(?:.*(?:git)?commit(?:sha|id|hash)?|.*gitsha|githubsha|.*revision|buildvcsnumber|sha)$/;
 const AUTHOR_PROPERTY = /^.*(?:commit|git)author(?:name)?$|^author$/;
 const BRANCH_PROPERTY = /^.*(?:git)?branch(?:name)?$|^githubrefname$|^cicommitrefname$/;
 const SUITE_ELEMENT = /^testsuites?$/;
 
-/**
- * Parses JUnit XML in any dialect, reading malformed XML as far as possible. Returns `null` if it contains no test
- * suite or test case.
- */
+/** Reads malformed XML as far as possible. Returns `null` if there is no test suite or test case. */
 export function readJunit({ name, text }: InputFile): TestRun | null {
   const report = new ReportBuilder();
   const parser = sax.parser(false, { lowercase: true });
@@ -109,10 +102,7 @@ export function readJunit({ name, text }: InputFile): TestRun | null {
   };
 }
 
-/**
- * An XML element whose closing tag has not been read yet, with the number of test cases and failures that had been
- * counted when it opened.
- */
+/** The numbers of test cases and failures are those that had been counted when the element opened. */
 interface OpenElement {
   readonly tag: string;
   readonly given: Attributes;
@@ -120,7 +110,6 @@ interface OpenElement {
   readonly failures: number;
 }
 
-/** Accumulates a report as its elements are parsed. */
 class ReportBuilder {
   readonly results = new Map<string, TestResult>();
   readonly elements: OpenElement[] = [];
@@ -175,10 +164,7 @@ class ReportBuilder {
     else if (outcome !== 'skipped') recordTestResult(this.results, this.qualify(test), { outcome, says, scope });
   }
 
-  /**
-   * Appends the suite's name to a test that already appeared in another suite. A report that merges several jobs lists
-   * the same test once for each job.
-   */
+  /** Appends the suite's name to a repeated test, because a merged report lists a test once for each job. */
   private qualify(test: string): string {
     const suite = this.suites.at(-1) ?? '';
     const first = this.firstSuites.get(test) ?? suite;
@@ -199,10 +185,7 @@ class ReportBuilder {
     if (at < this.begin) this.begin = at;
   }
 
-  /**
-   * Checks that the totals in a test suite's attributes match the numbers of test cases and failures found inside the
-   * suite.
-   */
+  /** Checks the totals in a suite's attributes against the test cases and failures found inside it. */
   private closeSuite({ given, cases, failures }: OpenElement): void {
     this.suites.pop();
     const count = (attribute: string) => Number(given[attribute]) || 0;

@@ -1,34 +1,19 @@
-/**
- * Patterns for one test runner's output. Each is matched against one log line, after any prefix that the CI system
- * added, such as a timestamp, is removed.
- */
+/** Each pattern is matched against one log line, without any prefix that the CI system added. */
 export interface RunnerPatterns {
-  /**
-   * Patterns for lines that report a failed test. The capture group `test` contains the test's name, and the optional
-   * group `says` contains its failure message.
-   */
+  /** The group `test` captures the test's name, and the optional group `says` its failure message. */
   readonly failed?: readonly RegExp[];
   /** Patterns for lines that report a passed test. The capture group `test` contains the test's name. */
   readonly passed?: readonly RegExp[];
-  /**
-   * Matches a line that shows that tests have started. If no summary line follows it, the log is considered truncated.
-   */
+  /** Shows that tests have started. If no summary line follows, the log is considered truncated. */
   readonly started?: RegExp;
-  /** The line that ends a run of tests. */
   readonly summary: RegExp;
   /** Captures the number of tests in a summary. @default the number before `passed` or `passing` */
   readonly count?: RegExp;
   /** Captures the number of tests that did not run but are included in the summary's `count`. */
   readonly skipped?: RegExp;
-  /**
-   * Captures the total number of tests that the runner announces, as in `collected 12 items`. It is compared with the
-   * summary lines to detect missing results.
-   */
+  /** Captures a total such as `collected 12 items`, which is compared with the summaries to find gaps. */
   readonly announced?: RegExp;
-  /**
-   * Captures the name of a package or test program. Used for runners that print one summary per package or program, and
-   * no overall summary.
-   */
+  /** Captures the name of a package or test program, for runners that print only one summary for each. */
   readonly part?: RegExp;
 }
 
@@ -129,7 +114,6 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
   },
 };
 
-/** Matches a summary that counts at least one failure. */
 export const FAILURE_IN_SUMMARY =
   /\b[1-9]\d* (?:tests )?(?:failed|failing|failures?|errors?|invalid|timed out)\b|\b(?:Failures|Errors|Failed): +[1-9]|^[#ℹ] (?:fail|cancelled) +[1-9]|^FAIL|FAILED|BUILD FAILURE/;
 
@@ -140,7 +124,6 @@ export const OUTCOME_COUNT =
 /** Matches a summary that counts tests which passed only on a retry. */
 export const RETRY_IN_SUMMARY = /\b[1-9]\d* (?:flaky|reruns?)\b|\bFlakes: [1-9]/;
 
-/** Patterns for error lines from a compiler or a static check. */
 export const COMPILE_ERRORS: readonly RegExp[] = [
   /^\S+\.go:\d+:\d+: |^FAIL\s+\S+ \[build failed\]|^error(?:\[E\d+\]|: could not compile)|^\[ERROR\] COMPILATION ERROR/,
   /^\S+\.\w+[:(][\d:,]+\)?(?::| -) (?:fatal )?error(?: [A-Z]+\d+)?: /,
@@ -170,9 +153,6 @@ export const BUILD_FAILURES: readonly RegExp[] = [
   /^(?:exit status|.{0,60}(?:[Ee]xited|failed|completed) with (?:exit )?(?:code|status)(?: exit status)?:?) [1-9]\d*\.?$/,
 ];
 
-/**
- * Matches an error that a passing test may also print. The error counts as a failure only if no test summary follows
- * it.
- */
+/** An error that a passing test may also print. It counts as a failure only if no summary follows it. */
 export const POSSIBLE_FAILURE =
   /^(?:(?:fatal|error|ERROR|\w*Error):? \S|\[ERROR\] \S|Traceback \(most recent call last\)|\[error\] \S|\s+ERROR\s|Terminated$)|\bFAIL(?:ED|URE)?\b/;

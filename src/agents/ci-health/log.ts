@@ -24,7 +24,6 @@ const LINE_PREFIX =
   /^(?:(?:[^\t]*\t[^\t]*\t)?\ufeff?\[?(\d{4}-\d\d-\d\dT[\d:.]+Z)\]?(?: \d\d[OE][ +]| |$)|\[\d\d:\d\d:\d\d\] |#\d+ \d+\.\d+ |[\w.-]+[-_]\d+ +\| )/;
 const PASSED_COUNT = /\b(\d+) pass(?:ed|ing)\b/;
 
-/** Parses a build log. Returns `null` if it contains neither test output nor an error. */
 export function readLog({ name, text }: InputFile): TestRun | null {
   const log = new LogReader();
   for (const line of stripVTControlCharacters(text).split('\n')) log.read(line);
@@ -64,10 +63,8 @@ const createResult = (outcome: TestResult['outcome'], says: string, line: string
 /** One line of `go test -json`. */
 const GoTestEvent = z.object({ Action: z.string(), Output: z.string().optional() });
 
-/** Accumulates what a log shows, line by line. */
 class LogReader {
   readonly results = new Map<string, TestResult>();
-  /** Runners that have started and have not printed their summary yet. */
   readonly unfinished = new Set<RunnerPatterns>();
   readonly parts: string[] = [];
   hasSummary = false;
@@ -109,10 +106,7 @@ class LogReader {
     for (const runner of ALL_RUNNERS) this.readRunnerLine(runner, line);
   }
 
-  /**
-   * Checks whether a log with no failures proves that its tests passed. Returns `null` if it does, or otherwise the
-   * reason why it does not.
-   */
+  /** Returns why a log with no failures does not prove that its tests passed, or `null` if it does. */
   findGap(): string | null {
     const { planned, reported } = this.tap;
     if (!this.hasSummary || this.unfinished.size > 0 || this.hasBrokenEvent)

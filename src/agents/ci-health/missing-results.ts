@@ -60,10 +60,7 @@ function listBuilds({ job, runs }: Job): string[] {
 /** A drop in the number of tests is reported only if the previous report had at least this many. */
 const MIN_COMPARED_TESTS = 10;
 
-/**
- * Returns an informational note if a JUnit report has fewer than half as many tests as the previous report. The drop is
- * not an error, because a build may deliberately run just the tests that a change affects.
- */
+/** A drop is a note, not an error, because a build may run just the tests that a change affects. */
 export function findShrunkReport({ name, source, results }: TestRun, previous: TestRun | undefined): string[] {
   const before = previous?.results.size ?? 0;
   return source === 'junit' && before >= MIN_COMPARED_TESTS && results.size < before / 2

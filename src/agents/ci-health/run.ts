@@ -1,14 +1,10 @@
-/** One test run, as described by its report. */
 export interface TestRun {
-  /** Name of the report file. */
   readonly name: string;
   /** Time of the run in epoch milliseconds, or `null` if the report has none. */
   readonly at: number | null;
   readonly commit: string | null;
-  /** Author of the commit. */
   readonly by: string | null;
   readonly branch: string | null;
-  /** Results keyed by test name. */
   readonly results: ReadonlyMap<string, TestResult>;
   readonly source: 'junit' | 'log' | 'workflow';
   /** Reasons why the report may not show every failure, such as being truncated. */
@@ -30,19 +26,13 @@ export interface TestResult {
   readonly outcome: 'passed' | 'failed' | 'flaky';
   /** First line of the failure message. Empty if the test did not fail. */
   readonly says: string;
-  /**
-   * Name of the class or file, set if the whole class or file failed to load or start. The names of its tests begin
-   * with this text.
-   */
+  /** The class or file that failed to load or start as a whole. Its tests' names begin with this text. */
   readonly scope?: string;
   /** Set if the code did not compile. Rerunning the tests cannot fix such a failure. */
   readonly isCompileError?: true;
 }
 
-/**
- * Records a result. If a test appears twice in one run, the last result wins, except that a pass after a failure counts
- * as flaky.
- */
+/** If a test appears twice, the last result wins, except that a pass after a failure counts as flaky. */
 export function recordTestResult(results: Map<string, TestResult>, test: string, result: TestResult): void {
   const before = results.get(test);
   const failedBefore = before !== undefined && before.outcome !== 'passed';

@@ -22,10 +22,6 @@ const CompletedWebhookSchema = z.object({
   workflow_run: GithubRunSchema,
 });
 
-/**
- * Extracts the completed run and its repository from a webhook payload, discarding the rest. Returns `null` if the
- * payload is not a completed run.
- */
 export function parseCompletedRun(payload: unknown): { readonly repository: string; readonly run: GithubRun } | null {
   const read = CompletedWebhookSchema.safeParse(payload);
   return read.success ? { repository: read.data.repository.full_name, run: read.data.workflow_run } : null;
@@ -62,10 +58,7 @@ const RunListSchema = z.union([
   RunSchema.transform((run) => [run]),
 ]);
 
-/**
- * Maps GitHub workflow conclusions to test outcomes. Cancelled and skipped runs are omitted, because they do not show
- * whether the code works.
- */
+/** Cancelled and skipped runs are omitted, because they do not show whether the code works. */
 const OUTCOMES: Readonly<Record<string, TestResult['outcome']>> = {
   success: 'passed',
   failure: 'failed',
@@ -73,13 +66,9 @@ const OUTCOMES: Readonly<Record<string, TestResult['outcome']>> = {
   startup_failure: 'failed',
 };
 
-/** Conclusions of runs that are unfinished or did not run. */
 const NO_RESULT = ['', 'cancelled', 'skipped', 'neutral', 'stale', 'action_required'];
 
-/**
- * Parses workflow runs from a file's JSON, treating each workflow as a single test. Returns `null` if the JSON is in no
- * known format.
- */
+/** Treats each workflow as a single test. Returns `null` if the JSON is in no known format. */
 export function readWorkflowRuns(json: unknown, file: string): readonly TestRun[] | null {
   const read = RunListSchema.safeParse(json);
   if (!read.success) return null;
@@ -102,10 +91,7 @@ export function readWorkflowRuns(json: unknown, file: string): readonly TestRun[
   });
 }
 
-/**
- * Converts a workflow's conclusion to a test result. Passing runs are not rerun, so a pass on a later attempt implies
- * an earlier failure on the same commit.
- */
+/** Passing runs are not rerun, so a pass on a later attempt implies a failure on the same commit. */
 function toTestResult(outcome: TestResult['outcome'], attempt: number, conclusion: string): TestResult {
   if (outcome === 'passed' && attempt > 1)
     return { outcome: 'flaky', says: `the workflow passed on attempt ${attempt}` };

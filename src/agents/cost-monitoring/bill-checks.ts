@@ -5,7 +5,6 @@ import type { DatedRows, NumberColumn } from '../series/table-values.js';
 import { isProperPrefix } from '../truncation.js';
 import type { BillColumns } from './bill-columns.js';
 
-/** Matches a service name that stands for the sum of the other rows. */
 export const TOTAL_NAME =
   /^(?:(?:grand |sub|daily )?total[set]?|totaal|sum|summe|somme|gesamt(?:summe|kosten|betrag)?|all services)(?: costs?)?\W*$/i;
 
@@ -146,19 +145,13 @@ function checkTotals(
   ].slice(0, 1);
 }
 
-/**
- * Reports an empty cost cell in a table that has a row for each service. Tables that have a column for each service are
- * not checked, because an empty cell there means zero.
- */
+/** Tables with a column for each service are not checked, because an empty cell there means zero. */
 function findEmptyCost({ service, costs: [cost] }: BillColumns, rows: readonly Row[]): string[] {
   const row = service && cost && rows.find((one) => getCell(one, cost) === '');
   return row ? [`the row ${quoteRow(row)} has no cost`] : [];
 }
 
-/**
- * Reports text columns that contain digits, in a table with a column for each service. They may be costs in an
- * unrecognised number format.
- */
+/** Text columns that contain digits may be costs in an unrecognised number format. */
 const listUnreadColumns = ({ columns, rows }: Table, { format, service, account }: BillColumns): string[] =>
   (format || service ? [] : columns).flatMap((column) => {
     const cells = column.type === 'text' && column !== account ? rows.map((row) => getCell(row, column)) : [];

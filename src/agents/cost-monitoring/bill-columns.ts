@@ -2,7 +2,6 @@ import type { Column, Table } from '../series/table.js';
 import { type Refusal, TOTAL_LABEL } from '../series/table-values.js';
 import type { CostSettings } from './budget.js';
 
-/** The columns of a bill that are used, and what each one means. */
 export interface BillColumns {
   /** The provider's format, such as `AWS CUR`. Omitted for any other table. */
   readonly format?: string;
@@ -10,7 +9,6 @@ export interface BillColumns {
   /** Either one column of costs, or one for each service. */
   readonly costs: readonly Column[];
   readonly service?: Column;
-  /** The end of the period that a row covers. */
   readonly end?: Column;
   readonly account?: Column;
   readonly currency?: Column;
@@ -26,10 +24,7 @@ export interface BillColumns {
 /** Header names in order of preference, in lower case and without punctuation. */
 type Names = readonly string[];
 
-/**
- * A cloud provider's billing export format. A table has this format if it has the format's date and cost columns, and
- * at least one of the distinctive headers in `marks`.
- */
+/** A table has this format if it has the date and cost columns, and at least one header in `marks`. */
 interface Format extends Readonly<Record<'date' | 'cost' | 'service' | 'marks', Names>> {
   readonly name: string;
   readonly end?: Names;
@@ -85,20 +80,14 @@ const COST_WORD = /cost|amount|charge|spend|spent|kosten|betrag|coût|montant|im
 /** Matches the headers of numeric columns that do not contain costs. */
 const NOT_A_COST =
   /\b(?:quantity|qty|menge|anzahl|units?|hours|count|requests|rate|ids?|number|year|budget|forecast|cumulative|accumulated|percent|change)\b|%|usage amount|cost cent|kostenstelle|\b(?:to date|[my]td|running total)\b|^(?:day|weekday|week|month|quarter|account|subscription|project|index|row|#|unnamed: 0)$/i;
-/**
- * Matches header words that describe how a cost is measured, such as `net` or `amortized`, rather than which service it
- * is for.
- */
+/** Header words that say how a cost is measured, rather than which service it is for. */
 const MEASURE_WORD =
   /\b(?:(?:before|after|with|without|incl|excl|pre|post)\w*\W*(?:tax|vat|discount|credit)\w*|cost[seo]?|coût|custo|montant|importe|bedrag|ht|ttc|amount|charges?|spend|spent|price|value|kosten|betrag|(?:un)?blended|amorti[sz]ed|net|gross|netto|brutto|list|effective|billed|actual|daily|unrounded|in|usd|eur|gbp|jpy|chf|cad|aud|inr)\b/gi;
 /** Matches a cloud provider's product name, such as `Amazon Forecast`. Any word may follow the provider's name. */
 const PRODUCT_NAME = /^(?:Amazon|AWS|Azure|Cloud|Google) (?!ID$)[A-Z]\w+$/;
 const SERVICE_HEADS = [/service|dienst/i, /product|category/i, /project|team|resource|account|name|sku/i];
 
-/**
- * Chooses the columns to read. If several columns could be the date or the cost, returns a refusal that tells the user
- * how to select one.
- */
+/** If several columns could be the date or the cost, the refusal tells the user how to select one. */
 export function chooseBillColumns(table: Table, chosen: CostSettings['columns'] = {}): BillColumns | Refusal {
   const find = (names: Names = []) =>
     names.flatMap((name) => table.columns.find(({ head }) => listSpellings(head).includes(name)) ?? [])[0];

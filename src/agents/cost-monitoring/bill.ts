@@ -16,11 +16,9 @@ import { type BillColumns, chooseBillColumns } from './bill-columns.js';
 import type { CostSettings } from './budget.js';
 import { type CostItem, DAY_MS, getMonthStart } from './days.js';
 
-/** The costs in one file. */
 export interface Bill {
   readonly items: readonly CostItem[];
   readonly currencies: readonly string[];
-  /** The monthly budget, if the file states one. */
   readonly ceiling?: number;
   readonly gaps: readonly string[];
   readonly notes: readonly string[];
@@ -28,10 +26,7 @@ export interface Bill {
 
 export const unreadableBill = (why: string): Bill => ({ items: [], currencies: [], gaps: [why], notes: [] });
 
-/**
- * Converts metric time series to a bill. A day's cost is the sum of a counter's increases on that day, or the mean
- * value of a gauge.
- */
+/** A day's cost is the sum of a counter's increases on that day, or the mean value of a gauge. */
 export function seriesToBill({ series, gaps }: ParsedSeries): Bill {
   const items = series.map(({ name, points, kind }): CostItem => {
     const days = [...groupBy(points, ({ at }) => Math.floor(at / DAY_MS))];
@@ -48,7 +43,6 @@ export function seriesToBill({ series, gaps }: ParsedSeries): Bill {
 
 const MAX_SERVICES = 5_000;
 
-/** Reads a table of costs. */
 export function readBill(table: Table, settings: CostSettings): Bill {
   const columns = chooseBillColumns(table, settings.columns);
   if ('refusal' in columns) return unreadableBill(columns.refusal);
@@ -98,10 +92,7 @@ function getDefaultDayOrder({ rows }: Table, { format, date }: BillColumns): Day
   return /month/i.test(date.head) || countDistinct(0) <= countDistinct(1) ? 'month-first' : undefined;
 }
 
-/**
- * Reads the numbers in the cost columns, and in the total column if there is one. If the table also has exactly one row
- * of totals, each returned column ends with an extra value, taken from that row.
- */
+/** If the table has exactly one row of totals, each returned column ends with that row's value. */
 const readAmounts = (
   { delimiter }: Table,
   { costs, total }: BillColumns,
@@ -109,10 +100,7 @@ const readAmounts = (
 ): readonly NumberColumn[] | Refusal =>
   readNumberColumns(totals.length === 1 ? [...rows, ...totals] : rows, total ? [...costs, total] : costs, delimiter);
 
-/**
- * Longest period that a row of daily costs can cover. A row that covers a longer period is treated as a charge for a
- * whole month.
- */
+/** A row that covers a longer period is treated as a charge for a whole month. */
 const MAX_DAILY_SPAN_MS = 2 * DAY_MS;
 
 function collectItems(
@@ -148,10 +136,6 @@ function collectItems(
   return [...items.values()];
 }
 
-/**
- * Returns a predicate that identifies the rows that cover a whole month, such as tax, a reservation fee or any row of a
- * monthly report.
- */
 function findMonthlyRows(
   { rows, times, order }: DatedRows,
   days: readonly number[],

@@ -15,7 +15,6 @@ const BudgetOutputSchema = z.object({
   }),
 });
 
-/** Parses Medic's own spending and its monthly ceiling. Returns `null` if the JSON is in another format. */
 export function readOwnSpending(json: unknown): { readonly item: CostItem; readonly ceiling?: number } | null {
   const read = BudgetOutputSchema.safeParse(json);
   if (!read.success) return null;
@@ -46,9 +45,7 @@ export type CostSettings = z.infer<typeof CostSettingsSchema>;
 
 const MAX_SETTINGS_CHARS = 64 * 1024;
 
-/**
- * Parses a file with a line such as `month: 500`, as in `policies/budget.yaml`. Returns `null` for any other file.
- */
+/** Parses a line such as `month: 500`, as in `policies/budget.yaml`. Returns `null` for any other file. */
 export function readCostSettings(text: string): CostSettings | Refusal | null {
   if (text.length > MAX_SETTINGS_CHARS || !/^[ \t{]*"?(?:month|columns|overlap)"? *:/m.test(text)) return null;
   try {

@@ -1,7 +1,6 @@
 import { median } from '../../util/statistics.js';
 import { type CostItem, type DailyCosts, getMonthStart, isWeekend, known } from './days.js';
 
-/** A period in which one service's costs rose above the baseline. */
 export interface CostIncrease {
   readonly name: string;
   readonly per: 'day' | 'month';
@@ -14,7 +13,6 @@ export interface CostIncrease {
   readonly now: number;
 }
 
-/** Number of preceding days that form the baseline. */
 const BASELINE_DAYS = 28;
 export const MIN_BASELINE_DAYS = 7;
 /**
@@ -23,12 +21,8 @@ export const MIN_BASELINE_DAYS = 7;
  */
 const SPREAD_THRESHOLD = 5;
 const MIN_RELATIVE_RISE = 0.3;
-/**
- * Threshold for detecting a second cost increase while one is already under way. A new increase starts on any day that
- * costs more than this many times as much as the first day of the current increase.
- */
+/** During an increase, a new one starts on a day that costs more than this multiple of its first day. */
 const JUMP_FACTOR = 3;
-/** Factor that converts a median absolute deviation to a standard deviation. */
 const MAD_TO_SIGMA = 1.4826;
 
 /**
@@ -72,10 +66,7 @@ function isAboveBaseline(value: number, compared: readonly number[]): boolean {
   return value - usual > Math.max(SPREAD_THRESHOLD * spread, MIN_RELATIVE_RISE * Math.abs(usual));
 }
 
-/**
- * Finds steady growth by comparing the last week with a week up to four weeks earlier. The daily comparison misses such
- * growth, because the baseline rises with it.
- */
+/** Finds steady growth, which the daily comparison misses because the baseline rises with it. */
 export function findGradualIncrease({ name, from, days }: DailyCosts): CostIncrease | null {
   const start = days.length - 7;
   const earlierStart = start - Math.min(BASELINE_DAYS, start - (start % 7));
@@ -86,16 +77,10 @@ export function findGradualIncrease({ name, from, days }: DailyCosts): CostIncre
   return { name, per: 'day', ...period, usual: median(earlier), now: median(latest) };
 }
 
-/**
- * Minimum number of baseline days needed to detect a rise in the first week of a bill. With only two, a cheap weekend
- * could be mistaken for the baseline.
- */
+/** With only two baseline days, a cheap weekend could be mistaken for the baseline. */
 const MIN_EARLY_DAYS = 3;
 
-/**
- * Finds a lasting rise that began in the first week of a bill with a short history. The daily comparison misses such a
- * rise, because it uses the first days as its baseline.
- */
+/** The daily comparison misses a rise in a bill's first week, because those days are its baseline. */
 export function findEarlyIncrease({ name, from, days }: DailyCosts): CostIncrease | null {
   if (days.length > BASELINE_DAYS + MIN_BASELINE_DAYS) return null;
   for (let at = MIN_EARLY_DAYS; at < MIN_BASELINE_DAYS; at += 1) {
@@ -114,7 +99,6 @@ export function measureSpike(days: readonly number[], at: number): number {
   return around.length > 1 && isAboveBaseline(value, around) ? value - median(around) : 0;
 }
 
-/** Checks whether day `at` has a cost spike, and day `earlier` had a similar or higher one. */
 const hadSameSpike = (days: readonly number[], at: number, earlier: number): boolean =>
   measureSpike(days, at) > 0 && measureSpike(days, earlier) * (1 + MIN_RELATIVE_RISE) >= measureSpike(days, at);
 
@@ -125,17 +109,12 @@ export const recursMonthly = (days: readonly number[], at: number): boolean =>
 const recursWeekly = (days: readonly number[], at: number): boolean =>
   hadSameSpike(days, at, at - 7) && (at < 14 || hadSameSpike(days, at, at - 14));
 
-/** Number of preceding months that form the baseline of a monthly cost. */
 const BASELINE_MONTHS = 6;
 
-/**
- * Returns the usual monthly cost: the median of up to `BASELINE_MONTHS` months before the latest one. A month that has
- * no row in the bill counts as 0.
- */
+/** The median of the months before the latest one. A month that has no row in the bill counts as 0. */
 export const getUsualMonthlyCost = (costs: CostItem['costs'], months: readonly number[]): number =>
   median(months.slice(-BASELINE_MONTHS - 1, -1).map((month) => costs.get(month) ?? 0));
 
-/** Compares a monthly cost in the last of `months` with the months before. */
 export function findMonthlyIncrease(
   { name, costs }: Pick<CostItem, 'name' | 'costs'>,
   months: readonly number[],

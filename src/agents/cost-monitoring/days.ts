@@ -10,7 +10,6 @@ export interface CostItem {
   readonly costs: ReadonlyMap<number, number>;
 }
 
-/** The costs of one service on consecutive days. */
 export interface DailyCosts {
   readonly name: string;
   /** The date of `days[0]`, as the number of days since 1970-01-01. */
@@ -25,7 +24,6 @@ export function sumByDay(items: readonly CostItem[]): Map<number, number> {
   return totals;
 }
 
-/** Formats a day as a date, such as `2026-12-24`. */
 export const formatDay = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);
 
 export const formatMonth = (day: number): string => formatDay(day).slice(0, 7);
@@ -39,7 +37,6 @@ export function getMonthStart(day: number, monthsLater = 0): number {
 /** Checks whether a day is a Saturday or Sunday. Day 0, 1970-01-01, was a Thursday. */
 export const isWeekend = (day: number): boolean => day % 7 === 2 || day % 7 === 3;
 
-/** Leaves out the days without data. */
 export const known = (costs: readonly number[]): number[] => costs.filter((cost) => !Number.isNaN(cost));
 
 export const formatMoney = (amount: number): string => amount.toFixed(2);

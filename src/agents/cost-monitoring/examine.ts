@@ -24,16 +24,12 @@ interface Forecast {
   readonly spent: number;
   /** The expected cost of each remaining day of the month. */
   readonly perDay: number;
-  /** Projected total for the month. */
   readonly total: number;
 }
 
 const RATE_DAYS = 7;
 
-/**
- * Projects the total cost of the month that contains `last`. Each remaining day is assumed to cost the mean of the last
- * seven days. A charge that recurs monthly is counted only once.
- */
+/** Assumes that each remaining day costs the mean of the last seven. A monthly charge counts only once. */
 function forecastMonth({ daily, monthly }: MergedCosts, last: number): Forecast {
   const [start, end] = [getMonthStart(last), getMonthStart(last, 1)];
   const parts = daily.map((costs) => forecastService(costs, start, end));
@@ -60,7 +56,6 @@ function forecastService({ from, days }: DailyCosts, start: number, end: number)
   return { spent, perDay, expected: perDay * daysLeft + sum(stillToCome.map(getMonthlyCharge)) };
 }
 
-/** Analyses costs and reports what has risen, the forecast for the month, and whether that fits the budget. */
 export function examineCosts(inputFiles: readonly InputFile[]): Analysis {
   const { budget, ...costs } = readCosts(inputFiles);
   const { daily, monthly } = costs;
@@ -108,10 +103,7 @@ const sumServices = (daily: readonly DailyCosts[]): DailyCosts => ({
   days: (daily[0]?.days ?? []).map((_, at) => sum(daily.map(({ days }) => days[at] ?? 0))),
 });
 
-/**
- * Lists the months whose monthly charges can be compared, each given as its first day. A month is included if it has a
- * monthly charge, or if the daily costs cover its first day.
- */
+/** Lists the first day of each month that has a monthly charge, or whose first day has daily costs. */
 function listMonths({ monthly }: MergedCosts, { from, days }: DailyCosts): number[] {
   const covered = [...days.keys()].map((at) => from + at).filter((day) => day === getMonthStart(day));
   return [...new Set([...covered, ...monthly.flatMap(({ costs }) => [...costs.keys()])])].sort((a, b) => a - b);
@@ -133,16 +125,10 @@ const findShortBills = (daily: readonly DailyCosts[]): string[] =>
     .filter(({ days }) => known(days).length <= MIN_BASELINE_DAYS)
     .map(({ name }) => `${name} has too few days for a baseline`);
 
-/**
- * The last month in a monthly report is assumed to be incomplete if its cost is below this fraction of the usual
- * monthly cost.
- */
+/** The last month of a monthly report is assumed to be incomplete below this fraction of the usual cost. */
 const MIN_COMPLETE_MONTH_SHARE = 0.85;
 
-/**
- * Warns if the last month in a monthly report costs much less than usual. The report does not say whether that month is
- * complete, and a partial month could hide a rise.
- */
+/** A monthly report does not say whether its last month is complete, and a partial one could hide a rise. */
 function findPartialMonth({ daily, monthly }: MergedCosts, months: readonly number[]): string[] {
   const last = months.at(-1) ?? 0;
   const usual = sum(monthly.map(({ costs }) => getUsualMonthlyCost(costs, months)));
@@ -177,7 +163,6 @@ function findIncreases({ daily, monthly }: MergedCosts, all: DailyCosts, months:
 const getExtraPerMonth = ({ usual, now, per }: CostIncrease): number =>
   (now - usual) * (per === 'day' ? DAYS_PER_MONTH : 1);
 
-/** Returns the date on which spending reaches `budget`. */
 const getDateReaching = ({ last, spent, perDay }: Forecast, budget: number): string =>
   formatDay(
     spent >= budget

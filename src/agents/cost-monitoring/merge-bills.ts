@@ -10,7 +10,6 @@ export interface NamedBill extends Bill {
   readonly file: string;
 }
 
-/** The combined costs from all billing files, by service. */
 export interface MergedCosts {
   readonly daily: readonly DailyCosts[];
   readonly monthly: readonly Pick<CostItem, 'name' | 'costs'>[];

@@ -15,7 +15,6 @@ const CURRENCY_CODES: ReadonlyMap<string, string> = new Map([
   ['£', 'GBP'],
 ]);
 
-/** Reads the costs and the monthly budget from all input files. */
 export function readCosts(inputFiles: readonly InputFile[]): MergedCosts & { readonly budget?: number } {
   const files = inputFiles.map((file) => ({ ...file, settings: readCostSettings(file.text) }));
   const settings: CostSettings = Object.assign({}, ...files.flatMap((file) => file.settings ?? []));
@@ -57,13 +56,9 @@ export function readCosts(inputFiles: readonly InputFile[]): MergedCosts & { rea
   };
 }
 
-/** Number of characters at the start of a file that are searched for column headers. */
 const HEADER_CHARS = 65_536;
 
-/**
- * Reports the columns that are named in the settings but appear in none of the files. A column that is missing from
- * only some files is not reported.
- */
+/** A column that is missing from only some files is not reported. */
 function listMissingColumns({ columns = {} }: CostSettings, bills: readonly InputFile[]): string[] {
   return Object.entries(columns)
     .flatMap(([role, names]) => [names].flat().map((name) => [role, name] as const))

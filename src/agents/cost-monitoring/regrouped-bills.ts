@@ -19,10 +19,7 @@ export const findRegroupedBills = (bills: readonly BillFile[]): string[] =>
 
 type FilePair = readonly [string, string];
 
-/**
- * Number of distinct daily totals that must match before two files are suspected of being the same bill. Fewer could
- * match by chance.
- */
+/** Fewer distinct daily totals could match by chance. */
 const MIN_EQUAL_TOTALS = 3;
 
 function findEqualTotals(bills: readonly BillFile[]): FilePair[] {
@@ -54,7 +51,6 @@ function shareAnItem(a: BillFile, b: BillFile): boolean {
   return b.items.some((item) => keys.has(getKey(item)));
 }
 
-/** Finds pairs of files that cover the same service and month, one as a monthly total and the other day by day. */
 function findMonthsWithDays(bills: readonly BillFile[]): FilePair[] {
   const listMonths = ({ name, costs }: CostItem) => [...costs.keys()].map((day) => `${getMonthStart(day)} ${name}`);
   const monthly = new Map(

@@ -4,7 +4,6 @@ import { toOneLine } from '../../domain/text/plain-text.js';
 export const SEVERITIES = ['critical', 'high', 'moderate', 'low', 'unknown'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/** One known vulnerability of one package, in a form common to all report formats. */
 export interface Advisory {
   /** The vulnerability's ID, which is `GHSA-...`, `CVE-...` or the report's own ID. */
   readonly id: string;
@@ -17,17 +16,14 @@ export interface Advisory {
   readonly versions: readonly string[];
   /** Affected versions as an npm range, or `null` if not reported. */
   readonly vulnerable: string | null;
-  /** Versions that introduce a fix. Empty if none is reported. */
   readonly fixed: readonly string[];
   /** True if the report marks the package as a development-only dependency, or `null` if it does not say. */
   readonly isDev: boolean | null;
   /** Dependency path from a direct dependency down to the package, or `null` if not reported. */
   readonly chain: readonly string[] | null;
-  /** npm's suggested fix, or `null` if the report has none. */
   readonly advice: SuggestedFix | null;
 }
 
-/** What one scanner's report says. */
 export interface AuditReport {
   readonly advisories: readonly Advisory[];
   /**
@@ -44,7 +40,6 @@ export interface AuditReport {
   readonly gaps: readonly string[];
 }
 
-/** Creates a vulnerability record. Fields that the scanner's report omits are set to empty or unknown. */
 export const createAdvisory = (
   stated: Pick<Advisory, 'id' | 'title' | 'package' | 'ecosystem'> & Partial<Advisory>,
 ): Advisory => ({
@@ -59,10 +54,6 @@ export const createAdvisory = (
   title: toOneLine(stated.title, 160),
 });
 
-/**
- * Returns a warning that the input is incomplete if a report's stated total exceeds the number of vulnerabilities that
- * were parsed from it.
- */
 export const checkTotal = (stated: number, listed: number): string[] =>
   stated > listed ? [`its totals count ${stated} vulnerabilities, but it lists ${listed}`] : [];
 
@@ -83,7 +74,6 @@ export type SuggestedFix =
   | { readonly kind: 'update' }
   | { readonly kind: 'none' };
 
-/** Normalises the severity names used by npm, GitHub and CVSS. */
 export function parseSeverity(word: string | null | undefined): Severity {
   const plain = (word ?? '').toLowerCase();
   if (plain === 'medium') return 'moderate';
@@ -91,7 +81,6 @@ export function parseSeverity(word: string | null | undefined): Severity {
   return SEVERITIES.find((severity) => severity === plain) ?? 'unknown';
 }
 
-/** Maps a score to its CVSS 3 and 4 severity band. */
 export function severityFromScore(score: number): Severity {
   if (score >= 9) return 'critical';
   if (score >= 7) return 'high';

@@ -8,7 +8,6 @@ import type { PackageFix, VulnerablePackage } from './fix.js';
 import { readProjects } from './projects.js';
 import { type TriagedPackage, triageProject } from './triage.js';
 
-/** Analyses vulnerability reports and determines which packages matter, how to fix them, and in which order. */
 export function examineDependencies(inputFiles: readonly InputFile[]): Analysis {
   const { projects, hasLockFile, notes, ...read } = readProjects(inputFiles);
   const triaged = projects.map(triageProject);
@@ -43,7 +42,6 @@ const getWorstSeverity = ({ advisories }: VulnerablePackage): Severity =>
 
 const SCOPE_ORDER: readonly TriagedPackage['reach'][] = ['production', 'unknown', 'development'];
 
-/** Sorts production dependencies first, then by severity, then by the lowest cost to fix. */
 const byUrgency = (a: TriagedPackage, b: TriagedPackage): number =>
   SCOPE_ORDER.indexOf(a.reach) - SCOPE_ORDER.indexOf(b.reach) ||
   SEVERITIES.indexOf(getWorstSeverity(a)) - SEVERITIES.indexOf(getWorstSeverity(b)) ||
@@ -89,9 +87,6 @@ function buildFinding(one: TriagedPackage): Finding {
   };
 }
 
-/**
- * Builds the plan, with one step for each distinct fix. The steps are in the same order as the packages that they fix.
- */
 function buildPlan(cases: readonly TriagedPackage[]): string[] {
   const steps = groupBy(cases, ({ name, project, packageFix }) => {
     const step =

@@ -3,15 +3,11 @@ import { truncateLines } from '../../domain/agents/agent-report.js';
 import type { Advisory, SuggestedFix } from './advisory.js';
 import type { InstalledPackage } from './lock.js';
 
-/** The fix for a package's vulnerabilities. */
 export type PackageFix =
-  /**
-   * An update. `to` describes the fixed version. `step` is the action to take, given as an npm command where possible.
-   */
+  /** `to` describes the fixed version. `step` is the action to take, as an npm command where possible. */
   | { readonly kind: 'update'; readonly to: string; readonly step: string; readonly isBreaking: boolean }
   | { readonly kind: 'none'; readonly why: string };
 
-/** A package and its known vulnerabilities. */
 export interface VulnerablePackage {
   readonly name: string;
   readonly ecosystem: string;
@@ -23,14 +19,10 @@ export interface VulnerablePackage {
 export interface Dependents {
   /** Dependency path from a direct dependency down to the package. */
   readonly chain: readonly string[];
-  /** Constraints from the lock file, or `null` if there is no lock file. */
   readonly lock: {
     /** Other packages that depend on this one. */
     readonly users: readonly InstalledPackage[];
-    /**
-     * The range that the project itself requires. `null` if the package is not a direct dependency, or the lock file
-     * does not say.
-     */
+    /** The range that the project itself requires. `null` if it has none, or the lock file does not say. */
     readonly own: string | null;
   } | null;
 }
@@ -68,7 +60,6 @@ export function choosePackageFix(vulnerablePackage: VulnerablePackage, { chain, 
 const MAX_NAMES = 4;
 const NO_FIX_ADVICE = 'replace the package, or document why the vulnerability does not affect you';
 
-/** Describes a package for which at least one vulnerability has no fixed version. */
 function describeMissingFix(vulnerablePackage: VulnerablePackage): PackageFix {
   const { name, advisories } = vulnerablePackage;
   const fixable = advisories.filter(({ fixed }) => fixed.length > 0);
@@ -88,10 +79,7 @@ const blockedByDependents = (holding: readonly InstalledPackage[], to: string): 
   ).join(', ')}: update each dependent package, or set \`overrides\``,
 });
 
-/**
- * Returns the lowest version that fixes all of the package's vulnerabilities, or `null` if any of them has no reported
- * fix.
- */
+/** Returns `null` if any of the package's vulnerabilities has no reported fix. */
 function findLowestFixedVersion({ version, ecosystem, advisories }: VulnerablePackage): string | null {
   const needed = advisories.map(({ fixed }) => {
     const newer = fixed.filter((one) => version === null || compareVersions(one, version) > 0);
@@ -125,10 +113,7 @@ function fixFromSuggestion(name: string, advised: readonly SuggestedFix[]): Pack
   };
 }
 
-/**
- * Formats an npm command that is safe to copy. If a report supplies anything other than a package name and version,
- * returns a description instead.
- */
+/** To be safe to copy, a command may hold only a package name and version. Anything else is described. */
 const formatNpmCommand = (subcommand: 'update' | 'install', what: string): string =>
   /^(?:@[\w.~-]+\/)?[\w.~-]+(?:@[\w.+-]+)?$/.test(what)
     ? `npm ${subcommand} ${what}`

@@ -6,10 +6,7 @@ export interface JsonValues {
   readonly isComplete: boolean;
 }
 
-/**
- * Parses one JSON value or a stream of them. Lines of other text between the values are skipped, because a program's
- * stdout and stderr often go to the same file.
- */
+/** Skips other text between the values, because a program's stdout and stderr often go to the same file. */
 export function splitJsonValues(text: string): JsonValues {
   const whole = parseJsonOrUndefined(text);
   if (whole !== undefined) return { values: [whole], isComplete: true };

@@ -1,6 +1,5 @@
 import * as z from 'zod';
 
-/** One installed package. */
 export interface InstalledPackage {
   readonly name: string;
   readonly version: string;
@@ -11,7 +10,6 @@ export interface InstalledPackage {
   readonly needs: Readonly<Record<string, string>>;
 }
 
-/** The installed packages according to an npm lock file. */
 export interface Lockfile {
   readonly packages: readonly InstalledPackage[];
   /** The project's direct dependencies, or `null` if the lock file does not list them (version 1). */
@@ -45,10 +43,7 @@ interface OlderPackage {
   dependencies?: Record<string, OlderPackage>;
 }
 
-/**
- * Maximum nesting depth of dependencies in a lock file. Deeper nesting is refused, because parsing it could overflow
- * the stack.
- */
+/** Deeper nesting is refused, because parsing it could overflow the stack. */
 const MAX_NESTING = 50;
 
 const createOlderPackageSchema = (depth: number): z.ZodType<OlderPackage> =>
@@ -67,7 +62,6 @@ const LockfileV1Schema = z.object({
   dependencies: z.record(z.string(), createOlderPackageSchema(1)).default({}),
 });
 
-/** Parses the installed packages from a lock file. Returns `null` if it is not an npm lock file. */
 export function readLockfile(json: unknown): Lockfile | null {
   const newer = LockfileV2Schema.safeParse(json);
   if (newer.success) return parseV2Packages(newer.data.packages);

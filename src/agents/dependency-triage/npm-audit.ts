@@ -84,7 +84,6 @@ const Failure = z.object({
   message: z.string().nullish(),
 });
 
-/** The totals at the end of a report. */
 const Metadata = z.object({
   metadata: z.object({
     vulnerabilities: z.record(z.string(), z.number()),

@@ -58,10 +58,7 @@ const OsvRecordListSchema = z.union([
   OsvRecordSchema.extend({ affected: z.array(Affected).min(1) }).transform((one) => [one]),
 ]);
 
-/**
- * Returns the advisories in a scan, or in raw OSV records that must still be matched against a lock file. Returns
- * `null` if the JSON is neither.
- */
+/** Reads a scan, or raw OSV records that must still be matched against a lock file. */
 export function readOsv(json: unknown): AuditReport | null {
   const { data: scan } = Scan.safeParse(json);
   if (scan && (scan.results?.length || Object.keys(scan).every((key) => SCAN_KEY.test(key)))) {

@@ -7,7 +7,6 @@ import { splitJsonValues } from './json-values.js';
 import { type Lockfile, readLockfile } from './lock.js';
 import { readAuditReport } from './read-report.js';
 
-/** The reports that describe one project, and its lock file if there is one. */
 export interface Project {
   /** Empty if the input has only one project. */
   readonly name: string;
@@ -24,10 +23,7 @@ interface Manifest {
   readonly lock: Lockfile | null;
 }
 
-/**
- * File name patterns of dependency manifests other than `package-lock.json`, by ecosystem. These files need not be
- * parsed, because the vulnerability scanner's report already lists the installed versions.
- */
+/** These files need not be parsed, because the scanner's report already lists the installed versions. */
 const OTHER_MANIFESTS: Readonly<Record<string, RegExp>> = {
   npm: /^(?:package\.json|yarn\.lock|pnpm-lock\.yaml)$/,
   'crates.io': /^Cargo\.(?:lock|toml)$/,
@@ -37,7 +33,6 @@ const OTHER_MANIFESTS: Readonly<Record<string, RegExp>> = {
 const EXPECTED =
   'a package-lock.json or a JSON report of npm, pnpm, Yarn, OSV, Trivy, pip-audit, cargo-audit or govulncheck';
 
-/** Reads the input files and pairs each report with its own project's lock file. */
 export function readProjects(inputFiles: readonly InputFile[]) {
   const { reports, manifests, gaps } = sortFiles(inputFiles);
   const locks = groupBy(

@@ -16,7 +16,6 @@ const readDocument = (json: unknown): AuditReport | null =>
   limitTo('PyPI', readPipAudit(json)) ??
   limitTo('crates.io', readCargoAudit(json));
 
-/** Parses a vulnerability report in any known format. Returns `null` if the JSON is in none of them. */
 export function readAuditReport({ values, isComplete }: JsonValues): AuditReport | null {
   const report =
     limitTo('npm', readYarnAudit(values)) ?? limitTo('Go', readGovulncheck(values)) ?? readDocuments(values);

@@ -36,13 +36,9 @@ const TrivyReport = z.union([
 
 const EndOfLifeScan = z.object({ Metadata: z.object({ OS: z.object({ EOSL: z.literal(true) }) }) });
 
-/**
- * Matches the keys of a Trivy result that are either parsed or purely informational. Any other key may contain problems
- * that Medic does not read.
- */
+/** Keys that are parsed or purely informational. Any other may contain problems that Medic does not read. */
 const TRIVY_DETAIL_KEY = /^(?:Target|Class|Type|Packages|Vulnerabilities|MisconfSummary|Licenses|CustomResources)$/;
 
-/** Maps each package ecosystem to the `Type` values that Trivy uses for it. */
 const TRIVY_TYPES: Readonly<Record<string, readonly string[]>> = {
   npm: ['npm', 'yarn', 'pnpm', 'bun', 'node-pkg'],
   'crates.io': ['cargo', 'rustbinary'],

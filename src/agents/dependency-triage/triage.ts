@@ -9,10 +9,7 @@ import type { Project } from './projects.js';
 /** A lock file's dependency graph, built once so that each lookup is cheap. */
 interface LockIndex extends Pick<Lockfile, 'root'> {
   readonly byName: ReadonlyMap<string, readonly InstalledPackage[]>;
-  /**
-   * The packages that depend on each installed package. If a package is installed at several paths, each copy has its
-   * own list.
-   */
+  /** If a package is installed at several paths, each copy has its own list. */
   readonly dependents: ReadonlyMap<InstalledPackage, readonly InstalledPackage[]>;
   /** The shortest path from a direct dependency to each package. The middle of a long path is left out. */
   readonly chains: ReadonlyMap<InstalledPackage, readonly string[]>;
@@ -61,7 +58,6 @@ function resolveDependency(
   return undefined;
 }
 
-/** One vulnerable package, with its dependency path and its fix. */
 export interface TriagedPackage extends VulnerablePackage {
   /** The project's name. Empty if the input has only one project. */
   readonly project: string;
@@ -114,10 +110,7 @@ const mergeAdvisories = (a: Advisory, b: Advisory): Advisory => ({
   advice: a.advice ?? b.advice,
 });
 
-/**
- * Returns the installed versions that a vulnerability affects. A version in the lock file is excluded only if it is
- * clearly outside the vulnerable range.
- */
+/** A version in the lock file is excluded only if it is clearly outside the vulnerable range. */
 function listAffectedVersions(
   { package: name, ecosystem, versions, vulnerable }: Advisory,
   kind: AuditReport['kind'],

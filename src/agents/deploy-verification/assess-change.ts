@@ -12,7 +12,6 @@ import {
 import { type BadDirection, inferBadDirection } from './direction.js';
 import { computeShift, hasRegressedBeforeDeploy, isSignificant, Z_THRESHOLD } from './shift.js';
 
-/** A change in a metric, as detected by one of the statistical tests below. */
 interface Change {
   readonly direction: 1 | -1;
   readonly text: string;
@@ -20,10 +19,7 @@ interface Change {
   readonly isLasting: boolean;
 }
 
-/**
- * Decides whether a deploy made a series worse without using a fixed threshold, by comparing its median, total and
- * extremes before and after the deploy.
- */
+/** Compares the median, total and extremes before and after the deploy, without a fixed threshold. */
 export function assessChange(comparison: Comparison): Assessment {
   if (!comparison.before.every(Number.isFinite))
     return {
@@ -53,10 +49,7 @@ function assessDirection(
   return { says: isLasting ? 'worse' : 'unknown', because: text };
 }
 
-/**
- * Fraction of failures that is considered negligible in a success ratio, so that rounding noise near 100% is not
- * reported as a change.
- */
+/** Keeps rounding noise in a success ratio near 100% from being reported as a change. */
 const NEGLIGIBLE_FAILURE_SHARE = 0.001;
 
 /**
@@ -72,10 +65,7 @@ function measureFromFullSuccess(comparison: Comparison): Comparison {
   return { ...comparison, before: shift(before), after: shift(after) };
 }
 
-/**
- * Looks for a change in a metric. `scaled` contains the values to test, with any success ratio converted to a failure
- * ratio. `written` contains the original values, which are used to describe the change.
- */
+/** `scaled` has the values to test, with success ratios as failure ratios. `written` has the originals. */
 type ChangeTest = (scaled: Comparison, written: Comparison) => Change | null;
 
 const findLevelChange: ChangeTest = ({ before, after }, written) => {

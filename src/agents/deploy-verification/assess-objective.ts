@@ -35,10 +35,7 @@ export function assessObjective(comparison: Comparison, objective: Objective): A
 
 type Bounds = Pick<Objective, 'below' | 'above'>;
 
-/**
- * Detects an objective whose threshold may be in the wrong unit. The series meets the threshold as written, but would
- * miss it if the threshold were converted to the likely unit.
- */
+/** Detects a threshold that the series meets as written, but would miss in the likely unit. */
 function findScaleMismatch(comparison: Comparison, bounds: Bounds): Assessment | null {
   const rescaled = guessRescaledBounds(comparison.name, bounds);
   if (!rescaled || assessBounds(comparison, rescaled).says !== 'worse') return null;
@@ -48,10 +45,7 @@ function findScaleMismatch(comparison: Comparison, bounds: Bounds): Assessment |
   };
 }
 
-/**
- * Rescales an objective's thresholds to correct a common unit mistake: confusing a ratio with a percentage, or giving
- * milliseconds instead of seconds.
- */
+/** Corrects a common unit mistake: confusing a ratio with a percentage, or milliseconds with seconds. */
 function guessRescaledBounds(name: string, { below = 0, above = 0 }: Bounds): Bounds | null {
   if (above > 0.5 && above < 1) return { above: above * 100 };
   if (below >= 1 && /(?<![a-z])ratio/i.test(name)) return { below: below / 100 };

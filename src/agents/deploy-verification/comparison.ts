@@ -7,7 +7,6 @@ export interface Comparison extends Pick<Series, 'name' | 'kind' | 'unit'> {
   readonly after: readonly number[];
 }
 
-/** The result of one check of whether a deploy made a metric series worse. */
 export interface Assessment {
   readonly says: 'worse' | 'well' | 'unknown';
   readonly because: string;
@@ -15,7 +14,6 @@ export interface Assessment {
   readonly needsReview?: boolean;
 }
 
-/** The outcomes, worst first. */
 export const OUTCOME_ORDER: readonly Assessment['says'][] = ['worse', 'unknown', 'well'];
 
 export const byOutcome = (a: Assessment, b: Assessment): number =>
@@ -24,7 +22,6 @@ export const byOutcome = (a: Assessment, b: Assessment): number =>
 /** Number of consecutive bad values that count as an outage rather than a spike. */
 export const MIN_OUTAGE_POINTS = 3;
 
-/** Counts the consecutive bad values at the end of a list. */
 export const countTrailing = (values: readonly number[], isBad: (value: number) => boolean): number =>
   values.length - 1 - values.findLastIndex((value) => !isBad(value));
 

@@ -5,10 +5,7 @@ import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { InputFile } from '../input-file.js';
 import { parseJsonOrYaml, readDeploy, readObjectives } from './deploy.js';
 
-/**
- * Length of the measurement window on each side of the deploy, used when the objectives come from the input files
- * instead of medic.yaml.
- */
+/** The window on each side of the deploy, for objectives from the input files instead of medic.yaml. */
 const DEFAULT_WINDOW_MS = 30 * 60_000;
 /** Maximum time to wait for measurements, in case the deploy is dated in the future or a clock is wrong. */
 const MAX_WAIT_MS = 60 * 60_000;

@@ -6,24 +6,18 @@ import { toOneLine } from '../../domain/text/plain-text.js';
 import type { InputFile } from '../input-file.js';
 import { parseTimestamp } from '../series/dates.js';
 
-/** A deploy and the objectives that must be met after it. */
 export interface Deploy extends DeployScope {
   /** Time of the deploy, in epoch milliseconds. */
   readonly at: number;
   readonly revision: string;
-  /** The previous revision, or `null` if not specified. */
   readonly previous: string | null;
-  /** True if the deploy itself reported a failure. */
   readonly hasFailed: boolean;
   readonly objectives: readonly Objective[];
 }
 
 const Name = z.union([z.string(), z.number()]).transform((name) => toOneLine(`${name}`, 80));
 
-/**
- * An objective's threshold. It is coerced from a string, because YAML values are parsed as text to keep `revision:
- * 1.20` from becoming a number.
- */
+/** Coerced, because YAML values are parsed as text to keep `revision: 1.20` from becoming a number. */
 const Bound = z.coerce.number({ error: 'must be a plain number, without a unit' }).optional();
 
 const Objectives = z.array(
@@ -54,14 +48,10 @@ const DeploymentStatusSchema = z.object({
   repository: z.object({ full_name: z.string() }).optional(),
 });
 
-/**
- * Returns `json` if the file was valid JSON. Otherwise, parses the file as YAML if it may describe a deploy or
- * objectives. Returns `undefined` for any other file.
- */
+/** Parses a file as YAML only if it is not valid JSON and may describe a deploy or objectives. */
 export const parseJsonOrYaml = ({ text }: Pick<InputFile, 'text'>, json: unknown): unknown =>
   json ?? tryParseYaml(text);
 
-/** Parses a deploy. Returns `null` if the input does not describe one. */
 export function readDeploy(written: unknown): Deploy | null {
   const status = DeploymentStatusSchema.safeParse(written);
   if (status.success) {
@@ -80,14 +70,10 @@ export function readDeploy(written: unknown): Deploy | null {
   return data ? { ...data, previous: data.previous ?? null, hasFailed: false } : null;
 }
 
-/** Parses objectives from a standalone file. Returns `null` if it contains none. */
 export const readObjectives = (written: unknown): readonly Objective[] | null =>
   z.object({ objectives: Objectives }).safeParse(written).data?.objectives ?? null;
 
-/**
- * Returns the validation error for input that was meant to describe a deploy. Returns `null` if it is valid or was not
- * meant to describe one.
- */
+/** Returns `null` if the input is valid or was not meant to describe a deploy. */
 export function getDeployValidationError(written: unknown): string | null {
   const { data: fields } = z.record(z.string(), z.unknown()).safeParse(written);
   if (!fields?.revision && !fields?.objectives) return null;

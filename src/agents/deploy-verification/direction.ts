@@ -21,10 +21,7 @@ const COMPLIANCE_WORD = /^(?:sl[aio]|compliance|compliant|within|under|below|goo
 /** Matches the labels that say which outcome a series counts, such as `status` or `code`. */
 const OUTCOME_LABEL = /\b\w*(?:status|code|result|outcome|condition|state|phase)="([^"]*)"/g;
 
-/**
- * Infers from the words in a series name whether higher or lower values are worse. Returns 0 (unknown) if the words
- * conflict.
- */
+/** Judges by the words in a series name. Returns 0 (unknown) if they conflict. */
 export function inferBadDirection(name: string): BadDirection {
   const [metric = ''] = name.split('{');
   const outcomes = splitWords([...name.matchAll(OUTCOME_LABEL)].map(([, value]) => value).join(' '));

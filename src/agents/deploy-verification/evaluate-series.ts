@@ -6,7 +6,6 @@ import { assessObjective } from './assess-objective.js';
 import { type Assessment, byOutcome, type Comparison } from './comparison.js';
 import { inferBadDirection } from './direction.js';
 
-/** The verdict on a deploy, based on one series. */
 export interface SeriesVerdict extends Assessment {
   readonly series: string;
   /** Link to view the series. Omitted if the series came from an input file. */
@@ -18,7 +17,6 @@ export interface Evaluation {
   readonly at: number;
   /** Time up to which the series should have values, in epoch milliseconds. */
   readonly until: number;
-  /** The objectives that apply to this series. */
   readonly objectives: readonly Objective[];
 }
 
@@ -26,22 +24,15 @@ export interface Evaluation {
 const MAX_WINDOW_MS = 60 * 60_000;
 /** Minimum number of data points on each side of the deploy. */
 const MIN_POINTS = 8;
-/**
- * A gap in a series is always tolerated if it is no longer than this, because the last scrape may have happened some
- * time before the end of the queried period.
- */
+/** Gaps up to this length are tolerated, because the last scrape may precede the end of the period. */
 const MIN_SILENCE_MS = 2 * 60_000;
 
-/** Compares a series before and after a deploy. */
 export const evaluateSeries = (series: Series, evaluation: Evaluation): SeriesVerdict => {
   const { says, because, needsReview } = assessSeries(series, evaluation);
   return { series: series.name, says, because, needsReview: needsReview || mayBeQuietCounter(series) };
 };
 
-/**
- * Checks whether a series that was treated as a gauge may really be a counter that rarely increases. Such a series is
- * named like a counter and never decreases.
- */
+/** A series that is named like a counter and never decreases may be a counter that rarely increases. */
 const mayBeQuietCounter = ({ name, kind, points }: Series): boolean =>
   kind === 'level' &&
   /^[\w:]+_(?:count|sum|bucket)(?:\{|$)/.test(name) &&
@@ -93,28 +84,19 @@ function assessComparison(comparison: Comparison, objectives: readonly Objective
     : judgement;
 }
 
-/**
- * Reports a latency that has dropped to 0 after always being positive. The last value before the deploy is ignored,
- * because it may have been measured during the deploy.
- */
+/** Ignores the last value before the deploy, because it may have been measured during the deploy. */
 const describeZeroLatency = ({ name, before, after }: Comparison): string | null =>
   /latency|duration/i.test(name) && after.at(-1) === 0 && before.slice(0, -1).every((value) => value > 0)
     ? 'the latest value is 0, which usually means that there are no requests'
     : null;
 
-/**
- * Reports a higher-is-better metric that stays at 0. A service that was down both before and after the deploy shows no
- * regression, but that does not mean that the deploy works.
- */
+/** A service that was down both before and after the deploy shows no regression, but does not work. */
 const describeOutage = ({ name, after }: Comparison): string | null =>
   inferBadDirection(name) === -1 && after.every((value) => value === 0)
     ? 'every value after the deploy is 0, although higher values are better for this metric'
     : null;
 
-/**
- * Describes a period after the deploy in which the series has no values. Such a gap matters because a service that is
- * down often reports nothing at all.
- */
+/** A gap after the deploy matters, because a service that is down often reports nothing at all. */
 function describeSilence({ points }: Series, { at, until }: Evaluation): string | null {
   const end = Math.min(until, at + MAX_WINDOW_MS);
   const times = [...points.map((point) => point.at).filter((time) => time >= at - MAX_WINDOW_MS && time < end), end];

@@ -16,7 +16,6 @@ import { type Deploy, getDeployValidationError, parseJsonOrYaml, readDeploy, rea
 import { evaluateSeries, type SeriesVerdict } from './evaluate-series.js';
 import { type ParsedMeasurement, parseMeasurement } from './measured.js';
 
-/** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
 export function examineDeploy(inputFiles: readonly InputFile[]): Analysis {
   const read = inputFiles.map((file) => ({ name: file.name, ...parseInput(file) }));
   const gaps = read.flatMap(({ name, gaps = [] }) => gaps.map((gap) => `${name}: ${gap}`));

@@ -5,14 +5,11 @@ import type { InputFile } from '../input-file.js';
 import { parsePrometheusSeries } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
 
-/** Parsed measurements for one objective. */
 export interface ParsedMeasurement extends Pick<ObjectiveMeasurement, 'objective' | 'seenAt'> {
   readonly series: readonly Series[];
-  /** The reason why data is missing. Omitted if the data is complete. */
   readonly gap?: string;
 }
 
-/** Wraps a measurement as an input file for an agent. */
 export const measurementToInputFile = (measured: ObjectiveMeasurement): InputFile => ({
   name: measured.objective.series,
   text: JSON.stringify({ measured }),
@@ -32,18 +29,10 @@ const MeasurementSchema = z.object({
   }),
 });
 
-/**
- * Maximum number of series per objective. More series than this mean that the query did not aggregate, and the report
- * would be unreadable.
- */
+/** More series per objective mean that the query did not aggregate, and the report would be unreadable. */
 const MAX_SERIES = 20;
 
-/**
- * Parses the Prometheus result for one of a deploy's objectives, such as a latency limit. Each series is named after
- * the objective, because most PromQL expressions drop the metric name.
- *
- * @returns `null` if the JSON does not match `MeasurementSchema`.
- */
+/** Names each series after its objective, because most PromQL expressions drop the metric name. */
 export function parseMeasurement(json: unknown): ParsedMeasurement | null {
   const { data } = MeasurementSchema.safeParse(json);
   if (!data) return null;

@@ -1,7 +1,6 @@
 import { groupBy } from '../../util/group-by.js';
 import { median } from '../../util/statistics.js';
 
-/** The difference between the values before and after a point in time. */
 export interface Shift {
   /** Median values before and after the point in time. */
   readonly before: number;
@@ -10,14 +9,9 @@ export interface Shift {
   readonly z: number;
 }
 
-/**
- * Z-score at which a change counts as statistically significant. Chance alone reaches it about once in 700 comparisons.
- */
+/** Chance alone reaches this z-score about once in 700 comparisons. */
 export const Z_THRESHOLD = 3;
-/**
- * Minimum relative change in the median. Smaller changes do not affect users, even if they are statistically
- * significant.
- */
+/** Smaller changes in the median do not affect users, even if they are statistically significant. */
 const MIN_RELATIVE_CHANGE = 0.1;
 
 export const isSignificant = ({ before, after, z }: Shift, threshold = Z_THRESHOLD): boolean =>
@@ -37,10 +31,7 @@ export function computeShift(before: readonly number[], after: readonly number[]
   return { before: median(before), after: median(after), z: spread === 0 ? 0 : (wins - pairs / 2) / spread };
 }
 
-/**
- * Checks whether the regression began before the deploy, by running the rank-sum test on the two halves of the window
- * before the deploy.
- */
+/** Runs the rank-sum test on the two halves of the window before the deploy. */
 export function hasRegressedBeforeDeploy(before: readonly number[], bad: number): boolean {
   const half = Math.floor(before.length / 2);
   const shift = computeShift(before.slice(0, half), before.slice(half));

@@ -14,10 +14,7 @@ import type { ParsedEvent } from './parsed-event.js';
 const Labels = z.record(z.string(), z.string());
 const time = z.iso.datetime({ offset: true });
 
-/**
- * The fields that Medic uses from a webhook payload. Alertmanager and Grafana send the same fields, but Alertmanager
- * labels the format as version 4 and Grafana as version 1.
- */
+/** Alertmanager and Grafana send the same fields, labelled as version 4 and version 1 respectively. */
 const Webhook = z.object({
   version: z.enum(['4', '1']),
   alerts: z
@@ -60,10 +57,7 @@ export function parseAlertmanagerWebhook(body: string, secrets: KnownSecrets): P
 
 const ALERTS_PER_BATCH = 200;
 
-/**
- * Does the same as {@link parseAlertmanagerWebhook}, but yields to the event loop between batches of alerts. Parsing
- * 20,000 alerts at once would block the worker for seconds and make it miss its heartbeats.
- */
+/** Yields between batches. Parsing 20,000 alerts at once would make the worker miss its heartbeats. */
 export async function parseWebhookInBatches(body: string, secrets: KnownSecrets): Promise<ParseAlertsResult> {
   const read = readWebhook(body);
   if ('why' in read) return { ok: false, why: read.why };
@@ -84,10 +78,7 @@ function readWebhook(body: string): z.infer<typeof Webhook> | { readonly why: st
 
 type Mask = (name: string, text: string) => string;
 
-/**
- * Creates a function that masks secrets and caches the result for each distinct value. Masking is the slowest step, and
- * the alerts of a group share most of their labels.
- */
+/** Caches results, because masking is the slowest step and the alerts of a group share most labels. */
 function createMask(secrets: KnownSecrets): Mask {
   const masked = new Map<string, string>();
   return (name, text) => {
@@ -111,14 +102,10 @@ function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], mask: Mask): 
   return { key, status, labels: clean, text: toOneLine(alertText, MAX_TEXT), since: instant(Date.parse(startsAt)) };
 }
 
-/**
- * Computes an alert's key from its original labels. Masked or truncated labels could give two different alerts the same
- * key.
- */
+/** Uses the original labels, because masked or truncated ones could give two alerts the same key. */
 export const getAlertKey = (labels: Readonly<Record<string, string>>): string =>
   createHash('sha256').update(toCanonicalJson(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
 
-/** Converts an alert to an event, with the alert's name and all of its labels, for agent triggers to match. */
 export const alertToEvent = ({ labels, text }: Alert): Event => ({
   from: 'alertmanager',
   kind: labels.alertname ?? '',
@@ -126,10 +113,7 @@ export const alertToEvent = ({ labels, text }: Alert): Event => ({
   title: text,
 });
 
-/**
- * Converts an alert to an event for an agent that analyses input files. A resolved alert, or one that Medic itself
- * raised, needs no action.
- */
+/** A resolved alert, or one that Medic itself raised, needs no action. */
 export function interpretAlert(alert: Alert): ParsedEvent {
   if (alert.status === 'resolved') return { quiet: `the alert ${alert.labels.alertname} is resolved` };
   if (isOwnAlert(alert.text)) return { quiet: OWN_ALERT_REASON };

@@ -12,9 +12,7 @@ type Details =
       readonly isWell?: string;
     };
 
-/** Workflow conclusions that need no attention. */
 const OK_CONCLUSIONS = ['success', 'neutral', 'skipped', 'cancelled', 'stale'];
-/** Deployment states that are not a final result. */
 const IN_PROGRESS_STATES = ['pending', 'queued', 'in_progress', 'inactive', 'waiting'];
 /** Values of `action` in a security alert webhook that mean that the alert needs attention. */
 const OPENED = [
@@ -27,10 +25,7 @@ const OPENED = [
   'publicly_leaked',
 ];
 
-/**
- * Schema of a `workflow_run` event. Events are deduplicated by workflow and branch, so that repeated failures count as
- * one problem.
- */
+/** Events are deduplicated by workflow and branch, so that repeated failures count as one problem. */
 const WorkflowRun = z
   .object({
     workflow_run: z.object({
@@ -46,10 +41,7 @@ const WorkflowRun = z
     return { fields: { workflow, branch, conclusion }, keys: [workflow, branch] };
   });
 
-/**
- * Schema of a `deployment_status` event. Events are deduplicated by environment and commit, so that each deployed
- * revision is handled separately.
- */
+/** Events are deduplicated by environment and commit, so that each revision is handled separately. */
 const DeploymentStatus = z
   .object({
     deployment_status: z.object({ state: z.string() }),
@@ -66,10 +58,7 @@ const DeploymentStatus = z
     };
   });
 
-/**
- * Builds the schema of a security alert event. `fields` is the schema that extracts the relevant fields from the
- * payload's `alert` object.
- */
+/** `fields` extracts the relevant fields from the payload's `alert` object. */
 const securityAlert = (fields: z.ZodType<Record<string, string>>) =>
   z
     .object({ action: z.string().optional(), alert: z.looseObject({ number: z.number() }) })

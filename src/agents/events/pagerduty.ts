@@ -21,19 +21,11 @@ const Message = z.object({
   }),
 });
 
-/**
- * Matches the `dedup_key` of the pages that Medic sends. PagerDuty includes this key in webhooks only for services that
- * create incidents without alerts.
- */
+/** PagerDuty includes `dedup_key` in webhooks only for services that create incidents without alerts. */
 const MEDIC_DEDUP_KEY = /^medic\//;
 const OPENED = ['incident.triggered', 'incident.reopened', 'incident.unacknowledged'];
 
-/**
- * Converts a PagerDuty webhook to an event that can trigger an agent, and to a firing or resolved alert. A resolved
- * incident yields only the alert.
- *
- * @returns `null` if the JSON is not a PagerDuty webhook.
- */
+/** A resolved incident yields only an alert, and no event. Returns `null` for any other JSON. */
 export function parsePagerdutyWebhook(
   json: unknown,
 ): { readonly seen: ParsedEvent; readonly alert: Alert | null } | null {

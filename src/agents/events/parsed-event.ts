@@ -1,12 +1,8 @@
 import { type DeployRule, findDeployRule } from '../../domain/agents/deploy-rule.js';
 import type { Event } from '../../domain/dispatch/event.js';
 
-/** Result of parsing an incoming webhook or file, which is either an event to handle or a reason to ignore it. */
 export type ParsedEvent =
-  /**
-   * An event to handle. `about` is the deduplication key. While a ticket for that key is being handled, further events
-   * with the same key do not open a new ticket.
-   */
+  /** While a ticket for the key `about` is being handled, further events with that key open no new ticket. */
   | {
       readonly event: Event;
       readonly about: string;

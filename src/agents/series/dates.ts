@@ -1,11 +1,9 @@
-/** The order of day and month in dates whose format is ambiguous. */
 export type DayOrder = 'day-first' | 'month-first';
 
 /** A parsed date and time, before its time zone offset is applied. */
 export interface WrittenTime {
   /** The date and time in epoch milliseconds, as if they were in UTC. */
   readonly local: number;
-  /** The time zone's offset from UTC, or `null` if no zone was written. */
   readonly offsetMs: number | null;
 }
 
@@ -27,14 +25,10 @@ const EXCEL_SERIAL = /^[45]\d{4}(?:[.,]\d+)?$/;
 const EXCEL_EPOCH_DAYS = 25_569;
 const MAX_DATE_CHARS = 48;
 
-/** Checks whether a cell is a date in either order of day and month. */
 export const isDate = (cell: string): boolean =>
   (parseDate(cell, 'day-first') ?? parseDate(cell, 'month-first')) !== null;
 
-/**
- * Checks whether a date is written as a plain number. Such a value can be recognised as a date only from its column's
- * name.
- */
+/** A date written as a plain number can be recognised as a date only from its column's name. */
 export const isNumericDate = (cell: string): boolean => /^\d+(?:[.,]\d+)?$/.test(cell);
 
 /** Infers the order of day and month from all cells. Returns `null` if it is ambiguous. */
@@ -51,11 +45,9 @@ export function inferDayOrder(cells: readonly string[]): DayOrder | null {
     : null;
 }
 
-/** Checks whether swapping day and month would give a different date. */
 export const isAmbiguousDate = (cell: string): boolean =>
   parseDate(cell, 'day-first')?.local !== parseDate(cell, 'month-first')?.local;
 
-/** Parses a date with an optional time of day. Returns `null` if the cell is anything else. */
 export function parseDate(cell: string, order: DayOrder): WrittenTime | null {
   if (cell.length > MAX_DATE_CHARS) return null;
   if (EPOCH.test(cell)) return { local: Number(cell) * (/^\d{13}$/.test(cell) ? 1 : 1000), offsetMs: 0 };
@@ -96,10 +88,7 @@ function splitDay(text: string, order: DayOrder): readonly (string | number | un
   return COMPACT.exec(text)?.slice(1) ?? [];
 }
 
-/**
- * Parses a machine-written timestamp to epoch ms. Assumes UTC if there is no time zone. Returns `NaN` for invalid
- * input.
- */
+/** Returns epoch milliseconds, or `NaN` for invalid input. Assumes UTC if there is no time zone. */
 export function parseTimestamp(text: string): number {
   const moment = text.trim();
   const hasZone = /(?:Z|UTC|GMT|:\d\d(?:\.\d+)? ?[+-]\d\d:?\d\d)$/i.test(moment);

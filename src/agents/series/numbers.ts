@@ -2,7 +2,6 @@ import type { Unit } from './series.js';
 
 export type DecimalSeparator = '.' | ',';
 
-/** A number as a spreadsheet or dashboard shows it. */
 export interface WrittenNumber {
   /** The digits, with their separators and exponent. */
   readonly digits: string;
@@ -21,7 +20,6 @@ const PLAIN_NUMBER = /^\d+(?:\.\d+)?$/;
 const ACCOUNTING_ZERO = /^(?:\p{Sc}-|-\p{Sc})$/u;
 const MAX_NUMBER_CHARS = 64;
 
-/** Splits a cell into its digits, sign and unit. Returns `null` if the cell is not a number. */
 export function splitNumber(cell: string): WrittenNumber | null {
   if (PLAIN_NUMBER.test(cell)) return { digits: cell, isNegative: false, symbol: '' };
   if (cell.length > MAX_NUMBER_CHARS) return null;
@@ -67,10 +65,7 @@ export function parseLocalizedNumber({ digits, isNegative }: WrittenNumber, deci
   return isNegative ? -value : value;
 }
 
-/**
- * Conversion factors for the units that a dashboard may mix in one column, such as `ms` and `s`, grouped by what they
- * measure.
- */
+/** Factors for the units that a dashboard may mix in one column, grouped by what they measure. */
 const SCALES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   time: {
     ns: 1e-9,
@@ -91,10 +86,7 @@ const SCALES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   count: { '': 1, k: 1e3, K: 1e3, M: 1e6, Mil: 1e6, Bil: 1e9 },
 };
 
-/**
- * Looks up a unit's scale and its dimension, such as time. Only units of the same dimension can be converted into each
- * other. An unknown unit cannot be converted to any other.
- */
+/** Only units of the same dimension, such as time, can be converted. An unknown unit converts to no other. */
 export function describeUnit(symbol: string): Unit & { readonly dimension: string } {
   const [, amount = symbol, rate = ''] = /^(.+)(\/s)$/.exec(symbol) ?? [];
   for (const [dimension, scales] of Object.entries(SCALES))

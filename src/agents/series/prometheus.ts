@@ -10,7 +10,6 @@ const Matrix = z.array(
   }),
 );
 
-/** A response of the Prometheus query API. */
 const Response = z.union([
   z.object({
     status: z.literal('success'),
@@ -38,11 +37,7 @@ interface Naming {
   readonly fallback?: string;
 }
 
-/**
- * Extracts the series from the result of a range query, as saved by `curl` or `promtool query range -o json`.
- *
- * @returns `null` if the JSON is not a Prometheus response.
- */
+/** Reads the result of a range query, as saved by `curl` or `promtool query range -o json`. */
 export function parsePrometheusSeries(json: unknown, naming: Naming = {}): ParsedSeries | null {
   const { data: response } = Response.safeParse(json);
   if (response?.status === 'error')

@@ -22,7 +22,6 @@ export interface Unit {
   readonly scale: number;
 }
 
-/** The series in a file, the reasons why any data is missing, and how the file was interpreted. */
 export interface ParsedSeries {
   readonly series: readonly Series[];
   readonly gaps: readonly string[];
@@ -33,10 +32,7 @@ export const sum = (values: Iterable<number>): number => [...values].reduce((tot
 
 export const mean = (values: readonly number[]): number => (values.length === 0 ? 0 : sum(values) / values.length);
 
-/**
- * Replacements for `Math.max` and `Math.min` that are safe for long lists. Spreading a long list into the built-in
- * functions overflows the stack.
- */
+/** Spreading a long list into `Math.max` or `Math.min` overflows the stack. */
 export const max = (values: Iterable<number>): number => [...values].reduce((a, b) => Math.max(a, b), -Infinity);
 export const min = (values: Iterable<number>): number => [...values].reduce((a, b) => Math.min(a, b), Infinity);
 
@@ -54,10 +50,7 @@ export function buildSeries(name: string, samples: readonly Point[], metric = na
     : { name, until, kind: 'level', points };
 }
 
-/**
- * Checks whether a series is a counter, based on the Prometheus naming convention. Some gauges have similar names, so a
- * series whose value often decreases is not treated as a counter.
- */
+/** Follows the Prometheus naming convention, except that a series that often decreases is a gauge. */
 function isCounter(metric: string, points: readonly Point[]): boolean {
   const suffix = /^[\w:]+_(total|count|sum|bucket)(?:\{|$)/.exec(metric)?.[1];
   if (suffix === undefined) return false;

@@ -16,10 +16,8 @@ export interface Refusal {
   readonly refusal: string;
 }
 
-/** The rows of a table that have a date. */
 export interface DatedRows {
   readonly rows: readonly Row[];
-  /** The time of each row. */
   readonly times: readonly WrittenTime[];
   readonly order: DayOrder;
   /** Rows without a date that are labelled as a total. */
@@ -62,7 +60,6 @@ export function readDatedRows(table: Table, column: Column, defaultOrder?: DayOr
 /** Checks whether a row contains data, as opposed to units, a repeated header or a footnote. */
 const looksLikeData = (row: Row): boolean => row.some((cell) => /^\d/.test(cell) || splitNumber(cell) !== null);
 
-/** The numbers in one column. */
 export interface NumberColumn {
   readonly column: Column;
   /** One value for each row, or `NaN` for an empty cell. */
@@ -71,10 +68,7 @@ export interface NumberColumn {
   readonly unit?: Unit;
 }
 
-/**
- * Reads numeric columns, assuming that they all use the same decimal separator. If a column mixes units, its values are
- * converted to the first unit that appears in it.
- */
+/** Assumes one decimal separator for all columns. Mixed units are converted to the column's first unit. */
 export function readNumberColumns(
   rows: readonly Row[],
   columns: readonly Column[],
@@ -119,10 +113,7 @@ export function readNumberColumns(
 
 const INFINITY = /^[-+]?(?:inf(?:inity)?|∞)$/i;
 
-/**
- * Lists the units used in a column, keyed by symbol. A number without a unit is ignored if it is zero, or if other
- * cells have a currency sign.
- */
+/** A number without a unit is ignored if it is zero, or if other cells have a currency sign. */
 function listUnits(numbers: readonly (WrittenNumber | undefined)[]) {
   const symbols = new Set(
     numbers.flatMap((number) => (number && (number.symbol || /[1-9]/.test(number.digits)) ? number.symbol : [])),

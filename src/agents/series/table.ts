@@ -7,7 +7,6 @@ import { max } from './series.js';
 /** A CSV or TSV file that has at least one column of dates. */
 export interface Table {
   readonly columns: readonly Column[];
-  /** The rows below the header. */
   readonly rows: readonly Row[];
   readonly delimiter: string;
   /** Signs that the file is truncated or damaged. */
@@ -32,10 +31,7 @@ const TYPE_SAMPLE_SIZE = 200;
 const DATE_HEAD = /date|day|time|month|period|datum|zeit|monat|^(?:tag|ts)$/i;
 const MISSING_VALUE = /^(?:[-–—]|#?n\/?a|nan|null|none|undefined|no data)$/i;
 
-/**
- * Parses CSV or TSV text. Detects the delimiter and skips rows above the header, such as a title. Returns `null` if the
- * text is not a table with a date column.
- */
+/** Parses CSV or TSV, skipping rows above the header. Returns `null` if there is no date column. */
 export function parseTable(text: string): Table | null {
   const delimiter = detectDelimiter(text.slice(0, HEAD_CHARS));
   if (delimiter === null) return null;
@@ -79,10 +75,7 @@ function splitRows(text: string, delimiter: string, preview = 0) {
   return { rows: data, errors };
 }
 
-/**
- * Tries each delimiter, and chooses the one that produces the most rows that have a date cell and at least one other
- * cell.
- */
+/** Chooses the delimiter that produces the most rows with a date cell and at least one other cell. */
 function detectDelimiter(start: string): string | null {
   const scores = DELIMITERS.map((delimiter) => {
     const dated = splitRows(start, delimiter, HEAD_ROWS).rows.filter((row) => row.length > 1 && row.some(isDate));
@@ -105,10 +98,7 @@ function transposeIfDatesRunAcross(rows: readonly Row[]): readonly Row[] {
   return dates.map((_, index) => below.map((row) => row[index] ?? ''));
 }
 
-/**
- * Finds the header among the rows above the first data row. Picks the row with the most distinct cells, which rules out
- * rows of titles or units. Returns -1 if the table has no header.
- */
+/** Picks the row with the most distinct cells, which rules out titles and units. Returns -1 if none fits. */
 function findHeader(rows: readonly Row[]): number {
   const isData = (row: Row) =>
     row.some((cell, at) => isDate(cell) && row.some((other, index) => index !== at && isNumber(other)));

@@ -13,10 +13,7 @@ export interface ScriptPart {
   readonly functions: string;
 }
 
-/**
- * Joins the parts and the shared code in `FRAME` into a script for bash 4.2 or later. The script's argument selects the
- * operation to run.
- */
+/** The script needs bash 4.2 or later. Its argument selects the operation to run. */
 export const buildScript = (...parts: readonly ScriptPart[]): string =>
   [formatVariables(parts), DEFAULTS, ...parts.map(({ functions }) => functions), FRAME].join('\n');
 
@@ -26,10 +23,7 @@ export const formatVariables = (parts: readonly ScriptPart[]): string =>
 const formatVariable = ([name, value]: readonly [string, string | readonly string[]]): string =>
   typeof value === 'string' ? `${name}=${quote(value)}` : `${name}=(${value.map(quote).join(' ')})`;
 
-/**
- * Template literal tag for bash code. Write `#{name}` to get `${name}` in the script, because TypeScript would
- * interpolate a literal `${name}`.
- */
+/** Write `#{name}` to get `${name}` in the script, because TypeScript would interpolate `${name}`. */
 export const bash = ({ raw }: TemplateStringsArray): string => raw.join('').replaceAll('#{', '${').trim();
 
 const DEFAULTS = bash`

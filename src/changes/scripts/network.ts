@@ -75,10 +75,7 @@ delete() { nft delete rule "#{words[@]:0:3}" handle "$(handle "$(position "$1")"
 `,
 };
 
-/**
- * Bash functions that let a firewall chain's default DROP policy be listed, added and deleted like a firewall rule.
- * Deleting it sets the policy to ACCEPT.
- */
+/** Lets a chain's default DROP policy be handled like a rule. Deleting it sets the policy to ACCEPT. */
 const DROP_POLICIES: Readonly<Partial<Record<NetworkTable, string>>> = {
   iptables: bash`
 list() { iptables -w -t "#{words[1]}" -S "#{words[3]}" | sed -n "s/^-P .* DROP$/-t #{words[1]} &/p"; }

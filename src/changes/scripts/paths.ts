@@ -1,10 +1,7 @@
 import type { ChangeSite, PathChange } from '../../domain/changes/prepared.js';
 import { bash, type ScriptPart } from './frame.js';
 
-/**
- * The kinds of change that act on a directory entry itself, even if it is a symbolic link. All other kinds follow the
- * link.
- */
+/** These kinds act on a symbolic link itself. All other kinds follow the link. */
 const ENTRY_KINDS: readonly PathChange['kind'][] = ['create-file', 'create-directory', 'move', 'set-symlink'];
 
 /**

@@ -96,11 +96,7 @@ const MANAGERS: Readonly<Record<ServiceManager, string>> = {
   labctl: LABCTL,
 };
 
-/**
- * Builds the bash functions that query, start and stop a unit, such as a systemd service or a container.
- *
- * @param sudo - Whether each command that changes the unit needs its own `sudo`.
- */
+/** `sudo` says whether each command that changes the unit needs its own `sudo`. */
 export const buildManagerPart = ({ name, manager, member }: ChangedUnit, sudo: boolean): ScriptPart => ({
   variables: {
     unit: name,

@@ -53,9 +53,7 @@ function parse(text: string): ASTNode {
   }
 }
 
-/**
- * Patterns of syntax from PromQL and other languages that is invalid here, each with a hint on what to write instead.
- */
+/** Syntax from PromQL and other languages that is invalid here, with hints on what to write instead. */
 const SYNTAX_HINTS: readonly (readonly [RegExp, string])[] = [
   [/\w\{/, 'Select labels with `.where(\'type="write"\')`.'],
   [/[[ ,]\d+[smhd] ?[\])]/, "Put the time window in quotes, as in `rate(counter, '5m')`."],

@@ -3,15 +3,9 @@ import { isMapping } from './value.js';
 
 /** The share of the nodes that must agree on a setting before the others count as different. */
 const MIN_AGREEMENT = 2 / 3;
-/**
- * If more than this many nodes differ from the majority, the difference is assumed to be deliberate or part of a
- * rollout, and is not reported.
- */
+/** If more nodes differ from the majority, that is assumed to be deliberate or part of a rollout. */
 const MAX_DIFFERENT_NODES = 3;
-/**
- * Sizes within this fraction of the majority's value count as equal. Sizes that are derived from a host's memory differ
- * slightly even between identical hosts.
- */
+/** Sizes that are derived from a host's memory differ slightly, even between identical hosts. */
 const SIZE_TOLERANCE = 0.05;
 const MAX_DEPTH = 10;
 const SIZE = /^\d{1,20}(?:\.\d{1,20})?[KMGTPE]i?B$/;
@@ -47,10 +41,7 @@ export function findDifferences(settings: readonly unknown[], isIgnored: (path: 
   return differences;
 }
 
-/**
- * Caches which configuration sections are known to be equal to each other. The cache saves work because the same
- * settings are compared many times before they are fetched again.
- */
+/** Cached, because the same settings are compared many times before they are fetched again. */
 const equalSections = new WeakMap<object, WeakSet<object>>();
 
 /** Returns true if `other` certainly has all the settings of `one`, so that the two need no detailed comparison. */

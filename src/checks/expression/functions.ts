@@ -17,10 +17,7 @@ const aggregate = (name: string, combine: (numbers: readonly number[]) => number
 
 const add = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
-/**
- * Wraps an aggregate so that it returns NaN for an empty list, which has no maximum or median. NaN makes every
- * comparison false.
- */
+/** An empty list has no maximum or median, so it gives NaN, which makes every comparison false. */
 const unlessEmpty = (combine: (numbers: readonly number[]) => number) => (numbers: readonly number[]) =>
   numbers.length === 0 ? Number.NaN : combine(numbers);
 
@@ -101,10 +98,7 @@ function parseSeconds(value: unknown): number {
   return add(parts.map(([, number, unit]) => Number(number) * SECONDS_BY_UNIT[unit as keyof typeof SECONDS_BY_UNIT]));
 }
 
-/**
- * Parses a time to seconds since the epoch. A time without a time zone is rejected, because its meaning would depend on
- * the machine that runs Medic.
- */
+/** Returns epoch seconds. Rejects a time without a zone, whose meaning would depend on Medic's machine. */
 function parseTime(time: unknown): number {
   if (typeof time !== 'string' || parseNumber(time) !== null) return toNumber(time);
   const ms = /(?:Z|:\d\d(?:\.\d+)? ?[-+]\d\d(?::?\d\d)?)$/i.test(time.slice(-40)) ? Date.parse(time) : Number.NaN;

@@ -4,11 +4,7 @@ import { describeType, Metric, type Series, Unknown } from './value.js';
 
 const MATCHER = /\s*([a-zA-Z_]\w*)\s*(=~|!~|!=|=)\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:,|$)/y;
 
-/**
- * Compiles Prometheus label matchers, such as `type="write", db=~"kv|raft"`, to a function that filters a metric.
- *
- * @throws Error if the text or one of its regular expressions is not valid.
- */
+/** Compiles Prometheus label matchers, such as `type="write", db=~"kv|raft"`. Throws if they are invalid. */
 export function compileLabelSelector(selector: string): (metric: unknown) => Metric {
   const text = selector.trim().replace(/^\{(.*)\}$/s, '$1');
   const tests: ((series: Series) => boolean)[] = [];
@@ -38,9 +34,6 @@ function buildTest(operator: string, expected: string): (value: string) => boole
 
 const MAX_CACHED_MATCHES = 2_000;
 
-/**
- * Caches the result of matching a pattern against each label value. The RE2 regex engine is slow, and the same labels
- * recur on every node and in every scrape.
- */
+/** The RE2 regex engine is slow, and the same labels recur on every node and in every scrape. */
 export const cacheMatches = (test: (value: string) => boolean): ((value: string) => boolean) =>
   memoize(test, MAX_CACHED_MATCHES);

@@ -10,10 +10,7 @@ import { describeType, isMapping, Metric, mapNumbers, toNumber, toText, Unknown 
 type Operator = (left: unknown, right: unknown) => unknown;
 type Calculation = (left: number, right: number) => number;
 
-/**
- * Applies an arithmetic operation to numbers or metrics. The series of two metrics are paired by their labels, unless
- * one metric has a single series.
- */
+/** The series of two metrics are paired by their labels, unless one metric has a single series. */
 function calculate(left: unknown, right: unknown, calculation: Calculation): number | Metric {
   if (!hasSeveralSeries(right)) {
     const number = toNumber(right);
@@ -34,10 +31,7 @@ function calculate(left: unknown, right: unknown, calculation: Calculation): num
 
 const hasSeveralSeries = (value: unknown): value is Metric => value instanceof Metric && value.series.length > 1;
 
-/**
- * Compares numbers or metrics. A comparison with a metric is true if it is true for any series, as in a Prometheus
- * alert.
- */
+/** A comparison with a metric is true if it is true for any series, as in a Prometheus alert. */
 function compareNumbers(left: unknown, right: unknown, test: (left: number, right: number) => boolean): boolean {
   if (!hasSeveralSeries(left) && !hasSeveralSeries(right)) return test(toNumber(left), toNumber(right));
   const result = calculate(left, right, (a, b) => Number(test(a, b)));

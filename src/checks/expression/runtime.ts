@@ -72,10 +72,7 @@ export const parseCel = (text: string): ASTNode => PARSER.parse(text).ast;
 export const formatOperationCall = (index: number, args: readonly string[]): string =>
   `_run(${['_frame', index, ...args].join(', ')})`;
 
-/**
- * Compiles the CEL code that Medic generated from a user's expression to a function. Throws the CEL library's
- * `TypeError` if the code fails type checking.
- */
+/** Throws the CEL library's `TypeError` if the code fails type checking. */
 export function buildProgram(code: string, operations: readonly Operation[]): (scope: Scope) => unknown {
   const program = RUNTIME.parse(code);
   const { error } = program.check();

@@ -2,34 +2,22 @@ import type { SubjectNode } from '../../subject/members.js';
 import type { SourceReading } from '../sources/reading.js';
 import { isMapping, Metric, Unknown } from './value.js';
 
-/** A compiled expression. */
 export interface Expression {
   readonly text: string;
   /** True if the value depends on the node that it is evaluated for. */
   readonly isPerNode: boolean;
   /** Every use of a data source, including uses in the arguments of calls such as `rate()`. */
   readonly uses: readonly SourceUse[];
-  /**
-   * Every call to a function that works over time or across nodes, such as `rate()` or `peers()`. Inner calls come
-   * before the calls that contain them.
-   */
+  /** Inner calls come before the calls that contain them. */
   readonly terms: readonly Term[];
-  /**
-   * Evaluates the expression.
-   *
-   * @throws Unknown if the value is not known.
-   */
+  /** Throws `Unknown` if the value is not known. */
   evaluate(scope: Scope): unknown;
 }
 
 export interface SourceUse {
   readonly source: string;
-  /**
-   * The first field name after the source's name in the expression, such as `errors` in `metrics.errors`. For a
-   * Prometheus source, this is the name of a metric.
-   */
+  /** The first field after the source's name, such as `errors` in `metrics.errors`. */
   readonly field?: string;
-  /** Set if the response is needed as text. */
   readonly needsText?: true;
 }
 
@@ -63,28 +51,19 @@ export type TermKind =
   | 'peerDifferences'
   | 'nodes';
 
-/** The inputs of one evaluation. */
 export interface Scope {
   /** The node being checked, or `null` in an evaluation for the whole cluster. */
   readonly node: SubjectNode | null;
   readonly nowMs: number;
   /** Whether the error for a missing field suggests a similar name. This is too slow to do for every sample. */
   readonly suggestsNames: boolean;
-  /** Number of evaluation steps used so far, which is limited to `MAX_STEPS`. */
   steps: number;
   getReading(source: string): SourceReading;
-  /**
-   * Returns the current value of a call such as `rate()` or `peers()`.
-   *
-   * @throws Unknown if the call has no value.
-   */
+  /** Throws `Unknown` if the call has no value. */
   getTerm(term: Term): unknown;
 }
 
-/**
- * Maximum number of steps in one evaluation. CEL always terminates, but nested loops over a large response could still
- * block the monitor for minutes.
- */
+/** CEL always terminates, but nested loops over a large response could block the monitor for minutes. */
 export const MAX_STEPS = 200_000;
 const CHARACTERS_PER_STEP = 16;
 
@@ -94,10 +73,7 @@ export function chargeSteps(scope: Scope, steps: number): void {
     throw new Unknown('invalid', `the expression takes more than ${MAX_STEPS} operations to evaluate`);
 }
 
-/**
- * Adds to the evaluation's step count in proportion to the total size of a value. Because the count is limited to
- * `MAX_STEPS`, this bounds the time and memory that an operation on the value can use.
- */
+/** Adds steps in proportion to a value's size, so that `MAX_STEPS` bounds an operation's time and memory. */
 export function chargeForSize(scope: Scope, value: unknown): void {
   if (typeof value === 'string') chargeSteps(scope, 1 + value.length / CHARACTERS_PER_STEP);
   else if (value instanceof Metric) chargeSteps(scope, value.series.length);

@@ -19,7 +19,6 @@ interface Path {
   readonly keys: readonly unknown[];
 }
 
-/** Translates a variable name, field access or index expression to CEL code. */
 export function translateAccess(translation: Translation, node: Access): string {
   const constant = getConstant(translation, node);
   if (constant !== undefined) return emit(translation, () => constant);

@@ -68,10 +68,7 @@ function translateSourceCall(translation: Translation, { args: [name, args] }: C
   return emit(translation, (_, scope) => SOURCE_FUNCTIONS[name]?.(scope, source));
 }
 
-/**
- * Translates `has` and `coalesce`. They handle a value that is missing from a response, but do not hide a failure to
- * read the source.
- */
+/** `has` and `coalesce` handle a value that a response lacks, but do not hide a failure to read the source. */
 function translateTry(translation: Translation, { args: [name, args] }: Call): string {
   const [value, fallback] = args as [ASTNode, ASTNode?];
   const code = translation.translate(value);
@@ -131,10 +128,7 @@ function translateLoop(translation: Translation, { args: [name, receiver, args] 
   return `${items}.${name}(v_${variable.args}, ${code})`;
 }
 
-/**
- * Translates `where`, `matches` and `extract`. Their patterns are compiled when the check is loaded, with RE2, which
- * matches in linear time unlike JavaScript's own engine.
- */
+/** Compiles patterns at load time with RE2, which matches in linear time, unlike JavaScript's own engine. */
 function translatePatternMethod(translation: Translation, { args: [name, receiver, args] }: MethodCall): string {
   const argument = args[0] as ASTNode;
   const pattern = getConstant(translation, argument);

@@ -5,7 +5,6 @@ import { cacheMatches } from './label-selector.js';
 import type { Expression, Term, TermKind } from './scope.js';
 import { ExpressionError, emit, getConstant, type Translation } from './translation.js';
 
-/** An example call of each function that works over time or across nodes, such as `rate()` or `peers()`. */
 export const TERM_USAGES: Readonly<Record<TermKind, string>> = {
   rate: "rate(counter, '5m')",
   increase: "increase(counter, '5m')",
@@ -24,10 +23,6 @@ export const TERM_USAGES: Readonly<Record<TermKind, string>> = {
 const MIN_WINDOW_MS = 1_000;
 const MAX_WINDOW_MS = 24 * 3_600_000;
 
-/**
- * Generates the CEL (Common Expression Language) code for a health check's call to a function that works over time or
- * across nodes, such as `rate()` or `peers()`. The caller has already checked the number of arguments.
- */
 export function translateTerm(translation: Translation, kind: TermKind, args: readonly ASTNode[]): string {
   const text = JSON.stringify([kind, ...args.map(({ input, start, end }) => input.slice(start, end))]);
   const term = translation.vocabulary.terms?.get(text) ?? buildTerm(translation, kind, args);

@@ -6,16 +6,12 @@ import { chargeSteps, type Expression, type Scope, type SourceUse, type Term } f
 
 export type ParameterValue = string | number | boolean | readonly (string | number)[];
 
-/** The names that an expression may use. */
 export interface Vocabulary {
   readonly sources: ReadonlyMap<string, SourceTraits>;
   readonly params: Readonly<Record<string, ParameterValue>>;
   /** The fields of the `node` variable in an expression, such as `name` in `node.name`. */
   readonly nodeFields: readonly string[];
-  /**
-   * The calls such as `rate()` that have been compiled so far for one check, keyed by their text. Identical calls in
-   * the check's expressions share one history of samples.
-   */
+  /** Keyed by the call's text, so that identical calls in one check share one history of samples. */
   readonly terms?: Map<string, Term>;
 }
 
@@ -23,11 +19,9 @@ export interface SourceTraits {
   readonly scope: 'node' | 'cluster';
   /** True if the source's value is a mapping from metric names to metrics. */
   readonly hasMetrics: boolean;
-  /** The polling interval, if the source sets one. */
   readonly everyMs?: number;
 }
 
-/** A mistake in an expression. */
 export class ExpressionError extends Error {
   constructor(
     message: string,
@@ -51,7 +45,6 @@ export interface Translation {
   readonly logic: Map<string, { readonly operator: '&&' | '||'; readonly left: string; readonly right: string }>;
   readonly uses: SourceUse[];
   readonly terms: Term[];
-  /** The variables of the enclosing loops. */
   readonly variables: string[];
   /**
    * Loop variables that this expression cannot use. The argument of a call such as `rate()` is evaluated before any
@@ -60,7 +53,6 @@ export interface Translation {
   readonly outerVariables: readonly string[];
   isPerNode: boolean;
   translate(node: ASTNode): string;
-  /** Compiles the argument of a call such as `rate()` as an expression of its own. */
   compileArgument(node: ASTNode): Expression;
 }
 
@@ -100,10 +92,7 @@ export function suggestName(name: string, known: readonly string[]): string {
   return known.length === 0 ? 'There are none.' : `Available: ${known.map((one) => `\`${one}\``).join(', ')}.`;
 }
 
-/**
- * Returns the source text of a subexpression. Adds any parentheses needed to balance the text, because the range that
- * the parser reports can start or end inside parentheses.
- */
+/** Balances parentheses, because the range that the parser reports can start or end inside them. */
 export function getSourceText({ input, start, end }: ASTNode): string {
   const text = input.slice(start, end).replace(/\s+/g, ' ');
   let [depth, lowest] = [0, 0];

@@ -1,4 +1,3 @@
-/** One time series of a metric. */
 export interface Series {
   /** The labels in a canonical form, such as `{db="kv"}`. It identifies the series within its metric. */
   readonly key: string;
@@ -11,7 +10,6 @@ export class Metric {
   constructor(readonly series: readonly Series[]) {}
 }
 
-/** The reason that a value is unknown. */
 export type UnknownKind =
   /** The source could not be read. */
   | 'failed'
@@ -46,11 +44,9 @@ export const isMapping = (value: unknown): value is Readonly<Record<string, unkn
 
 const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 
-/** Parses text as a decimal number. Returns `null` if it is not one. */
 export const parseNumber = (text: string): number | null =>
   text.length <= 40 && NUMBER.test(text) ? Number(text) : null;
 
-/** Converts a number, a numeric text or a metric with one series to a number. */
 export function toNumber(value: unknown): number {
   if (typeof value === 'number') return value;
   const number = typeof value === 'string' ? parseNumber(value.trim()) : null;
@@ -72,7 +68,6 @@ export function toText(value: unknown): string {
 export const toSeries = (value: unknown): readonly Series[] =>
   value instanceof Metric ? value.series : [{ key: '', labels: {}, value: toNumber(value) }];
 
-/** Applies a calculation to a number, or to each series of a metric. */
 export const mapNumbers = (value: unknown, calculate: (number: number) => number): number | Metric =>
   value instanceof Metric
     ? new Metric(value.series.map(({ key, labels, value: number }) => ({ key, labels, value: calculate(number) })))

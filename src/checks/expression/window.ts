@@ -19,11 +19,7 @@ function sumBuckets(metric: unknown): readonly Series[] {
 
 const parseBound = memoize((text: string) => (/inf/i.test(text) ? Number.POSITIVE_INFINITY : Number(text)), 2_000);
 
-/**
- * Estimates a quantile from cumulative buckets, by linear interpolation within the bucket that contains it.
- *
- * @returns NaN if there were no observations.
- */
+/** Interpolates linearly within one of the cumulative buckets. Returns NaN if there were no observations. */
 function estimateQuantile(quantile: number, series: readonly Series[]): number {
   const buckets = series
     .map(({ key, value }) => ({ bound: parseBound(key), count: value }))
@@ -40,10 +36,7 @@ function estimateQuantile(quantile: number, series: readonly Series[]): number {
   return lower.bound;
 }
 
-/**
- * The history of one series. Counters and changes are stored as running totals, so that no increment or change is lost
- * when points are dropped to save memory.
- */
+/** Stores counters and changes as running totals, so that dropping points to save memory loses none. */
 interface Track {
   timesMs: number[];
   values: number[];
@@ -54,7 +47,6 @@ interface Track {
 /** The history of one windowed function call, such as `rate()`, on one node. */
 export interface WindowHistory {
   readonly tracks: Map<string, Track>;
-  /** Time of the latest sample, or `null` if there is none. */
   sampledAtMs: number | null;
   /** Samples from before this time are ignored. */
   startsAtMs: number;
@@ -79,10 +71,7 @@ const MIN_BASELINE_COVERAGE = 0.25;
 
 type Observed = Omit<Series, 'value'> & { readonly value: number | string };
 
-/**
- * Records a sample and returns the value of the windowed function call. Throws `Unknown` while there are too few
- * samples.
- */
+/** Records a sample and returns the call's value. Throws `Unknown` while there are too few samples. */
 export function advanceWindow(
   term: Term,
   history: WindowHistory,

@@ -123,10 +123,7 @@ const buildDefaultShow = (when: string, vocabulary: Vocabulary): readonly Expres
     .filter(({ uses }) => uses.length > 0)
     .slice(0, MAX_DEFAULT_SHOWN);
 
-/**
- * Returns the node roles that the check specifies. If it specifies none, returns the roles for which all the sources in
- * its condition are available.
- */
+/** Defaults to the roles for which all the sources in the check's condition are available. */
 function resolveRoles(
   entry: Entry,
   roles: readonly string[] | undefined,

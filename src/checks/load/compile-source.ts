@@ -103,7 +103,6 @@ function buildExampleValues(kind: Kind, { placeholders }: LoadContext): Record<s
 interface Validation {
   readonly entry: Entry;
   readonly settings: SourceEntry;
-  /** The YAML key that selects the source's kind in the check file. */
   readonly kind: string;
   readonly context: LoadContext;
 }
@@ -161,10 +160,7 @@ function validateApiRequest(text: string, { entry, context: { rules } }: Validat
   if (objection) rejectEntry(entry, ['api'], `${objection.reason}. A data source must be read-only.`);
 }
 
-/**
- * Requires Prometheus to be configured, unless the source ships with Medic. For those sources, a missing Prometheus is
- * reported as unavailable data, not as a configuration error.
- */
+/** For a source that ships with Medic, a missing Prometheus is unavailable data, not a configuration error. */
 function validatePromql(_: string, { entry, context }: Validation): void {
   if (!context.hasPrometheus && entry.origin !== 'shipped')
     rejectEntry(entry, ['promql'], 'A `promql` source needs `tools.prometheus` in medic.yaml.');

@@ -68,7 +68,6 @@ export function requireKnown(entry: Entry, path: YamlPath, name: string, what: s
   if (!known.includes(name)) rejectEntry(entry, path, `\`${name}\` is not ${what}. ${suggestName(name, known)}`);
 }
 
-/** Runs `load`. If it throws `InvalidEntry`, appends the errors to `mistakes` and returns `undefined`. */
 export function collectMistakes<T>(mistakes: Mistake[], load: () => T): T | undefined {
   try {
     return load();
@@ -95,7 +94,6 @@ export function validateRoles(entry: Entry, roles: readonly string[] | undefined
     if (known) requireKnown(entry, ['roles', index], role, 'a role of this service', known);
 }
 
-/** Checks that the text at `key` uses only known placeholders. */
 export function validatePlaceholders(entry: Entry, key: string, text: string, known: readonly string[]): void {
   for (const { 1: name = '', index } of text.matchAll(PLACEHOLDER)) {
     if (known.includes(name)) continue;

@@ -21,12 +21,7 @@ export interface Entries {
 
 const MAX_FILES = 1_000;
 
-/**
- * Collects the source and check definitions from the built-in check files, from medic.yaml and from the files that
- * medic.yaml lists.
- *
- * @param root - The mapping in medic.yaml that has the keys `sources` and `checks`.
- */
+/** `root` is the mapping in medic.yaml that has the keys `sources` and `checks`. */
 export async function collectEntries(root: Entry | null, shipped: readonly string[]): Promise<Entries> {
   const entries: Entries = { sources: [], checks: [], mistakes: [], files: new Set() };
   for (const path of shipped) for (const file of await listFiles(path)) await addFile(entries, file, 'shipped');
@@ -63,9 +58,7 @@ async function addItem(entries: Entries, item: Entry): Promise<void> {
   }
 }
 
-/**
- * Checks whether a file name is that of a test for `medic check test`. Tests may be in the same folder as the checks.
- */
+/** Tests for `medic check test` may be in the same folder as the checks. */
 export const isTestFile = (name: string): boolean => /\.test\.ya?ml$/i.test(name);
 
 /** Returns the file itself, or the YAML files of a folder in the order of their names. */

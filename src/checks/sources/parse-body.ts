@@ -4,7 +4,6 @@ import type { SourceEntry } from '../schema.js';
 import { parsePrometheusText } from './prometheus-text.js';
 import type { SourceResponse } from './reading.js';
 
-/** The parts of a response that the checks use. */
 export interface SourceNeeds {
   /** The metrics to keep, or `null` for all. */
   readonly fields: ReadonlySet<string> | null;
@@ -17,7 +16,6 @@ export interface RawResponse {
   readonly body: string;
   /** The HTTP status or the exit code. */
   readonly status?: number;
-  /** A description of the error, set if the status indicates one. */
   readonly problem?: string;
 }
 
@@ -62,8 +60,5 @@ function parseInfoValue(value: string): unknown {
   return Object.fromEntries(pairs.map(([name = '', ...rest]) => [name, toScalar(rest.join('='))]));
 }
 
-/**
- * Converts numeric text to a number. Text over 20 characters is kept, because it may be an all-digit ID that would lose
- * precision as a number.
- */
+/** Text over 20 characters is kept, because it may be an all-digit ID that would lose precision. */
 const toScalar = (text: string): string | number => (text.length > 20 ? text : (parseNumber(text) ?? text));

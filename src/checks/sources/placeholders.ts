@@ -3,11 +3,7 @@ import { PLACEHOLDER } from '../../playbooks/fill.js';
 import type { RequestVariant } from '../definition.js';
 import { type SourceFailure, unavailable } from './reading.js';
 
-/**
- * Escapes a value for the place where it is inserted, or returns `null` if it cannot be inserted safely.
- *
- * @param before - The template up to the placeholder.
- */
+/** Returns `null` if the value cannot be inserted safely. `before` is the template up to the placeholder. */
 type Escape = (value: string, before: string) => string | null;
 
 const ADDRESS = /^[\w.:[\]-]+$/;
@@ -15,10 +11,7 @@ const isBareIpv6 = (value: string): boolean => /^[\da-f]*:[\da-f]*:[\da-f:.]*$/i
 
 const escapeAddress: Escape = (value) => (isBareIpv6(value) ? `[${value}]` : ADDRESS.test(value) ? value : null);
 
-/**
- * Encodes a value for a URL path. A value of only dots is rejected, because `..` would traverse the path however it is
- * encoded.
- */
+/** A value of only dots is rejected, because `..` would traverse the path however it is encoded. */
 const escapePath: Escape = (value) => (/^\.+$/.test(value) ? null : encodeURIComponent(value));
 
 const escapeUrl: Escape = (value, before) =>

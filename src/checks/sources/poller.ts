@@ -11,17 +11,13 @@ export interface PollerOptions {
   readonly plan: readonly PlannedSource[];
   readonly read: (request: ReadRequest) => Promise<SourceResult>;
   readonly sampleMs: number;
-  /**
-   * The number of services that this process monitors. They share the limits on bandwidth and reads per second.
-   * @default 1
-   */
+  /** The number of monitored services, which share the limits on bandwidth and reads per second. @default 1 */
   readonly watched?: number;
   /** Delays scheduled reads while the process is overloaded. If omitted, each read starts when it is due. */
   readonly pacer?: Pacer;
   readonly now: () => number;
 }
 
-/** Reads sources in the background, and keeps the latest reading of each. */
 export interface Poller {
   /**
    * Starts the reads that are due.
@@ -44,7 +40,6 @@ export interface PendingRead {
   readonly isTooOld: boolean;
 }
 
-/** The polling state of one source on one node. */
 interface Slot {
   reading: SourceReading | null;
   inProgress: Promise<void> | null;
@@ -65,31 +60,16 @@ interface PolledSource {
 
 export const DEFAULT_TIMEOUT_MS = 5_000;
 const CONCURRENT_READS = 16;
-/**
- * Default polling intervals for sources that are expensive to read, as multiples of the sample interval (`sampleMs`).
- * Each read of these sources needs a login, a TLS handshake or a PromQL query.
- */
+/** Intervals, as multiples of `sampleMs`, for reads that need a login, a TLS handshake or a PromQL query. */
 const DEFAULT_SAMPLES: Partial<Record<RequestVariant['kind'], number>> = { command: 3, promql: 3, tls: 12 };
-/**
- * Bandwidth limit for one source across all nodes. A source without an `every` setting is polled less often to stay
- * within this limit.
- */
+/** The limit for one source across all nodes. A source without `every` is polled less often to meet it. */
 const BYTES_PER_SECOND = 256 * 1024;
 const MAX_DEFAULT_INTERVAL_MS = 300_000;
-/**
- * Maximum number of monitored services that each get the full limits on bandwidth and reads per second. With more
- * services, the limits shrink in proportion: each of 8 services gets half.
- */
+/** With more services, the limits on bandwidth and reads shrink in proportion: each of 8 gets half. */
 const FULL_SHARES = 4;
-/**
- * The retry rate for one source, across all nodes. It prevents a flood of retries in a large cluster in which no node
- * can be read.
- */
+/** Per source, across all nodes. It prevents a flood of retries if no node of a large cluster can be read. */
 const RETRIES_PER_SECOND = 2;
-/**
- * Maximum delay before a failed read is retried, as a multiple of the sample interval (`sampleMs`). For a source with
- * many nodes, the delay is extended to stay within `RETRIES_PER_SECOND`.
- */
+/** The longest retry delay, as a multiple of `sampleMs`. It is extended to meet `RETRIES_PER_SECOND`. */
 const RETRY_SAMPLES = 6;
 
 export function createPoller(options: PollerOptions): Poller {

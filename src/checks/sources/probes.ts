@@ -20,10 +20,7 @@ export interface TlsProbeOptions extends ProbeOptions, TlsTexts {
   readonly nowMs: number;
 }
 
-/**
- * Reads a server's certificate. The handshake accepts any certificate, so that an expired or untrusted one can be
- * reported.
- */
+/** The handshake accepts any certificate, so that an expired or untrusted one can be reported. */
 export async function probeTls(address: string, options: TlsProbeOptions): Promise<SourceResult> {
   const { host, port } = parseAddress(address);
   const { ca, cert, key, serverName: servername = isIP(host) ? undefined : host } = options;

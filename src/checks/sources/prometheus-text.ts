@@ -60,10 +60,7 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
 
 const wantedLinePatterns = new WeakMap<ReadonlySet<string>, RegExp>();
 
-/**
- * Returns a regular expression that finds the next line belonging to one of the `wanted` metrics. Most lines belong to
- * other metrics, and a regex search is the fastest way to skip them.
- */
+/** Most lines belong to other metrics, and a regex search is the fastest way to skip them. */
 function getWantedLinePattern(wanted: ReadonlySet<string>): RegExp {
   const cached = wantedLinePatterns.get(wanted);
   if (cached) return cached;
@@ -112,7 +109,6 @@ function getLabelSet(slice: string): LabelSet | null {
 
 const parseValue = (text: string): number => Number(text) || Number(text.replace(/inf$/i, 'Infinity'));
 
-/** Builds a series from its labels and its value as Prometheus writes it. */
 export function buildSeries(labels: Readonly<Record<string, string>>, value: string): Series {
   const sorted = Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1));
   return {
@@ -122,7 +118,6 @@ export function buildSeries(labels: Readonly<Record<string, string>>, value: str
   };
 }
 
-/** Formats a metric's series as lines of the Prometheus text format. */
 export const formatPrometheusLines = (name: string, { series }: Metric): string[] =>
   series.map(({ labels, value }) => {
     const pairs = Object.entries(labels).map(([label, text]) => `${label}=${JSON.stringify(text)}`);

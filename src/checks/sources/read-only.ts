@@ -1,13 +1,9 @@
 import type { Call } from '../../domain/diagnosis/query.js';
 import { type ClassificationRules, type ClassifiedPart, classify } from '../../policy/classify.js';
 
-/** The reason that a check's source is not allowed to run a command or send a request. */
 export interface Objection {
   readonly reason: string;
-  /**
-   * True if the only problem is that Medic cannot prove that the call is read-only. Setting `readOnly: true` on the
-   * source would then allow the call.
-   */
+  /** True if the only problem is that the call is not provably read-only, so `readOnly: true` would allow it. */
   readonly canBeVouchedFor: boolean;
 }
 

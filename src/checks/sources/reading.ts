@@ -1,4 +1,3 @@
-/** The result of reading one source for one node. */
 export type SourceResult = SourceResponse | SourceFailure;
 
 export type SourceReading = SourceResult & {
@@ -25,10 +24,7 @@ export interface SourceResponse {
 }
 
 export interface SourceFailure {
-  /**
-   * Why the source has no response: the read `failed`, Medic has no access to the source (`unavailable`), or a read is
-   * still in progress (`waiting`).
-   */
+  /** `unavailable` means that Medic has no access to the source, and `waiting` that a read is in progress. */
   readonly kind: 'failed' | 'unavailable' | 'waiting';
   readonly reason: string;
   /** Set if the response exceeded its size limit. Reading it again soon would be expensive, and would fail again. */

@@ -19,10 +19,7 @@ interface VectorItem {
   readonly value: readonly [number, string];
 }
 
-/**
- * A metric that every exporter provides and that has no labels of its own. Any labels that it has in Prometheus were
- * therefore added by Prometheus to identify the scrape target.
- */
+/** Every exporter provides this metric without labels, so any labels on it were added by Prometheus. */
 const ANCHOR = 'process_start_time_seconds';
 /** The metric name under which Medic's PromQL query returns the time of the last scrape. */
 const SCRAPED_AT = 'medic_scraped_at';
@@ -70,10 +67,7 @@ function buildQuery(instance: string, fields: ReadonlySet<string>): string {
   return `{__name__=~"${names}",${target}} or label_replace(${scrapedAt}, "${SCRAPED_AT}", "1", "", "")`;
 }
 
-/**
- * Parses the result of a Prometheus instant query. No schema is used, because validating thousands of series would be
- * too slow. Returns an empty list if the result is partial.
- */
+/** Uses no schema, which would be too slow for thousands of series. A partial result gives an empty list. */
 function parseVector(body: string): readonly VectorItem[] {
   try {
     const json = JSON.parse(body) as { data: { result: Partial<VectorItem>[] } };

@@ -1,18 +1,13 @@
 import type { Cause } from '../diagnosis/cause.js';
 
-/**
- * The result of an agent's deterministic analysis of its input. A model may explain the report but never changes it.
- */
+/** The result of an agent's deterministic analysis. A model may explain the report but never changes it. */
 export interface AgentReport {
   /** An agent-specific verdict, such as `broken`, `roll back` or `cannot tell`. */
   readonly verdict: string;
-  /** Indicates whether a person has to act. `nobody` means that no action is needed. */
   readonly needs: 'nobody' | 'person';
-  /** The verdict and its reason, in one line. */
   readonly summary: string;
   /** Findings, most urgent first. */
   readonly findings: readonly Finding[];
-  /** Recommended steps, in order. */
   readonly plan: readonly string[];
   /** Inputs that could not be read or evaluated, with the reasons. */
   readonly gaps: readonly string[];

@@ -1,7 +1,6 @@
 import type { Trigger } from '../dispatch/event.js';
 import type { Limits } from '../ticket/limits.js';
 
-/** The definition of an agent that works on tickets, with its scope and limits. */
 export interface Agent {
   readonly name: string;
   /** Incremented on every change to the runbook or scope. */
@@ -16,14 +15,10 @@ export interface Agent {
   readonly actions?: readonly string[];
   readonly looks: AllowedQueries;
   readonly limits: Limits;
-  /** The agent's procedure, in Markdown. */
   readonly runbook: string;
 }
 
-/**
- * What an agent may query. `apis` lists service APIs by name, such as `pd` or `redis`. `programs` lists the programs
- * that the agent may run on hosts, in addition to the defaults for the service.
- */
+/** `apis` has names such as `pd`. `programs` adds to the programs that the service allows by default. */
 export interface AllowedQueries {
   readonly apis: readonly string[];
   readonly programs: readonly string[];

@@ -9,7 +9,6 @@ export interface DeployRule extends DeployScope {
   readonly subject?: string;
 }
 
-/** A deploy's repository and environment, if it reports them. */
 export interface DeployScope {
   readonly repository?: string;
   readonly environment?: string;

@@ -10,22 +10,18 @@ export interface Objective {
   readonly above?: number;
 }
 
-/** A deploy's objectives and measurement window. */
 export interface DeployCriteria {
   /** Start of the measurement window. The deploy is halfway between `from` and `until`. */
   readonly from: Instant;
   readonly until: Instant;
   readonly objectives: readonly Objective[];
-  /** The name of the deployed service in medic.yaml, if one was given. */
   readonly subject?: string;
 }
 
-/** The Prometheus response for one objective. */
 export interface ObjectiveMeasurement {
   readonly objective: Objective;
   /** The response body. Omitted if there was no response. */
   readonly answer?: string;
-  /** The reason that there was no response. */
   readonly failure?: string;
   /** URL at which a person can view this query's result. */
   readonly seenAt?: string;

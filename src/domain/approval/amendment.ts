@@ -4,10 +4,7 @@ import { truncateText } from '../text/plain-text.js';
 import type { UserMessage } from './approval.js';
 import type { PolicyDecision, StepDraft } from './proposal.js';
 
-/**
- * Payload of the `amend` update, in which a user replaces the steps of the pending proposal. Sending it does not
- * approve the new steps.
- */
+/** Payload of the `amend` update, which replaces the pending proposal's steps but does not approve them. */
 export interface Amendment extends UserMessage {
   readonly proposal: ProposalId;
   readonly basisHash: string;
@@ -21,10 +18,7 @@ export interface Amendment extends UserMessage {
   readonly risk?: string;
 }
 
-/**
- * Returns the amended plan's title, effect and risk. Nothing is inherited from the replaced plan, whose text described
- * other steps.
- */
+/** Nothing is inherited from the replaced plan, whose text described other steps. */
 export function describeAmendment({ steps, by, title, effect, risk }: Amendment) {
   const stepsText = steps
     .map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : step.describe))
@@ -36,7 +30,6 @@ export function describeAmendment({ steps, by, title, effect, risk }: Amendment)
   };
 }
 
-/** The outcome of an amendment. */
 export type AmendmentResult =
   /** The amendment is now the pending proposal, or is already running because policy pre-approves it. */
   | {
@@ -52,17 +45,11 @@ export type AmendmentResult =
   | { readonly kind: 'overtaken'; readonly phase: string };
 
 const MAX_STEPS = 8;
-/**
- * Maximum total size of the steps. The steps are stored in workflow history and a person has to read them, so they must
- * stay small.
- */
+/** The steps are stored in workflow history and a person has to read them, so they must stay small. */
 const MAX_BYTES = 16_000;
 const MAX_CHARACTERS = { title: 200, effect: 500, risk: 500 };
 
-/**
- * Validates the shape of an amendment, and returns `null` if it is valid. The policy engine decides whether its steps
- * may run.
- */
+/** Checks only the shape. The policy engine decides whether the steps may run. */
 export function validateAmendment(amendment: unknown): { code: ErrorCode; message: string } | null {
   const fault = findShapeError(amendment);
   return fault === null ? null : { code: 'MEDIC_AMEND_SHAPE', message: fault };

@@ -1,18 +1,12 @@
 import { toCanonicalJson } from '../canonical.js';
 import type { Instant, ProposalId } from '../ids.js';
 
-/**
- * A message sent under a user's name. The signature covers any additional fields too, so fields added later are always
- * signed.
- */
+/** The signature covers any additional fields too, so fields added later are always signed. */
 export interface UserMessage {
   readonly by: string;
   /** Time until which the message may be acted on. Always present in a signed message. */
   readonly expiresAt?: Instant;
-  /**
-   * Signature over the text from `buildTextToSign`, made with a key file, a passkey or the Slack connector's key. If
-   * omitted, the message is anonymous regardless of `by`.
-   */
+  /** Signs the text from `buildTextToSign`. If omitted, the message is anonymous regardless of `by`. */
   readonly signature?: string;
 }
 
@@ -35,7 +29,6 @@ export function getSignatureKind(signature: string): SignatureKind {
 export const getSignedAnswerId = ({ signature, by, answer, expiresAt }: ProposalResponse): string | undefined =>
   signature !== undefined && getSignatureKind(signature) === 'passkey' ? `${by} ${answer} ${expiresAt}` : signature;
 
-/** A user's response to a proposal. */
 export interface ProposalResponse extends UserMessage {
   readonly proposal: ProposalId;
   readonly answer: string;
@@ -58,7 +51,6 @@ export interface ApprovalRequirement {
   readonly who: readonly string[];
 }
 
-/** Checks whether there are enough eligible approvers. */
 export const hasEnoughApprovers = ({ people, unsigned, who }: ApprovalRequirement): boolean =>
   unsigned || who.length >= people;
 
@@ -71,10 +63,7 @@ export function describeRequiredApprovers({ people, unsigned, who }: ApprovalReq
   return `${count} (eligible: ${who.join(', ')})`;
 }
 
-/**
- * The kind of signed message: a decision on a proposal, or another request that needs authorisation. The signature
- * covers the purpose, so one kind of message cannot be passed off as another.
- */
+/** The signature covers the purpose, so one kind of message cannot be passed off as another. */
 export type SignaturePurpose = 'decision' | 'amendment' | 'unfreeze' | 'end of maintenance';
 
 /**

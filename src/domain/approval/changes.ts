@@ -1,16 +1,10 @@
 import { type ApprovalFacts, listChangedFacts, type PolicyDecision } from './proposal.js';
 
-/**
- * Two versions of a plan's policy decision and of the facts that its approval is based on: the version that a user last
- * saw, and the current version.
- */
+/** A plan's policy decision and approval facts, as a user last saw them and as they are now. */
 export interface PlanComparison {
   readonly before: { readonly approvalFacts: ApprovalFacts; readonly ruling: PolicyDecision };
   readonly now: { readonly approvalFacts: ApprovalFacts; readonly ruling: PolicyDecision };
-  /**
-   * Messages about what has happened to the plan since the earlier version, such as the reason why a step was not
-   * allowed to start, or why an amendment was refused.
-   */
+  /** What has happened since the earlier version, such as why a step could not start. */
   readonly reportedChanges: readonly string[];
 }
 

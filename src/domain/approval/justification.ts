@@ -5,21 +5,14 @@ import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { EvidenceId } from '../ids.js';
 import type { ProposalDraft } from './proposal.js';
 
-/** The facts that a proposal is checked against before policy evaluates it. */
 export interface ProposalEvidence {
   readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
-  /**
-   * The kinds of cause, such as `process-dead`, for which Medic can verify a repair on this service. An empty list
-   * means that they are not known, and every kind is then accepted except the catch-all `other`.
-   */
+  /** The causes whose repair Medic can verify. If empty, they are unknown, and all but `other` are accepted. */
   readonly causes: readonly string[];
 }
 
-/**
- * Checks that a repair proposal is backed by evidence, before the policy evaluates it. Returns one message for each
- * thing that is missing, or an empty list if the proposal is justified.
- */
+/** Checks that a proposal is backed by evidence, before the policy evaluates it. */
 export function listMissingJustification(draft: ProposalDraft, proposalEvidence: ProposalEvidence): string[] {
   const hypothesis = proposalEvidence.hypotheses.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;
   return [
@@ -37,10 +30,7 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
   ];
 }
 
-/**
- * Requires a way to verify that the repair removed the cause. If Medic has no built-in check for this kind of cause,
- * the proposal needs a probe, which is a query that shows whether the cause exists.
- */
+/** If Medic has no built-in check for this kind of cause, the proposal needs a probe. */
 function checkVerifiable({ cause, probe }: ProposalDraft, causes: readonly string[]): string[] {
   if (cause.class === 'other')
     return ['a fix for an unknown cause (`other`) cannot be verified, so no action is allowed'];
@@ -73,10 +63,7 @@ function checkCitations(draft: ProposalDraft, evidence: readonly Evidence[]): st
   return unknown.length > 0 ? [`the proposal cites evidence that does not exist: ${unknown.join(', ')}`] : [];
 }
 
-/**
- * Requires the proposal to name a query whose result could have refuted its hypothesis. The hypothesis must cite that
- * query as evidence, and a snapshot of the cluster state does not count.
- */
+/** The hypothesis must cite a query that could have refuted it. A cluster state snapshot does not count. */
 function checkRefutationTest(
   draft: ProposalDraft,
   hypothesis: Hypothesis | null,
@@ -103,7 +90,6 @@ function checkRefutationTest(
   return missing;
 }
 
-/** Requires the proposal to name an alternative cause that was investigated. */
 function checkAlternative(draft: ProposalDraft, hypotheses: readonly Hypothesis[]): string[] {
   const { alternative } = draft;
   if (!alternative) return ['the proposal names no alternative cause that was considered'];

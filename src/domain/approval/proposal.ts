@@ -16,10 +16,7 @@ export interface ProposalDraft {
    */
   readonly cause: Cause;
   readonly evidence: readonly EvidenceId[];
-  /**
-   * The query that could have refuted the cause. Required unless the draft has a `probe`, which serves the same
-   * purpose.
-   */
+  /** Required unless the draft has a `probe`, which serves the same purpose. */
   readonly test?: RefutationTest;
   /** Another cause that was considered and rejected. Required unless the draft has a `probe`. */
   readonly alternative?: AlternativeCause;
@@ -27,17 +24,12 @@ export interface ProposalDraft {
   readonly risk: string;
   /** A read-only query that shows whether the cause exists. Required if Medic has no built-in check for the cause. */
   readonly probe?: Probe;
-  /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;
   readonly steps: readonly StepDraft[];
 }
 
-/** The query that could have refuted the cause. */
 export interface RefutationTest {
-  /**
-   * The evidence ID of the query. The query must belong to this ticket, have received a response, and be cited by the
-   * hypothesis. A snapshot of the cluster state does not qualify.
-   */
+  /** A query of this ticket that got a response and that the hypothesis cites. A snapshot does not qualify. */
   readonly evidence: EvidenceId;
   /** The result that would have refuted the cause. */
   readonly wouldHaveRefuted: string;
@@ -46,7 +38,6 @@ export interface RefutationTest {
 /** Another hypothesis that was seriously considered, with evidence cited for or against it. */
 export interface AlternativeCause {
   readonly cause: Cause;
-  /** The reason that this alternative was rejected. */
   readonly why: string;
 }
 
@@ -65,25 +56,19 @@ export type StepDraft =
   /** A patch must be the only step in its plan. */
   | { readonly kind: 'patch'; readonly describe: string; readonly patch: Patch; readonly target: Target };
 
-/** The rollback for a step. */
 export type Inverse =
   | { readonly kind: 'restore'; readonly describe: string; readonly call: Call }
   | { readonly kind: 'none'; readonly why: string }
   | { readonly kind: 'irreversible'; readonly why: string };
 
-/** One step, ready for policy evaluation and execution. */
 export interface Step {
   readonly describe: string;
   readonly action: string | null;
   readonly target: Target;
   readonly call: Call;
   readonly inverse: Inverse;
-  /** Hard timeout for the command. */
   readonly timeoutMs: number;
-  /**
-   * True if the step is a read-only query. A query is included in a plan if later steps depend on its success, or if it
-   * needs approval.
-   */
+  /** A read-only query, which is in the plan because later steps depend on it or it needs approval. */
   readonly isCheck?: true;
   /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
@@ -125,7 +110,6 @@ export type ApprovalFacts = readonly ApprovalFact[];
 
 export type PolicyDecisionKind = 'read' | 'pre-approved' | 'needs-approval' | 'unproven' | 'forbidden';
 
-/** The policy decision on one step or a whole proposal. It always includes a readable reason. */
 export interface PolicyDecision {
   readonly kind: PolicyDecisionKind;
   readonly reason: string;
@@ -133,7 +117,6 @@ export interface PolicyDecision {
   readonly code?: string;
 }
 
-/** The individual commands that one step runs, and the policy decision on the step. */
 export interface StepPolicyDecision {
   readonly commands: readonly string[];
   readonly ruling: PolicyDecision;
@@ -156,10 +139,7 @@ export const getStrictestDecision = (rulings: readonly PolicyDecision[]): Policy
     reason: 'nothing to evaluate',
   });
 
-/**
- * Compares the facts on which a plan was approved with the current facts, and returns one line for each change that
- * invalidates the approval. A safety margin that was unknown and is now known is an improvement, so it is not listed.
- */
+/** Lists the changes that invalidate an approval. A margin that has become known is an improvement. */
 export function listChangedFacts(before: ApprovalFacts, now: ApprovalFacts): string[] {
   const current = new Map(now.map((fact) => [fact.fact, fact.value]));
   const changed = before.filter(isSubjectFact).flatMap((fact) => {
@@ -196,7 +176,6 @@ export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
       .sort((a, b) => a.fact.localeCompare(b.fact)),
   );
 
-/** Checks whether the approval facts include a record of the screen that the approver saw. */
 export const hasCardFact = (approvalFacts: ApprovalFacts): boolean =>
   approvalFacts.some(({ compare }) => compare === 'shown');
 

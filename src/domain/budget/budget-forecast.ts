@@ -5,14 +5,9 @@ import type { Micros } from './money.js';
 /** Projected cost of the month: the amount spent and reserved, plus the recent daily mean for the remaining time. */
 export interface Forecast {
   readonly micros: Micros;
-  /** Mean daily cost over `overDays`. */
   readonly perDayMicros: Micros;
-  /**
-   * Length of the averaging period, from the first day with a paid call in the last seven days until now. It is at
-   * least one day.
-   */
+  /** From the first day with a paid call in the last seven days until now. It is at least one day. */
   readonly overDays: number;
-  /** Days until the end of the month. */
   readonly daysLeft: number;
 }
 

@@ -2,17 +2,13 @@ import { type Ceilings, formatAccountName, getCeiling, hasReachedWarning } from 
 import { type AccountScope, getAccount, type LedgerTotals, updateAccount } from './ledger-totals.js';
 import { formatUsd } from './money.js';
 
-/** A budget notification. */
 export interface BudgetNotice {
   readonly kind: 'warning' | 'reached' | 'overrun';
   /** The message, as a complete sentence. */
   readonly text: string;
 }
 
-/**
- * The budget notices to send, and the updated ledger totals. The totals record the notices, so that each is sent only
- * once.
- */
+/** The updated totals record the notices, so that each is sent only once. */
 export interface NoticeResult {
   readonly books: LedgerTotals;
   readonly notices: readonly BudgetNotice[];

@@ -5,7 +5,6 @@ import { EMPTY_LEDGER, type Ledger, type LedgerCounts } from './ledger-state.js'
 import { type Account, type AccountScope, EMPTY_ACCOUNT, getAccount, getMonthKey } from './ledger-totals.js';
 import type { Micros } from './money.js';
 
-/** The model spending and remaining budget of one ticket, one agent or the whole Medic instance. */
 export interface AccountView {
   readonly spentMicros: Micros;
   readonly reservedMicros: Micros;
@@ -16,7 +15,6 @@ export interface AccountView {
   readonly state: BudgetState;
 }
 
-/** A snapshot of the budget under the current ceilings, for CLI output and metrics. */
 export interface BudgetView {
   readonly at: Instant;
   /** The month in UTC, such as `2026-11`. */
@@ -37,7 +35,6 @@ export interface BudgetView {
   readonly days: readonly { readonly day: string; readonly spentMicros: Micros }[];
   /** The last twelve months. */
   readonly months: readonly { readonly month: string; readonly spentMicros: Micros; readonly calls: number }[];
-  /** All-time counters, such as how many model calls the budget has allowed and refused. */
   readonly counts: LedgerCounts;
 }
 

@@ -17,9 +17,7 @@ export interface Ceilings {
 /** Maximum ceiling. Anything above a million dollars is treated as a mistake. */
 export const MAX_USD = 1e6;
 
-/**
- * Returns the spending limit for a month, an agent or a ticket. Returns `null` for an agent with no limit of its own.
- */
+/** Returns `null` for an agent with no limit of its own. */
 export function getCeiling(scope: AccountScope, ceilings: Ceilings): Micros | null {
   switch (scope.kind) {
     case 'month':
@@ -33,7 +31,6 @@ export function getCeiling(scope: AccountScope, ceilings: Ceilings): Micros | nu
   }
 }
 
-/** Returns an account's display name. */
 export function formatAccountName(scope: AccountScope): string {
   switch (scope.kind) {
     case 'month':
@@ -52,7 +49,6 @@ export const describeBudgetRefusal = (scope: AccountScope, account: Account, cei
 
 export type BudgetState =
   | 'open'
-  /** Spending has reached the warning threshold. */
   | 'warned'
   /** Paid calls are being refused, because the budget is used up or the last request would have exceeded it. */
   | 'reached';
@@ -64,14 +60,10 @@ export function getBudgetState(account: Account, ceiling: Micros | null, warnAt:
   return hasReachedWarning(account, ceiling, warnAt) ? 'warned' : 'open';
 }
 
-/**
- * Checks whether spending has reached the warning threshold. Reservations do not count, because worst-case estimates
- * are several times the actual cost.
- */
+/** Reservations do not count, because worst-case estimates are several times the actual cost. */
 export const hasReachedWarning = ({ spent }: Account, ceiling: Micros, warnAt: number): boolean =>
   ceiling > 0 && spent >= warnAt * ceiling;
 
-/** Validates the shape of the ceilings. Returns an error message, or `null` if they are valid. */
 export function validateCeilings(given: unknown): string | null {
   if (!isRecord(given)) return '`ceilings` must be a mapping';
   const { monthUsd, ticketUsd, agents, warnAt } = given;

@@ -4,18 +4,12 @@ import type { Ceilings } from './ceilings.js';
 import { EMPTY_TOTALS, type GrantedReservation, getMonthKey, type LedgerTotals, updateMonth } from './ledger-totals.js';
 import type { CeilingKind, ReserveResult } from './reservation.js';
 
-/**
- * The spending ledger of one Medic instance. It never exceeds 100 KiB as JSON, so it can always be passed to the next
- * run when Temporal restarts the workflow with a fresh history (continue-as-new).
- */
+/** Never exceeds 100 KiB as JSON, so it can always be passed through Temporal's continue-as-new. */
 export interface Ledger {
   readonly books: LedgerTotals;
   /** Reservations that are granted but whose actual cost is not yet recorded, oldest first. */
   readonly open: readonly GrantedReservation[];
-  /**
-   * Calls with an unknown outcome, charged at their worst-case cost. The charge is corrected if the actual cost is
-   * reported later.
-   */
+  /** Calls with an unknown outcome, charged at their worst-case cost until the actual cost is reported. */
   readonly unknown: readonly GrantedReservation[];
   /** IDs of granted reservations whose cost is final. */
   readonly done: readonly string[];
@@ -38,10 +32,7 @@ export interface LedgerCounts {
   readonly lost: number;
   readonly found: number;
   readonly overruns: number;
-  /**
-   * Number of reports of a call's actual cost that were ignored, because the ledger had never seen the reservation ID
-   * or had already discarded it.
-   */
+  /** Cost reports that were ignored, because the ledger had never seen their ID or had discarded it. */
   readonly strays: number;
 }
 
@@ -57,11 +48,9 @@ export const EMPTY_LEDGER: Ledger = {
 
 export interface LedgerUpdate {
   readonly ledger: Ledger;
-  /** Notifications to send. */
   readonly notices: readonly BudgetNotice[];
 }
 
-/** Returns the original response for a known reservation ID, or `null` for an unknown one. */
 export function findOriginalResponse({ open, unknown, done, refused }: Ledger, id: string): ReserveResult | null {
   const refusal = refused.find((one) => one.id === id);
   if (refusal) return { granted: false, ceiling: refusal.ceiling, reason: refusal.reason };

@@ -1,7 +1,6 @@
 import type { Instant } from '../ids.js';
 import type { Micros } from './money.js';
 
-/** The amounts that one month, agent or ticket has spent and reserved. */
 export interface Account {
   readonly spent: Micros;
   readonly reserved: Micros;
@@ -54,7 +53,6 @@ const EMPTY_MONTH: MonthAccount = {
   agents: {},
 };
 
-/** Identifies one account. */
 export type AccountScope =
   | { readonly kind: 'month'; readonly month: string }
   | { readonly kind: 'agent'; readonly month: string; readonly agent: string }
@@ -74,21 +72,12 @@ export interface GrantedReservation extends BudgetRequester {
 }
 
 const RETENTION_MONTHS = 12;
-/**
- * Maximum number of agent accounts per month, which bounds the ledger's size. Once the limit is reached, any additional
- * agent is refused paid model calls.
- */
+/** Bounds the ledger's size. Any additional agent in the same month is refused paid model calls. */
 export const MAX_AGENTS = 16;
-/**
- * Maximum number of tickets whose spending is tracked. It must exceed the number of model calls that can be awaiting
- * their final cost, because a ticket with such a call cannot be evicted to make room.
- */
+/** Must exceed the number of calls that can await their final cost, whose tickets cannot be evicted. */
 export const MAX_TICKETS = 100;
 
-/**
- * Looks up an externally supplied key, ignoring inherited properties. Otherwise, a valid agent name such as
- * `constructor` would match a property of `Object.prototype`.
- */
+/** A valid agent name such as `constructor` would otherwise match a property of `Object.prototype`. */
 export const getOwnProperty = <T>(record: Readonly<Record<string, T>>, key: string): T | undefined =>
   Object.hasOwn(record, key) ? record[key] : undefined;
 
@@ -107,7 +96,6 @@ export const listAccountScopes = ({ ticket, agent, at }: BudgetRequester): reado
   { kind: 'ticket', ticket },
 ];
 
-/** Returns an account, or `undefined` if it was never used or has been pruned. */
 export function getAccount({ months, tickets }: LedgerTotals, scope: AccountScope): Account | undefined {
   switch (scope.kind) {
     case 'month':
@@ -159,7 +147,6 @@ function updateEntry<T>(
   return value === undefined ? record : { ...record, [key]: change(value) };
 }
 
-/** Checks whether the agent has an account, or there is room to create one. */
 export function canOpenAgentAccount({ months }: LedgerTotals, { agent, at }: BudgetRequester): boolean {
   const agents = months[getMonthKey(at)]?.agents ?? {};
   return getOwnProperty(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
@@ -179,7 +166,6 @@ export function openAccounts(totals: LedgerTotals, asker: BudgetRequester): Ledg
   };
 }
 
-/** Adds amounts to the month, agent and ticket accounts of a reservation. */
 export function addToAccounts(
   totals: LedgerTotals,
   held: GrantedReservation,

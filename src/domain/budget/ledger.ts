@@ -25,10 +25,7 @@ import {
 import { formatUsd, type Micros } from './money.js';
 import type { Reservation, ReserveResult, Settlement } from './reservation.js';
 
-/**
- * Time after which a budget reservation expires if the model call's cost has not been reported. A call takes minutes at
- * most, as limited by `callTimeout`.
- */
+/** A call takes minutes at most, as limited by `callTimeout`. */
 export const EXPIRY_MS = 20 * 60_000;
 
 /**
@@ -99,7 +96,6 @@ export function expireReservations(ledger: Ledger, now: Instant): LedgerUpdate {
   return { ledger: trimLedger(warned.ledger, now), notices: warned.notices };
 }
 
-/** Returns the time at which the next reservation expires, or `null` if none is open. */
 export function getNextExpiry({ open: [oldest] }: Ledger): Instant | null {
   return oldest ? instant(Date.parse(oldest.at) + EXPIRY_MS) : null;
 }
@@ -161,19 +157,14 @@ function settleUnknown(ledger: Ledger, held: GrantedReservation, { outcome }: Se
   return finalizeReservation(found, held, { spent: spent - held.micros, reserved: 0 });
 }
 
-/**
- * Charges a model call at its worst-case cost, for use when Medic does not know whether the provider billed the call.
- */
+/** For use when Medic does not know whether the provider billed the call. */
 function chargeWorstCase(ledger: Ledger, held: GrantedReservation): Ledger {
   const books = addToAccounts(ledger.books, held, { spent: held.micros, reserved: -held.micros });
   const open = removeReservation(ledger.open, held);
   return countCall({ ...ledger, books, open, unknown: [...ledger.unknown, held] }, held.at, 'lost');
 }
 
-/**
- * Records a model call's final cost. `by` contains the adjustments to the budget's spent and reserved totals. If their
- * sum is positive, the call cost that much more than was reserved for it.
- */
+/** `by` adjusts the spent and reserved totals. A positive sum means that the call overran its reservation. */
 function finalizeReservation(
   ledger: Ledger,
   held: GrantedReservation,
@@ -188,10 +179,7 @@ function finalizeReservation(
   return { ledger: countCall(done, held.at, 'overruns'), notices: isFirst ? [{ kind: 'overrun', text }] : [] };
 }
 
-/**
- * Checks the budget accounts that the given reservations are charged to, and adds a warning for each account that has
- * reached its warning threshold. Accounts of past months are skipped.
- */
+/** Warns about the accounts that these reservations are charged to. Accounts of past months are skipped. */
 function addWarnings(ledger: Ledger, touched: readonly GrantedReservation[], now: Instant): LedgerUpdate {
   if (!ledger.ceilings) return { ledger, notices: [] };
   const scopes = touched

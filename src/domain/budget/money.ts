@@ -3,16 +3,11 @@ export type Micros = number;
 
 export const MICROS_PER_USD = 1_000_000;
 
-/** Converts dollars to the nearest millionth. */
 export const usdToMicros = (usd: number): Micros => Math.round(usd * MICROS_PER_USD);
 
-/**
- * Formats an amount as `12.34 USD`. Amounts below one dollar, which are typical of single calls, get four decimals:
- * `0.0412 USD`.
- */
+/** Gives `12.34 USD`. Amounts below one dollar, typical of single calls, get four decimals: `0.0412 USD`. */
 export const formatUsd = (micros: Micros): string => `${formatUsdAmount(micros)} USD`;
 
-/** Formats an amount without its unit, for table columns. */
 export function formatUsdAmount(micros: Micros): string {
   const isSmall = micros !== 0 && Math.abs(micros) < MICROS_PER_USD;
   return (micros / MICROS_PER_USD).toFixed(isSmall ? 4 : 2);

@@ -3,10 +3,7 @@ import type { Micros } from './money.js';
 
 /** A request to reserve budget for a model call's worst-case cost. It is made before every paid call. */
 export interface Reservation {
-  /**
-   * The reservation's ID, made up of the ticket's workflow run, turn (investigation round), attempt and call number,
-   * such as `<run>.3.1.2`.
-   */
+  /** Made up of the ticket's workflow run, turn, attempt and call number, such as `<run>.3.1.2`. */
   readonly id: string;
   readonly ticket: TicketId;
   readonly agent: string;
@@ -19,7 +16,6 @@ export type CeilingKind = 'month' | 'agent' | 'ticket';
 
 export type ReserveResult =
   | { readonly granted: true }
-  /** `reason` is a readable sentence that gives the ceiling and the amounts spent and requested. */
   | { readonly granted: false; readonly ceiling: CeilingKind; readonly reason: string };
 
 /**
@@ -58,7 +54,6 @@ const MAX_MICROS = 1e12;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Validates the shape of a reservation. Returns an error message, or `null` if it is valid. */
 export function validateReservation(given: unknown): string | null {
   if (!isRecord(given)) return 'a request to reserve budget for a model call must be a JSON object';
   if (!matches(given.id, ID)) return '`id` must be 1 to 64 letters, digits, `.`, `_` or `-`';
@@ -68,7 +63,6 @@ export function validateReservation(given: unknown): string | null {
   return isMoney(given.micros) ? null : '`micros` must be a non-negative integer, in millionths of a dollar';
 }
 
-/** Validates a report of a model call's actual cost. Returns an error message, or `null` if it is valid. */
 export function validateSettlement(given: unknown): string | null {
   if (!isRecord(given)) return 'the cost report for a model call must be a JSON object';
   if (!matches(given.id, ID)) return '`id` must be 1 to 64 letters, digits, `.`, `_` or `-`';

@@ -7,10 +7,7 @@ export type Change =
   | { readonly kind: 'edit-file'; readonly path: string; readonly edits: readonly TextEdit[] }
   | ({ readonly kind: 'create-file'; readonly path: string; readonly content: string } & Permissions)
   | ({ readonly kind: 'create-directory'; readonly path: string } & Permissions)
-  /**
-   * Renames a file or directory, and never overwrites the destination. If `to` is omitted, the path is moved into
-   * Medic's own folder on the host and kept there.
-   */
+  /** Never overwrites the destination. Without `to`, the path is moved into Medic's own folder on the host. */
   | { readonly kind: 'move'; readonly path: string; readonly to?: string }
   /** Creates a symbolic link, or changes where one points. */
   | { readonly kind: 'set-symlink'; readonly path: string; readonly to: string }
@@ -71,10 +68,7 @@ export interface Permissions {
   readonly mode: string;
 }
 
-/**
- * An operation on a unit. Before `start` and `restart`, Medic has systemd reload changed unit files and reset the
- * unit's failed state.
- */
+/** Before `start` and `restart`, systemd is told to reload unit files and reset the unit's failed state. */
 export type UnitOperation = 'start' | 'stop' | 'restart' | 'enable' | 'disable' | 'mask' | 'unmask';
 
 /**

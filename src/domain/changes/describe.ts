@@ -10,11 +10,7 @@ const ENTRY_NAMES: Readonly<Record<NetworkTable, string>> = {
   nftables: 'nftables rule',
 };
 
-/**
- * Describes a change in one line that starts with a lower-case verb, such as `edit /etc/hosts`.
- *
- * @param target - The node's name, for descriptions such as `set the memory limit of tikv-1 to 512 MiB`.
- */
+/** Returns one line that starts with a lower-case verb, such as `edit /etc/hosts`. */
 export function describeChange(change: Change, target = 'the node'): string {
   switch (change.kind) {
     case 'edit-file':

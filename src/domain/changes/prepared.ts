@@ -1,10 +1,7 @@
 import type { Target } from '../ids.js';
 import type { Change } from './change.js';
 
-/**
- * A change, plus the prior state that Medic read before it asked for approval. The step's command is built only from
- * these fields.
- */
+/** A change and the prior state, read before approval. The step's command is built only from these fields. */
 export interface PreparedChange {
   readonly change: Change;
   /**
@@ -18,21 +15,15 @@ export interface PreparedChange {
   readonly site?: ChangeSite;
   /** The node that is changed, if the step's target is that of a named action, such as `tikv-1 /data/core.1`. */
   readonly node?: Target;
-  /** Set on the step that rolls the change back. */
   readonly isRollback?: true;
 }
 
-/** The program that starts and stops the nodes on a host. */
 export type ServiceManager = 'systemd' | 'systemd-user' | 'docker' | 'podman' | 'labctl';
 
-/** Where and how a change is applied on a host. */
 export interface ChangeSite {
   readonly host: string;
   readonly sudo: boolean;
-  /**
-   * The folder on the host in which the original state is saved for rollback. A relative path starts at the login
-   * directory.
-   */
+  /** Where the original state is saved for rollback. A relative path starts at the login directory. */
   readonly folder: string;
   /** The change's `path` and `to`, with symbolic links resolved. */
   readonly realPath?: string;
@@ -54,39 +45,28 @@ export interface ChangeSite {
   readonly skipped?: { readonly names: string; readonly paths: readonly string[] };
   /** The data directories of the host's nodes, as configured and with symbolic links resolved. */
   readonly dataDirs: readonly string[];
-  /** True if the data directory of some node on the host is not known. */
   readonly hasUnknownData: boolean;
   /** The absolute path of the directory on the host in which Medic records the commands that it runs. */
   readonly journal?: string;
   readonly unit?: ChangedUnit;
-  /**
-   * If set, the host rolls the change back after this many seconds, unless Medic confirms the change by logging in over
-   * a new connection.
-   */
+  /** The host rolls the change back after this time, unless Medic logs in over a new connection. */
   readonly confirmSeconds?: number;
   /**
    * Set on a change to a unit if an earlier step of the plan moves or mounts something. That step may restore the
    * node's data, so the check that the node is safe to start is deferred until the plan runs.
    */
   readonly followsMove?: true;
-  /**
-   * For a restart, the earlier file changes that the restart puts into effect. Rolling back the restart reverts those
-   * changes and restarts the unit again.
-   */
+  /** The earlier file changes that a restart puts into effect. Its rollback reverts them and restarts again. */
   readonly activates?: readonly string[];
   /**
    * Set if the change adds text that will be executed, such as a line in a script, and Medic cannot confirm that the
    * text was there when the node was healthy. The change then needs two approvers.
    */
   readonly addsCode?: true;
-  /**
-   * Set if the change is of a kind that could disturb the host's network traffic, but only restores the value that the
-   * host had when it was healthy.
-   */
+  /** Set if the change could disturb network traffic, but only restores the host's healthy value. */
   readonly restoresHealthy?: true;
 }
 
-/** The systemd unit, container or test process that a change acts on. */
 export interface ChangedUnit {
   readonly name: string;
   readonly manager: ServiceManager;

@@ -10,10 +10,8 @@ export interface Cause {
   readonly target: Target;
 }
 
-/** Maximum length of the name of a root cause that is not predefined. */
 export const MAX_CAUSE_CLASS_LENGTH = 48;
 
-/** Validates the name of a root cause that is not predefined. The name must be short and in kebab-case. */
 export const isCauseClassName = (name: string): boolean =>
   name.length <= MAX_CAUSE_CLASS_LENGTH && /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name);
 

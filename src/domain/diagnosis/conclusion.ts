@@ -7,7 +7,6 @@ import type { OtherTicket } from './reasoner-input.js';
 
 type ConcludeStep = Extract<NextStep, { kind: 'conclude' }>;
 
-/** The facts that Medic uses to check an investigation's conclusion that a ticket needs no repair. */
 export interface ConclusionContext {
   readonly ticket: TicketId;
   /** The affected node or other part of the service, or `null` if the ticket's symptoms name none. */
@@ -18,12 +17,8 @@ export interface ConclusionContext {
   readonly broken: readonly Violation[];
   /** Health checks that had no result in this cluster state. */
   readonly unknown: readonly string[];
-  /**
-   * Conditions that explain an apparent fault, such as a planned stop. Medic's code detected them in this cluster
-   * state.
-   */
+  /** Conditions in this cluster state that explain an apparent fault, such as a planned stop. */
   readonly expected: readonly Expectation[];
-  /** The service's other open tickets. */
   readonly others: readonly OtherTicket[];
   /** The nodes or other components that the evidence points to, such as `tikv-2` for `process-dead/tikv-2`. */
   readonly causeTargets?: readonly Target[];
@@ -89,10 +84,7 @@ const EXPECTATION_NAMES: Readonly<Record<ExpectationKind, string>> = {
   'even-by-score': 'uneven distribution with equal balance scores',
 };
 
-/**
- * Validates a conclusion that the symptoms are expected and need no repair. A critical violation never
- * counts as expected, even if an operator's action caused it.
- */
+/** A critical violation never counts as expected, even if an operator's action caused it. */
 function validateExpected(
   { expectation }: ConcludeStep,
   { broken, expected, target }: ConclusionContext,

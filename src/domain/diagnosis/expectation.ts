@@ -9,10 +9,7 @@ import type { Target } from '../ids.js';
  */
 export type ExpectationKind = 'planned-stop' | 'cold-start' | 'even-by-score';
 
-/**
- * A condition that explains an apparent fault, such as a planned stop. Medic's code finds these in the cluster state,
- * and a diagnosis can cite them but not create them.
- */
+/** A condition that explains an apparent fault. A diagnosis can cite one, but only Medic's code creates it. */
 export interface Expectation {
   readonly kind: ExpectationKind;
   /** The node whose apparent fault is expected. If `null`, only check failures that name no target are expected. */

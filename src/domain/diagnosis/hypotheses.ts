@@ -3,25 +3,17 @@ import { hypothesisId } from '../ids.js';
 import { type Cause, formatCause } from './cause.js';
 import type { Hypothesis, HypothesisUpdate } from './hypothesis.js';
 
-/**
- * Maximum number of hypotheses per ticket. The limit keeps the investigation focused and the model's input small,
- * since every turn includes all hypotheses.
- */
+/** Keeps the investigation focused and the model's input small, since every turn includes all hypotheses. */
 export const MAX_HYPOTHESES = 20;
 
 export interface HypothesesContext {
   readonly turn: number;
-  /** IDs of the ticket's evidence. */
   readonly known: ReadonlySet<EvidenceId>;
 }
 
-/** The result of updating a ticket's hypotheses (possible causes) after one investigation round. */
 export interface HypothesesChange {
   readonly hypotheses: readonly Hypothesis[];
-  /**
-   * Messages that say which hypothesis updates were rejected and why, with one message per distinct reason. The
-   * affected hypotheses are unchanged.
-   */
+  /** One message per distinct reason for rejecting updates. The affected hypotheses are unchanged. */
   readonly refused: readonly string[];
 }
 
@@ -74,10 +66,7 @@ function applyUpdate(old: Pick<Hypothesis, 'id' | 'confidence'>, update: Hypothe
 
 const LIMIT_REACHED_MESSAGE = `the limit of ${MAX_HYPOTHESES} hypotheses has been reached`;
 
-/**
- * Returns the reason to reject an update, or `null`. Opening or reopening a hypothesis needs no evidence, but
- * supporting or refuting it does.
- */
+/** Opening or reopening a hypothesis needs no evidence, but supporting or refuting it does. */
 function getRejectionReason(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): string | null {
   const unknown = distinct([...update.for, ...update.against]).filter((id) => !known.has(id));
   if (unknown.length > 0) return `the update cites evidence that does not exist: ${unknown.join(', ')}`;
@@ -93,10 +82,7 @@ const distinct = (ids: readonly EvidenceId[]): EvidenceId[] => [...new Set(ids)]
 
 const clamp = (value: number): number => Math.min(1, Math.max(0, Number.isFinite(value) ? value : 0));
 
-/**
- * Marks the repaired cause as confirmed after successful verification. The hypothesis's confidence value is left
- * unchanged.
- */
+/** Call this after successful verification. The hypothesis's confidence is left unchanged. */
 export function confirmCause(
   hypotheses: readonly Hypothesis[],
   cause: Cause,
@@ -114,17 +100,11 @@ export const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.f
 
 export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;
 
-/**
- * Checks whether any hypothesis that has not been refuted has an intermittent cause. If so, having no violations now
- * does not mean that the problem is over.
- */
+/** If an unrefuted cause is intermittent, having no violations now does not mean that the problem is over. */
 export const hasIntermittentCause = (hypotheses: readonly Pick<Hypothesis, 'status' | 'returnsWithinMs'>[]): boolean =>
   hypotheses.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);
 
-/**
- * Returns the leading hypothesis, ranked by status (confirmed, supported, open) and then by confidence. Never returns a
- * refuted one.
- */
+/** Ranks by status (confirmed, supported, open) and then by confidence. Never returns a refuted one. */
 export function getLeadingHypothesis(hypotheses: readonly Hypothesis[]): Hypothesis | null {
   const rank = { confirmed: 0, supported: 1, open: 2, refuted: 3 } as const;
   const [first] = [...hypotheses].sort(
@@ -133,7 +113,6 @@ export function getLeadingHypothesis(hypotheses: readonly Hypothesis[]): Hypothe
   return first && first.status !== 'refuted' ? first : null;
 }
 
-/** Returns the leading hypothesis if evidence supports it, and otherwise `null`. */
 export function getSupportedHypothesis(hypotheses: readonly Hypothesis[]): Hypothesis | null {
   const leading = getLeadingHypothesis(hypotheses);
   return leading?.status === 'open' ? null : leading;

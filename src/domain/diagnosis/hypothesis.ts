@@ -3,7 +3,6 @@ import type { Cause } from './cause.js';
 
 export type HypothesisStatus = 'open' | 'supported' | 'refuted' | 'confirmed';
 
-/** A claim about a cause, with the evidence for and against it. */
 export interface Hypothesis {
   readonly id: HypothesisId;
   readonly claim: string;
@@ -13,9 +12,7 @@ export interface Hypothesis {
   readonly confidence: readonly { readonly turn: number; readonly value: number }[];
   readonly for: readonly EvidenceId[];
   readonly against: readonly EvidenceId[];
-  /** The reason for the current status, in one line. */
   readonly because: string;
-  /** What a person can do about this cause. */
   readonly advice?: string;
   /** For an intermittent cause, the time for which its symptom may disappear before returning. */
   readonly returnsWithinMs?: number;

@@ -6,7 +6,6 @@ export interface KnowledgeHit {
   /** Path within the knowledge folder, without the extension. Commands accept it as the document's name. */
   readonly name: string;
   readonly title: string;
-  /** `null` if the document has no date. */
   readonly at: Instant | null;
   /** Age at the time of the lookup, such as `4 days ago`. */
   readonly age: string;
@@ -27,7 +26,6 @@ export interface KnowledgeHit {
   readonly excerpt: string;
 }
 
-/** A cause that has been confirmed repeatedly. */
 export interface Recurrence {
   readonly cause: Cause;
   /** Names of the documents that confirmed this cause in the last week, oldest first. */
@@ -36,7 +34,6 @@ export interface Recurrence {
   readonly cures: readonly string[];
 }
 
-/** A setting that differs from the service's default. */
 export interface NonDefaultSetting {
   readonly name: string;
   readonly value: string;
@@ -45,24 +42,17 @@ export interface NonDefaultSetting {
   readonly history?: string;
 }
 
-/**
- * Background knowledge looked up when a ticket was opened. It is bounded in size, and is context rather than evidence.
- */
+/** Looked up when a ticket is opened. It is bounded in size, and is context rather than evidence. */
 export interface RecalledKnowledge {
   /** Matching incidents and runbooks, most relevant first. */
   readonly hits: readonly KnowledgeHit[];
-  /**
-   * The cause class that was confirmed in past incidents with the same symptom as this ticket. Omitted if there are no
-   * such incidents or they had different causes.
-   */
+  /** The cause class confirmed in past incidents with the same symptom, if they all had the same one. */
   readonly likely?: string;
   readonly recurring: readonly Recurrence[];
   readonly settings: readonly NonDefaultSetting[];
 }
 
-/** The result of drafting a post-mortem. */
 export interface PostMortemDraftResult {
-  /** `null` if no file was written. */
   readonly file: string | null;
   /** A note for the user, or an empty string. */
   readonly note: string;
@@ -70,20 +60,14 @@ export interface PostMortemDraftResult {
 
 export const EMPTY_KNOWLEDGE: RecalledKnowledge = { hits: [], recurring: [], settings: [] };
 
-/**
- * Once the same cause has been repaired this many times within {@link RECURRENCE_DAYS} days, a different repair should
- * be considered.
- */
+/** After this many repairs of one cause within {@link RECURRENCE_DAYS} days, another should be considered. */
 export const RECURRENCE_THRESHOLD = 3;
 export const RECURRENCE_DAYS = 7;
 
 export const isKnowledgeEmpty = ({ hits, recurring, settings }: RecalledKnowledge): boolean =>
   hits.length + recurring.length + settings.length === 0;
 
-/**
- * Describes how often a cause was recently confirmed. The text does not claim that the current ticket has the same
- * cause, because only evidence can show that.
- */
+/** The text does not claim that the current ticket has the same cause, because only evidence can show that. */
 export const describeRecurrence = ({ cause, names }: Recurrence): string =>
   `${formatCause(cause)} was confirmed ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if the cause is the same now, this is occurrence ${names.length + 1}`;
 
@@ -109,7 +93,6 @@ function formatOrdinal(number: number): string {
   return `${number}${suffix && Math.floor(number / 10) % 10 !== 1 ? suffix : 'th'}`;
 }
 
-/** Formats recurring causes, related incidents and runbooks, and non-default settings, one per line. */
 export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledKnowledge): string[] {
   return [...recurring.map(describeRecurrence), ...hits.map(formatHit), ...settings.map(formatSetting)];
 }

@@ -4,10 +4,7 @@ import type { ExpectationKind } from './expectation.js';
 import type { HypothesisUpdate } from './hypothesis.js';
 import type { Call } from './query.js';
 
-/**
- * The reason that no repair is needed: the problem cleared by itself, is expected, is covered by another ticket, or is
- * a fault in the monitoring. Medic validates this conclusion before closing the ticket.
- */
+/** The reason that no repair is needed. Medic validates it before closing the ticket. */
 export type Conclusion = 'transient' | 'expected' | 'duplicate' | 'monitoring-fault';
 
 /** What the model or the rules decided to do next. Each investigation round produces exactly one. */
@@ -22,20 +19,13 @@ export type NextStep =
       readonly conclusion: Conclusion;
       readonly why: string;
       readonly evidence: readonly EvidenceId[];
-      /**
-       * For the conclusion `expected`, the condition that explains the apparent fault. Medic's code must have found it
-       * in the latest cluster state.
-       */
+      /** For the conclusion `expected`. Medic's code must have found this condition in the latest cluster state. */
       readonly expectation?: ExpectationKind;
-      /**
-       * For the conclusion `duplicate`, the ticket that this one duplicates. That ticket must be open, and its target
-       * must be either this ticket's target or the target of the diagnosed cause.
-       */
+      /** For `duplicate`: an open ticket whose target is this ticket's target or that of the diagnosed cause. */
       readonly of?: TicketId;
     }
   | { readonly kind: 'escalate'; readonly why: string };
 
-/** The result of one investigation round, from the language model or the built-in diagnosis rules. */
 export interface ReasonerResult {
   readonly nextStep: NextStep;
   readonly hypotheses: readonly HypothesisUpdate[];
@@ -53,15 +43,9 @@ export interface ReasonerResult {
   readonly usage: Usage;
   /** Every model call made, including those in attempts that later failed. Omitted if there were none. */
   readonly calls?: readonly ModelCall[];
-  /**
-   * Notes for the user, such as that a model failed, a spending limit was reached, or the model's context was
-   * summarised.
-   */
+  /** Notes for the user, such as that a model failed or a spending limit was reached. */
   readonly notes?: readonly string[];
-  /**
-   * The hash under which the model's conversation so far is kept in the evidence store for the next investigation
-   * round. Omitted if there is no conversation.
-   */
+  /** The hash under which the evidence store keeps the model's conversation for the next turn. */
   readonly transcript?: string;
 }
 
@@ -99,5 +83,4 @@ export const MAX_REASONER_ATTEMPTS = 6;
 /** Longest pause in an investigation that the model or the rules may request. A longer one is up to a person. */
 export const MAX_WAIT_MS = 10 * 60_000;
 
-/** Maximum number of read-only commands or requests that the model or the rules may ask for in one step. */
 export const MAX_CALLS_PER_QUERY = 8;

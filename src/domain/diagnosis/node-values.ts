@@ -10,7 +10,6 @@ export type NodeValues = Readonly<Record<string, string>>;
  */
 const IDENTIFYING_PARAMETERS = ['node', 'address', 'unit', 'host', 'hostname', 'port'] as const;
 
-/** Returns the values by which a node can be recognised in a text. */
 export function getNodeValues({ name, parameters }: { name: string; parameters: NodeValues }): NodeValues {
   const all: NodeValues = { ...parameters, node: name };
   return Object.fromEntries(IDENTIFYING_PARAMETERS.flatMap((key) => (all[key] ? [[key, all[key]]] : [])));
@@ -29,7 +28,6 @@ export function swapNodeValues(text: string, from: NodeValues, to: NodeValues): 
   return text.replace(pattern, (found) => to[entries.find(([, value]) => value === found)?.[0] ?? ''] ?? found);
 }
 
-/** Returns the same query for another node. */
 export function swapNodeInCall(call: Call, from: NodeValues, to: NodeValues): Call {
   const swap = (text: string) => swapNodeValues(text, from, to);
   if (call.kind === 'shell')

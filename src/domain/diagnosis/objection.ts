@@ -12,10 +12,8 @@ export interface Objection {
 export const listUntrustedObjections = (objections: readonly Objection[]): number[] =>
   objections.flatMap(({ about, quotesOutput = about === 'proposal' }, index) => (quotesOutput ? [index] : []));
 
-/** Maximum number of objections (explanations of why a result was rejected) to keep. The oldest are dropped first. */
 const MAX_OBJECTIONS = 20;
 
-/** Appends new objections, skipping duplicates. */
 export function addObjections(openObjections: readonly Objection[], added: readonly Objection[]): readonly Objection[] {
   const known = new Set(openObjections.map(({ words }) => words));
   const fresh = added.filter(

@@ -2,7 +2,6 @@ import type { Verdict } from '../monitor/reading.js';
 import type { Evidence } from './evidence.js';
 import { describeCondition, type Probe } from './probe.js';
 
-/** One run of a probe, which is a read-only query that shows whether a fault is present. */
 export interface ProbeRun {
   readonly evidence: Evidence;
   readonly showsFault: Verdict;
@@ -16,15 +15,10 @@ export interface ProbeCheck {
 
 export type PeerCheck =
   | { readonly kind: 'compared'; readonly name: string; readonly run: ProbeRun }
-  /**
-   * The result was not compared with a peer's. `run` is set if the probe did run on a peer but gave no usable result.
-   */
+  /** `run` is set if the probe did run on a peer but gave no usable result. */
   | { readonly kind: 'not-compared'; readonly why: string; readonly run?: ProbeRun };
 
-/**
- * Lists the reasons why a probe's result does not justify the proposed plan, as messages for the model or the rules.
- * The messages refer to the probe's output by evidence ID and never quote it, because the output is untrusted.
- */
+/** The messages refer to the probe's output by evidence ID and never quote it, because it is untrusted. */
 export function listProbeObjections({ faultWhen }: Probe, { own, peer }: ProbeCheck): string[] {
   const { id } = own.evidence;
   if (own.showsFault === 'unknown')
@@ -40,7 +34,6 @@ export function listProbeObjections({ faultWhen }: Probe, { own, peer }: ProbeCh
   return [];
 }
 
-/** Tells the approver that the probe (a read-only query) found the fault, and how a healthy node compared. */
 export function describeProbeCheck({ own, peer }: ProbeCheck): string {
   const comparison =
     peer.kind === 'compared'
@@ -49,7 +42,6 @@ export function describeProbeCheck({ own, peer }: ProbeCheck): string {
   return `the probe showed the fault (${own.evidence.id}), ${comparison}`;
 }
 
-/** Describes the probe's result in a verification sample. */
 export function describeProbeSample({ showsFault, evidence }: ProbeRun): string {
   if (showsFault === 'unknown') return `the probe gave no usable result (${describeExit(evidence)})`;
   return showsFault === 'yes' ? 'the probe still shows the fault' : 'the probe no longer shows the fault';

@@ -14,10 +14,7 @@ export const MAX_QUERY_OUTPUT_BYTES = 256 * 1024;
 /** The exit codes with which `timeout` and a shell report that a command did not finish. */
 const NOT_RUN_EXIT_CODES: readonly number[] = [124, 126, 127];
 
-/**
- * Matches error messages that mean that a command could not be run. A pipeline returns only its last command's exit
- * code, so the failure of an earlier command can be detected only from the output.
- */
+/** A pipeline returns only its last exit code, so only the output shows that an earlier command did not run. */
 const NOT_RUN_OUTPUT =
   /^(?:\S*sh: .*\bnot found|sudo: .*(?:password|not found|not allowed).*|\S+ is not in the sudoers file.*)$/m;
 
@@ -25,17 +22,11 @@ const NOT_RUN_OUTPUT =
 const UNREADABLE_OUTPUT =
   /permission denied|operation not permitted|connection refused|(?:could not|couldn't|failed to) connect|timed out/i;
 
-/**
- * Matches any `curl` error message except the one for HTTP 404. In a pipeline, the exit code of `curl` is lost, so this
- * message is the only sign of the failure.
- */
+/** Any `curl` error except HTTP 404. In a pipeline, the exit code is lost, so this is the only sign. */
 const CURL_FAILURE = /^curl: \(\d+\) (?!.*\berror: 404\b)/m;
 const MISSING_FILE = /no such file or directory/i;
 
-/**
- * Programs that use an exit code other than 1 for a negative result, such as no match. Most programs use 1 for that,
- * and higher codes for errors.
- */
+/** Most programs exit with 1 for a negative result, such as no match, and higher for errors. These do not. */
 const NEGATIVE_EXITS: readonly { readonly command: RegExp; readonly codes: readonly number[] }[] = [
   { command: /\bsystemctl\b/, codes: [3, 4] },
   { command: /\bgetent\b/, codes: [2] },
@@ -75,10 +66,7 @@ function hasRun({ evidence: { call, exit, failure }, body }: ProbeResponse): boo
 const isSuccess = ({ evidence: { call, exit } }: ProbeResponse): boolean =>
   call?.kind === 'shell' ? exit === 0 : exit !== null && exit >= 200 && exit < 300;
 
-/**
- * Checks whether a failed query is a definite negative result, such as a false `test`, a `grep` without a match or HTTP
- * 404, rather than an error that leaves the result unknown.
- */
+/** A false `test`, a `grep` without a match and HTTP 404 are answers, unlike an error. */
 function isNegativeAnswer({ evidence: { call, exit }, body }: ProbeResponse): boolean {
   if (call?.kind !== 'shell') return exit === 404;
   if (UNREADABLE_OUTPUT.test(body) || CURL_FAILURE.test(body)) return false;
@@ -86,10 +74,7 @@ function isNegativeAnswer({ evidence: { call, exit }, body }: ProbeResponse): bo
   return NEGATIVE_EXITS.some(({ command, codes }) => command.test(call.command) && codes.includes(exit ?? 0));
 }
 
-/**
- * Checks whether the response is complete, meaning that it was not truncated or cut short by an error. The absence of
- * some text from a response is meaningful only if the response is complete.
- */
+/** The absence of some text is meaningful only if the response was not truncated or cut short by an error. */
 function isCompleteText(response: ProbeResponse): boolean {
   const { evidence, body } = response;
   if (evidence.call?.kind === 'shell' && evidence.bytes >= MAX_QUERY_OUTPUT_BYTES) return false;

@@ -4,14 +4,10 @@ import { type Call, describeCall } from './query.js';
 export interface Probe {
   readonly call: Call;
   readonly faultWhen: ProbeCondition;
-  /**
-   * The same query for a healthy node, where the condition must be false. If omitted, Medic derives this query from
-   * `call` when possible.
-   */
+  /** The same query for a healthy node, where the condition must be false. By default, derived from `call`. */
   readonly peerCall?: Call;
 }
 
-/** Maximum length of the text in a probe's condition. */
 export const MAX_PROBE_TEXT_LENGTH = 400;
 
 /** A condition on a probe's result. `succeeds` means exit code 0 or an HTTP 2xx status. Text is matched literally. */

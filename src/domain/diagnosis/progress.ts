@@ -7,11 +7,7 @@ import type { Evidence } from './evidence.js';
 import type { NextStep } from './next-step.js';
 import { type Call, describeCall, serializeCall } from './query.js';
 
-/**
- * State for detecting that a ticket's investigation is repeating itself. Queries and proposals are normalised before
- * they are compared. The state is plain data stored in the ticket, so it survives when Temporal restarts the workflow
- * with a fresh history (continue-as-new).
- */
+/** Detects that an investigation is repeating itself. It is plain data, so it survives continue-as-new. */
 export interface Progress {
   /** Past queries and proposals with their outcomes, newest last. At most {@link MAX_ENTRIES} are kept. */
   readonly noted: readonly ProgressEntry[];
@@ -21,10 +17,7 @@ export interface Progress {
   readonly repeats: readonly string[];
   /** Short hash of which health checks failed or had no result in the last cluster state. */
   readonly world: string;
-  /**
-   * True if the cluster state changed since the last turn or has no violations. Repeating a step is then reasonable,
-   * and does not count as a turn without progress.
-   */
+  /** True if the cluster state changed since the last turn or has no violations, which excuses a repeat. */
   readonly excused: boolean;
 }
 
@@ -39,15 +32,10 @@ export const INITIAL_PROGRESS: Progress = { noted: [], idle: 0, repeats: [], wor
 
 /** Maximum number of entries, after which the oldest is dropped. A ticket has about 30 turns of at most 8 queries. */
 export const MAX_ENTRIES = 200;
-/** Number of consecutive turns without progress after which the model or the rules are warned about repeated steps. */
 export const WARN_AFTER_TURNS = 3;
-/** Number of consecutive turns without progress after which the ticket is escalated. */
 export const ESCALATE_AFTER_TURNS = 6;
 
-/**
- * The problems in one cluster state, by name only, so that changing ages and counts in messages do not count as
- * progress.
- */
+/** Holds only names, so that changing ages and counts in messages do not count as progress. */
 export interface ClusterProblems {
   /** Fingerprints of the violations. */
   readonly broken: readonly string[];
@@ -55,20 +43,14 @@ export interface ClusterProblems {
   readonly unknown: readonly string[];
 }
 
-/**
- * Records at the start of a turn (investigation round) whether the cluster state has changed. While no health check is
- * failing, the count of turns without progress does not rise, so the ticket can wait without being escalated as stuck.
- */
+/** Call at the start of a turn. While no check fails, turns do not count as idle, so the ticket can wait. */
 export function trackClusterState(progress: Progress, { broken, unknown }: ClusterProblems): Progress {
   const world = shortHash([...broken, ...unknown].sort().join(' '));
   const moved = world !== progress.world;
   return { ...progress, world, excused: moved || broken.length === 0, ...(moved ? NOT_IDLE : {}) };
 }
 
-/**
- * Records the results of one query step. `found` is `null` if a call could not be made. Any new call or new result
- * counts as progress.
- */
+/** `found` is `null` if a call could not be made. Any new call or new result counts as progress. */
 export function trackQueryResults(
   progress: Progress,
   queryResults: readonly { readonly call: Call; readonly found: Evidence | null }[],
@@ -78,10 +60,7 @@ export function trackQueryResults(
   return recordEntries(progress, notes, what === '' ? 'no queries' : `the same queries with the same results: ${what}`);
 }
 
-/**
- * Records that the model or the rules chose to wait. Waiting again when nothing has changed counts as a turn without
- * progress, which stops a ticket from waiting forever.
- */
+/** Waiting again when nothing has changed is not progress, which stops a ticket from waiting forever. */
 export const trackWait = (progress: Progress): Progress =>
   recordEntries(
     progress,
@@ -106,31 +85,21 @@ export function trackFailedProposal(
   );
 }
 
-/**
- * Records that an investigation's conclusion was rejected. Submitting the same conclusion again does not count as
- * progress, even if the accompanying text differs because the cluster state has changed.
- */
+/** Repeating a conclusion is not progress, even if its text differs because the cluster state has changed. */
 export function trackRejectedConclusion(progress: Progress, step: Extract<NextStep, { kind: 'conclude' }>): Progress {
   const claim = [step.conclusion, step.expectation, step.of].filter((part) => part !== undefined).join(' ');
   return recordEntries(progress, [{ key: `conclude ${claim}`, outcome: '' }], `the same rejected conclusion: ${claim}`);
 }
 
-/**
- * Resets the count of turns (investigation rounds) without progress after a repair or a user's message, because the
- * situation has changed. Past queries and proposals are still remembered.
- */
+/** A repair or a user's message changes the situation. Past queries and proposals are still remembered. */
 export const resetIdleTurns = (progress: Progress): Progress => ({ ...progress, ...NOT_IDLE });
 
-/**
- * Returns a warning for the model or the rules when the number of turns without progress first reaches the warning
- * threshold. Otherwise returns `null`.
- */
+/** Warns only when the number of turns without progress first reaches the threshold. */
 export function getNoProgressWarning(before: Progress, now: Progress): string | null {
   if (now.idle < WARN_AFTER_TURNS || before.idle >= WARN_AFTER_TURNS) return null;
   return `${describeIdleTurns(now)}. Run a different query, propose a different plan, or hand off. After ${ESCALATE_AFTER_TURNS} turns without progress, a person takes over`;
 }
 
-/** Returns the reason to escalate, or `null` if the ticket can continue. */
 export const getStuckReason = (progress: Progress): string | null =>
   progress.idle < ESCALATE_AFTER_TURNS ? null : `no progress: ${describeIdleTurns(progress)}`;
 
@@ -180,10 +149,7 @@ function normalizeStep(step: StepDraft): string {
   }
 }
 
-/**
- * Strips the numbers from IDs such as `e12` and `H3`. The numbers change in every investigation round, and would make a
- * repeated step look new.
- */
+/** The numbers in IDs such as `e12` and `H3` change in every turn, and would make a repeated step look new. */
 const stripIdNumbers = (text: string): string => text.replace(/\b([eH])\d+\b/g, '$1');
 
 const collapseWhitespace = (text: string): string => text.trim().replace(/\s+/g, ' ');

@@ -1,16 +1,12 @@
 import { toCanonicalJson } from '../canonical.js';
 
-/** A shell command to run on a host. */
 export interface ShellCall {
   readonly kind: 'shell';
   readonly host: string;
   readonly command: string;
 }
 
-/**
- * An HTTP call made by Medic's own client. The address is looked up in the service's list of known endpoints, so
- * neither the model nor a diagnosis rule can supply one.
- */
+/** The address comes from the service's known endpoints, so neither the model nor a rule can supply one. */
 export interface HttpCall {
   readonly kind: 'http';
   /** An API in the service's inventory, such as `pd` or `tikv-status`. */
@@ -23,18 +19,12 @@ export interface HttpCall {
   readonly body?: string;
 }
 
-/**
- * The shell command or HTTP request behind a read-only query or a repair step. Both use one type, so that they are
- * parsed, evaluated and recorded in the same way.
- */
+/** Queries and repair steps share this type, so that they are parsed, evaluated and recorded alike. */
 export type Call = ShellCall | HttpCall;
 
 const serializedCalls = new WeakMap<Call, string>();
 
-/**
- * Serializes a command or HTTP request to canonical JSON, so that it can be hashed and compared. The text is cached per
- * call object, because each investigation round compares new calls with all earlier ones.
- */
+/** Returns canonical JSON. It is cached, because each turn compares new calls with all earlier ones. */
 export function serializeCall(call: Call): string {
   const bytes = serializedCalls.get(call) ?? toCanonicalJson(call);
   serializedCalls.set(call, bytes);
@@ -78,10 +68,7 @@ function tryDecode(text: string): string | null {
 const SHELL_CALL_PATTERN = /^([\w.-]+)\$ (.+)$/s;
 const GET_CALL_PATTERN = /^([\w.-]+)(?: ([\w.:[\]-]+))? GET (\/.*)$/;
 
-/**
- * Parses a line from `describeCall` back into a query. Returns `null` for anything else, including HTTP methods other
- * than GET.
- */
+/** Reverses `describeCall`. Returns `null` for anything else, including HTTP methods other than GET. */
 export function parseQuery(text: string): Call | null {
   const [, host, command] = SHELL_CALL_PATTERN.exec(text.trim()) ?? [];
   if (host && command) return { kind: 'shell', host, command };

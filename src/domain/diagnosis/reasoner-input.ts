@@ -9,10 +9,7 @@ import type { Hypothesis } from './hypothesis.js';
 import type { RecalledKnowledge } from './memory.js';
 import type { Probe } from './probe.js';
 
-/**
- * Everything that the model or rules receive for one investigation round. Evidence bodies are not included, and are
- * fetched by ID and hash.
- */
+/** The input for one turn. Evidence bodies are not included, and are fetched by ID and hash. */
 export interface ReasonerInput {
   readonly ticket: TicketId;
   readonly subject: string;
@@ -21,10 +18,7 @@ export interface ReasonerInput {
   readonly at: Instant;
   /** Health check failures found in the cluster state that was just read, or in the latest monitoring report. */
   readonly violations: readonly Violation[];
-  /**
-   * This ticket's violations that have cleared, each with the time at which it cleared. They can be used as evidence,
-   * but do not prove that a repair worked.
-   */
+  /** Cleared violations can be used as evidence, but do not prove that a repair worked. */
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
   /** The time at which a new or worse symptom last reopened the ticket. Query results from before then are outdated. */
   readonly reopenedAt?: Instant;
@@ -41,27 +35,17 @@ export interface ReasonerInput {
     readonly earlier: readonly PastProposal[];
   };
   readonly picture: { readonly evidence: EvidenceId; readonly lines: readonly string[] };
-  /**
-   * Conditions that Medic found in the current cluster state that explain an apparent fault. For example, a node may be
-   * down because it was stopped on purpose.
-   */
+  /** Conditions in the current cluster state that explain an apparent fault, such as a planned stop. */
   readonly expected: readonly Expectation[];
-  /** The other open tickets for the same service. */
   readonly others: readonly OtherTicket[];
-  /**
-   * Information from earlier incidents and runbooks. It is user-supplied data and not evidence. Omitted if nothing was
-   * found.
-   */
+  /** Comes from earlier incidents and runbooks. It is user-supplied data and not evidence. */
   readonly memory?: RecalledKnowledge;
   /** The cause class to investigate first, from `getExpectedCause`. If omitted, none has priority. */
   readonly expects?: string;
   readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
-  /**
-   * The reasons why Medic refused earlier steps that the model or rules chose for this ticket, newest last. Only
-   * reasons that still apply are listed.
-   */
+  /** Why Medic refused earlier steps, newest last. Only reasons that still apply are listed. */
   readonly refusals: readonly string[];
   /** Indexes of the `refusals` that quote the output of a step or health check. Versions up to 0.2.0 omit this field. */
   readonly untrustedRefusals?: readonly number[];
@@ -72,13 +56,11 @@ export interface ReasonerInput {
   readonly sentBack?: number;
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
   readonly left: Limits;
-  /** Name of the agent working on the ticket. */
   readonly agent: string;
   /** Hash of the transcript of earlier investigation rounds, or `null` if there is none. */
   readonly transcript: string | null;
 }
 
-/** An open ticket for the same service. */
 export interface OtherTicket {
   readonly ticket: TicketId;
   /** The target that the ticket's violations name, or `null` if none of them names one yet. */
@@ -104,7 +86,6 @@ export interface PastProposal {
   readonly note: string;
   /** For a `returned` proposal, the hypotheses' causes that a query had to rule out first. */
   readonly unrefuted?: readonly Cause[];
-  /** Set if the plan ended after only some of its steps had run. */
   readonly hasPartlyRun?: true;
   readonly deniedBy?: string;
   /** The reason why verification did not find the service healthy after the proposal ran. */
@@ -112,11 +93,7 @@ export interface PastProposal {
   /** Set if the plan removed its cause. Only a person can roll it back, because that would restore the fault. */
   readonly isKept?: true;
   readonly probe?: Probe;
-  /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;
-  /**
-   * The proposal's steps, as the model or the built-in rules wrote them. Stored only if every step has the kind
-   * `change` (a file edit, for example) and the proposal has a `probe` (a query that detects the fault).
-   */
+  /** The steps as they were proposed. Stored only if all are typed changes and the proposal has a `probe`. */
   readonly changes?: readonly Extract<StepDraft, { kind: 'change' }>[];
 }

@@ -5,12 +5,8 @@ import type { Alert } from './alert.js';
  * silenced or inhibited, so Medic has to find out for itself that such an alert has ended.
  */
 export interface FiringAlert extends Pick<Alert, 'labels' | 'since'> {
-  /** Time at which the alert was last received from its sender. */
   readonly seenAtMs: number;
-  /**
-   * True once the alert has appeared in a configured Alertmanager's list of alerts. Until then, the alert may have come
-   * from a system that Medic cannot query.
-   */
+  /** True once an Alertmanager has listed the alert. Until then, its sender may be one Medic cannot query. */
   readonly wasListed?: boolean;
   /** Time since which the alert has been continuously missing from Alertmanager's list. */
   readonly missingSinceMs?: number;
@@ -26,20 +22,13 @@ export interface TrackedAlert {
 /** The alerts that the configured Alertmanagers have now, including silenced and inhibited ones. */
 export interface AlertListing {
   readonly keys: ReadonlySet<string>;
-  /**
-   * `none` if no Alertmanager is configured. `failed` if an Alertmanager did not respond, in which case an alert that
-   * is missing from `keys` may still be firing.
-   */
+  /** `none` if no Alertmanager is configured. If `failed`, an alert missing from `keys` may still be firing. */
   readonly state: 'complete' | 'failed' | 'none';
 }
 
-/**
- * Time for which an alert must be missing from Alertmanager before it counts as resolved. A restarted Alertmanager has
- * no alerts until Prometheus resends them, which happens about once a minute.
- */
+/** A restarted Alertmanager has no alerts until Prometheus resends them, about once a minute. */
 const MISSING_GRACE_MS = 5 * 60_000;
 
-/** Updates the record of an alert according to whether any Alertmanager currently lists that alert. */
 export function applyListing(key: string, alert: FiringAlert, listing: AlertListing, nowMs: number): FiringAlert {
   const { missingSinceMs = nowMs, ...rest } = alert;
   if (listing.keys.has(key)) return { ...rest, wasListed: true };
@@ -50,9 +39,5 @@ export function applyListing(key: string, alert: FiringAlert, listing: AlertList
 export const endsByAge = ({ wasListed }: FiringAlert, { state }: AlertListing): boolean =>
   state === 'none' || (state === 'complete' && !wasListed);
 
-/**
- * Checks whether an alert that Alertmanager used to list has been missing from its list for long enough to count as
- * resolved.
- */
 export const isGone = ({ missingSinceMs }: FiringAlert, nowMs: number): boolean =>
   missingSinceMs !== undefined && nowMs - missingSinceMs >= MISSING_GRACE_MS;

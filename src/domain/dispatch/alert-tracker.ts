@@ -2,9 +2,7 @@ import type { Target } from '../ids.js';
 import { ALERT_PREFIX, findWorst, fingerprint, type Violation } from '../monitor/violation.js';
 import type { AlertReport } from './alert.js';
 
-/**
- * Alerts with the same name and node, which form one violation. The violation clears when the last of them resolves.
- */
+/** Alerts with the same name and node form one violation, which clears when the last of them resolves. */
 export interface FiringGroup {
   readonly violation: Violation;
   readonly keys: readonly string[];
@@ -21,7 +19,6 @@ export interface AlertTracker {
   readonly told: ReadonlySet<string>;
 }
 
-/** An update for the dispatcher (the workflow that opens tickets). */
 export interface AlertUpdate {
   readonly active: readonly Violation[];
   readonly cleared: readonly string[];
@@ -33,16 +30,11 @@ export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
 
 /** Maximum number of tracked alerts. Further alerts are dropped, but the sender repeats them while they fire. */
 export const MAX_FIRING = 20_000;
-/**
- * Maximum number of alerts reported individually for each combination of severity and node. Alerts without a node are
- * grouped by severity alone.
- */
+/** A group is a combination of severity and node. Alerts without a node are grouped by severity alone. */
 const MAX_REPORTED_PER_GROUP = 10;
 const MAX_REPORTED = 100;
-/** Maximum number of alert names in the summary of the alerts that are not reported individually. */
 const MAX_NAMES = 5;
 
-/** Applies one report to the set of firing alerts. */
 export function applyAlertReport(tracker: AlertTracker, { firing, over }: AlertReport): AlertTracker {
   const next = new Map(tracker.firing);
   // Copy each group's keys once per report rather than once per alert, because thousands of alerts can share one
@@ -68,7 +60,6 @@ export function applyAlertReport(tracker: AlertTracker, { firing, over }: AlertR
   return { ...tracker, firing: next };
 }
 
-/** A batch of reports, with the alert state before and after it. */
 export interface AlertBatch {
   readonly before: AlertTracker;
   readonly after: AlertTracker;
@@ -98,10 +89,7 @@ export function buildAlertUpdate({ before, after, reports }: AlertBatch): {
   };
 }
 
-/**
- * Selects the oldest alerts for each severity and node, plus a summary of the rest. Choosing the oldest ensures that an
- * alert that was already reported is never withdrawn.
- */
+/** Selects the oldest alerts for each severity and node, so that a reported alert is never withdrawn. */
 function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> {
   const similarCounts = new Map<string, number>();
   const shown = new Map<string, Violation>();
@@ -117,10 +105,7 @@ function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> 
   return line ? shown.set(line.fingerprint, line) : shown;
 }
 
-/**
- * Builds one violation that summarises the alerts that are not reported individually. A violation's message cannot
- * change once reported, so a new violation is issued whenever the count reaches another power of ten.
- */
+/** A reported message cannot change, so a new violation is issued when the count reaches a power of ten. */
 function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   const [first] = others;
   if (!first) return null;

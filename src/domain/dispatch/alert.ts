@@ -2,7 +2,6 @@ import type { Instant, Target } from '../ids.js';
 import { ALERT_PREFIX, fingerprint, type Severity, type Violation } from '../monitor/violation.js';
 import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
 
-/** One alert from an external monitoring system. */
 export interface Alert {
   /** Unique key, derived from all of the alert's labels. */
   readonly key: string;
@@ -15,7 +14,6 @@ export interface Alert {
   readonly expired?: true;
 }
 
-/** The firing and resolved alerts of one monitored service. */
 export interface AlertReport {
   readonly subject: string;
   readonly firing: readonly { readonly key: string; readonly violation: Violation }[];
@@ -26,16 +24,11 @@ type AlertEnd = Pick<Violation, 'fingerprint' | 'expired'>;
 
 export interface GroupedAlerts {
   readonly reports: readonly AlertReport[];
-  /**
-   * Firing alerts that match no service and so get their own tickets, plus resolved alerts, which may close those
-   * tickets.
-   */
+  /** Firing alerts that match no service get their own tickets. Resolved ones may close those tickets. */
   readonly unmatched: readonly Alert[];
-  /** Alerts that open no ticket, with the reasons. */
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
 }
 
-/** The rules by which alerts are matched to one service. */
 export interface AlertMatcher {
   /** Returns the node at an address, or `null` if no node or several nodes match. */
   readonly findNodeAt?: (address: string) => Target | null;
@@ -43,7 +36,6 @@ export interface AlertMatcher {
   readonly alertNames?: RegExp;
 }
 
-/** The alert matcher for each service that a worker monitors, keyed by service name. */
 export type AlertMatchers = ReadonlyMap<string, AlertMatcher>;
 
 /** Labels that may identify a node. The first match is used. */
@@ -62,10 +54,7 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
   debug: 'info',
 };
 
-/**
- * Converts alerts to violations, fingerprinted by service, alert name and node. The monitoring system's own
- * fingerprints are not used, because they change whenever a label is added.
- */
+/** Ignores the monitoring system's own fingerprints, because they change whenever a label is added. */
 export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMatchers): GroupedAlerts {
   const ignored: { alert: string; why: string }[] = [];
   const unmatched: Alert[] = [];
@@ -99,10 +88,7 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
   return { reports, unmatched, ignored };
 }
 
-/**
- * Returns the service named in an alert's labels. If the labels name no service, matches by the alert's node or name
- * instead, and returns `null` unless exactly one service matches.
- */
+/** If the labels name no service, matches by node or alert name, provided that exactly one service fits. */
 function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
   const { labels } = alert;
   const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && subjects.has(name));
@@ -118,10 +104,7 @@ function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
   return getOnly(byName.filter((name) => byNode.includes(name))) ?? getOnly(byName.length > 0 ? byName : byNode);
 }
 
-/**
- * Checks whether an alert's name starts with a service's name, as whole words. For example, `PostgreSQLDown` matches
- * `postgresql`.
- */
+/** Compares whole words. For example, `PostgreSQLDown` matches `postgresql`. */
 function startsWithName(alertName: string, subject: string): boolean {
   const [prefix] = new RegExp(`^${subject.split(/[\W_]+/).join('[-_]?')}`, 'i').exec(alertName) ?? [];
   return prefix !== undefined && !/[a-z]/.test(alertName.charAt(prefix.length));
@@ -143,10 +126,7 @@ const findNode = (alert: Alert, { findNodeAt }: AlertMatcher): Target | null =>
 export const getAlertSeverity = ({ labels: { severity, level } }: Alert): Severity =>
   SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
 
-/**
- * Returns the reason why a firing alert opens no ticket, or `null`. A resolved alert is never ignored, because a ticket
- * may still list it as firing.
- */
+/** A resolved alert is never ignored, because a ticket may still list it as firing. */
 function getReasonToIgnore(alert: Alert): string | null {
   if (alert.status === 'resolved') return null;
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;

@@ -1,11 +1,7 @@
 import type { Violation } from '../monitor/violation.js';
 
-/** A group of active violations that share a cause. */
 export interface CauseGroup {
-  /**
-   * The violation that explains the rest of its group. Omitted if the underlying check has not yet been failing for long enough to
-   * be reported as a violation.
-   */
+  /** Omitted if the underlying check has not yet been failing for long enough to be a violation. */
   readonly cause?: Violation;
   /** The cause, if it is reported, followed by its consequences. */
   readonly members: readonly [Violation, ...Violation[]];
@@ -21,11 +17,7 @@ export function listCauseGroups(active: readonly Violation[]): readonly CauseGro
   });
 }
 
-/**
- * Checks whether a violation needs its own ticket. Returns true for a risk (a weakness that does no harm yet), and for
- * the failure of a cluster-wide check defined in YAML. Such a violation may share its ticket only with its cause, its
- * consequences, and violations of the same check on other nodes.
- */
+/** Such a violation shares a ticket only with its cause, its consequences and the same check on other nodes. */
 export const needsOwnTicket = ({ risk, separate }: Pick<Violation, 'risk' | 'separate'>): boolean =>
   risk !== undefined || separate === true;
 
@@ -33,15 +25,9 @@ const isOnlyAbout = (violations: readonly Violation[], isTopic: (violation: Viol
   violations.length > 0 &&
   violations.every((v) => isTopic(v) || violations.some((one) => isTopic(one) && one.fingerprint === v.causedBy));
 
-/**
- * Checks whether a ticket is only about risks: weaknesses that do no harm yet, such as too few replicas. Returns true
- * if every violation is either marked as a `risk` or caused by such a violation.
- */
+/** True if every violation is either marked as a `risk` or caused by such a violation. */
 export const isAboutRisk = (violations: readonly Violation[]): boolean =>
   isOnlyAbout(violations, ({ risk }) => risk !== undefined);
 
-/**
- * Checks whether a ticket is reserved for one problem, so that unrelated violations cannot be added to it. Returns true
- * if every violation on the ticket either needs its own ticket (see `needsOwnTicket`) or is caused by such a violation.
- */
+/** True if every violation needs its own ticket or is caused by one that does. Unrelated ones cannot join. */
 export const isExclusive = (violations: readonly Violation[]): boolean => isOnlyAbout(violations, needsOwnTicket);

@@ -3,30 +3,22 @@ import { msBetween } from '../ids.js';
 import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violation } from '../monitor/violation.js';
 import { type CauseGroup, isExclusive, listCauseGroups, needsOwnTicket } from './cause-groups.js';
 
-/** An open ticket, as recorded by the dispatcher (the workflow that opens and merges tickets). */
 export interface OpenTicket {
   readonly id: TicketId;
   readonly openedAt: Instant;
   /** The target that the ticket's violations name, or `null` if none of them names one yet. */
   readonly target: Target | null;
-  /** All violations assigned to the ticket that have not cleared. */
   readonly active: readonly Violation[];
   /**
    * True if the ticket was deliberately closed without a repair while it still had active violations. Until all of them
    * have cleared, related violations are added to this record instead of opening a new ticket.
    */
   readonly quiet?: true;
-  /**
-   * The ticket into which the dispatcher (the workflow that opens tickets) has asked this ticket to merge. This ticket
-   * declines the request if it is running a repair or a person has taken it over.
-   */
+  /** The dispatcher's request to merge. The ticket declines it during a repair or after a person's takeover. */
   readonly mergeInto?: TicketId;
 }
 
-/**
- * The ticket changes that result from one monitoring report. The dispatcher (the workflow that opens tickets) applies
- * them in the order `attach`, `open`, `clear`.
- */
+/** The ticket changes from one report. The dispatcher applies them in the order `attach`, `open`, `clear`. */
 export interface Dispatch {
   readonly attach: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
   readonly open: readonly { readonly target: Target | null; readonly violations: readonly Violation[] }[];
@@ -42,10 +34,7 @@ export const SYMPTOM_WINDOW_MS = 60_000;
  */
 const STORM_THRESHOLD = 10;
 
-/**
- * Controls whether a violation on a specific target, such as `tikv-2`, may be added to a ticket that is flooded with
- * alerts (see `STORM_THRESHOLD`). `apart` forbids this. `together` allows it, as version 0.1 did.
- */
+/** `together` lets a violation on one target join an alert storm's ticket, as version 0.1 did. */
 export type StormRule = 'apart' | 'together';
 
 export interface CorrelationRules {
@@ -112,10 +101,7 @@ const hasViolation = ({ active }: OpenTicket, { fingerprint }: Violation): boole
 const isPartOf = ({ quiet, active }: OpenTicket, { members }: CauseGroup): boolean =>
   !quiet && active.length > 0 && active.every((one) => members.some((v) => v.fingerprint === one.fingerprint));
 
-/**
- * Lists the tickets that should merge into another open ticket, because all their violations are consequences of a
- * violation on that ticket. A merge that has already been requested is not listed again.
- */
+/** A ticket merges into another that has the cause of all its violations. Each merge is listed only once. */
 export const listMerges = (
   tickets: readonly OpenTicket[],
   { active }: Report,
@@ -128,10 +114,7 @@ export const listMerges = (
       .map(({ id }) => ({ ticket: id, into: home.id }));
   });
 
-/**
- * Finds violations that are already on a ticket and have become more severe. If the ticket is closed (`quiet`), no one
- * is working on it, so these violations are flagged to be moved to another ticket.
- */
+/** No one is working on a closed (`quiet`) ticket, so its worsened violations are flagged to be moved. */
 function findWorsened(tickets: readonly OpenTicket[], { active }: Report) {
   const reported = new Map(active.map((violation) => [violation.fingerprint, violation]));
   return tickets.flatMap(({ id, quiet, active: known }) => {
@@ -165,9 +148,7 @@ class DispatchBuilder {
   private readonly attached = new Map<TicketId, Violation[]>();
   private readonly opened: { target: Target | null; violations: Violation[] }[] = [];
   private readonly adopted = new Set<TicketId>();
-  /**
-   * Maps a violation's fingerprint to the other violations that must be assigned to the same ticket as that violation.
-   */
+  /** Maps a violation's fingerprint to the other violations that must be assigned to the same ticket. */
   private readonly followers = new Map<string, readonly Violation[]>();
 
   constructor(
@@ -283,7 +264,6 @@ class DispatchBuilder {
     );
   }
 
-  /** Sorts open tickets before closed (`quiet`) ones, and the oldest first within each group. */
   private sortOpenFirst(): readonly OpenTicket[] {
     return [...this.tickets].sort(
       (a, b) => Number(a.quiet ?? false) - Number(b.quiet ?? false) || a.openedAt.localeCompare(b.openedAt),
@@ -298,16 +278,12 @@ class DispatchBuilder {
   }
 }
 
-/**
- * Adds violations to a ticket. If the ticket has no target yet, it takes the target of the first violation that has
- * one.
- */
+/** If the ticket has no target yet, it takes the target of the first violation that has one. */
 export function withViolations(ticket: OpenTicket, violations: readonly Violation[]): OpenTicket {
   const target = ticket.target ?? violations.find((v) => v.target !== null)?.target ?? null;
   return { ...ticket, target, active: mergeViolations(ticket.active, violations) };
 }
 
-/** Removes cleared violations from a ticket. */
 export function withoutViolations(ticket: OpenTicket, violations: readonly Violation[]): OpenTicket {
   const gone = new Set(violations.map((v) => v.fingerprint));
   return { ...ticket, active: ticket.active.filter((v) => !gone.has(v.fingerprint)) };

@@ -6,9 +6,7 @@ import { isAboutRisk, needsOwnTicket } from './cause-groups.js';
 import type { OpenTicket } from './correlation.js';
 import { type MaintenanceState, NO_MAINTENANCE } from './maintenance.js';
 
-/**
- * A ticket's exclusive permission to run repairs on a service. It belongs to one workflow run, and expires at `until`.
- */
+/** A ticket's exclusive permission to run repairs on a service. It belongs to one workflow run. */
 export interface Lease {
   readonly run: string;
   readonly ticket: TicketId;
@@ -16,10 +14,7 @@ export interface Lease {
   readonly until: Instant;
 }
 
-/**
- * One execution of an action, counted across tickets for rate limits. `key` is an idempotency key, so a retry is not
- * counted again.
- */
+/** One run of an action, for rate limits. `key` is an idempotency key, so a retry is not counted again. */
 export interface ActionRecord {
   readonly key: string;
   readonly action: string;
@@ -36,7 +31,6 @@ export interface Freeze {
 /** Payload of the `unfreeze` signal and update. */
 export type Unfreeze = UserMessage;
 
-/** A freeze that has been lifted. */
 export interface PastFreeze extends Freeze {
   readonly endedBy: string;
   readonly endedAt: Instant;
@@ -46,7 +40,6 @@ export interface PastFreeze extends Freeze {
 
 const MAX_PAST_FREEZES = 20;
 
-/** Lifts the freeze and records who lifted it, along with the original details and reason. */
 export function liftFreeze(
   dispatcher: DispatcherState,
   end: Pick<PastFreeze, 'endedBy' | 'endedAt' | 'signed'>,
@@ -56,10 +49,7 @@ export function liftFreeze(
   return { ...dispatcher, frozen: null, pastFreezes: [...pastFreezes, { ...frozen, ...end }].slice(-MAX_PAST_FREEZES) };
 }
 
-/**
- * Returns the ID that is signed in an `unfreeze` request, so that the signature cannot be reused for another freeze on
- * this or any other service.
- */
+/** An `unfreeze` request signs this ID, so the signature cannot be reused for any other freeze. */
 export const getFreezeId = (subject: string, { at }: Freeze): string => `${subject} frozen ${at}`;
 
 /** A resolved ticket. If its violations return, they count as a recurrence. */
@@ -92,19 +82,13 @@ export const summarizeReport = ({ watch, seq, at, givenOutMs, active, suspect, j
   quiet: active.length === 0 && suspect.length === 0 && judged.length > 0,
 });
 
-/**
- * Checks whether a report is a duplicate, is out of order, or comes from a monitoring activity that has been replaced.
- * A worker that was suspended or partitioned keeps reporting briefly after another has taken over.
- */
+/** A worker that was suspended or partitioned keeps reporting briefly after another has taken over. */
 export function isOutdated(last: LastReport | null, { watch, seq, givenOutMs = 0 }: Report): boolean {
   if (!last) return false;
   return last.watch === watch ? seq <= last.seq : givenOutMs < (last.givenOutMs ?? 0);
 }
 
-/**
- * The dispatcher's whole state. Its size is bounded, and it is passed to the next run when Temporal restarts the
- * workflow with a fresh history (continue-as-new).
- */
+/** Its size is bounded, because it is passed to the next run through Temporal's continue-as-new. */
 export interface DispatcherState {
   readonly nextNumber: number;
   /** Open tickets, and closed (`quiet`) tickets that still have active violations. */
@@ -114,10 +98,7 @@ export interface DispatcherState {
   readonly frozen: Freeze | null;
   /** Lifted freezes, newest last. Missing if none has been recorded. */
   readonly pastFreezes?: readonly PastFreeze[];
-  /**
-   * Description of the last rejected request to lift a restriction, such as a freeze. It is stored here because a
-   * Temporal signal cannot return an error to its sender.
-   */
+  /** Why a request, such as to unfreeze, was last rejected. A Temporal signal cannot return an error. */
   readonly refused?: string;
   readonly resolved: readonly ResolvedTicket[];
   /** Times at which tickets were opened, by affected node or other part of the service, for rate limiting. */
@@ -127,7 +108,6 @@ export interface DispatcherState {
   readonly maintenance?: MaintenanceState;
 }
 
-/** Returns the dispatcher's maintenance windows, or an empty set if it never had any. */
 export const getMaintenanceState = ({ maintenance }: DispatcherState): MaintenanceState =>
   maintenance ?? NO_MAINTENANCE;
 
@@ -150,7 +130,6 @@ export const MAX_TICKETS_PER_HOUR = 6;
 export const isFlapping = (dispatcher: DispatcherState, target: Target | null, now: Instant): boolean =>
   dispatcher.filed.filter((f) => f.target === target && msBetween(f.at, now) < HOUR_MS).length >= MAX_TICKETS_PER_HOUR;
 
-/** Returns the recently resolved ticket that these violations are a recurrence of, if any. */
 export const findRecurredTicket = (
   dispatcher: DispatcherState,
   fingerprints: readonly string[],
@@ -169,7 +148,6 @@ export function getFlappingKey(target: Target | null, [first]: readonly Violatio
   return first && needsOwnTicket(first) ? first.fingerprint : target;
 }
 
-/** Removes finished and outdated entries. */
 export const pruneDispatcherState = (dispatcher: DispatcherState, now: Instant): DispatcherState => ({
   ...dispatcher,
   tickets: dispatcher.tickets.filter((ticket) => !ticket.quiet || ticket.active.length > 0),
@@ -177,17 +155,13 @@ export const pruneDispatcherState = (dispatcher: DispatcherState, now: Instant):
   resolved: dispatcher.resolved.filter((r) => msBetween(r.at, now) < HOUR_MS).slice(-50),
 });
 
-/** A ticket's outcome, as reported to the dispatcher by its workflow. */
 export interface TicketClosure {
   readonly ticket: TicketId;
   readonly phase: string;
   readonly at: Instant;
   readonly fingerprints: readonly string[];
   readonly target: Target | null;
-  /**
-   * If this ticket was closed as a duplicate, the original ticket, which takes over its failing health checks. Older
-   * versions of Medic omit this field.
-   */
+  /** The original ticket, which takes over this one's failing checks. Older versions omit this field. */
   readonly duplicateOf?: TicketId;
 }
 
@@ -212,16 +186,12 @@ export function closeTicket(
   return { ...dispatcher, tickets: [...tickets, { ...closing, active, quiet: true }] };
 }
 
-/** Identifies a ticket that was closed and has been reopened. */
 export interface TicketReopening {
   readonly ticket: TicketId;
   readonly openedAt: Instant;
 }
 
-/**
- * Records a closed ticket as open again. It keeps those of its health checks that have been failing ever since it was
- * closed. Any other failing checks already belong to other tickets.
- */
+/** The ticket keeps the checks that have failed ever since it closed. Any others belong to other tickets. */
 export function reopenTicket(dispatcher: DispatcherState, { ticket, openedAt }: TicketReopening): DispatcherState {
   const quiet = dispatcher.tickets.find((open) => open.id === ticket);
   const reopened = { id: ticket, openedAt, target: quiet?.target ?? null, active: quiet?.active ?? [] };

@@ -1,18 +1,13 @@
-/** The sources of events. */
 export const SOURCES = ['patrol', 'alertmanager', 'pagerduty', 'github', 'deploy', 'file'] as const;
 export type Source = (typeof SOURCES)[number];
 
 /** Something that can trigger an agent, such as an alert, a GitHub webhook or a submitted file. */
 export interface Event {
   readonly from: Source;
-  /**
-   * The sender's event type, such as `workflow_run` or `incident.triggered`. For a file, it is the format, such as
-   * `junit`.
-   */
+  /** The sender's event type, such as `workflow_run`. For a file, it is the format, such as `junit`. */
   readonly kind: string;
   /** Fields that triggers can match, such as `conclusion`, `repository` and `service`. */
   readonly fields: Readonly<Record<string, string>>;
-  /** A one-line summary. */
   readonly title: string;
 }
 

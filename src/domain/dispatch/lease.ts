@@ -4,7 +4,6 @@ import { addMs } from '../ticket/waits.js';
 import { type ActionRecord, type DispatcherState, getMaintenanceState, HOUR_MS, type Lease } from './dispatcher.js';
 import { findActiveWindow } from './maintenance.js';
 
-/** A ticket's request for a lease, which is the exclusive permission to run a repair action on a service. */
 export interface LeaseRequest {
   readonly run: string;
   readonly ticket: TicketId;
@@ -12,7 +11,6 @@ export interface LeaseRequest {
   readonly subject?: string;
   readonly target: Target;
   readonly action: string;
-  /** Idempotency key of the action. */
   readonly key: string;
   readonly forMs: number;
   /** The rate limit for a pre-approved action: at most `times` runs of the action on the target within `withinMs`. */
@@ -23,10 +21,7 @@ export type LeaseResponse =
   | { readonly granted: true; readonly lease: Lease }
   | { readonly granted: false; readonly why: 'frozen' | 'maintenance' | 'held' | 'rate'; readonly reason: string };
 
-/**
- * Grants or refuses a lease, which is a ticket's exclusive permission to change the service. If the workflow run that
- * has the lease repeats its request, the lease is renewed and the action is not counted towards the rate limit again.
- */
+/** If the run that has the lease asks again, the lease is renewed and the action is not counted again. */
 export function grantLease(
   dispatcher: DispatcherState,
   request: LeaseRequest,
@@ -71,15 +66,11 @@ function findLeaseRefusal(
   };
 }
 
-/** Selects the action runs to count. */
 export interface ActionRunFilter {
   readonly action: string;
   readonly target: Target;
   readonly withinMs: number;
-  /**
-   * Idempotency key of an action run to leave out of the count. A run is recorded as soon as its lease is granted, so
-   * it would otherwise count against its own rate limit.
-   */
+  /** The key of a run to leave out. A run is recorded with its lease, and would count against its own limit. */
   readonly except?: string;
 }
 
@@ -100,13 +91,9 @@ function recordAction(
   return [...kept, { key, action, target, at }];
 }
 
-/** A request to release a lease. */
 export interface LeaseRelease {
   readonly run: string;
-  /**
-   * Idempotency key of the action that the lease was granted for, if the action certainly did not run. The action then
-   * does not count towards the rate limit.
-   */
+  /** The key of an action that certainly did not run, and so does not count towards the rate limit. */
   readonly unused?: string;
 }
 

@@ -3,10 +3,7 @@ import { type Instant, msBetween, type Target } from '../ids.js';
 import type { Report, Violation } from '../monitor/violation.js';
 import { addMs } from '../ticket/waits.js';
 
-/**
- * A period in which operators work on a target. During this period, the target's violations are recorded but open no
- * tickets, and Medic runs no actions on the target.
- */
+/** During a window, the target's violations are recorded but open no tickets, and Medic does not act on it. */
 export interface MaintenanceWindow {
   /** The ID that users type, such as `m3`. */
   readonly id: string;
@@ -61,14 +58,10 @@ export interface EndMaintenanceRequest extends UserMessage {
   readonly id: string;
 }
 
-/**
- * Returns the ID that is signed in a request to end a maintenance window. The ID is unique across services, so the
- * signature cannot be reused for another window.
- */
+/** The ID is unique across services, so a signature cannot be reused to end another window. */
 export const getWindowSigningId = (subject: string, { id, from }: MaintenanceWindow): string =>
   `${subject} ${id} ${from}`;
 
-/** Validates a request. Returns an error message, or `null` if it is valid. */
 export function validateMaintenanceRequest(request: MaintenanceRequest, maintenance: MaintenanceState): string | null {
   const { target, forMs, by, reason } = request ?? {};
   if (target !== null && (typeof target !== 'string' || target === ''))
@@ -94,7 +87,6 @@ export function openWindow(
   };
 }
 
-/** Returns the window that currently blocks actions on a target, if any. */
 export const findActiveWindow = (
   maintenance: MaintenanceState,
   target: Target,
@@ -103,13 +95,11 @@ export const findActiveWindow = (
   maintenance.open.find((window) => isRunning(window, now) && (window.target === null || window.target === target)) ??
   null;
 
-/** Returns the open windows that have expired. */
 export const listExpiredWindows = ({ open }: MaintenanceState, now: Instant): readonly MaintenanceWindow[] =>
   open.filter((window) => !isRunning(window, now));
 
 const isRunning = ({ until }: MaintenanceWindow, now: Instant): boolean => msBetween(now, until) > 0;
 
-/** Returns the time until the next window ends, or `null` if none is open. */
 export const getMsUntilNextWindowEnd = ({ open }: MaintenanceState, now: Instant): number | null =>
   open.length === 0 ? null : Math.max(0, Math.min(...open.map(({ until }) => msBetween(now, until))));
 
@@ -194,11 +184,7 @@ function recordViolations(
   return [...again, ...added].slice(0, MAX_RECORDED_VIOLATIONS);
 }
 
-/**
- * Ends a window, on a user's request or on expiry.
- *
- * @returns The recorded violations that have not cleared. They now open tickets, unless another window covers them.
- */
+/** Returns the uncleared violations, which now open tickets unless another window covers them. */
 export function closeWindow(
   maintenance: MaintenanceState,
   id: string,

@@ -7,7 +7,6 @@ export interface Route {
   readonly because: string;
 }
 
-/** The result of matching one agent against an event. */
 export interface AgentMatch {
   readonly agent: string;
   /** Number of conditions in the agent's most specific matching trigger, or `null` if none matches. */
@@ -17,10 +16,7 @@ export interface AgentMatch {
 
 type RoutableAgent = Pick<Agent, 'name' | 'triggers'>;
 
-/**
- * Routes an event solely by the agents' declared triggers. The most specific match wins. A tie, or no match at all, is
- * left to a person.
- */
+/** The most specific matching trigger wins. A tie, or no match at all, is left to a person. */
 export function routeEvent(event: Event, agents: readonly RoutableAgent[]): Route {
   const fitting = matchAgents(event, agents).filter(({ asks }) => asks !== null);
   const maxSpecificity = Math.max(...fitting.map(({ asks }) => asks ?? 0));
@@ -31,7 +27,6 @@ export function routeEvent(event: Event, agents: readonly RoutableAgent[]): Rout
   return { agent: null, because: `${names} match ${describeRoutedEvent(event)} equally well` };
 }
 
-/** Returns each agent's match result, to explain the routing. */
 export const matchAgents = (event: Event, agents: readonly RoutableAgent[]): readonly AgentMatch[] =>
   agents.map(({ name, triggers = [] }) => {
     const best = triggers
@@ -49,7 +44,6 @@ export const matchAgents = (event: Event, agents: readonly RoutableAgent[]): rea
 
 const countConditions = ({ kind, when = {} }: Trigger): number => (kind ? 1 : 0) + Object.keys(when).length;
 
-/** Returns the reason that a trigger does not match, or `null` if it does. */
 function getMismatchReason({ from, kind, when = {} }: Trigger, event: Event): string | null {
   if (from !== event.from) return `the event is from ${event.from}, not ${from}`;
   if (kind && !includesIgnoringCase(kind, event.kind))

@@ -48,32 +48,19 @@ export type FactKind =
 /** The kinds of snapshot entry that record whether a path exists. */
 export const EXISTENCE_KINDS: readonly FactKind[] = ['file', 'program', 'entry'];
 
-/**
- * A property of a node, such as a file's mode, that differs from its healthy value. A `null` value means that the item
- * does not exist, never that its value is unknown.
- */
+/** A `null` value means that the item does not exist, never that its value is unknown. */
 export interface Difference {
   readonly kind: FactKind;
   readonly name: string;
-  /**
-   * The value on a healthy node. If a file's content changed, `healthy` and `current` are only short descriptions, and
-   * the changed text is in `hunks`.
-   */
+  /** For a changed file, `healthy` and `current` are only short descriptions. The text is in `hunks`. */
   readonly healthy: string | null;
   readonly current: string | null;
-  /** Where the healthy value comes from. */
   readonly basis: 'snapshot' | 'peers';
   /** When the value changed, if the host records that. */
   readonly changedAt?: Instant;
-  /**
-   * True if the node has been seen healthy while the current value was in effect. A value that still needed a restart
-   * to take effect does not count.
-   */
+  /** True if the node was seen healthy with the current value in effect, not merely awaiting a restart. */
   readonly wasHealthyWith?: true;
-  /**
-   * If a directory's owner changed, the number of files and directories under it whose owner changed in the same way.
-   * They are not listed as separate differences.
-   */
+  /** Number of entries under a directory whose owner changed in the same way. They are not listed separately. */
   readonly descendants?: number;
   /** Whether a change of owner or mode took access away from the user that runs the node. Omitted if unknown. */
   readonly isAccessLost?: boolean;
@@ -81,28 +68,18 @@ export interface Difference {
   readonly filledBy?: SpaceUser;
   /** True if a file has changed and the service's own configuration check accepts the new content. */
   readonly passesCheck?: true;
-  /**
-   * If a file's content changed, the changed lines. If the file is missing or was replaced by something else, such as a
-   * directory, there is a single hunk with all the lines of the healthy file.
-   */
+  /** The changed lines. A missing or replaced file has a single hunk with all the lines of the healthy file. */
   readonly hunks?: readonly Hunk[];
   /** Set if a file parsed when the node was healthy, but does not parse now. */
   readonly syntaxError?: { readonly format: FileFormat; readonly line: number };
-  /**
-   * An edit can make the process read more files at startup, for example by adding an `include` line. This holds the
-   * first lines of each such file, keyed by path.
-   */
+  /** The first lines of each file that an edit, such as an `include`, makes the process read, by path. */
   readonly includes?: Readonly<Record<string, readonly string[]>>;
   /** If a file or directory is missing or was replaced, the owner and mode that it has on a healthy node. */
   readonly permissions?: { readonly owner: string; readonly mode: string };
-  /**
-   * The new location of a file or directory that is missing or has been replaced, if it was moved. Medic finds the
-   * location by searching for the original inode.
-   */
+  /** Where a missing or replaced file or directory was moved, found by searching for its original inode. */
   readonly movedTo?: string;
 }
 
-/** A file or directory that takes up much of a full file system. */
 export interface SpaceUser {
   readonly path: string;
   /**
@@ -118,21 +95,13 @@ export interface SpaceUser {
   readonly example?: string;
 }
 
-/** Information found on a host that a person should see before making changes to that host. */
 export interface Notice {
-  /**
-   * A `keep-note` is a recent note on the host that asks for something to be left unchanged. A `disk-error` is a disk
-   * error from the host's system log.
-   */
+  /** A `keep-note` asks for something to be left unchanged. A `disk-error` comes from the host's system log. */
   readonly kind: 'keep-note' | 'disk-error';
   readonly source: string;
   readonly text: string;
 }
 
-/**
- * The text reported for a data directory that has been recreated and no longer has the data that it had when the node
- * was healthy.
- */
 export const REPLACED_DATA = 'directory, recreated without its earlier data';
 
 /** The formats whose files are compared by key. */
@@ -153,10 +122,7 @@ export interface Hunk {
   readonly changesSecret?: true;
   /** Comments that were added next to a setting. They do not count as a change. */
   readonly comments?: readonly string[];
-  /**
-   * The edit that restores the healthy lines. Omitted if Medic has none, for example because redaction hides text that
-   * it needs. The edits for two keys can overlap.
-   */
+  /** Omitted if there is none, as when redaction hides needed text. The edits for two keys can overlap. */
   readonly revert?: TextEdit;
 }
 
@@ -180,14 +146,11 @@ export interface Dependencies {
   readonly devices?: readonly string[];
   /** The directory against which the process resolves relative paths. */
   readonly workingDirectory: string | null;
-  /**
-   * Files that are read when the process next starts: unit files, drop-ins, scripts, the program and its configuration.
-   */
+  /** Files read at the next start: unit files, drop-ins, scripts, the program and its configuration. */
   readonly startFiles: readonly string[];
   readonly dataDirs: readonly string[];
   /** Paths besides `startFiles` and `dataDirs` that the process refers to or keeps open, such as logs. */
   readonly paths: readonly string[];
-  /** Ports that the process listens on. */
   readonly ports: readonly number[];
   /** The node's own `host:port` addresses, and those of the other members. */
   readonly addresses: readonly string[];
@@ -199,7 +162,6 @@ export interface Comparison {
   readonly node: Target;
   readonly host: string | null;
   readonly at: Instant;
-  /** When the healthy snapshot was taken, or `null` if there is none. */
   readonly snapshotAt: Instant | null;
   readonly peers: readonly Target[];
   /** `failing` means that the process is not running, or has restarted repeatedly since it was last healthy. */
@@ -213,15 +175,12 @@ export interface Comparison {
    * - `stuck`: a start script or an `ExecStartPre` command is still running instead of the service's program.
    */
   readonly startup?: 'pending' | 'starting' | 'stuck';
-  /** Start time of the running process. */
   readonly startedAt: Instant | null;
   readonly dependencies: Dependencies;
   /** The reported error messages, without duplicates. The messages from each source are ordered oldest first. */
   readonly errors: readonly ReportedError[];
   readonly differences: readonly Difference[];
-  /** Warnings that a person should see before changing the host. Omitted if there are none. */
   readonly notices?: readonly Notice[];
-  /** What could not be read, and why. */
   readonly notChecked: readonly { readonly what: string; readonly why: string }[];
 }
 
@@ -232,16 +191,10 @@ export const describeWholeHost = (host: string | null): string => `the host ${ho
 export const getInterruption = ({ host, notChecked }: Comparison): string | null =>
   notChecked.find(({ what }) => what === describeWholeHost(host))?.why ?? null;
 
-/**
- * The name of the API that compares a node with its healthy state. A comparison is fetched like any other query, so
- * that it can be recorded and replayed as evidence.
- */
+/** A comparison is fetched like any other query, so that it can be recorded and replayed as evidence. */
 export const DIFF_API = 'diff';
 
-/**
- * Maximum size of the excerpt that the model sees of a node's comparison with its healthy state. The limit is higher
- * than for other evidence, so that the model can decide without fetching the full text.
- */
+/** Higher than for other evidence, so that the model can decide without fetching the full text. */
 export const MAX_COMPARISON_EXCERPT_BYTES = 6 * 1024;
 
 /** Builds the query whose response is a node's {@link Comparison} as JSON. */
@@ -268,16 +221,10 @@ export function buildFactCall(node: Target, difference: Pick<Difference, 'kind' 
   return { ...call, path: `${call.path}?fact=${encodeURIComponent(getDifferenceKey(difference))}${narrowing}` };
 }
 
-/**
- * Path suffix that marks a query from `buildFactCall` as being about a healthy peer, which is queried only for
- * comparison with the failing node.
- */
+/** Marks a `buildFactCall` query about a healthy peer, which is made only for comparison. */
 export const PEER_CHECK_SUFFIX = '&as=peer';
 
-/**
- * Marks a query from `buildFactCall` as being about a healthy peer of the failing node, or removes that mark. Any other
- * query is returned unchanged.
- */
+/** A query that does not come from `buildFactCall` is returned unchanged. */
 export function setPeerCheck(call: Call, isPeerCheck: boolean): Call {
   if (call.kind !== 'http' || call.api !== DIFF_API || !call.path.includes('?fact=')) return call;
   return { ...call, path: call.path.replaceAll(PEER_CHECK_SUFFIX, '') + (isPeerCheck ? PEER_CHECK_SUFFIX : '') };

@@ -4,7 +4,6 @@ import type { EvidenceId, Target } from '../ids.js';
 import { truncateText } from '../text/plain-text.js';
 import { buildDiffCall, type Comparison } from './comparison.js';
 
-/** Access to a ticket's query results. */
 export interface Responses {
   getResponse(call: Call): { readonly evidence: Evidence; readonly body: string } | null;
 }
@@ -14,7 +13,6 @@ export interface RecordedComparison {
   readonly id: EvidenceId;
 }
 
-/** Returns a ticket's latest comparison of a node with its healthy state, or `null` if there is none. */
 export function getComparison(responses: Responses, node: Target): RecordedComparison | null {
   const response = responses.getResponse(buildDiffCall(node));
   if (response?.evidence.exit !== 200) return null;
@@ -27,10 +25,7 @@ export function getComparison(responses: Responses, node: Target): RecordedCompa
 
 const LOGGED_PANIC = /\b(PANIC|FATAL)\b.*\berr(or)?=/;
 
-/**
- * Quotes the error that best explains why a process ended. An error from the process itself is preferred over one from
- * its service manager, such as systemd.
- */
+/** An error from the process itself is preferred over one from its service manager, such as systemd. */
 export function describeFatalError({ errors }: Comparison): string | null {
   const fatal = errors.filter(({ isFatal }) => isFatal);
   const own = fatal.filter(({ source }) => source !== 'exit status' && source !== 'journal');
@@ -49,10 +44,7 @@ export function citeFatalError(
   return recorded && text ? { text, id: recorded.id } : null;
 }
 
-/**
- * Matches the clutter that builds up when a program wraps one error in another: source positions such as
- * `[server.rs:41]: `, and backslashes before quotes.
- */
+/** Clutter from wrapped errors: source positions such as `[server.rs:41]: `, and backslashes before quotes. */
 const WRAPPER = /\[[\w./-]+\.(rs|go):\d+\]: |\\+(?=")/g;
 
 const MAX_QUOTE_CHARS = 320;

@@ -2,7 +2,6 @@ import { CLUSTER, type Instant, msBetween, type Target } from '../ids.js';
 import { type CheckResult, fingerprint, sortBySeverity, type Violation } from './violation.js';
 import type { WatchFindings } from './watch-state.js';
 
-/** A health check, with the names of the other checks that fail as a consequence of the problem that it detects. */
 export interface ExplainingCheck {
   readonly name: string;
   readonly explains?: readonly string[];
@@ -64,14 +63,12 @@ export function linkConsequences(
   );
 }
 
-/** Returns the violations that no other violation in the list explains. */
 export function listRootViolations(violations: readonly Violation[]): readonly Violation[] {
   const present = new Set(violations.map((one) => one.fingerprint));
   const roots = violations.filter(({ causedBy }) => causedBy === undefined || !present.has(causedBy));
   return roots.length > 0 ? roots : violations;
 }
 
-/** Data from one monitoring cycle, used to work out which health check failures caused the others. */
 export interface SampleContext {
   readonly subject: string;
   readonly at: Instant;

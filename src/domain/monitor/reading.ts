@@ -1,10 +1,7 @@
 import { UNAVAILABLE_LABEL } from '../diagnosis/evidence.js';
 import type { Instant } from '../ids.js';
 
-/**
- * One fact in the cluster state with its time and source, or an explicit unknown. A missing response is recorded as
- * unknown rather than as an empty result, so callers have to handle that case.
- */
+/** A missing response is an explicit unknown rather than an empty result, so callers have to handle it. */
 export type Reading<T> = Known<T> | Gap;
 
 export interface Known<T> {
@@ -27,13 +24,11 @@ export interface Gap {
 /** A three-valued result. `unknown` never counts as `yes` or `no`. */
 export type Verdict = 'yes' | 'no' | 'unknown';
 
-/** Negates a verdict. `unknown` stays `unknown`. */
 export const negateVerdict = <J extends { readonly verdict: Verdict }>(verdict: J): J => ({
   ...verdict,
   verdict: ({ yes: 'no', no: 'yes', unknown: 'unknown' } as const)[verdict.verdict],
 });
 
-/** The time and source of an observation. */
 export interface ReadingOrigin {
   readonly at: Instant;
   readonly source: string;
@@ -59,13 +54,9 @@ export const unavailableGap = (why: string, origin: ReadingOrigin): Gap => ({
   unavailable: true,
 });
 
-/**
- * Returns a reading's value, or `null` if the reading is unknown. Use this only where the resulting message does not
- * need to distinguish "unknown" from "false".
- */
+/** Use this only where the resulting message does not need to distinguish "unknown" from "false". */
 export const getValueOrNull = <T>(reading: Reading<T>): T | null => (reading.known ? reading.value : null);
 
-/** Transforms a known reading's value. An unknown reading is returned unchanged. */
 export function mapReading<A, B>(reading: Reading<A>, draw: (value: A) => B): Reading<B> {
   return reading.known ? { ...reading, value: draw(reading.value) } : reading;
 }

@@ -1,9 +1,5 @@
-/** A problem with Medic itself. */
 export interface SelfProblem {
-  /**
-   * The kind of problem. `watch` means that services are monitored late or not at all, `workflows` that some workflows
-   * are stuck, and `store` that the workers' shared storage is not writable.
-   */
+  /** `watch`: monitoring is late or absent. `workflows`: some are stuck. `store`: storage is not writable. */
   readonly about: 'watch' | 'workflows' | 'store';
   /** Names of the affected services, workflows or storage locations, or `*` for all services. Never empty. */
   readonly of: readonly string[];
@@ -11,22 +7,15 @@ export interface SelfProblem {
   readonly text: string;
 }
 
-/** A service counts as unmonitored after this long without a sample. */
 export const UNMONITORED_AFTER_MS = 40_000;
-/** Maximum number of names to list. The rest are only counted. */
 const MAX_LISTED_NAMES = 20;
 
-/**
- * Reports services that have had no sample for too long, or returns `null` if all are monitored.
- *
- * @param lastMs - Time of each service's last sample, or the time that sampling should have started if there is none.
- */
+/** `lastMs` has the time of each service's last sample, or else the time that sampling should have started. */
 export function detectUnmonitored(lastMs: ReadonlyMap<string, number>, nowMs: number): SelfProblem | null {
   const unmonitored = [...lastMs].filter(([, at]) => nowMs - at > UNMONITORED_AFTER_MS).map(([subject]) => subject);
   return buildUnmonitoredProblem(unmonitored, lastMs.size);
 }
 
-/** Builds a report that lists the unmonitored services, out of `total` services. Returns `null` if there are none. */
 export function buildUnmonitoredProblem(unmonitored: readonly string[], total: number): SelfProblem | null {
   if (unmonitored.length === 0) return null;
   const title = `${unmonitored.length} of ${total} services are not being monitored: ${formatNames(unmonitored)}`;
@@ -69,23 +58,17 @@ export function buildStoreProblem(location: string, why: string): SelfProblem {
   };
 }
 
-/** Lists the first few names, followed by a count of the rest. */
 export function formatNames(names: readonly string[]): string {
   const more = names.length - MAX_LISTED_NAMES;
   return [...names.slice(0, MAX_LISTED_NAMES), ...(more > 0 ? [`${more} more`] : [])].join(', ');
 }
 
-/** Changes in Medic's own problems that need a notification. */
 export interface SelfProblemChanges {
-  /**
-   * Problems that affect at least one service, workflow or storage location for which no notification has been sent
-   * yet.
-   */
+  /** Problems that affect at least one service, workflow or storage location that has not been reported yet. */
   readonly begun: readonly SelfProblem[];
   readonly over: readonly SelfProblem[];
 }
 
-/** Compares the current problems with those already reported. */
 export function diffSelfProblems(known: readonly SelfProblem[], now: readonly SelfProblem[]): SelfProblemChanges {
   const getKnownItems = ({ about }: SelfProblem) => known.find((one) => one.about === about)?.of ?? [];
   return {

@@ -1,7 +1,6 @@
 import type { Instant } from '../ids.js';
 import { type CheckResult, isFullyEvaluated, type Violation } from './violation.js';
 
-/** The fields of a health check that this module needs. `HealthCheck` describes them. */
 export interface CheckDefinition {
   readonly name: string;
   readonly title: string;
@@ -11,16 +10,11 @@ export interface CheckDefinition {
 
 /** The checks and sources that had no data in a service's last sample. */
 export interface Coverage {
-  /**
-   * Health checks that found no violation but had no result for at least one target, although Medic has access to their
-   * data source.
-   */
+  /** Checks that found no violation but lack a result for some target, although Medic can access the source. */
   readonly unknownChecks: readonly string[];
-  /** Names of the sources that gave no data. */
   readonly missingSources: readonly string[];
 }
 
-/** The history of each check, by name. */
 export type CheckHistories = Readonly<Record<string, CheckHistory>>;
 
 interface CheckHistory {
@@ -28,10 +22,7 @@ interface CheckHistory {
   readonly everKnown: boolean;
   /** True if the check has ever had a result for everything that it examines. */
   readonly everComplete: boolean;
-  /**
-   * The current series of consecutive samples in which the check was unknown and no other violation explained why.
-   * `null` if there is none.
-   */
+  /** The current run of samples in which the check was unknown and no other violation explained why. */
   readonly outage: { readonly since: Instant; readonly samples: number } | null;
 }
 
@@ -46,16 +37,9 @@ export interface UnknownChecksInput {
   readonly reason: string | null;
 }
 
-/**
- * Number of consecutive samples without a result after which a required health check is reported as failing. With 5 s
- * samples this is 2 minutes, which is enough for PD to elect a new leader and for that leader to hear from every
- * region.
- */
+/** With 5 s samples this is 2 minutes, enough for PD to elect a leader and for it to hear from every region. */
 const CORE_GRACE_SAMPLES = 24;
-/**
- * Number of consecutive samples without a result after which an optional health check is reported as failing. With 5 s
- * samples this is 3 minutes, which allows for optional data sources that are polled only once a minute.
- */
+/** With 5 s samples this is 3 minutes, which allows for optional sources that are polled once a minute. */
 const OPTIONAL_GRACE_SAMPLES = 36;
 
 const NO_HISTORY: CheckHistory = { everKnown: false, everComplete: false, outage: null };

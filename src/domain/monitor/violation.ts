@@ -15,7 +15,6 @@ const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
 
 export const isMoreSevere = (a: Severity, b: Severity): boolean => SEVERITIES.indexOf(a) < SEVERITIES.indexOf(b);
 
-/** Sorts violations with the most severe first. Violations of equal severity keep their order. */
 export const sortBySeverity = (violations: readonly Violation[]): Violation[] =>
   [...violations].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
@@ -30,53 +29,28 @@ export const findWorst = (violations: readonly Violation[]): Violation | undefin
 export const takesPriority = ({ priority }: Violation, others: readonly Violation[]): boolean =>
   priority !== undefined && others.every((other) => other.priority === undefined || priority < other.priority);
 
-/** Result of evaluating one health check against one cluster state. */
 export interface CheckResult {
   readonly invariant: string;
-  /**
-   * False if the facts needed for the check are missing. An unknown result does not clear existing violations, and
-   * opens a ticket only if the check stays unknown.
-   */
+  /** An unknown result does not clear existing violations, and opens a ticket only if it stays unknown. */
   readonly known: boolean;
-  /** Targets that fail the check. Empty if the check passes. */
   readonly broken: readonly CheckFailure[];
-  /**
-   * Targets that could not be evaluated although others could. The check is unknown for these targets. If omitted,
-   * there are none.
-   */
+  /** Targets that could not be evaluated although others could. The check is unknown for them. */
   readonly unjudged?: readonly Target[];
   /** Targets on which the check's condition is true, but has not yet lasted long enough to count as a failure. */
   readonly pending?: readonly Target[];
   /** Targets for which the check is waiting for its first data. */
   readonly waiting?: readonly Target[];
-  /**
-   * For a cluster-wide check that passed, the time at which its data was read. Set if the check may have used cached
-   * data from an earlier poll.
-   */
+  /** For a cluster-wide check that passed on data that may be cached, the time at which that data was read. */
   readonly passedAt?: Instant;
-  /**
-   * Set if the only reason the check is unknown is that a response was late while this machine was itself overloaded.
-   */
+  /** Set if the check is unknown only because a response was late while this machine was overloaded. */
   readonly late?: true;
-  /**
-   * Set if the check is unknown only because it needs a source that Medic has no access to. This does not count as a
-   * failure.
-   */
+  /** Set if the check is unknown only because Medic has no access to a source. This is not a failure. */
   readonly unavailable?: true;
-  /**
-   * Set if the check could not be evaluated for an expected reason, for example because it needs more samples or its
-   * node is already reported as down.
-   */
+  /** Set if the check is unknown for an expected reason, such as too few samples or a node reported as down. */
   readonly explained?: true;
-  /**
-   * Set if the check has never had a result. Such a check cannot have opened the ticket, so it does not prevent Medic
-   * from concluding that the service has recovered.
-   */
+  /** A check that never had a result cannot have opened the ticket, so it does not block a recovery. */
   readonly neverKnown?: true;
-  /**
-   * Timestamp of the data on which the check was evaluated. Two results with the same timestamp come from one cached
-   * response, so they count as one sample. If omitted, the data is current.
-   */
+  /** Results with the same timestamp share a cached response and count as one sample. Omitted for fresh data. */
   readonly asOf?: Instant;
 }
 
@@ -92,17 +66,10 @@ export interface CheckFailure {
   readonly severity: Severity;
   /** One-line description for the user, including the measured values. */
   readonly message: string;
-  /** What a person should do about the failure. */
   readonly advice?: string;
-  /**
-   * Set if the failure is a risk, meaning that it does no harm yet. A risk gets its own ticket, so that a person who
-   * accepts the risk and closes the ticket does not also suppress other violations.
-   */
+  /** A risk gets its own ticket, so that accepting it and closing the ticket suppresses no other violations. */
   readonly risk?: Risk;
-  /**
-   * Set if the failing check is a cluster-wide check defined in YAML. Each such failure gets its own ticket, because
-   * they may be unrelated even though they all have the target `cluster`.
-   */
+  /** Set for a cluster-wide YAML check. Such failures may be unrelated, so each gets its own ticket. */
   readonly separate?: true;
   /** Other nodes that are affected by the same event. Their violations are added to the same ticket as this failure. */
   readonly involves?: readonly Target[];
@@ -115,10 +82,7 @@ export interface Violation extends CheckFailure {
   readonly fingerprint: string;
   /** Time of the first failing sample. */
   readonly since: Instant;
-  /**
-   * Index of the first diagnosis rule that covers the violation. Lower values are investigated first. Omitted if no
-   * rule covers it, as for an alert.
-   */
+  /** Index of the first diagnosis rule that covers the violation, if any. Lower values are investigated first. */
   readonly priority?: number;
   /** Fingerprint of the failure that explains this violation. Both belong on one ticket. */
   readonly causedBy?: string;
@@ -128,17 +92,11 @@ export interface Violation extends CheckFailure {
   readonly unknown?: true;
   /** Set on a cleared alert that Medic dropped because of its age, without having seen it end. */
   readonly expired?: true;
-  /**
-   * Details that do not fit in a one-line message. They are stored as evidence on the ticket, which assigns the
-   * evidence ID.
-   */
+  /** Details that do not fit in a one-line message. The ticket stores them as evidence and assigns the ID. */
   readonly kept?: Omit<Evidence, 'id'>;
 }
 
-/**
- * Adds violations to a list. If a violation is already in the list, its entry is replaced only if the severity has
- * increased.
- */
+/** A violation that is already in the list is replaced only if its severity has increased. */
 export function mergeViolations(known: readonly Violation[], added: readonly Violation[]): Violation[] {
   const merged = new Map(known.map((violation) => [violation.fingerprint, violation]));
   for (const violation of added) {
@@ -148,10 +106,7 @@ export function mergeViolations(known: readonly Violation[], added: readonly Vio
   return [...merged.values()];
 }
 
-/**
- * Replaces the violations in `known` with their newer versions from `updated`. Violations that are only in `updated`
- * are not added.
- */
+/** Violations that are only in `updated` are not added. */
 export const refreshViolations = (known: readonly Violation[], updated: readonly Violation[]): Violation[] =>
   known.map((violation) => updated.find((one) => one.fingerprint === violation.fingerprint) ?? violation);
 
@@ -163,40 +118,25 @@ export const fingerprint = (subject: string, checkName: string, target: Target |
 export const formatViolationName = ({ invariant, target }: Pick<Violation, 'invariant' | 'target'>): string =>
   target === null ? invariant : `${invariant} ${target}`;
 
-/**
- * A report from the monitor to the dispatcher (the workflow that opens tickets). It always carries the complete current
- * state (level-triggered), so a lost or duplicated report does no lasting harm.
- */
+/** Always carries the monitor's complete current state, so a lost or duplicated report does no lasting harm. */
 export interface Report {
   readonly subject: string;
-  /**
-   * Sequence number that increases with each report from one monitoring activity, identified by `watch`. A new activity
-   * has a new ID and restarts the sequence.
-   */
+  /** Increases with each report from one monitoring activity (`watch`). A new activity restarts the sequence. */
   readonly seq: number;
   readonly watch: string;
   readonly at: Instant;
-  /**
-   * Time at which the Temporal server assigned the monitoring activity, in epoch ms. If two activities send reports,
-   * the one assigned later wins, regardless of their workers' clocks.
-   */
+  /** When Temporal assigned the activity. The one assigned later wins, regardless of the workers' clocks. */
   readonly givenOutMs?: number;
   /** All violations that are past their grace period. */
   readonly active: readonly Violation[];
-  /**
-   * Fingerprints of violations that are still within their grace period, or that are recovering but whose check has not
-   * yet passed for long enough to clear them.
-   */
+  /** Fingerprints of violations that are within their grace period, or are recovering but not yet cleared. */
   readonly suspect: readonly string[];
   /**
    * Health checks that have had a known result for enough consecutive samples to confirm a recovery. A violation of one
    * of these checks is cleared if it is in neither `active` nor `suspect`.
    */
   readonly judged: readonly string[];
-  /**
-   * Fingerprints of violations that have ended. Set in reports about external alerts, which list only what changed, so
-   * only these violations are cleared. Medic's own monitor never sets this field.
-   */
+  /** Fingerprints of ended violations. Set only in reports about external alerts, which clear nothing else. */
   readonly cleared?: readonly string[];
   /** The alerts in `cleared` that were dropped because of their age, and were not seen to end. */
   readonly expired?: readonly string[];

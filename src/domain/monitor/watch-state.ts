@@ -8,14 +8,9 @@ import {
   type Violation,
 } from './violation.js';
 
-/**
- * State that the monitor carries between samples. It is plain JSON. Its size is bounded by the number of health checks
- * and of current or recent violations.
- */
+/** Plain JSON, whose size is bounded by the number of health checks and of current or recent violations. */
 export interface WatchState {
-  /**
-   * Violations whose check is still failing, or has not yet passed for long enough to clear them, keyed by fingerprint.
-   */
+  /** Violations that are failing or have not yet passed for long enough to clear, keyed by fingerprint. */
   readonly tracks: Readonly<Record<string, TrackedViolation>>;
   /** Number of consecutive samples, up to the current one, in which each health check had a result. */
   readonly knownRuns: Readonly<Record<string, number>>;
@@ -23,7 +18,6 @@ export interface WatchState {
   readonly toldAt?: Readonly<Record<string, Instant>>;
 }
 
-/** Tracking state of one current or recent violation. */
 export interface TrackedViolation {
   readonly violation: Violation;
   /** Number of failing samples since the last passing one. Unknown samples neither count nor reset it. */
@@ -43,10 +37,8 @@ export interface SamplingOptions {
   readonly clearSamples: number;
 }
 
-/** The fields of the monitor's health report that are computed from health check results. */
 export type WatchFindings = Pick<Report, 'active' | 'suspect' | 'judged'>;
 
-/** Initial state before the first sample, in which no health check has been evaluated. */
 export const INITIAL_WATCH_STATE: WatchState = { tracks: {}, knownRuns: {} };
 
 /**
@@ -73,14 +65,10 @@ export function advanceWatchState(
   return { state: next, findings: buildFindings(next, sampling) };
 }
 
-/**
- * Lists the violations whose health check failed when it last had a result, including those that are still within their
- * grace period.
- */
+/** Lists the violations whose check failed when it last had a result, even within their grace period. */
 export const listCurrentViolations = ({ tracks }: WatchState): readonly Violation[] =>
   Object.values(tracks).flatMap(({ bad, violation }) => (bad > 0 ? [violation] : []));
 
-/** Lists the violations that are failing and are still within their grace period. */
 export const listUnconfirmedViolations = ({ tracks }: WatchState): readonly Violation[] =>
   Object.values(tracks).flatMap(({ bad, filed, violation }) => (bad > 0 && !filed ? [violation] : []));
 

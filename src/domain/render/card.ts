@@ -59,7 +59,6 @@ export function markSectionLineBreaks([name, lines, role]: Section): Section {
   return [name, marked.flat(), { ...role, remarks }];
 }
 
-/** The rationale for a proposal, which is known before policy evaluates it. */
 export interface ProposalRationale {
   readonly id: TicketId;
   readonly severity: string;
@@ -77,7 +76,6 @@ export const buildRationaleSections = (rationale: ProposalRationale): readonly [
   ...describeJustification(rationale.proposal).map(({ name, text }): Section => [name, [text]]),
 ];
 
-/** A plan and its policy decisions. */
 export interface EvaluatedPlan {
   readonly proposal: Proposal;
   /** The policy decision on each step. Tickets stored by Medic 0.1 lack this field and `margin`. */
@@ -117,10 +115,7 @@ function formatReasoning({ proposal, hypotheses, evidence }: ProposalRationale):
 const formatLeadingHypothesis = (h: Hypothesis): string =>
   `${h.id} ${formatCause(h.cause)} (${getConfidence(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; evidence against: ${h.against.join(' ')}` : ''}`;
 
-/**
- * Formats a refuted hypothesis with the IDs of the evidence against it. The user can display that evidence by typing `e
- * N`.
- */
+/** Includes the IDs of the evidence against it, which the user can display by typing `e N`. */
 const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string =>
   `${id} ${formatCause(cause)} (${against.join(' ')})`;
 
@@ -145,10 +140,7 @@ function buildStepSection(name: string, step: Step, stepDecision: StepPolicyDeci
   return [name, lines.map(({ text }) => text), { id: 'step', remarks }];
 }
 
-/**
- * Formats the facts that the policy checked for a plan. `steps` is the number of steps in the plan. A fact common to
- * all steps appears only once.
- */
+/** `steps` is the number of steps in the plan. A fact common to all steps appears only once. */
 export function formatApprovalFacts(approvalFacts: ApprovalFacts, steps: number): string {
   const facts = approvalFacts.filter(isDisplayed).map(({ fact, value }) => `${toDisplayName(fact)}: ${value}`);
   const isOfAll = (text: string) =>

@@ -9,11 +9,9 @@ export const dots = (filled: number, of: number): string =>
 export const formatTicketUsage = ({ turns, looks, acts, usd }: TicketUsage): string =>
   `${formatCountWithNoun(turns, 'turn')} · ${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'action')} · ${usd.toFixed(2)} $`;
 
-/** Formats a count with a singular or plural noun, such as `1 action` or `5 queries`. */
 export const formatCountWithNoun = (count: number, noun: string): string =>
   `${count} ${count === 1 ? noun : `${noun}s`.replace(/([^aeiou])ys$/, '$1ies').replace(/(tch|sh|ss|x)s$/, '$1es')}`;
 
-/** Formats milliseconds as seconds, such as `3.2 s`. */
 export const formatMsAsSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 /** Formats the seconds elapsed since `start`, such as `t+3.2`. */

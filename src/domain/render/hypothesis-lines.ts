@@ -31,16 +31,11 @@ function formatHypothesisEvidence(h: Hypothesis): string {
   return `${h.status.padEnd(9)}  for ${formatEvidenceIds(h.for)}${against}`;
 }
 
-/** Formats evidence IDs as `e2 e4`, or as `-` if there are none. */
 const formatEvidenceIds = (list: readonly EvidenceId[]): string => (list.length > 0 ? list.join(' ') : '-');
 
-/** Maximum number of confidence values on one line. */
 const MAX_VALUES = 4;
 
-/**
- * Formats each change in confidence, such as `0.30 → 0.60 → 0.95`. A long history shows only the first value and the
- * latest ones.
- */
+/** Such as `0.30 → 0.60 → 0.95`. A long history shows only the first value and the latest ones. */
 export function formatConfidenceHistory({ confidence }: Hypothesis): string {
   const values = confidence.map(({ value }) => value.toFixed(2)).filter((value, i, all) => value !== all[i - 1]);
   const shown = values.length <= MAX_VALUES ? values : [...values.slice(0, 1), '…', ...values.slice(1 - MAX_VALUES)];

@@ -23,19 +23,12 @@ import {
 /** One paragraph of the rendered timeline. The CLI wraps and colours it, and reports render it as a list. */
 export interface Paragraph {
   readonly tag: string;
-  /**
-   * The essential lines, which are shown to someone watching the ticket live. Empty if other paragraphs already give
-   * the same information.
-   */
+  /** The lines shown to someone watching live. Empty if other paragraphs already give the same information. */
   readonly lines: readonly string[];
   /** Additional lines that appear only in detailed output, such as that of `medic timeline`. */
   readonly details: readonly string[];
 }
 
-/**
- * Renders one timeline event. The demo, the ticket report and the commands that watch, show or replay a timeline all
- * use it.
- */
 export function renderTimelineEvent(event: TimelineEvent): Paragraph {
   const { tag, lines, details = [] } = describeEventData(event);
   return { tag, lines, details };
@@ -277,10 +270,7 @@ function describeSampleEvent({ sample, inRow, needed }: EventOf<'sampled'>): Par
     : { tag: 'verify', lines: [...lines, ...clients], details };
 }
 
-/**
- * Formats a health sample taken after a repair. If any checks failed, `lines` names them and `details` gives the full
- * reason.
- */
+/** If any checks failed, `lines` names them and `details` gives the full reason. */
 function describeSample(
   { broken, causeGone, reason }: VerificationSample,
   row: string,

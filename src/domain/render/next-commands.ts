@@ -11,10 +11,7 @@ export interface NextCommand {
 
 export const formatRetryPrompt = (id: Ticket['id']): string => `Fixed it yourself? ./medic retry ${id}`;
 
-/**
- * Recommends a retry if Medic's last plan was rolled back because one of its steps was interrupted. That rollback does
- * not show that the plan was wrong. Returns `null` in every other case.
- */
+/** Recommends a retry, because a rollback after an interrupted step does not show that the plan was wrong. */
 export function describeInterruptedPlan(ticket: Ticket): string | null {
   const { id, trail, taken, violations } = ticket;
   const plan = listCurrentProposals(ticket).at(-1);

@@ -29,7 +29,6 @@ import { canHintHelp, describeInterruptedPlan, formatRetryPrompt } from './next-
 import { describeRollback, formatPlanTitle, formatPolicyDecision } from './proposal-lines.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 
-/** Maximum number of lines per section. Any further lines are replaced by a count. */
 const MAX_SECTION_LINES = 3;
 const MIN_LABEL_WIDTH = 10;
 
@@ -41,10 +40,7 @@ const MIN_LABEL_WIDTH = 10;
 export const buildOverview = (ticket: Ticket, now?: Instant): readonly Section[] =>
   Object.values(buildOverviewParts(ticket, now)).flat();
 
-/**
- * Returns the overview's sections in three groups, which the CLI separates with blank lines. Empty sections are left
- * out.
- */
+/** Returns three groups of sections, which the CLI separates with blank lines. Empty sections are left out. */
 export function buildOverviewParts(ticket: Ticket, now?: Instant) {
   const { agentRun, symptom, phase, spent } = ticket;
   return {
@@ -86,11 +82,9 @@ const buildAgentFindings = ({ report, explained = '' }: Ticket): readonly Sectio
   ['Explained', explained === '' ? [] : explained.split('\n')],
 ];
 
-/** Returns the width of the column of section names, including the space after it. */
 export const getLabelWidth = (sections: readonly Section[]): number =>
   Math.max(MIN_LABEL_WIDTH, ...sections.map(([name]) => name.length + 1));
 
-/** Formats sections as text, with their names in a column. */
 export const formatSectionsAsText = (sections: readonly Section[], labelWidth = getLabelWidth(sections)): string[] =>
   sections.flatMap(([name, lines]) => lines.map((line, i) => (i === 0 ? name : '').padEnd(labelWidth) + line));
 
@@ -99,7 +93,6 @@ function keepLastLines(lines: readonly string[]): readonly string[] {
   return more > 0 ? [`${more} earlier`, ...lines.slice(-MAX_SECTION_LINES)] : lines;
 }
 
-/** Summarises the most recent cluster state and its impact on the service's clients. */
 function formatImpact({ trail, phase, symptomLog }: Ticket, now?: Instant): readonly string[] {
   const last = trail.events.findLast((event) => event.type === 'picture');
   if (last?.type !== 'picture' || isClosed(phase) || last.at < (symptomLog?.reopenedAt ?? '')) return [];
@@ -168,10 +161,7 @@ function formatUncheckedCauses({ hypotheses }: Ticket): readonly string[] {
   return listCauses(unchecked, hypotheses, ({ because }) => because);
 }
 
-/**
- * Lists causes in one line. A cause such as `process-dead/tikv-2` is shortened to `process-dead` if the most likely
- * cause is also about `tikv-2`.
- */
+/** Shortens `process-dead/tikv-2` to `process-dead` if the most likely cause is also about `tikv-2`. */
 function listCauses(
   listed: readonly Hypothesis[],
   hypotheses: readonly Hypothesis[],

@@ -2,7 +2,6 @@ import type { PolicyDecision, Proposal, Step } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
 import { describeProbeGoal } from '../diagnosis/probe.js';
 
-/** Formats an author's name, and appends `, unsigned` if their identity was not verified. */
 export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
   signed === false ? `${by}, unsigned` : `${by}`;
 
@@ -34,9 +33,6 @@ export function describeJustification(
 export const describeRollback = ({ inverse }: Step): string =>
   inverse.kind === 'restore' ? inverse.describe : `${inverse.kind}, ${inverse.why}`;
 
-/**
- * Formats a policy decision, such as `forbidden MEDIC_POLICY_QUORUM: ...`. A refusal's code identifies its
- * documentation page.
- */
+/** Such as `forbidden MEDIC_POLICY_QUORUM: ...`. A refusal's code identifies its documentation page. */
 export const formatPolicyDecision = ({ kind, code, reason }: PolicyDecision): string =>
   `${kind}${code ? ` ${code}` : ''}: ${reason}`;

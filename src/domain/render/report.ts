@@ -11,10 +11,7 @@ import { formatEvidenceLine, renderTimelineEvent } from './narrative.js';
 import { describeInterruptedPlan, formatRetryPrompt, listNextCommands } from './next-commands.js';
 import { buildOverview, formatSectionsAsText } from './overview.js';
 
-/**
- * Writes the handoff summary: the reason for the escalation, a one-screen overview and the available commands. The
- * first line can be read on its own.
- */
+/** The first line can be read on its own. */
 export function renderHandoffSummary(ticket: Ticket, reason: string): string {
   const nextCommands = listNextCommands({ ...ticket, phase: 'escalated' }).map(
     ({ args, what }) => `./medic ${args}  (${what})`,
@@ -31,10 +28,7 @@ export function renderHandoffSummary(ticket: Ticket, reason: string): string {
   ].join('\n');
 }
 
-/**
- * Regenerates an escalated ticket's handoff summary with the ticket's current symptoms. The reason for the escalation
- * is unchanged.
- */
+/** Uses the ticket's current symptoms. The reason for the escalation is unchanged. */
 export function refreshHandoffSummary(ticket: Ticket): string {
   const handOver = ticket.trail.events.findLast((event) => event.type === 'moved');
   if (handOver?.type !== 'moved') return ticket.brief ?? ticket.symptom;
@@ -45,10 +39,6 @@ function formatRemainingLimits({ limits, spent }: Ticket): string {
   return `${limits.turns - spent.turns} turns · ${limits.looks - spent.looks} queries · ${limits.acts - spent.acts} actions`;
 }
 
-/**
- * Writes a closed ticket's report in Markdown. It has the same content as the CLI output, with the key figures at the
- * top.
- */
 export function renderTicketReport(ticket: Ticket): string {
   const start = ticket.trail.events[0]?.at ?? ticket.openedAt;
   return [
@@ -82,7 +72,6 @@ export function renderTicketReport(ticket: Ticket): string {
   ].join('\n');
 }
 
-/** Formats sections as a Markdown list with labelled entries. */
 export const formatSectionsAsMarkdown = (sections: readonly Section[]): string[] =>
   sections.flatMap(([name, [first = '', ...rest]]) => [
     `- **${name.trim()}** ${escapeMarkdown(first)}`,

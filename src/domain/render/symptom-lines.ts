@@ -4,7 +4,6 @@ import { isClosed } from '../ticket/phases.js';
 import { getIncidentStart, type Ticket } from '../ticket/ticket.js';
 import { formatUtcTime } from './format-time.js';
 
-/** Maximum number of symptom lines. Any further lines are replaced by a count. */
 const MAX_LINES = 3;
 
 /** An observation more recent than this is shown without its age. */
@@ -23,7 +22,6 @@ function describeAge(observedAt: Instant, now?: Instant): string | null {
   return ageMs < 7_200_000 ? `as of ${Math.floor(ageMs / 60_000)} min ago` : `as of ${formatUtcTime(observedAt, now)}`;
 }
 
-/** Appends an observation's age to a line, unless the observation is recent. */
 export function withAge(line: string, observedAt: Instant, now?: Instant): string {
   const age = describeAge(observedAt, now);
   return age === null ? line : `${line} (${age})`;
@@ -46,10 +44,7 @@ export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
   return lines.length > 0 ? lines : [`${ticket.symptom} (${since})`];
 }
 
-/**
- * Describes an open ticket's current symptoms in one line. Returns `undefined` if the symptom in the ticket's title
- * (`symptom`) is still active.
- */
+/** Returns `undefined` if the symptom in the ticket's title (`symptom`) is still active. */
 export function describeCurrentSymptom(ticket: Pick<Ticket, 'phase' | 'symptom' | 'violations' | 'cleared'>) {
   const { phase, symptom, violations, cleared } = ticket;
   if (isClosed(phase) || cleared.length === 0 || violations.some(({ message }) => message === symptom)) return;
@@ -64,10 +59,7 @@ function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly
   );
 }
 
-/**
- * Returns the time at which a symptom was reported. The symptom's message, including its measured values, describes the
- * state at that time.
- */
+/** A symptom's message, including its measured values, describes the state at this time. */
 function findReportTime({ trail }: Ticket, { fingerprint, since, measuredAt }: Violation): Instant {
   const report = trail.events.findLast(
     (event) =>

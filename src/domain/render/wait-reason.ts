@@ -1,10 +1,7 @@
 import { isAwaitingAlerts } from '../ticket/alerts.js';
 import type { Ticket } from '../ticket/ticket.js';
 
-/**
- * Describes what the ticket is waiting for, such as `a person` or `clearance to run the next step:
- * frozen by ana`. Returns `-` for a closed ticket.
- */
+/** Such as `a person` or `clearance to run the next step: frozen by ana`, or `-` for a closed ticket. */
 export function describeWaitReason(ticket: Ticket): string {
   const { phase, pending, taken } = ticket;
   switch (phase) {
@@ -32,10 +29,6 @@ export function describeWaitReason(ticket: Ticket): string {
   }
 }
 
-/**
- * Describes the timer that the investigation is waiting for, including its end time. Returns `null` if there is no such
- * timer.
- */
 function describeReasonerWait({ trail }: Ticket): string | null {
   const last = trail.events.at(-1);
   return last?.type === 'waited' ? `a timer, until ${last.until}` : null;

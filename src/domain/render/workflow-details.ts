@@ -20,9 +20,7 @@ import { buildOverview } from './overview.js';
 export const UNNAMED_SENDER = 'temporal-ui';
 
 export interface DetailsContext {
-  /** What the ticket is doing or waiting for. */
   readonly awaiting: string;
-  /** The command that runs Medic. */
   readonly command: string;
   /** The options that every command needs to find this instance, with a leading space. */
   readonly options?: string;
@@ -30,10 +28,7 @@ export interface DetailsContext {
   readonly rejected?: { readonly message: string; readonly reason: string };
 }
 
-/**
- * Renders the workflow's "Current Details" text for the Temporal UI. If the ticket needs a person, the text starts with
- * instructions on how to respond.
- */
+/** The Temporal UI's "Current Details". If the ticket needs a person, it starts with how to respond. */
 export function formatWorkflowDetails(
   ticket: Ticket,
   { awaiting, command, options = '', rejected }: DetailsContext,
@@ -69,9 +64,7 @@ export function formatWorkflowDetails(
     .join('\n\n');
 }
 
-/**
- * Explains why the ticket needs a person, in one line for Temporal's workflow list. Returns `null` if no one is needed.
- */
+/** One line for Temporal's workflow list, or `null` if the ticket does not need a person. */
 export function describeNeed(ticket: Ticket): string | null {
   const { phase, pending } = ticket;
   if (phase === 'awaiting-approval' && pending) return `approve #${pending.proposal.number}: ${pending.proposal.title}`;
@@ -129,15 +122,10 @@ function formatSections(sections: readonly Section[]): string {
     .join('\n');
 }
 
-/**
- * Matches code in backticks, quoted text, and words that the Temporal UI's Markdown renderer would change, such as
- * `--tail` or `1/2`.
- */
+/** Code in backticks, quoted text, and words that Temporal's Markdown would change, like `--tail` or `1/2`. */
 const LITERAL_TEXT = /(`[^`]+`|(?<!\S)"[^"]*"|(?<!\S)'[^']*'|(?<![^\s`])[^\s`]*(?:--|\.\.\.|\d\/\d|"|:\/\/)[^\s`]*)/;
 
-/**
- * Escapes a line of text for Markdown. Any part that the renderer would otherwise alter is formatted as inline code.
- */
+/** Any part that the Markdown renderer would otherwise alter is formatted as inline code. */
 const formatProse = (text: string): string =>
   text
     .split(LITERAL_TEXT)

@@ -1,4 +1,3 @@
-/** Parses JSON. Returns `undefined` if the text is invalid. */
 export function parseJsonOrUndefined(text: string): unknown {
   try {
     return JSON.parse(text);

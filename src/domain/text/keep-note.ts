@@ -1,5 +1,4 @@
 const KEEP_NOTE =
   /\b(do not|don't|never|must not)( be)? ((re)?(move|start|mount)|revert|undo|delete|change|touch|stop|kill|interrupt|un(mask|mount|block)|re-?enable|roll(ed)? back)|\b(deliberate|intentional|on purpose)/i;
 
-/** Checks whether a comment in a file or a firewall rule asks people not to revert or remove something. */
 export const asksToKeep = (text: string): boolean => KEEP_NOTE.test(text);

@@ -6,10 +6,8 @@
 /** Characters that start a link, an image, HTML, code or emphasis. */
 const SPECIAL_CHARACTERS = /[\\`*[\]<]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu;
 
-/** Escapes text for use in prose, on one line. */
 export const escapeMarkdown = (text: string): string => text.replace(/\s+/g, ' ').replace(SPECIAL_CHARACTERS, '\\$&');
 
-/** Formats text as inline code, on one line. */
 export function formatInlineCode(text: string): string {
   const fence = getCodeFence(text);
   const pad = /^`|`$/.test(text) ? ' ' : '';
@@ -22,7 +20,6 @@ export function formatCodeBlock(text: string): string {
   return `${fence}\n${text}\n${fence}`;
 }
 
-/** Returns a backtick fence longer than any run of backticks in the text. */
 function getCodeFence(text: string): string {
   const runs = text.match(/`+/g) ?? [];
   return '`'.repeat(Math.max(1, ...runs.map((run) => run.length + 1)));

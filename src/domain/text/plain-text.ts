@@ -1,13 +1,7 @@
-/**
- * Characters that control a terminal or reorder text: control characters except newline and tab, line separators, and
- * bidirectional marks.
- */
+/** Control characters except newline and tab, line separators, and bidirectional marks. */
 const UNSAFE = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
 
-/**
- * Replaces characters that could mislead a reader or control a terminal with escapes such as `\u001b`. Newlines and
- * tabs are kept.
- */
+/** Escapes what could mislead a reader or control a terminal, as in `\u001b`. Newlines and tabs are kept. */
 export const escapeControls = (text: string): string =>
   text.replace(UNSAFE, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 

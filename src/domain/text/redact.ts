@@ -5,21 +5,16 @@ import { findSecretPatterns } from './secrets/patterns.js';
 import { findTokens } from './secrets/tokens.js';
 import type { Span } from './secrets/values.js';
 
-/** The replacement text for a secret. */
 export const MASK = '[redacted]';
 
 /** Minimum length for masking a secret by value. Shorter values would match ordinary words and numbers. */
 export const MIN_SECRET_LENGTH = 8;
 
-/**
- * Maximum number of redaction passes. Several passes may be needed, because masking one secret can make another
- * recognisable. Real text stays far below this limit.
- */
+/** Masking one secret can make another recognisable. Real text stays far below this limit. */
 const MAX_ROUNDS = 12;
 
 export interface Redacted {
   readonly text: string;
-  /** Number of masked occurrences. */
   readonly redactions: number;
 }
 

@@ -6,10 +6,7 @@ export const formatSeriesLabels = (labels: Labels): string =>
     .map(([name, value]) => `${name}="${value}"`)
     .join(',')}}`;
 
-/**
- * Formats a series name such as `up{job="nodes"}`, or only the metric name if there are no labels. Returns `nameless`
- * if there is neither.
- */
+/** Such as `up{job="nodes"}`. Returns `nameless` if there is neither a metric name nor a label. */
 export function formatSeriesName({ __name__: name = '', ...labels }: Labels, nameless: string): string {
   return Object.keys(labels).length > 0 ? `${name}${formatSeriesLabels(labels)}` : name || nameless;
 }

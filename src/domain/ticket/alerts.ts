@@ -1,10 +1,7 @@
 import { isAlert, type Violation } from '../monitor/violation.js';
 import type { Ticket } from './ticket.js';
 
-/**
- * Lists the ticket's alerts that Medic has not seen end. Its own health checks say nothing about an alert, so only the
- * alert's source can clear it. An alert that merely expired is listed too, because it may still be firing.
- */
+/** Only its source can clear an alert. One that merely expired is listed too, as it may still be firing. */
 export function listUnclearedAlerts({ violations, cleared }: Pick<Ticket, 'violations' | 'cleared'>): Violation[] {
   const ended = new Map(cleared.map(({ violation }) => [violation.fingerprint, violation]));
   for (const { fingerprint } of violations) ended.delete(fingerprint);

@@ -2,9 +2,7 @@ import type { Target } from '../ids.js';
 import type { Ticket } from './ticket.js';
 import { listNewViolations, type VerificationSample } from './verification.js';
 
-/** What Medic knows about the repair that it is verifying. */
 export interface RepairFacts {
-  /** The node, or other part of the service, that was repaired. */
   readonly target: Target;
   /** Fingerprints of the violations that were present before the repair. */
   readonly before: readonly string[];
@@ -12,7 +10,6 @@ export interface RepairFacts {
   readonly hasProbe: boolean;
   /** True if the plan consists only of typed changes, which can be rolled back exactly. */
   readonly isTyped: boolean;
-  /** True if the plan stopped, started or restarted a process. */
   readonly hasRestarted: boolean;
 }
 

@@ -1,7 +1,6 @@
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { Instant } from '../ids.js';
 
-/** Maximum length of a note, hint or reason that a person sends to a ticket. */
 export const MAX_NOTE_LENGTH = 2_000;
 
 /** A `medic retry` that the ticket has received but not acted on yet. */
@@ -16,7 +15,6 @@ export interface RetryRequest {
  * The latest `medic retry`. The turns (investigation rounds), evidence and proposals from before it are no longer used.
  */
 export interface AppliedRetry extends ManualWork {
-  /** Number of retries on this ticket, including this one. */
   readonly count: number;
   /** Number of investigation rounds, evidence items and proposals that the ticket had before the retry. */
   readonly turns: number;

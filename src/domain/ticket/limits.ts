@@ -1,11 +1,8 @@
-/** Limits on the work and spending of one ticket. Each agent definition, such as `on-call-triage`, sets its own. */
 export interface Limits {
   readonly turns: number;
   readonly looks: number;
   readonly acts: number;
-  /**
-   * Input and output tokens. Tokens in the model's prompt cache count towards the limit only once, not on every call.
-   */
+  /** Input and output tokens. Those in the model's prompt cache count only once, not on every call. */
   readonly tokens: number;
   readonly usd: number;
   readonly wallMs: number;
@@ -16,7 +13,6 @@ export type TicketUsage = Limits;
 
 export const ZERO_USAGE: TicketUsage = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
 
-/** Returns the remaining allowance for each limit, which is never negative. */
 export function getRemainingLimits(limits: Limits, spent: TicketUsage): Limits {
   const left = (name: keyof Limits) => Math.max(0, limits[name] - spent[name]);
   return {

@@ -6,16 +6,10 @@ import type { Ticket } from './ticket.js';
 import type { TimelineEvent } from './timeline.js';
 import { countRepairSteps, formatManualRollback } from './undo.js';
 
-/**
- * If the service recovers within this time of a repair, or of a change that a person reported, that work is credited
- * with the recovery.
- */
+/** A repair, or a change that a person reported, is credited with a recovery that follows within this time. */
 export const MAX_RECOVERY_DELAY_MS = 3_600_000;
 
-/**
- * Returns the manual work to which a recovery would be attributed if the service recovered now. Returns `null` if there
- * is no manual work, if the work is too old, or if Medic has acted since.
- */
+/** The work that a recovery would be credited to now. `null` if it is too old or Medic has acted since. */
 export function getManualWork({ manualWork, lastActAt, taken }: Ticket, now: Instant): ManualWork | null {
   if (!manualWork || (lastActAt !== null && lastActAt > manualWork.at)) return null;
   return taken || msBetween(manualWork.at, now) <= MAX_RECOVERY_DELAY_MS ? manualWork : null;
@@ -33,10 +27,7 @@ export const recordManualWork = (ticket: Ticket, work: ManualWork): Partial<Tick
 /** Returns the time at which a check last recovered, or an empty string if none has. */
 export const getLastRecovery = ({ cleared }: Ticket): Instant => cleared.at(-1)?.at ?? '';
 
-/**
- * Checks whether a person's work may have fixed the service. After a failed verification, returns false until a person
- * reports more work or another health check recovers.
- */
+/** After a failed verification, this is false until a person reports more work or another check recovers. */
 export const mayBeFixedByHand = (ticket: Ticket, now: Instant): boolean =>
   getManualWork(ticket, now) !== null && getLastRecovery(ticket) !== ticket.failedRecovery;
 

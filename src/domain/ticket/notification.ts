@@ -2,7 +2,6 @@ import type { Instant, TicketId } from '../ids.js';
 import type { Severity } from '../monitor/violation.js';
 import { truncateText } from '../text/plain-text.js';
 
-/** The ticket events that trigger a notification. */
 export type NoticeKind = 'filed' | 'needs-you' | 'reminder' | 'escalated' | 'taken' | 'closed';
 
 export const NOTIFICATION_KINDS = [
@@ -18,7 +17,6 @@ export const NOTIFICATION_KINDS = [
 
 export type NotificationKind = (typeof NOTIFICATION_KINDS)[number];
 
-/** A notification, in a format common to all receivers. */
 export interface Notification {
   /** Idempotency key. It is the same on every retry, so that receivers can deduplicate. */
   readonly event: string;
@@ -26,18 +24,14 @@ export interface Notification {
   readonly at: Instant;
   /** `null` for notifications about the budget or Medic's own health, which have no ticket. */
   readonly ticket: TicketId | null;
-  /**
-   * Name of the problem, if the notification is about Medic itself. The name stays the same while the problem lasts.
-   */
+  /** Names a problem with Medic itself. The name stays the same while the problem lasts. */
   readonly about?: string;
   /** True if the problem previously reported with the same `about` name is resolved. */
   readonly over?: true;
   readonly severity: Severity;
-  /** A one-line summary. */
   readonly title: string;
   /** Full details in Markdown. A handoff summary may be a page long. */
   readonly text: string;
-  /** The command that the recipient should run next. */
   readonly next: string;
   /** The ticket's web page, or the overview if there is no ticket. Omitted if Medic serves no web page. */
   readonly url?: string;
@@ -79,10 +73,6 @@ export function getTextAfterTitle({ title, text }: Pick<Notification, 'title' | 
     : text;
 }
 
-/**
- * Returns the command that the recipient should run next. If a decision is pending, the command shows the plan for
- * approval.
- */
 export function getSuggestedCommand({ kind, ticket }: Pick<Notification, 'kind' | 'ticket'>): string {
   if (kind === 'trouble') return './medic doctor';
   if (ticket === null) return './medic budget';

@@ -1,4 +1,3 @@
-/** Phases in which a ticket still needs work or an answer. */
 export const OPEN_PHASES = [
   'filed',
   'investigating',
@@ -24,9 +23,7 @@ export type OpenPhase = (typeof OPEN_PHASES)[number];
 export type ClosedPhase = (typeof CLOSED_PHASES)[number];
 export type Phase = OpenPhase | ClosedPhase;
 
-/**
- * The reason for a phase transition. It is recorded in the timeline and used as a metric label, so the set is fixed.
- */
+/** Recorded in the timeline and used as a metric label, so the set is fixed. */
 export type Transition = keyof typeof TRANSITIONS;
 
 const PRE_ACTION_PHASES = ['filed', 'investigating', 'proposing', 'awaiting-approval', 'escalated'] as const;

@@ -18,9 +18,7 @@ const EMPTY_LOG: SymptomLog = { handled: {}, unhandled: [], reopenCount: 0 };
 /** After this many reopenings, only a more severe or higher-priority symptom reopens a ticket. */
 const MAX_MINOR_REOPENINGS = 3;
 
-/**
- * A symptom that returns within this time of recovering counts as flapping, and does not trigger another notification.
- */
+/** A symptom that returns this soon after recovering does not trigger another notification. */
 const FLAP_WINDOW_MS = 3_600_000;
 
 const getLog = ({ symptomLog }: Ticket): SymptomLog => symptomLog ?? EMPTY_LOG;
@@ -70,10 +68,7 @@ export function queueSymptoms(ticket: Ticket, symptoms: readonly Violation[]): P
   };
 }
 
-/**
- * When the diagnosed node has recovered, lists the severe symptoms that remain on other nodes. These need a new
- * investigation, because the diagnosis does not cover those nodes.
- */
+/** Lists the severe symptoms left on other nodes after the diagnosed node has recovered. */
 function listUndiagnosed(
   { hypotheses, violations, firstActAt }: Ticket,
   cleared: readonly Violation[],
@@ -87,7 +82,6 @@ function listUndiagnosed(
   );
 }
 
-/** Updates the measured values in a ticket's symptoms and title. */
 export function refreshSymptoms(
   { violations, symptom }: Ticket,
   refreshed: readonly Violation[],
@@ -130,10 +124,7 @@ function isHandled(ticket: Ticket, { fingerprint, severity }: Violation, at: Ins
   return recovery === undefined || msBetween(recovery.at, at) < FLAP_WINDOW_MS;
 }
 
-/**
- * Marks `symptoms` as handled, either because Medic is starting to investigate them or because a person was notified of
- * them.
- */
+/** A symptom is handled once Medic starts to investigate it or a person is notified of it. */
 export function markHandled(ticket: Ticket, symptoms: readonly Violation[]): SymptomLog {
   const log = getLog(ticket);
   const handled = { ...log.handled };
@@ -169,10 +160,7 @@ export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits)
   };
 }
 
-/**
- * Returns new limits on investigation rounds (`turns`), queries and time. Each is what the ticket has used so far plus
- * the amount in `allowance`.
- */
+/** The new limits on turns, queries and time are what the ticket has used so far plus `allowance`. */
 export const renewLimits = ({ limits, spent, openedAt, waitedMs }: Ticket, at: Instant, allowance: Limits): Limits => ({
   ...limits,
   turns: spent.turns + allowance.turns,

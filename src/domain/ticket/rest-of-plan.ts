@@ -3,14 +3,10 @@ import type { PreparedChange } from '../changes/prepared.js';
 import type { ProposalId } from '../ids.js';
 import type { PendingProposal, Ticket } from './ticket.js';
 
-/**
- * Prefixes `step N: ` to each fact on which a step's approval depends, such as a process's state, so that the facts of
- * all steps can share one list.
- */
+/** Prefixes `step N: ` to each fact, so that the facts of all steps can share one list. */
 export const prefixStepFacts = (number: number, approvalFacts: ApprovalFacts): ApprovalFacts =>
   approvalFacts.map((fact) => ({ ...fact, fact: `step ${number}: ${fact.fact}` }));
 
-/** Extracts the facts on which one step's approval depends, such as a process's state, from the whole plan's list. */
 export function getStepApprovalFacts(approvalFacts: ApprovalFacts, number: number): ApprovalFacts {
   const prefix = `step ${number}: `;
   return approvalFacts
@@ -55,7 +51,6 @@ export function listAppliedChanges(
 export const describeStepsRun = ({ ran = 0, drafts }: Pick<PendingProposal, 'ran' | 'drafts'>): string =>
   ran === 0 ? '' : `${ran} of ${ran + drafts.length} steps ran`;
 
-/** Prepends the number of completed steps, if any, to the notes on a plan's outcome. */
 export const prependStepsRun = (
   plan: Pick<PendingProposal, 'ran' | 'drafts'>,
   messages: readonly string[],

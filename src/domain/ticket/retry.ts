@@ -11,10 +11,7 @@ import { isClosed, type Phase } from './phases.js';
 import { renewLimits } from './reopening.js';
 import type { Ticket } from './ticket.js';
 
-/**
- * Maximum number of retries per ticket. Each retry adds an investigation to the ticket's state, and Temporal limits the
- * size of that state.
- */
+/** Each retry adds an investigation to the ticket's state, and Temporal limits the size of that state. */
 const MAX_RETRIES = 10;
 
 interface RetryContext {
@@ -25,7 +22,6 @@ interface RetryContext {
   readonly isErrand?: true;
 }
 
-/** Returns the reason to refuse a retry, or `null` if the ticket accepts it. */
 export function getRetryRefusal(
   { ticket, phase, taken, retries = 0, isErrand }: RetryContext,
   { by, text = '' }: { readonly by: string; readonly text?: string },

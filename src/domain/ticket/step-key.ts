@@ -4,10 +4,7 @@ import { formatCause } from '../diagnosis/cause.js';
 import type { NextStep } from '../diagnosis/next-step.js';
 import { describeCall } from '../diagnosis/query.js';
 
-/**
- * Identifies an investigation step by its kind and target. It is used to check whether two investigations chose the
- * same step, even if they worded it differently.
- */
+/** Used to check whether two investigations chose the same step, even if they worded it differently. */
 export interface StepKey {
   readonly kind: NextStep['kind'];
   /**

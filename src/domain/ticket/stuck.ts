@@ -8,7 +8,6 @@ import type { Verdict } from '../monitor/reading.js';
 /** A ticket whose workflow cannot continue, as far as its history describes it. */
 export interface StuckTicket {
   readonly ticket: TicketId;
-  /** The error with which the workflow fails. */
   readonly reason: string;
   /** The steps that ran and were not rolled back, in the order in which to undo them. */
   readonly applied: readonly RemainingStep[];
@@ -23,7 +22,6 @@ export interface RemainingStep {
     | { readonly kind: 'none' | 'irreversible'; readonly why: string };
 }
 
-/** What a person can do about a stuck ticket. */
 export const STUCK_ADVICE =
   'The ticket resumes if you fix the cause. Otherwise undo or finish the repair by hand, and terminate the workflow in Temporal.';
 
@@ -34,7 +32,6 @@ export class StuckTicketError extends MedicError {
   }
 }
 
-/** What a history says about one step at one moment. */
 export interface StepObservation {
   readonly proposal: string;
   readonly number: number;

@@ -5,10 +5,7 @@ import { listAllViolations, type Ticket } from './ticket.js';
 
 /** Defines which violations belong to one ticket. Any other violation gets its own ticket. */
 export interface TicketScope {
-  /**
-   * The targets that the ticket's violations name, plus the target of the cause that Medic tried to repair. If the list
-   * is empty, every violation is in scope.
-   */
+  /** The targets of the violations and of the repaired cause. If empty, every violation is in scope. */
   readonly targets: readonly Target[];
   /** Names of the health checks whose violations are on this ticket. Omitted by workflows of version 0.1. */
   readonly checks?: readonly string[];
@@ -34,9 +31,7 @@ export function isInTicketScope(
   return target === null || severity === 'critical' || targets.includes(target);
 }
 
-/**
- * Returns the part of a ticket's scope that lists its health checks, including checks whose violations have cleared.
- */
+/** Includes the checks whose violations have cleared. */
 export function getCheckScope(
   ticket: Pick<Ticket, 'violations' | 'cleared'>,
 ): Pick<TicketScope, 'checks' | 'onlyChecks'> {
@@ -47,14 +42,11 @@ export function getCheckScope(
   };
 }
 
-/** A violation's health check and target. */
 export type SymptomKey = Pick<Violation, 'invariant' | 'target'>;
 
-/** Lists the violations that the monitor has not yet reported as cleared. */
 export const listSymptomKeys = ({ violations }: Pick<Ticket, 'violations'>): readonly SymptomKey[] =>
   violations.map(({ invariant, target }) => ({ invariant, target }));
 
-/** Returns the targets named by a ticket's violations, including cleared ones. */
 export const listTicketTargets = (ticket: Pick<Ticket, 'violations' | 'cleared'>): readonly Target[] => [
   ...new Set(listAllViolations(ticket).flatMap(({ target }) => target ?? [])),
 ];

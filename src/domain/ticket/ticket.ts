@@ -23,10 +23,7 @@ import type { Phase } from './phases.js';
 import { EMPTY_TIMELINE, type Timeline } from './timeline.js';
 import type { VerificationResult, VerificationRule } from './verification.js';
 
-/**
- * One incident. This plain object is the entire state of a ticket workflow, and is passed in full to the next run when
- * the workflow uses Temporal's continue-as-new.
- */
+/** The entire state of a ticket workflow. This plain object is passed in full through continue-as-new. */
 export interface Ticket {
   readonly id: TicketId;
   readonly subject: string;
@@ -43,15 +40,9 @@ export interface Ticket {
   readonly severity: Severity;
   readonly violations: readonly Violation[];
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
-  /**
-   * The record of which symptoms have been handled. Omitted until the ticket's first investigation round or the first
-   * change in its symptoms.
-   */
+  /** Omitted until the ticket's first turn or the first change in its symptoms. */
   readonly symptomLog?: SymptomLog;
-  /**
-   * Background knowledge, such as related incidents and runbooks, that was looked up when the ticket was opened.
-   * Omitted if no lookup was made.
-   */
+  /** Related incidents and runbooks, looked up when the ticket was opened. Omitted if no lookup was made. */
   readonly memory?: RecalledKnowledge;
   readonly turn: number;
   /** Hash of the model transcript so far, or `null` if there is none. */
@@ -62,44 +53,28 @@ export interface Ticket {
   readonly pending: PendingProposal | null;
   /** The last ten messages explaining why Medic rejected a hypothesis or a suggested step, newest last. */
   readonly refusals: readonly string[];
-  /**
-   * Feedback for the next investigation round on why Medic rejected earlier hypotheses and steps. Outdated messages are
-   * dropped. Missing in tickets stored by Medic 0.1.
-   */
+  /** Feedback for the next turn. Outdated messages are dropped. Missing in tickets stored by Medic 0.1. */
   readonly objections?: readonly Objection[];
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
-  /** Tracks whether the investigation rounds are still making progress. */
   readonly progress: Progress;
   /** The kinds of cause that Medic knows for this service, such as `process-dead`. Empty if they were not recorded. */
   readonly causes: readonly string[];
   readonly limits: Limits;
   readonly spent: TicketUsage;
-  /**
-   * Time spent waiting for people, or waiting to run a step while repairs were blocked. It does not count against the
-   * ticket's time limit.
-   */
+  /** Time spent waiting for people or while repairs were blocked. It does not count against the time limit. */
   readonly waitedMs: number;
   /**
    * Fingerprints of the violations that were active just before the first action, or that were later found to
    * be a separate fault. Any other violation may be a side effect of the repair.
    */
   readonly brokenBefore: readonly string[];
-  /**
-   * Fingerprints of the violations that were active just before Medic ran the most recent plan that includes a probe (a
-   * query that shows whether the fault is present).
-   */
+  /** Fingerprints of the violations that were active just before the most recent plan with a probe ran. */
   readonly failingBeforePlan?: readonly string[];
   /** Steps that are in effect, in execution order, for rollback. */
   readonly applied: readonly AppliedStep[];
-  /**
-   * The authorisations for the steps in `applied`, one per plan. Missing if nothing ran or an older version ran the
-   * steps.
-   */
+  /** One authorisation per plan in `applied`. Missing if nothing ran or an older version ran the steps. */
   readonly permits?: readonly StepAuthorization[];
-  /**
-   * Time of the first repair action that started or may have started. From then on, passing health checks are not
-   * enough to close the ticket: Medic must also verify the recovery.
-   */
+  /** Once an action has or may have started, the ticket can close only after Medic verifies the recovery. */
   readonly firstActAt: Instant | null;
   readonly lastActAt: Instant | null;
   readonly proof: {
@@ -112,19 +87,13 @@ export interface Ticket {
      */
     readonly blockedBy?: 'alert' | 'new-failure';
   } | null;
-  /**
-   * The number of the last proposal whose verification was repeated because the service recovered only after the first
-   * verification had ended.
-   */
+  /** The last proposal that was verified again because the service recovered after the first verification. */
   readonly reverifiedProposal?: number;
   readonly retryRequest?: RetryRequest;
   readonly retry?: AppliedRetry;
   /** The latest sign that a person is working on the fault. */
   readonly manualWork?: ManualWork;
-  /**
-   * The last time that the service appeared to recover without a repair by Medic, but then failed verification. Stored
-   * so that the same recovery is not verified again.
-   */
+  /** When an apparent recovery without a repair last failed verification, so that it is not verified again. */
   readonly failedRecovery?: Instant;
   /** Set if the ticket was resolved by a person's work and not by Medic's repair. */
   readonly fixedBy?: ManualWork;
@@ -151,33 +120,22 @@ export interface SymptomLog {
   readonly reopenedAt?: Instant;
 }
 
-/**
- * One run of an agent on a file or event, such as an analysis of CI results. The file or event is stored as the
- * ticket's first piece of evidence.
- */
+/** The file or event that the agent examines is stored as the ticket's first piece of evidence. */
 export interface AgentRun {
-  /**
-   * The user who requested the run and reads the result, or `null` if an event was routed to the agent and no one is
-   * waiting.
-   */
+  /** The user who reads the result, or `null` if an event was routed to the agent and no one is waiting. */
   readonly askedBy: string | null;
   /** The reason that the input went to a person instead of an agent. Omitted if an agent examines it. */
   readonly unrouted?: string;
-  /**
-   * The service on which Medic carries out a step of the agent's plan, and the rule for verifying that step. Omitted
-   * until there is such a step.
-   */
+  /** Where Medic carries out a step of the agent's plan, and how to verify it. Omitted until there is one. */
   readonly actsOn?: { readonly subject: string; readonly proof: VerificationRule };
 }
 
-/** Record of a user taking over a ticket. */
 export interface Takeover {
   readonly by: string;
   readonly reason: string;
   readonly at: Instant;
 }
 
-/** A step that ran. */
 export interface AppliedStep extends Step {
   /** The step's proposal, its 1-based position and the time that it ran. Missing if an older version ran it. */
   readonly ran?: { readonly proposal: ProposalId; readonly step: number; readonly at: Instant };
@@ -198,10 +156,7 @@ export interface PendingProposal {
   readonly ruling: PolicyDecision | null;
   readonly approvalFacts: ApprovalFacts;
   readonly basisHash: string;
-  /**
-   * The rate limit of the pre-approval that covers this plan. It is enforced when the ticket asks for permission to run
-   * a step.
-   */
+  /** The rate limit of the plan's pre-approval. It is enforced when the ticket asks for a lease. */
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
   readonly expiresAt: Instant | null;
   readonly approvedBy: string | null;
@@ -211,24 +166,16 @@ export interface PendingProposal {
    */
   readonly run?: string;
   readonly need?: ApprovalRequirement;
-  /** The valid approvals so far. */
   readonly approvals?: readonly Approval[];
-  /**
-   * Approval signatures that have already been accepted. They cannot be reused, even if approval is requested again.
-   */
+  /** Accepted approval signatures cannot be reused, even if approval is requested again. */
   readonly usedSignatures?: readonly string[];
-  /**
-   * Number of times that the plan had to be checked against the policy again, because the conditions under which it was
-   * approved had changed by the time it was due to run.
-   */
+  /** How often policy had to evaluate the plan again, because conditions changed after its approval. */
   readonly rejudged: number;
   /** Number of steps that ran before the plan stopped, if any. Only the remaining steps are stored here. */
   readonly ran?: number;
   /** The commands of each step and the policy decision on them. Omitted until policy has evaluated the proposal. */
   readonly steps?: readonly StepPolicyDecision[];
-  /**
-   * Description of the replica group that is closest to losing quorum. Omitted until policy has evaluated the proposal.
-   */
+  /** Describes the replica group that is closest to losing quorum. Omitted until policy has evaluated it. */
   readonly margin?: string;
   /** Changes since a user last saw the plan. Omitted if it has not been seen or nothing changed. */
   readonly changes?: readonly string[];
@@ -238,7 +185,6 @@ export interface PendingProposal {
   readonly isNewOwnPlan?: true;
 }
 
-/** The data with which a ticket is opened. */
 export interface NewTicketInput {
   readonly id: TicketId;
   readonly subject: string;
@@ -251,15 +197,11 @@ export interface NewTicketInput {
 
 /** The settings that govern a ticket. They are read once at its start and recorded. */
 export interface TicketSettings {
-  /**
-   * The service type, such as `redis`. Missing in tickets from older versions, which used the service's name as its
-   * type.
-   */
+  /** Such as `redis`. Missing in tickets from older versions, which used the service's name as its type. */
   readonly type?: string;
   readonly environment: string;
   readonly agent: string;
   readonly limits: Limits;
-  /** The kinds of cause that Medic knows for this service, such as `process-dead`. */
   readonly causes: readonly string[];
   /** The deployment-specific parts of the model's prompt. Missing in tickets from older versions. */
   readonly promptInputs?: PromptInputs;
@@ -330,19 +272,12 @@ export const listAllViolations = (ticket: Pick<Ticket, 'violations' | 'cleared'>
   ...ticket.cleared.map(({ violation }) => violation),
 ];
 
-/**
- * Returns the time at which the incident started, which is the start of the ticket's earliest violation, whether active
- * or cleared.
- */
+/** The start of the ticket's earliest violation, whether active or cleared. */
 export const getIncidentStart = ({ violations, cleared, openedAt }: Ticket): Instant =>
   listAllViolations({ violations, cleared })
     .map(({ since }) => since)
     .sort()[0] ?? openedAt;
 
-/**
- * Returns the target of a ticket's violations, for search attributes and the dispatcher (the workflow that opens
- * tickets). Returns `null` if none has a target.
- */
 export const getTicketTarget = (ticket: Ticket): string | null =>
   listAllViolations(ticket).find(({ target }) => target !== null)?.target ?? null;
 

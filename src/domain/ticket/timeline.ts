@@ -21,11 +21,9 @@ export type TimelineEventData =
       readonly violations: readonly Violation[];
       readonly recurrenceOf: TicketId | null;
     }
-  /** Related incidents and runbooks were looked up. */
   | {
       readonly type: 'recalled';
       readonly memory: RecalledKnowledge;
-      /** The reason that the lookup failed. Omitted on success. */
       readonly failure?: string;
     }
   | {
@@ -47,10 +45,8 @@ export type TimelineEventData =
       /** A summary of the health of the service's clients. Omitted if there is no such data. */
       readonly clients?: string;
     }
-  /** An agent analysed the files or event that it was given, such as a CI log. */
   | { readonly type: 'examined'; readonly evidence: Evidence; readonly report: AgentReport }
   | { readonly type: 'looked'; readonly why: string; readonly evidence: readonly Evidence[] }
-  /** Medic chose to wait before continuing the investigation. */
   | { readonly type: 'waited'; readonly why: string; readonly until: Instant }
   | {
       readonly type: 'thought';
@@ -59,7 +55,6 @@ export type TimelineEventData =
       readonly board: readonly Hypothesis[];
       readonly next: string;
       readonly usd: number;
-      /** Notes for the user on how the language model or the diagnosis rules produced this result. */
       readonly notes?: readonly string[];
       /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
       readonly prompt?: string;
@@ -86,7 +81,6 @@ export type TimelineEventData =
       readonly proposal: number;
       readonly question: string;
       readonly expiresAt: Instant | null;
-      /** Description of the required approvers. */
       readonly needs?: string;
       /** Changes since a user last saw this plan, one per line. Omitted if it has not been seen before. */
       readonly changes?: readonly string[];
@@ -99,10 +93,7 @@ export type TimelineEventData =
       readonly note: string;
       /** True if the decision was signed. Missing in histories from before decisions were signed. */
       readonly signed?: boolean;
-      /**
-       * The kind of signature on the decision. Omitted if the decision is unsigned, or was archived by an older
-       * version.
-       */
+      /** Omitted if the decision is unsigned, or was archived by an older version. */
       readonly signedWith?: SignatureKind;
       /** The approvals given and needed, if more than one is needed. */
       readonly count?: { readonly have: number; readonly need: number };
@@ -173,7 +164,6 @@ export type TimelineEventData =
       /** Set if Medic was verifying a recovery that it did not bring about itself, such as a manual fix. */
       readonly withoutRepair?: true;
     }
-  /** A rollback of a completed step was performed or attempted. */
   | {
       readonly type: 'undid';
       /** Number of the proposal that the step belongs to. Missing in histories stored by Medic 0.1. */
@@ -197,18 +187,11 @@ export type TimelineEventData =
   /** Medic tried to draft a post-mortem or a playbook. If no draft was written, `note` explains why. */
   | { readonly type: 'drafted'; readonly file: string | null; readonly note: string };
 
-/**
- * Maximum number of events in workflow state and query results. The archive and the workflow history contain all
- * events.
- */
+/** Applies to workflow state and query results. The archive and the workflow history contain all events. */
 export const MAX_TIMELINE_EVENTS = 600;
-/**
- * Maximum size of the timeline, in JSON characters. Temporal limits payloads to 2 MiB, and the timeline is only part of
- * a ticket.
- */
+/** Temporal limits payloads to 2 MiB, and the timeline's JSON is only part of a ticket. */
 const MAX_CHARACTERS = 600_000;
 
-/** The size-bounded timeline of one ticket. */
 export interface Timeline {
   readonly events: readonly TimelineEvent[];
   /** Sequence number of the next event, starting at 1. */
@@ -224,7 +207,6 @@ export const listClientSummaries = ({ events }: Timeline): string[] =>
     return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
   });
 
-/** Appends an event, and drops the oldest ones if the timeline is full. */
 export function appendTimelineEvent(
   timeline: Timeline,
   at: Instant,
@@ -235,10 +217,7 @@ export function appendTimelineEvent(
   return { trail: { events: trimOldEvents([...before, event]), nextSeq: timeline.nextSeq + 1 }, event };
 }
 
-/**
- * Checks whether a reminder should replace the previous one. Only the first and last of a series are kept, because a
- * year of reminders would crowd out other events.
- */
+/** Only the first and last of a series are kept, because a year of reminders would crowd out other events. */
 const isRepeatedReminder = ({ events }: Timeline, { type }: TimelineEventData): boolean =>
   type === 'reminded' && events.length > 1 && events.slice(-2).every((event) => event.type === type);
 

@@ -4,9 +4,7 @@ import type { Instant } from '../ids.js';
 import type { AppliedStep, StepAuthorization, Ticket } from './ticket.js';
 import type { TimelineEvent } from './timeline.js';
 
-/**
- * Records a step that ran. Also records the plan's authorisation, unless an earlier step of the same plan already did.
- */
+/** Also records the plan's authorisation, unless an earlier step of the same plan already did. */
 export function recordAppliedStep(
   { applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>,
   { permit, step, number, at }: { permit: StepAuthorization; step: Step; number: number; at: Instant },
@@ -22,7 +20,6 @@ export function recordAppliedStep(
   };
 }
 
-/** Builds the step that rolls back an applied step. */
 export const buildRollbackStep = (
   { action, target, timeoutMs, change }: Step,
   { describe, call }: Extract<Inverse, { kind: 'restore' }>,
@@ -68,7 +65,6 @@ export function countRepairSteps({
   return applied.findLastIndex(({ ran }) => ran !== undefined && ids.includes(ran.proposal)) + 1;
 }
 
-/** Marks the given past proposals as rolled back. */
 export const markUndone = (
   { proposals }: Pick<Ticket, 'proposals'>,
   { plans, note }: { readonly plans: readonly number[]; readonly note: string },
@@ -82,10 +78,7 @@ export const getRollbackReason = ({ trail }: Pick<Ticket, 'trail'>): string =>
 const findRollbackStart = (events: readonly TimelineEvent[]) =>
   events.filter((event) => event.type === 'moved').findLast(({ to }) => to === 'undoing');
 
-/**
- * Lists the commands and requests with which an operator can roll back the applied steps, last step first. Returns an
- * empty string if there is nothing to roll back.
- */
+/** Lists the last step first. Returns an empty string if there is nothing to roll back. */
 export const formatManualRollback = (applied: readonly AppliedStep[]): string =>
   applied
     .filter(({ inverse }) => inverse.kind !== 'none')

@@ -2,10 +2,7 @@ import type { Instant } from '../ids.js';
 import { msBetween } from '../ids.js';
 import type { Verdict } from '../monitor/reading.js';
 
-/**
- * One reading of a service's health after a repair. Medic takes it directly from the service and its hosts, and does
- * not rely on the model's judgement.
- */
+/** Taken directly from the service and its hosts after a repair, without relying on the model's judgement. */
 export interface VerificationSample {
   readonly at: Instant;
   /** `yes` if every health check that opens tickets had a result and passed. */
@@ -25,17 +22,11 @@ export interface VerificationSample {
    * sample counts neither for nor against the repair.
    */
   readonly late?: true;
-  /**
-   * True if a health check that was failing before the repair now passes. Set only for a repair that is verified with a
-   * probe (a query that shows whether the fault is present).
-   */
+  /** True if a check that failed before the repair now passes. Set only for a repair verified with a probe. */
   readonly hasImproved?: true;
   /** True if the repair's probe no longer shows the fault, although `causeGone` is not `yes` for another reason. */
   readonly isProbeClear?: true;
-  /**
-   * Set if the repaired node's process has exited without being asked to. `isNewStart` is true if that process was
-   * started by the repair's last step or later.
-   */
+  /** Set if the process exited unasked. `isNewStart` means that it started at or after the repair's last step. */
   readonly exit?: { readonly isNewStart: boolean };
 }
 
@@ -45,16 +36,10 @@ export interface VerificationRule {
   /** Minimum time that the healthy samples must span. Each sample contributes `sampleMs` milliseconds. */
   readonly windowMs: number;
   readonly sampleMs: number;
-  /** Time after which sampling stops. */
   readonly deadlineMs: number;
-  /**
-   * Lets a healthy streak that is in progress at the deadline run until it succeeds or fails. Missing in older tickets.
-   */
+  /** Lets a healthy streak run past the deadline until it succeeds or fails. Missing in older tickets. */
   readonly letsRowEnd?: boolean;
-  /**
-   * If true, a healthy sample passes even if Medic cannot check whether the cause is gone. A sample fails regardless if
-   * it shows that the cause is still present.
-   */
+  /** Lets a healthy sample pass if the cause cannot be checked, but never if the cause is still present. */
   readonly isCauseOptional?: boolean;
 }
 
@@ -63,7 +48,6 @@ export type VerificationResult = 'healthy' | 'unhealthy' | 'unknown';
 /** The state of a verification. `open` means that sampling continues. */
 export interface VerificationState {
   readonly result: VerificationResult | 'open';
-  /** Number of consecutive healthy samples so far. */
   readonly inRow: number;
   readonly reason: string;
 }
@@ -96,11 +80,7 @@ export function evaluateVerification(
   return { result: getResultAtDeadline(latest), inRow: row.length, reason };
 }
 
-/**
- * Hard limit on a verification's duration, as a multiple of its deadline. Without this limit, verification could run
- * forever, because samples that are slow while Medic's own machine is overloaded (`late`) count as neither healthy nor
- * unhealthy.
- */
+/** Without this limit, verification could run forever, because `late` samples neither pass nor fail. */
 const MAX_DEADLINE_FACTOR = 2;
 
 function getHealthyStreak(
@@ -119,10 +99,7 @@ function getResultAtDeadline(latest: VerificationSample | undefined): Verificati
   return latest.healthy === 'no' || latest.causeGone === 'no' ? 'unhealthy' : 'unknown';
 }
 
-/**
- * Returns the violations in the last sample that were not active just before the first action, and are not
- * consequences of those that were.
- */
+/** Leaves out violations that were active just before the first action, and their consequences. */
 export function listNewViolations(before: readonly string[], samples: readonly VerificationSample[]): string[] {
   const known = new Set([...before, ...(samples.at(-1)?.consequences ?? [])]);
   return (samples.at(-1)?.broken ?? []).filter((name) => !known.has(name));

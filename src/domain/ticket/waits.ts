@@ -4,10 +4,7 @@ import { type Instant, instant, msBetween } from '../ids.js';
 export interface EscalationLevel {
   /** Delay before this level is notified, measured from when the ticket started waiting. */
   readonly afterMs: number;
-  /**
-   * Names of notification targets in medic.yaml. They are notified regardless of which kinds of notification they
-   * subscribe to.
-   */
+  /** Notification targets in medic.yaml. They are notified regardless of the kinds that they subscribe to. */
   readonly tell: readonly string[];
 }
 
@@ -17,10 +14,8 @@ export type ScheduledWaitEvent =
   | { readonly what: 'tell'; readonly at: Instant; readonly who: readonly string[] };
 
 export interface WaitSchedule {
-  /** Time at which the wait started. */
   readonly since: Instant;
   readonly remindAt: Instant;
-  /** `null` if the wait never expires. */
   readonly expiresAt: Instant | null;
   /** Escalation levels that have not been notified yet. */
   readonly chain: readonly EscalationLevel[];
@@ -41,5 +36,4 @@ export function listUpcomingWaitEvents(schedule: WaitSchedule): readonly Schedul
   return [...inTime].sort((a, b) => msBetween(b.at, a.at));
 }
 
-/** Returns the instant `ms` milliseconds after `at`. */
 export const addMs = (at: Instant, ms: number): Instant => instant(Date.parse(at) + ms);

@@ -43,10 +43,7 @@ type FactVerdict =
   | { readonly outcome: 'differs'; readonly difference: Difference }
   | { readonly outcome: 'same' | 'unread' | 'no-reference' };
 
-/**
- * Lists the properties of a node, such as file owners and routes, that differ from their healthy values. Differences
- * that are merely a consequence of another difference are left out.
- */
+/** Differences that are merely a consequence of another difference are left out. */
 export function listDifferences(context: CompareContext): readonly Difference[] {
   const { current, baseline, peers } = context;
   const snapshots = [current, ...[baseline ?? [], peers].flat().flatMap((one) => [one.atStart, one.latest])];
@@ -132,9 +129,7 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
   return { outcome: 'differs', difference };
 }
 
-/**
- * Checks whether a difference is a normal side effect of a process starting or stopping, such as a missing PID file.
- */
+/** Some differences, such as a missing PID file, are normal side effects of a process starting or stopping. */
 function isExpected(
   { kind, name }: FactId,
   value: string | null,
@@ -157,10 +152,7 @@ function isExpected(
   );
 }
 
-/**
- * Finds where a missing path was moved to. It compares timestamps as well as the inode number, because file systems
- * reuse the numbers of deleted files.
- */
+/** Compares timestamps as well as inode numbers, because file systems reuse the numbers of deleted files. */
 function findMove({ kind, name }: FactId, { sources }: HealthyValue, { moves }: CompareContext) {
   const [move, before] = [moves.get(name), sources[0]?.inodes[name]];
   if (!move || !before || move.path === name || move.inode.type !== before.type || !EXISTENCE_KINDS.includes(kind))

@@ -42,7 +42,6 @@ export interface ComparerDeps extends CollectDeps {
   readonly getHealthHistory: (node: Target) => HealthHistory;
 }
 
-/** A node, and the cluster that it is part of. */
 export interface NodeInCluster {
   readonly node: NodeDescription;
   readonly nodes: readonly NodeDescription[];
@@ -67,13 +66,11 @@ const NETWORK_PART = /^(route|routing-rule|address|neighbour|qdisc|iptables|nfta
 
 const MAX_PEERS = 3;
 const MAX_PEER_ADDRESSES = 200;
-/** How long to cache a healthy peer's snapshot for later comparisons. */
 const PEER_CACHE_MS = 10 * 60_000;
 const MAX_CACHED_PEERS = 12;
 /** A process that has restarted this often, and has run for less than `STABLE_RUN_MS`, is in a crash loop. */
 const REPEATED_RESTARTS = 2;
 const STABLE_RUN_MS = 60_000;
-/** Maximum age of the errors that are listed for a running process. */
 const RUNNING_ERRORS_MS = 15 * 60_000;
 
 /** Compares nodes with their baselines (snapshots taken while they were healthy) and with their healthy peers. */
@@ -120,7 +117,6 @@ export class NodeComparer {
     );
   }
 
-  /** Reads a node again, and checks whether one property, such as a file's owner, has its healthy value. */
   async checkFact(
     target: NodeInCluster,
     { fact, line, isPeerCheck }: FactRequest,
@@ -212,9 +208,7 @@ export class NodeComparer {
     return baseline;
   }
 
-  /**
-   * Finds where to start reading errors in the logs: the last point at which the node is known to have been healthy.
-   */
+  /** Errors are read from the last point at which the node is known to have been healthy. */
   #findErrorStart(
     node: NodeDescription,
     { snapshot, clock }: Collection,

@@ -8,10 +8,7 @@ import { buildHunks, isInert } from './hunks.js';
 const MAX_INCLUDED_LINES = 40;
 const MAX_INCLUDED_LINE_CHARS = 200;
 
-/**
- * Looks up a value in a node's snapshot, like `getFact`. Snapshots record text files as `file` and binaries as
- * `program`. If a path is missing under one kind, this function tries the other, in case the file changed type.
- */
+/** Like `getFact`, but tries both `file` (text) and `program` (binary), in case the file changed type. */
 export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): FactValue {
   const value = getFact(snapshot, { kind, name });
   if (value !== undefined || (kind !== 'file' && kind !== 'program')) return value;
@@ -19,10 +16,7 @@ export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): Fact
   return other ? `${kind === 'file' ? 'binary or very large' : 'text'}, ${other}` : undefined;
 }
 
-/**
- * Compares a file with its healthy version, by key if its format allows that and otherwise by line. Returns no `hunks`
- * if the text of either version is unknown.
- */
+/** Compares by key if the format allows, or else by line. Returns no `hunks` if either text is unknown. */
 export function compareText(
   path: string,
   value: string | null,
@@ -57,10 +51,7 @@ function compareByLine(
   );
 }
 
-/**
- * If a text file was replaced by something that has no text, such as a broken symlink, returns a diff that shows the
- * lines that the file had when the node was healthy.
- */
+/** Shows the healthy lines of a file that was replaced by something without text, such as a broken symlink. */
 export function listReplacedLines({ kind, name }: FactId, healthy: Snapshot, current: Snapshot): Difference['hunks'] {
   const lines = healthy.lines[name];
   return kind === 'entry' && lines && current.inodes[name] && !current.lines[name]

@@ -19,21 +19,18 @@ export interface CompareContext {
   readonly baseline: Baseline | null;
   /** The stored snapshots of healthy peers, with each peer's names, addresses and ports replaced by this node's. */
   readonly peers: readonly Baseline[];
-  /** True if the node passes its checks now. */
   readonly isHealthy: boolean;
   readonly isFailing: boolean;
   /** Directories that exist only while the process runs. */
   readonly runtimeDirs: readonly string[];
   /** Maps each missing path to a nearby file or directory that now has the same inode number. */
   readonly moves: ReadonlyMap<string, { readonly path: string; readonly inode: Inode }>;
-  /** What has filled each full file system, by mount point. */
   readonly spaceUsers?: ReadonlyMap<string, SpaceUser>;
   readonly clockOffsetMs: number;
   /** The text of each file as it is on the host. Nothing from it may be stored or shown. */
   readonly unredacted?: ReadonlyMap<string, string>;
 }
 
-/** The expected value of a node's property, such as a file's mode, and the snapshots that the value comes from. */
 export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith'> {
   readonly value: string | null;
   readonly sources: readonly Snapshot[];
@@ -42,7 +39,6 @@ export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith
 /** Unit properties whose changes systemd applies immediately, without a restart. */
 const LIVE_PROPERTY = /^(Memory|CPUQuota|AllowedCPUs|TasksMax|IO|IPAddress|FreezerState)/;
 
-/** Checks whether a change to this property of a node, such as a configuration file, may need a restart to apply. */
 export const appliesAtStart = ({ kind, name }: FactId): boolean =>
   PATH_KINDS.includes(kind)
     ? !HOST_FILES.includes(name)

@@ -7,7 +7,6 @@ import { isVerbatim, withoutDigest } from '../snapshot/secrets.js';
 const MAX_EDIT_LENGTH = 1_000;
 const MAX_CONTEXT_LINES = 30;
 
-/** Checks whether a line is blank or a comment. */
 export const isInert = (line: string): boolean => /^\s*(#(?!!)|;|\/\/|$)/.test(line);
 
 /** A range of lines in the current file, and the lines that the healthy version has in their place. */

@@ -38,7 +38,6 @@ export function listKnownDependencies(
   };
 }
 
-/** Merges a node's dependencies from its healthy snapshot with those in its current snapshot. */
 export function mergeDependencies(current: Snapshot, healthy: Snapshot | undefined): Snapshot['dependencies'] {
   const [now, before] = [current.dependencies, healthy?.dependencies];
   const { facts } = healthy ?? current;

@@ -5,10 +5,7 @@ import type { Baseline } from '../snapshot/store.js';
 
 type Identity = Snapshot['identity'];
 
-/**
- * Makes the peers' snapshots comparable with a node, by replacing each peer's names, addresses and ports with the
- * node's. For example, `/data/tikv-1` becomes `/data/tikv-2`. `current` is the node's own snapshot, if there is one.
- */
+/** Replaces each peer's names, addresses and ports with the node's: `/data/tikv-1` becomes `/data/tikv-2`. */
 export function translatePeers(
   peers: readonly Baseline[],
   identity: Identity,

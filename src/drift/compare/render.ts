@@ -9,7 +9,6 @@ import { toOneLine } from '../../domain/text/plain-text.js';
 import { rankDifferences } from '../rank/rank.js';
 import { describeSpaceUser, describeSyntaxError, hasRedactedChange } from '../rules/describe.js';
 
-/** How much of a comparison to show. */
 export interface RenderLimits {
   readonly errors: number;
   readonly differences: number;
@@ -24,10 +23,7 @@ export function describeBasis({ snapshotAt, peers }: Comparison): string {
 
 const MAX_NAMED_GAPS = 3;
 
-/**
- * Says why a comparison may have missed a change, or returns `null` if it checked everything. Wherever a comparison is
- * shown, this comes before anything that could be read as "nothing changed".
- */
+/** Says why a change may have been missed. Show it before anything that could be read as "nothing changed". */
 export function describeGaps(comparison: Comparison): string | null {
   const { snapshotAt, peers, notChecked } = comparison;
   const interruption = getInterruption(comparison);
@@ -37,7 +33,6 @@ export function describeGaps(comparison: Comparison): string | null {
   return names.length > 0 ? `partial comparison (not checked: ${take(names, MAX_NAMED_GAPS).join(', ')})` : null;
 }
 
-/** Summarises a comparison in one line. */
 export function summarizeComparison(comparison: Comparison): string {
   const { node, differences, errors, notChecked } = comparison;
   const [first] = rankDifferences(comparison);

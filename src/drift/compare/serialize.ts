@@ -5,9 +5,7 @@ import { rankDifferences } from '../rank/rank.js';
 const MAX_DIFFERENCES = 60;
 const MAX_HUNK_BYTES = 160 * 1024;
 
-/**
- * Caps the number of differences. It keeps the highest-ranked of each kind, so that one kind cannot crowd out others.
- */
+/** Keeps the highest-ranked differences of each kind, so that one kind cannot crowd out the others. */
 export function limitComparison(comparison: Comparison): Comparison {
   const counts = new Map<string, number>();
   const kept = rankDifferences(comparison)
@@ -53,7 +51,6 @@ export function serializeComparison(comparison: Comparison, known: readonly stri
   );
 }
 
-/** Parses the body of a response from the `diff` API. Returns `null` if it is not a comparison. */
 export function parseComparisonBody(body: string): Comparison | null {
   try {
     const parsed: Partial<Comparison> | null = JSON.parse(body);

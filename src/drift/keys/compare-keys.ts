@@ -31,10 +31,7 @@ const MAX_CHECKED_CHARS = 512 * 1024;
 const BOM = '\uFEFF';
 const dropBom = (lines: readonly string[]) => lines.map((line, at) => (at === 0 ? line.replace(/^\uFEFF/, '') : line));
 
-/**
- * Compares a JSON, YAML, TOML or INI file by key, and lists the changes that it has against every healthy version.
- * Returns no `hunks` if the file has to be compared by line.
- */
+/** Lists the changes against every healthy version. Returns no `hunks` if the file must be compared by line. */
 export function compareByKey(file: FileVersions): Pick<Difference, 'hunks' | 'syntaxError'> {
   const lines = dropBom(file.current);
   const format = findFormat(file.path, replaceMasks(dropBom(file.healthy[0] ?? [])));

@@ -1,13 +1,11 @@
 import { diffArrays } from 'diff';
 import { contains, type Setting } from './setting.js';
 
-/** A file's text and its settings. */
 export interface Version {
   readonly text: string;
   readonly root: Setting;
 }
 
-/** A setting that was added, removed or given another value. */
 export interface KeyChange {
   /** Such as `server.port` or `upstreams[2].host`. */
   readonly path: string;
@@ -16,7 +14,6 @@ export interface KeyChange {
   readonly parents: Parents;
 }
 
-/** Both versions of a table or list. */
 interface Parents {
   readonly healthy: Setting;
   readonly current: Setting;

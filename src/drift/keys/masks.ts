@@ -11,7 +11,6 @@ export const STAND_IN = /73918\d{5}/g;
 const toStandIn = (id: number): string => `73918${String(id).padStart(5, '0')}`;
 const SAME_SECRET = toStandIn(99_999);
 
-/** Checks whether text from {@link markChangedSecrets} has a secret that changed. */
 export const hasChangedSecret = (text: string): boolean =>
   text.match(STAND_IN)?.some((one) => one !== SAME_SECRET) ?? false;
 
@@ -66,7 +65,6 @@ export function markChangedSecrets(healthy: MaskedFile, current: MaskedFile, unr
   return joinLines(lines);
 }
 
-/** Lists, for each line, the key that each of its masks belongs to. */
 function listMaskedKeys({ lines, root }: MaskedFile): readonly (readonly string[])[] {
   const findKey = (setting: Setting, start: number): string | undefined => {
     const span = { start, end: start + 1 };
@@ -87,7 +85,6 @@ function listMaskedKeys({ lines, root }: MaskedFile): readonly (readonly string[
 
 const MASKS = new RegExp(MASK.replace(/\W/g, '\\$&'), 'g');
 
-/** Lists the texts that the masks in a line replaced. */
 function listHiddenTexts(masked: string, original: string): readonly string[] {
   const [first = '', ...parts] = masked.split(MASK);
   let start = first.length;

@@ -52,7 +52,6 @@ export const contains = (outer: Span | null, inner: Span | null): boolean =>
 export const getLineStart = (text: string, offset: number): number =>
   offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1;
 
-/** Returns the 1-based number of the line that contains an offset. */
 export const getLineNumber = (text: string, offset: number): number => text.slice(0, offset).split('\n').length;
 
 /** Extends a span to whole lines, including the last line break. `text` ends with a line break. */

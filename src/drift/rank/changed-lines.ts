@@ -21,17 +21,13 @@ import {
 import { type Assignment, listSettingNames, subtractAssignments } from './setting-names.js';
 import { changesRedactedValue, type HunkPart, hasNewLineEndings, splitHunk } from './split-hunk.js';
 
-/** One independent edit of a file. `signals` lists the reasons to suspect that this edit caused the failure. */
 export interface LineChange extends HunkPart {
   readonly signals: readonly Signal[];
 }
 
 const listEffective = (lines: readonly string[]): readonly string[] => lines.filter((line) => !isInert(line));
 
-/**
- * Lists the edits to a file that could have caused a failure, most suspicious first. Edits that only change comments or
- * raise limits are considered harmless.
- */
+/** The most suspicious edit comes first. Edits that only change comments or raise limits count as harmless. */
 export function rankLineChanges(
   file: Difference,
   comparison: Comparison,
@@ -110,7 +106,6 @@ function listLineSignals(part: HunkPart, file: Difference, comparison: Compariso
   ];
 }
 
-/** Checks whether a line of a start script or a unit file runs a command that could wait forever. */
 const mayBlock = (line: string, { name }: Difference): boolean =>
   name.endsWith('.sh') ? !isInert(line) && !HARMLESS_COMMAND.test(line) : /^\s*ExecStart(Pre)?=[^-]/.test(line);
 
@@ -172,10 +167,7 @@ function findLostDependency(before: string, after: string, { dependencies }: Com
 /** In a unit file, `-` before a path means that a missing file or a failed command is not an error. */
 const IGNORES_FAILURE = /^\s*[A-Z]\w+=-\//;
 
-/**
- * Maximum length of a line that defines a setting. A longer line is assumed to be a command, so its first word is not
- * treated as the name of a setting.
- */
+/** A longer line is assumed to be a command, so its first word is not treated as the name of a setting. */
 const MAX_SETTING_LINE = 120;
 const SETS_VARIABLES = /^\s*([A-Z]\w+=|export )/;
 
@@ -213,10 +205,7 @@ function isAboutPath(clue: Clue, { name, value }: Assignment): boolean {
   );
 }
 
-/**
- * Checks whether an error message mentions a setting's value. The message may quote the value, give the same size or
- * duration in another unit, or contain the host and port of an address in the value.
- */
+/** The message may quote the value, give it in another unit, or contain the host and port of its address. */
 function repeatsValue(message: string, value: string): boolean {
   // Match only quotes that follow whitespace or start the message. This skips the strings in compact JSON, which are
   // all quoted whether or not the error is about them.
@@ -229,10 +218,7 @@ function repeatsValue(message: string, value: string): boolean {
   );
 }
 
-/**
- * Matches a timeout message. The duration in such a message is usually a round number, so it could equal the value of
- * an unrelated setting by chance.
- */
+/** The duration in a timeout message is usually a round number, so it could equal an unrelated setting. */
 const TIMEOUT = /timed out|deadline|\bafter \d/i;
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 

@@ -2,39 +2,29 @@ import type { Comparison, FactKind } from '../../domain/drift/comparison.js';
 import { classifyError, type ErrorClass } from './error-classes.js';
 import { listNamedPaths } from './mentions.js';
 
-/** An error message or symptom, parsed so that it can be matched with the changes found on a node. */
 export interface Clue {
   readonly text: string;
   /** How to refer to the clue, such as `the fatal error`. */
   readonly label: string;
   readonly isFatal: boolean;
-  /**
-   * Whether this message gets full weight when suspected changes are ranked. False if the message is non-fatal and the
-   * node has also reported a fatal error.
-   */
+  /** False for a non-fatal message if the node also reported a fatal error. It then gets less weight. */
   readonly isDecisive: boolean;
   readonly classes: readonly ErrorClass[];
   readonly paths: readonly string[];
 }
 
-/** One reason to suspect that a change on a node caused its failure. More points mean a stronger suspicion. */
 export interface Signal {
   readonly points: number;
   readonly reason: string;
-  /** The error message or symptom that points to the suspected change, if any. */
   readonly clue?: Clue;
 }
 
-/**
- * Matches advice that a language runtime appends to every crash, such as Rust's hint to set `RUST_BACKTRACE`. The
- * environment variable in that advice must not be mistaken for the cause.
- */
+/** Advice that a runtime appends to every crash. Its variable, such as `RUST_BACKTRACE`, is not the cause. */
 const RUNTIME_HINT = /\s*note: [^\n]*run with `\w+=\w+`.*/g;
 
 /** Matches a stack trace or usage text after an error. Both name many things that are unrelated to the error. */
 const APPENDIX = /(?: \[stack=|\ngoroutine \d+ |\nstack backtrace:|\nusage:).*/is;
 
-/** Parses a node's errors and symptoms for matching with the changes found on it. Fatal errors come first. */
 export function listClues(
   { errors, dependencies, isCrashLooping }: Comparison,
   symptoms: readonly string[],
@@ -63,10 +53,7 @@ export function listClues(
   return clues.toSorted((a, b) => Number(b.isDecisive) - Number(a.isDecisive));
 }
 
-/**
- * Scores each error or symptom with `read`, and returns the best match as a list of at most one item. Points are halved
- * for a non-fatal message if the node has also reported a fatal error.
- */
+/** Returns at most one signal. A non-fatal message gets half its points if there is also a fatal error. */
 export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Signal | null): readonly Signal[] {
   return clues
     .flatMap((clue) => {

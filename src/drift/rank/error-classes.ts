@@ -52,5 +52,4 @@ export function findCausedClass(
   return error.classes.find(({ settings }) => settings?.test(setting));
 }
 
-/** Matches the unit properties and kernel parameters that cap a resource. */
 export const RESOURCE_LIMIT = /^(Limit[A-Z]|Memory(Max|High|Limit|$)|TasksMax|(fs|kernel|vm)\.\S*(max|nr_open))/;

@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 
-/** Matches a word that could be a path, with at least one slash or a file extension. */
 const PATH_WORD = /[\w.@+-]*(?:\/[\w.@+-]+)+|[\w@+-]+\.[a-z]\w*/g;
 /** Matches the position in a program's own source that many loggers print, such as `[server.rs:41]`. */
 const SOURCE_POSITION = /[\w./-]+\.(?:rs|go|cc?|cpp|h|java|py|[mc]?js):\d+(?::\d+)?/g;
@@ -24,9 +23,7 @@ export function containsTerm(message: string, term: string): boolean {
   return new RegExp(`(?<![a-z0-9])${escaped}(?![a-z0-9])`, 'i').test(message);
 }
 
-/**
- * Words that are so common that finding them in both a setting and a message does not show that the two are related.
- */
+/** Finding these words in both a setting and a message does not show that the two are related. */
 const COMMON_WORDS = new Set(
   'the and for not true false max min file log level info warn warning error fatal debug config server service exec bin path dir enable use num size'.split(
     ' ',
@@ -43,10 +40,7 @@ export function listWords(text: string): readonly string[] {
   return [...new Set(words.map((word) => word.replace(/(?<=\w{3})s$/, '')))].filter((word) => !COMMON_WORDS.has(word));
 }
 
-/**
- * Lists the compound names, addresses and long numbers in a setting or a line of a file. An error message that contains
- * one of these terms probably refers to that setting or line.
- */
+/** An error that contains a line's compound names, addresses or long numbers probably refers to that line. */
 export const listDistinctiveTerms = (text: string): readonly string[] =>
   (text.match(/[\w./:@-]+/g) ?? [])
     .map((term) => term.replace(/^\w+:\/\/|^[-.:]+|[-.:/]+$/g, ''))
@@ -58,10 +52,7 @@ export const listQuotedValues = (text: string): readonly string[] =>
     .map(([, double, single]) => double ?? single ?? '')
     .filter((value) => value.length >= 4 && !/^[a-z]{0,7}$/.test(value));
 
-/**
- * Lists the names that a message puts in backticks or single quotes. For a name with dots, only the last part is
- * listed.
- */
+/** Lists the names in backticks or single quotes. For a name with dots, only the last part is listed. */
 export const listQuotedNames = (message: string): readonly string[] =>
   [
     ...message
@@ -70,26 +61,17 @@ export const listQuotedNames = (message: string): readonly string[] =>
       .matchAll(/[`'](?:[\w-]+\.)*([\w-]+)[`']/g),
   ].map(([, name = '']) => name);
 
-/**
- * Matches an error message about corrupt data. Any words that such a message shares with the name of a setting are a
- * coincidence, and do not implicate that setting.
- */
+/** Any words that an error about corrupt data shares with the name of a setting are a coincidence. */
 export const DATA_DAMAGE = /corrupt|(checksum|crc|size) mismatch/i;
 
 /** Matches an error that rejects the configuration, or a crash in the code that reads it. */
 export const REJECTED_CONFIGURATION =
   /\b(invalid|bad|validate|unknown|unrecognized) (config|configuration|option|flag)\b|panicked at \S*\bconfig\b/i;
 
-/**
- * Matches text to ignore when searching a message for a setting's name: paths, log field names, and Rust's `thread
- * '...' panicked` prefix.
- */
+/** Paths, log field names and Rust's panic prefix are ignored when searching a message for a setting's name. */
 const BOILERPLATE = /\S*\/\S*|\w+=|thread '[^']*' panicked/g;
 
-/**
- * Rates how specifically an error message refers to a changed setting or a changed line of a file. Returns 2 if the
- * message contains one of `terms`, 1 if it only shares enough of `words`, and 0 otherwise.
- */
+/** Returns 2 if the message contains one of `terms`, 1 if it only shares enough of `words`, and 0 otherwise. */
 export function measureMention(message: string, terms: readonly string[], words: readonly string[]): 0 | 1 | 2 {
   if (terms.some((term) => containsTerm(message, term))) return 2;
   if (DATA_DAMAGE.test(message)) return 0;
@@ -103,10 +85,7 @@ export function measureMention(message: string, terms: readonly string[], words:
 
 const UNITS = ' KMGT';
 
-/**
- * Lists the ways in which a message could quote a size in bytes. Sizes below 1 MiB are skipped, because such small
- * numbers could appear in a message by chance.
- */
+/** Lists the ways to write a size. Sizes below 1 MiB are skipped, because they could appear by chance. */
 export function listSizeTerms(value: string): readonly string[] {
   const bytes = Number(value);
   if (!Number.isSafeInteger(bytes) || bytes < 1024 ** 2) return [];

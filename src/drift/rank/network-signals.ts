@@ -3,9 +3,6 @@ import type { Comparison, Dependencies, Difference } from '../../domain/drift/co
 import { parseAddress } from '../../subject/address.js';
 import { POINTS, type Signal, signalIf } from './clues.js';
 
-/**
- * Scores how a difference in routes, firewall rules or interfaces affects traffic between the node and other members.
- */
 export function listNetworkSignals(difference: Difference, comparison: Comparison): readonly Signal[] {
   const reach = measureReach(difference, comparison);
   // A network change rarely makes a process exit. If the process is down or in a crash loop, halve the score, so that
@@ -43,10 +40,7 @@ function measureReach(difference: Difference, comparison: Comparison): number {
 const BROAD_MATCH =
   /-m (comment|tcp(?! --tcp-flags)|statistic|length|connlimit|owner|(conntrack|state) \S+ \S*(NEW|ESTABLISHED))|meta (l4proto|length)|meta(?= skuid)|comment "[^"]*"/g;
 
-/**
- * Checks whether a firewall or routing rule has a condition, such as an interface or a user, that may exclude the
- * node's traffic.
- */
+/** Checks whether a rule has a condition, such as an interface or user, that may exclude the node's traffic. */
 function hasNarrowMatch(entry: string, { uid, devices = [] }: Dependencies): boolean {
   const rest = entry
     .replace(BROAD_MATCH, '')
@@ -56,19 +50,13 @@ function hasNarrowMatch(entry: string, { uid, devices = [] }: Dependencies): boo
   return /(^| )(-[io]|[io]if(name)?|-m|--(mark|[ug]id-owner)|fwmark|meta|skuid|uidrange|ct state invalid) /.test(rest);
 }
 
-/**
- * Checks whether the change is certain to block the traffic that it matches. A new route, for example, might only
- * redirect the traffic.
- */
+/** True only if the change certainly blocks the traffic it matches. A new route might only redirect it. */
 const isDenial = ({ kind, name, current }: Difference): boolean =>
   current === null ||
   (kind !== 'route' && kind !== 'routing-rule') ||
   /\b(blackhole|unreachable|prohibit)\b|^local /.test(name);
 
-/**
- * Checks whether adding or removing a network entry, such as a route, can block traffic. For a firewall, that means
- * adding a deny rule or removing an accept rule.
- */
+/** A firewall change can block traffic if it adds a deny rule or removes an accept rule. */
 function canBlock({ kind, name, current }: Difference): boolean {
   if (kind !== 'iptables' && kind !== 'nftables') return true;
   if (/ (-A|-P) FORWARD | forward /.test(name)) return false;
@@ -78,10 +66,7 @@ function canBlock({ kind, name, current }: Difference): boolean {
 
 const getDestination = (route: string): string => route.replace(/\b(via|src) \S+/g, '');
 
-/**
- * Checks whether the addresses in a route or firewall rule cover any cluster member. Returns `null` if it specifies no
- * addresses or uses negation.
- */
+/** Returns `null` if the route or firewall rule specifies no addresses or uses negation. */
 function matchesAddresses(entry: string, hosts: readonly string[]): boolean | null {
   if (/(^|\s)!/.test(entry)) return null;
   const networks = new BlockList();

@@ -3,16 +3,11 @@ import { isWithin } from '../../policy/classifiers/paths.js';
 import { getRemovedBits, isData, OWNER_BITS, parseMount } from '../values.js';
 import { type Clue, findClassCausedBy, findStrongest, POINTS, type Signal, signalIf } from './clues.js';
 
-/**
- * Checks whether the node needs a path: the node uses the path itself or something below it, or the path is inside the
- * node's data directory.
- */
 export function isNeededPath(path: string, { startFiles, dataDirs, paths, workingDirectory }: Dependencies): boolean {
   const needed = [...startFiles, ...dataDirs, ...paths, ...(workingDirectory ? [workingDirectory] : [])];
   return needed.some((one) => isWithin(one, path)) || isData(path, { dataDirs });
 }
 
-/** Lists the reasons to blame the failure on a change to a path's existence, permissions, mount or content. */
 export function listPathSignals(
   difference: Difference,
   comparison: Comparison,
@@ -74,9 +69,7 @@ export function measureHarm(
   return current === 'none' || current === 'ok' || current === 'valid' ? 0 : POINTS.related;
 }
 
-/**
- * Returns the properties of a mount that can make it unusable: its source, its type, and the options `ro` and `noexec`.
- */
+/** Returns what can make a mount unusable: its source, its type, and the options `ro` and `noexec`. */
 function listRestrictions(mount: string): string {
   const { source, type, options } = parseMount(mount);
   return [source, type, ...options.filter((option) => option === 'ro' || option === 'noexec')].join();

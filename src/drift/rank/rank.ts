@@ -35,7 +35,6 @@ export interface RankedDifference {
  */
 export const EXPLAINS_FAILURE = 4;
 
-/** Orders the changes found on a node by how well each explains its errors and symptoms, best first. */
 export function rankDifferences(comparison: Comparison, symptoms: readonly string[] = []): readonly RankedDifference[] {
   const clues = listClues(comparison, symptoms);
   return comparison.differences
@@ -97,10 +96,7 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
   }
 }
 
-/**
- * Scores missing data files as the cause of a failure. The score is high if the process aborted or exited with an
- * error, and low otherwise, for example if it was killed.
- */
+/** Scores missing data high if the process aborted or exited with an error, and low if, say, it was killed. */
 function listDataSignals(clues: readonly Clue[]): readonly Signal[] {
   const codes = clues.flatMap(({ text, isFatal }) => (isFatal && parseExit(text)?.code) || []);
   const hasAborted = clues.some(({ text, isFatal }) => isFatal && text.includes('SIGABRT'));
@@ -118,10 +114,7 @@ const listClassSignals = ({ kind }: Difference, clues: readonly Clue[]): readonl
     return caused ? { points: POINTS.related, reason: `the change can cause ${caused.name}` } : null;
   });
 
-/**
- * Scores a port or lock that the node needs but another process holds. A port or lock that is simply free gets no
- * points, because that is a symptom of the failure rather than a cause.
- */
+/** A port or lock that is simply free gets no points, because that is a symptom rather than a cause. */
 function listHolderSignals(
   difference: Difference,
   { dependencies }: Comparison,
@@ -139,10 +132,7 @@ function listHolderSignals(
   ];
 }
 
-/**
- * Matches an error that may be about stored data. Such an error may not be the configuration's fault, because a service
- * can reject a valid configuration when its data is missing.
- */
+/** An error about stored data may not be the configuration's fault, because the data may be missing. */
 const STORED_STATE = /\b(data|database|exists?)\b/i;
 
 function listFileSignals(

@@ -21,7 +21,6 @@ export function listSettingNames(line: string): readonly string[] {
   return [key, ...(/^(\w*Environment|export)$/.test(key) ? capture(/[ "'=](\w+)(?==)/g) : [])];
 }
 
-/** A setting, variable or command-line flag, and its value. A flag's name includes its dashes. */
 export interface Assignment {
   readonly name: string;
   readonly value: string;
@@ -36,7 +35,6 @@ const listAssignments = (line: string): readonly Assignment[] =>
     value: value.replace(/^["']|["';]+$/g, ''),
   }));
 
-/** Lists the assignments that are in `lines` but not in `others`. */
 export function subtractAssignments(lines: readonly string[], others: readonly string[]): readonly Assignment[] {
   const known = new Set(others.flatMap(listAssignments).map(({ name, value }) => `${name}=${value}`));
   return lines.flatMap(listAssignments).filter(({ name, value }) => !known.has(`${name}=${value}`));

@@ -3,7 +3,6 @@ import { type Clue, findStrongest, POINTS, type Signal, signalIf } from './clues
 import { findCausedClass, RESOURCE_LIMIT } from './error-classes.js';
 import { isRaised, listDistinctiveTerms, listSizeTerms, listWords, measureMention, parseAmount } from './mentions.js';
 
-/** Lists the reasons to blame the failure on a changed unit property, limit, kernel parameter or runtime setting. */
 export function listSettingSignals(
   difference: Difference,
   { process, dependencies }: Comparison,
@@ -44,12 +43,8 @@ export function listSettingSignals(
 
 /** With fewer local ports than this, a node cannot open all of its connections. */
 const MIN_LOCAL_PORTS = 64;
-/** The number of local ports that Linux uses for outgoing connections by default. */
 const DEFAULT_LOCAL_PORTS = 28_232;
-/**
- * A capacity setting counts as drastically reduced if it shrinks by this factor. Deliberate tuning rarely goes that
- * far, but a wrong unit or missing digits can.
- */
+/** Deliberate tuning rarely cuts a capacity by this factor, but a wrong unit or missing digits can. */
 const DRASTIC_FACTOR = 64;
 const CAPACITY_NAME = /max|mem|size|len\b|capacity|limit|quota|rate|bandwidth|ttl/;
 const SIZE = /^\d+(\.\d+)?([KMGT]i?B?|B)?$/;
@@ -58,10 +53,6 @@ const MAX_TINY_BYTES = 1024 ** 2;
 const countPorts = (ranges: string): number =>
   [...ranges.matchAll(/(\d+)[-\s]+(\d+)/g)].reduce((sum, [, first, last]) => sum + Number(last) - Number(first) + 1, 0);
 
-/**
- * Checks whether a kernel parameter or runtime setting that sets a capacity was cut to a small fraction of its healthy
- * value.
- */
 function isDrasticCut({ kind, name, healthy, current }: Difference): boolean {
   if (healthy === null || current === null) return false;
   if (name.endsWith('port_range')) return countPorts(current) < MIN_LOCAL_PORTS;

@@ -3,14 +3,11 @@ import { MASK } from '../../domain/text/redact.js';
 import { countSharedEnds, isInert } from '../compare/hunks.js';
 import { getKey } from './setting-names.js';
 
-/** One independent edit within a hunk: a changed line, an added setting, or the whole hunk if it cannot be split. */
 export interface HunkPart {
   readonly hunk: Hunk;
-  /** Index in `hunk.current` at which this edit starts. */
   readonly offset: number;
   readonly healthy: readonly string[];
   readonly current: readonly string[];
-  /** Set if the hunk could not be split, in which case this edit covers the whole hunk. */
   readonly isWholeHunk?: true;
 }
 
@@ -50,10 +47,7 @@ function countOpenBlocks(lines: readonly string[]): number {
   return (text.match(BLOCK_START) ?? []).length - (text.match(BLOCK_END) ?? []).length;
 }
 
-/**
- * If the `chosen` edits include only one end of a block, such as an `if` without its `fi`, adds the edit that contains
- * the other end. Reverting only one end would leave the file invalid.
- */
+/** Adds the other end of each chosen block, since reverting an `if` without its `fi` would break the file. */
 export function completeBlocks<T extends HunkPart>(chosen: readonly T[], all: readonly T[]): readonly T[] {
   const getBalance = ({ healthy, current }: T) => countOpenBlocks(current) - countOpenBlocks(healthy);
   const missing = -chosen.reduce((sum, part) => sum + getBalance(part), 0);
@@ -63,10 +57,7 @@ export function completeBlocks<T extends HunkPart>(chosen: readonly T[], all: re
 
 const isContinued = (line: string): boolean => /\\\s*$/.test(line);
 
-/**
- * Checks whether one line is probably an edited version of the other, which is assumed if their common prefix and
- * suffix make up most of the text.
- */
+/** A line counts as an edit of the other if their common prefix and suffix make up most of the text. */
 function isSimilar(a: string, b: string): boolean {
   const { start, end } = countSharedEnds(a, b);
   return 2 * (start + end) > Math.max(a.length, b.length);
@@ -80,10 +71,7 @@ const MATCHERS: readonly ((old: string, line: string) => boolean)[] = [
   (old, line) => old.startsWith('#!') && line.startsWith('#!'),
 ];
 
-/**
- * Pairs a hunk's new lines (`current`) with the old lines (`healthy`) that they replaced. `pairs` maps the index of a
- * new line to the old line's text. `removed` lists the old lines that have no replacement.
- */
+/** `pairs` maps a new line's index to the old line it replaced. `removed` has the old lines left unpaired. */
 function pairLines({ healthy, current }: Hunk) {
   const pairs = new Map<number, string>();
   let removed = healthy.filter((line) => !isInert(line));
@@ -96,10 +84,7 @@ function pairLines({ healthy, current }: Hunk) {
   return { pairs, removed };
 }
 
-/**
- * Handles a hunk whose added lines close a block that was opened earlier in the file. The lines up to the end of that
- * block are merged into one edit. Later edits stay separate.
- */
+/** If added lines close a block that was opened earlier, the lines up to its end are merged into one edit. */
 function joinBlockEnd(hunk: Hunk, parts: readonly HunkPart[]): readonly HunkPart[] {
   const rest = parts.slice(parts.findLastIndex(({ current }) => countOpenBlocks(current) !== 0) + 1);
   return [{ hunk, offset: 0, healthy: [], current: hunk.current.slice(0, rest[0]?.offset) }, ...rest];

@@ -10,13 +10,9 @@ import type { Suspect } from './explain.js';
 import { findObjection } from './objections.js';
 import { planRevert } from './revert.js';
 
-/**
- * The confidence assigned to a cause that was found by comparing a node with its healthy state. The value ranks such a
- * cause above one that only describes the symptom, and below one from a playbook that a person has accepted.
- */
+/** Ranks above a cause that only describes the symptom, and below one from an accepted playbook. */
 export const DIFFERENCE_CONFIDENCE = 0.96;
 
-/** Builds the candidate cause for the changes that could explain a node's failure, or returns `null` if there is none. */
 export function buildDifferenceCandidate<P>(
   { comparison, id }: RecordedComparison,
   suspects: readonly Suspect[],
@@ -87,10 +83,7 @@ function describeRisk(changes: readonly Change[]): string {
   return `the change may have been deliberate${exposure}; every step records the prior state and can be rolled back`;
 }
 
-/**
- * Chooses the mount option whose removal shows that a remount repaired the fault. Verification checks only this option,
- * because the rest of the mount may still differ from its healthy state.
- */
+/** Verification checks only one option, because the rest of the mount may still differ after the repair. */
 function chooseProbedOption([change]: readonly Change[]): string | undefined {
   if (change?.kind !== 'mount' || change.options === undefined) return undefined;
   return change.options.includes('rw') ? 'ro' : 'noexec';
@@ -98,10 +91,7 @@ function chooseProbedOption([change]: readonly Change[]): string | undefined {
 
 const MAX_PROBED_CHARS = 60;
 
-/**
- * Chooses one reverted line with which to verify a repair that leaves other edits in the file. The file as a whole
- * cannot be used, because it will still differ from its healthy version.
- */
+/** Verification checks one reverted line, because the file still differs if the repair leaves other edits. */
 function chooseProbedLine([{ difference, lines }]: Suspect): string | undefined {
   const { healthy, current, hunks = [] } = difference;
   const isWhole = hunks.every((hunk) => lines.some((change) => change.hunk === hunk && change.isWholeHunk));

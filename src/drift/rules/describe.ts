@@ -20,15 +20,11 @@ export function getCauseClass({ kind, healthy, current }: Difference): string {
   return `${noun}-${healthy === null ? 'added' : current === null ? 'missing' : 'changed'}`;
 }
 
-/** Describes what changed in one sentence, including the relevant values. */
 export function describeSuspect([first, ...others]: Suspect): string {
   return describeDifference(first) + (others.length > 0 ? ` (and ${others.length} related)` : '');
 }
 
-/**
- * Describes what else was changed by the command or edit that is suspected of causing the failure. {@link
- * describeSuspect} describes only the main change, and counts the others.
- */
+/** Describes the suspect's other changes, which {@link describeSuspect} only counts. */
 export const describeRelated = ([, ...others]: Suspect): readonly string[] =>
   others.slice(0, MAX_RELATED).map((one) => `related: ${describeDifference(one)}`);
 
@@ -110,17 +106,11 @@ function describeChange({ difference, lines }: RankedDifference): string {
     : `${subject} changed from ${before} to ${after}`;
 }
 
-/**
- * Removes comments and blank lines, so that a short description has room for the settings. If that would remove every
- * line, all lines are kept.
- */
+/** Leaves room for the settings in a short description. If no line would remain, all lines are kept. */
 const dropComments = (lines: readonly string[]): readonly string[] =>
   lines.every(isInert) ? lines : lines.filter((line) => !isInert(line));
 
-/**
- * Removes the words that a long text shares with `other`, so that the changed words stay visible when the text is
- * truncated.
- */
+/** Keeps the changed words of a long text visible when the text is truncated. */
 function dropSharedWords(text: string, other: string): string {
   if (text.length <= MAX_VALUE_CHARS) return text;
   const shared = new Set(other.split(/\s+/));
@@ -130,10 +120,7 @@ function dropSharedWords(text: string, other: string): string {
     .join(' ');
 }
 
-/**
- * Describes why a suspected change explains the failure. Quotes the message that points to the change or, if there is
- * no such message, the fatal error.
- */
+/** Quotes the message that points to the change or, if there is none, the fatal error. */
 export function describeLink([{ reasons, message }]: Suspect, comparison: Comparison): string {
   const link = reasons.slice(0, MAX_REASONS).join(', and ');
   if (message !== null) return `${link}: ${quoteError(message)}`;

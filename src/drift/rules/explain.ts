@@ -24,10 +24,7 @@ export type Suspect = readonly [RankedDifference, ...RankedDifference[]];
 const includes = (suspect: Suspect, one: RankedDifference): boolean =>
   suspect.some(({ difference }) => difference === one.difference);
 
-/**
- * Lists the changes that best explain the failure. Returns one change if the evidence is clear, several if they explain
- * it about equally well, and none if no difference is linked to the failure.
- */
+/** Returns one suspect if the evidence is clear, and several if they explain the failure about equally well. */
 export function listSuspects(comparison: Comparison, symptoms: readonly string[]): readonly Suspect[] {
   const ranked = rankDifferences(comparison, symptoms);
   const linked = ranked
@@ -49,10 +46,7 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
     .flatMap(splitByLine);
 }
 
-/**
- * Extends a suspected change to include nearby paths that the node lost access to in the same way. An error names only
- * the first path that the process fails to open, so restoring that path alone would only lead to the next error.
- */
+/** An error names only the first path that fails to open, so restoring it alone leads to the next error. */
 function addNearbyLosses(suspect: Suspect, ranked: readonly RankedDifference[], { dependencies }: Comparison): Suspect {
   const { dataDirs, startFiles } = dependencies;
   const getLoss = ({ difference, score }: RankedDifference): string | null => {
@@ -67,10 +61,7 @@ function addNearbyLosses(suspect: Suspect, ranked: readonly RankedDifference[], 
   return [...suspect, ...ranked.filter((one) => losses.has(getLoss(one) ?? '') && !includes(suspect, one))];
 }
 
-/**
- * Extends a suspected change of a path's owner, mode or flags to the others of these that changed. Together they decide
- * who has access, and only the healthy combination is known to work.
- */
+/** Owner, mode and flags together decide who has access, and only the healthy combination is known to work. */
 function addOtherAttributes(suspect: Suspect, ranked: readonly RankedDifference[]): Suspect {
   const members = suspect.map(({ difference }) => difference);
   // A new owner of a whole tree is listed only for the top directory.
@@ -104,10 +95,7 @@ export function listNetworkSuspects(
   );
 }
 
-/**
- * Lists the changes to the files that the process reads at startup, if it exited by itself without a message.
- * No evidence links these changes to the failure, but there is no other lead.
- */
+/** Lists changes to startup files. No evidence links them to a silent exit, but there is no other lead. */
 export function listSilentExitSuspects(comparison: Comparison): readonly Suspect[] {
   const { dependencies, notChecked } = comparison;
   // Give up if a file, the host or its systemd journal could not be read, because the unread source may contain the
@@ -138,7 +126,6 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
   return isCleanExit || unchecked.length === 0 ? unchecked : suspects;
 }
 
-/** Checks whether the process exited by itself without a message. */
 export function isSilentExit({ errors }: Comparison): boolean {
   const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
   return messages.length > 0 && messages.every(({ text }) => parseExit(text)?.isExplained === false);
@@ -149,10 +136,7 @@ const SILENT_EXIT_REASON =
 
 const SET_IN_FILES: readonly FactKind[] = ['unit', 'limit', 'setting'];
 
-/**
- * Traces a changed unit property, limit or setting back to the file edit that set it, and blames that edit instead.
- * Reverting only the running value would not be a lasting fix.
- */
+/** Blames the file edit that set a value, because reverting only the running value would not last. */
 function traceToFile(
   effect: RankedDifference,
   ranked: readonly RankedDifference[],
@@ -178,10 +162,7 @@ function isSetByShorthand({ healthy, current }: LineChange, property: string): b
   return [...healthy, ...current].some((line) => splitWords(getKey(line)).every((word) => words.includes(word)));
 }
 
-/**
- * Checks whether an edit sets a property. Names are matched loosely, because systemd reports `CPUQuota` as
- * `CPUQuotaPerSecUSec`, and `LimitNOFILE` sets `nofile`.
- */
+/** Names match loosely: systemd reports `CPUQuota` as `CPUQuotaPerSecUSec`, and `LimitNOFILE` sets `nofile`. */
 function isSetBy({ healthy, current }: LineChange, property: string): boolean {
   const normalize = (name: string) => name.toLowerCase().replace(/^(default)?(limit)?|[-_]/g, '');
   const wanted = normalize(property.split('.').at(-1) ?? property);
@@ -203,19 +184,13 @@ function isSameEvent(a: Difference, b: Difference): boolean {
   return isNested || a.current === b.current || a.current === 'present' || b.current === 'present';
 }
 
-/**
- * Checks whether a changed route depends on a changed IP address (the route's `src`) or on a changed routing rule (one
- * that selects the route's table).
- */
+/** A route depends on the IP address in its `src`, and on any routing rule that selects its table. */
 export function isRouteOf(route: Difference, { kind, name }: Difference): boolean {
   const link = kind === 'address' ? `src ${name.split('/')[0]}` : `table ${/ lookup (\S+)/.exec(name)?.[1]}`;
   return route.kind === 'route' && `${route.name} `.includes(` ${link} `);
 }
 
-/**
- * Narrows a suspected file change to the edits that the errors point to. If several edits are only weakly linked to the
- * errors, each becomes a separate suspect.
- */
+/** Keeps only the edits that the errors point to. Weakly linked edits each become a separate suspect. */
 function splitByLine(suspect: Suspect): readonly Suspect[] {
   const [first, ...others] = suspect;
   const { lines, difference } = first;

@@ -6,7 +6,6 @@ import { isInert } from '../compare/hunks.js';
 import type { RankedDifference } from '../rank/rank.js';
 import type { Suspect } from './explain.js';
 
-/** Returns the reason why a change must stay in place although it explains the failure, or `null` if there is none. */
 export function findObjection(suspect: Suspect, { notices = [], notChecked }: Comparison): string | null {
   const comment = suspect.flatMap(listComments).find(asksToKeep);
   if (comment !== undefined) return `a comment marks the change as deliberate: ${quoteError(comment)}`;
@@ -23,9 +22,7 @@ export function findObjection(suspect: Suspect, { notices = [], notChecked }: Co
     : null;
 }
 
-/**
- * Lists the parts of a change that may contain a comment: the text of a firewall rule, or the lines that an edit added.
- */
+/** Lists the text that may contain a comment: a firewall rule, or the lines that an edit added. */
 const listComments = ({ difference: { name, current }, lines }: RankedDifference): readonly string[] =>
   current === null
     ? []

@@ -8,7 +8,6 @@ export const REDACTED = {
   whyNot: 'the changed lines contain a secret, and Medic does not save secrets in snapshots',
 } as const;
 
-/** Plans the edits that revert the suspected changes to a file, and no others. */
 export function planEdits({
   difference,
   lines,
@@ -27,7 +26,6 @@ export function planEdits({
     : { edits };
 }
 
-/** Lists the edits to a file that are not among `chosen`. */
 export const listOtherParts = (hunks: readonly Hunk[], chosen: readonly HunkPart[]): readonly HunkPart[] =>
   hunks
     .flatMap(splitHunk)

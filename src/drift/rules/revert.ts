@@ -50,14 +50,12 @@ function findCommonPath(differences: readonly Difference[]): string {
   return path;
 }
 
-/** The changes that restore the healthy state, or the reason why a person has to act. */
 export type Revert = { readonly changes: readonly Change[] } | { readonly whyNot: string };
 
 const one = (change: Change): Revert => ({ changes: [change] });
 
 const MAX_CHANGES = 8;
 
-/** Plans how to revert a suspected change, including a restart if the node needs one. */
 export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
   const objection = findObjection(suspect, comparison);
   if (objection !== null) return { whyNot: objection };
@@ -118,10 +116,7 @@ function orderMembers(suspect: Suspect): readonly RankedDifference[] {
     );
 }
 
-/**
- * A deleted path can be reported as several kinds of difference, and only the one with the lowest rank is reverted.
- * `file` has the lowest, because it includes the content to restore.
- */
+/** Only a deleted path's lowest-ranked difference is reverted. `file` is lowest, as it has the content. */
 const rank = ({ kind }: Difference): number => (kind === 'file' ? 0 : kind === 'entry' ? 1 : 2);
 
 const restoresDescendants = (outer: Difference, inner: Difference): boolean =>
@@ -198,9 +193,7 @@ const NOT_A_UNIT: Revert = {
 };
 const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that restores the healthy value' };
 
-/**
- * Plans how to restore a container's `Memory` property, which is its memory limit in bytes, or 0 if it has no limit.
- */
+/** A container's `Memory` property is its memory limit in bytes, or 0 if it has no limit. */
 function revertContainerMemory(name: string, healthy: number, current: number): Revert | null {
   if (name !== 'Memory' || current === 0) return null;
   if (healthy === 0) return { whyNot: 'the container has to be created again to remove its memory limit' };

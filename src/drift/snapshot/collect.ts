@@ -36,7 +36,6 @@ const MAX_SETTINGS = 2_000;
 const MAX_DEPTH = 6;
 const MAX_VALUE_LENGTH = 1_000;
 
-/** Parses a service's runtime settings. Returns `null` if the response has none. */
 function parseSettings(
   { status, body }: HttpResult,
   { ignored }: RuntimeSettings,
@@ -62,7 +61,6 @@ function flatten(value: unknown, path: readonly string[]): (readonly [string, st
 export interface CollectDeps {
   readonly hosts: ReadonlyMap<string, Host>;
   readonly http: SubjectObserver<unknown>['http'];
-  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   /** Receives the secrets in a node's configuration whenever it has been read. */
   readonly onSecrets?: (node: NodeDescription, values: readonly string[]) => void;
@@ -75,10 +73,7 @@ export interface CollectOptions extends ScriptOptions {
   readonly signal?: AbortSignal;
 }
 
-/**
- * A snapshot, together with the other data collected at the same time. `records` and `secrets` are not redacted and
- * must not be stored.
- */
+/** `records` and `secrets` are not redacted and must not be stored. */
 export interface Collection {
   readonly snapshot: Snapshot;
   readonly records: Records;
@@ -115,10 +110,7 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   return { ...readings, snapshot, notChecked, failure };
 }
 
-/**
- * Takes a snapshot of a node that passes its checks. Returns `null` if the snapshot is incomplete or the process has
- * stopped.
- */
+/** For a node that passes its checks. Returns `null` if the snapshot is incomplete or the process stopped. */
 export async function takeSnapshot(
   node: NodeDescription,
   deps: CollectDeps,
@@ -160,7 +152,6 @@ function listUnread(records: Records, { sudo, runner }: NodeDescription): Compar
   ];
 }
 
-/** Returns the names, addresses and ports that distinguish a node from its peers. */
 export function describeIdentity({ name, host, runner, addresses }: NodeDescription): Record<string, string> {
   const parts = addresses.flatMap((address, at) => [
     [`address ${at}`, address],

@@ -12,10 +12,7 @@ export type LogMark = Pick<Snapshot, 'at' | 'inodes'>;
 export interface ErrorOptions {
   /** Messages before this time, by the host's clock, are left out. */
   readonly sinceMs: number;
-  /**
-   * The sizes of the logs when the node was healthy. Lines that were already in a log at that time are left out, even
-   * if they have no timestamps.
-   */
+  /** Lines that were already in a log at this mark are left out, even if they have no timestamps. */
   readonly healthy: LogMark | null;
   readonly isFailing: boolean;
   readonly secrets: readonly string[];
@@ -24,7 +21,6 @@ export interface ErrorOptions {
 const MAX_MESSAGE_LENGTH = 600;
 const MESSAGE_END_LENGTH = 180;
 
-/** Lists the errors reported by the process or its service manager, from all available sources. */
 export function listErrors(collection: Collection, options: ErrorOptions): readonly ReportedError[] {
   const { records, report } = collection;
   const journal = parseJournal(records.output('journal') ?? '');
@@ -52,17 +48,11 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
   }));
 }
 
-/**
- * Matches the systemd messages that say why a process ended or could not start. Messages that only report the
- * consequence, such as `Failed to start`, do not match.
- */
+/** Matches systemd messages that say why a process failed, but not consequences such as `Failed to start`. */
 const MANAGER_FATAL =
   /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file|unmet condition|(dependency|assertion) failed|refusing/i;
 
-/**
- * Matches a stack trace in a structured log line. The trace is removed, so that the error itself is not lost when the
- * message is truncated.
- */
+/** A stack trace is removed from a log line, so that the error itself survives truncation. */
 const TRACE_FIELD = / \[(stack|backtrace|errorVerbose)=".*?("\]|$)/gm;
 
 const shorten = (text: string): string =>

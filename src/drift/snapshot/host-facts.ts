@@ -18,7 +18,6 @@ export function parseSysctls(records: Records): readonly Fact[] {
   });
 }
 
-/** Returns what is mounted at each of the paths, and whether the data and log file systems have free space. */
 export function parseMounts(records: Records, paths: readonly string[]): readonly Fact[] {
   if (records.output('mount') === undefined) return [];
   const mounts = new Map(
@@ -47,10 +46,7 @@ function describeSpace(counts: string): string {
   return freeBlocks < blocks / 50 && freeBlocks * blockBytes < GIB ? 'full' : 'ok';
 }
 
-/**
- * Matches units that run arbitrary programs, such as sshd and cron. A process in such a unit is identified by its
- * program name rather than by the unit.
- */
+/** These units run arbitrary programs, so a process in one is identified by its program name instead. */
 const SESSION_UNIT = /^(sshd?|crond?|atd|rc-local|(ssh|sshd|user|getty|serial-getty)@.*)$/;
 
 export const describeOwnHolder = (runner: NodeRunner): string | null =>
@@ -75,7 +71,6 @@ function describeHolder(records: Records, runner: NodeRunner, pid: string | unde
   return program ? `program ${program}` : 'unknown';
 }
 
-/** Returns what has filled each full file system, by mount point. */
 export function parseSpaceUsers(records: Records, runner: NodeRunner): ReadonlyMap<string, SpaceUser> {
   const describe = (path: string): SpaceUser => {
     const [pid, example] = [records.all('opened-by').get(path), records.all('largest').get(path)];
@@ -95,10 +90,7 @@ export const parseLocks = (records: Records, runner: NodeRunner): readonly Fact[
     .map(([path, pid]): Fact => ['lock', path, describeHolder(records, runner, pid)])
     .filter(([, path, holder]) => holder !== 'unknown' || !CHURNING_NAME.test(posix.basename(path)));
 
-/**
- * Returns the unit or program that listens on each of the node's expected ports. Also includes any other ports that the
- * node's process listens on.
- */
+/** Returns what listens on each expected port, and any other ports that the node's process listens on. */
 export function parseListeners(
   records: Records,
   runner: NodeRunner,
@@ -130,10 +122,7 @@ export interface HostClock {
   readonly bootedAtMs: number;
   /** The host's time zone, such as `+0100`. */
   readonly zone: string;
-  /**
-   * How far the host's clock is ahead of Medic's (negative if behind). Excludes any offset that could be explained by
-   * the time that the command took to run.
-   */
+  /** How far the host's clock is ahead of Medic's, beyond what the command's running time could explain. */
   readonly offsetMs: number;
 }
 

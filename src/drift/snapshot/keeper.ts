@@ -12,7 +12,6 @@ export interface KeeperDeps {
   readonly takeSnapshot: (node: NodeDescription) => Promise<Snapshot | null>;
   /** Limits the number of snapshots being taken at the same time, across all services. */
   readonly limit: (task: () => Promise<void>) => Promise<void>;
-  /** Returns the time between two snapshots of a node, for a service with this many nodes. */
   readonly getIntervalMs: (nodes: number) => number;
   /** How long a node must stay healthy after a snapshot before that snapshot replaces the previous one. */
   readonly settleMs: number;
@@ -20,7 +19,6 @@ export interface KeeperDeps {
   readonly warn: (why: string) => void;
 }
 
-/** When this Medic process last saw a node healthy, and when the node last recovered. */
 export type HealthHistory = Pick<NodeProgress, 'lastHealthyAtMs' | 'recovery'>;
 
 class NodeProgress {
@@ -49,10 +47,7 @@ class NodeProgress {
 
 const FIRST_RETRY_MS = 5_000;
 
-/**
- * Lists the targets that are failing a check or are about to fail one. Failures marked as a `risk` are excluded,
- * because the node still works.
- */
+/** Includes targets that are about to fail a check. A `risk` is excluded, because the node still works. */
 export const listFailingTargets = (results: readonly CheckResult[]): ReadonlySet<Target | null> =>
   new Set(
     results.flatMap(({ broken, pending = [] }) => [
@@ -63,10 +58,7 @@ export const listFailingTargets = (results: readonly CheckResult[]): ReadonlySet
     ]),
   );
 
-/**
- * Takes snapshots of healthy nodes in the background, and decides when one becomes a node's baseline, which is the
- * healthy state that the node is later compared with.
- */
+/** Takes snapshots of healthy nodes in the background, and decides when one becomes a node's baseline. */
 export class SnapshotKeeper {
   readonly #deps: KeeperDeps;
   readonly #tasks = new Set<Promise<void>>();
@@ -78,9 +70,7 @@ export class SnapshotKeeper {
     this.#deps = deps;
   }
 
-  /**
-   * Records each node's health from one monitoring sample, and starts any snapshots or baseline updates that are due.
-   */
+  /** Records each node's health, and starts any snapshots or baseline updates that are due. */
   onSample(nodes: readonly NodeDescription[], failing: ReadonlySet<Target | null>): void {
     const nowMs = this.#deps.now();
     this.#nodes = new Map(nodes.map((node) => [node.name, this.#nodes.get(node.name) ?? new NodeProgress(node)]));
@@ -113,15 +103,12 @@ export class SnapshotKeeper {
     return { lastHealthyAtMs, recovery };
   }
 
-  /**
-   * Postpones the next update of a node's baseline, because a repair is being verified against the current baseline.
-   */
+  /** Postpones the next update, because a repair is being verified against the current baseline. */
   holdBaseline(node: Target): void {
     const progress = this.#nodes.get(node);
     if (progress) progress.settlesAtMs = this.#deps.now() + this.#deps.settleMs;
   }
 
-  /** Waits for the background snapshot tasks to finish. */
   async waitUntilIdle(): Promise<void> {
     await Promise.all(this.#tasks);
   }

@@ -5,10 +5,7 @@ import type { Records } from './records.js';
 /** Devices that come and go with containers. */
 const TRANSIENT_DEVICE = /(^|dev )(veth|cali|lxc|tap|vnet)\S*/;
 
-/**
- * Matches the firewall rules that redirect a container's DNS traffic to Docker's DNS server. The ports in these rules
- * change each time the container starts.
- */
+/** The ports in the rules that redirect DNS traffic to Docker's server change each time a container starts. */
 const DOCKER_DNS = /\bDOCKER_(OUTPUT|POSTROUTING)\b/;
 
 type TableParser = (lines: readonly string[], records: Records) => readonly string[];
@@ -38,7 +35,6 @@ const PARSERS: Readonly<Record<NetworkTable, TableParser>> = {
   nftables: parseNftables,
 };
 
-/** Returns the entries of each network table that could be read. */
 export const parseNetworkTables = (records: Records): readonly (readonly [NetworkTable, readonly string[]])[] =>
   (Object.keys(PARSERS) as NetworkTable[])
     .filter((table) => records.output(table) !== undefined)
@@ -71,10 +67,7 @@ function parseIptables(lines: readonly string[]): readonly string[] {
   });
 }
 
-/**
- * Parses nftables rules. Chains that iptables manages are left out, because they are already listed in the iptables
- * output.
- */
+/** Chains that iptables manages are left out, because they are already listed in the iptables output. */
 function parseNftables(lines: readonly string[], records: Records): readonly string[] {
   const iptables = records.outputLines('iptables');
   const isListed = (table: string, chain: string) =>

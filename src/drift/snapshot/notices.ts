@@ -12,9 +12,7 @@ const DISK_ERROR =
 const MAX_DISK_ERRORS = 3;
 const MAX_NOTICE_CHARS = 300;
 
-/**
- * Lists the host's recent disk errors, and recent notes in which an operator asks for something to be left unchanged.
- */
+/** Lists recent disk errors, and recent notes in which an operator asks for something to be left unchanged. */
 export function listNotices(records: Records, secrets: readonly string[]): readonly Notice[] {
   const notes = [...records.all('note')].flatMap(([path, content]): Notice[] => {
     const lines = mayRead(records, path) ? redact(content, { known: secrets }).text.split('\n') : [];

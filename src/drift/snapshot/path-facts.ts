@@ -31,7 +31,6 @@ export function parseStat(text: string): { readonly inode: Inode; readonly owner
   };
 }
 
-/** Returns the type, owner, mode and attributes of every path that the collector script inspected. */
 export function parseMetadata(records: Records): { readonly facts: Fact[]; readonly inodes: Record<string, Inode> } {
   const facts = records.names('missing').map((path): Fact => ['entry', path, null]);
   const inodes: Record<string, Inode> = {};
@@ -50,10 +49,7 @@ export function parseMetadata(records: Records): { readonly facts: Fact[]; reado
   return { facts, inodes };
 }
 
-/**
- * Returns the file name patterns found in each data directory, such as `/db/*.sst`. A pattern is marked `empty` only if
- * every file that matches it is empty.
- */
+/** Returns patterns such as `/db/*.sst`. A pattern is `empty` only if every file that matches it is empty. */
 export function parseDataFiles(records: Records): Snapshot['dataFiles'] {
   const parse = (text: string) =>
     (['empty', 'present'] as const).flatMap((state) =>

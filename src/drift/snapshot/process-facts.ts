@@ -6,12 +6,10 @@ import type { Records } from './records.js';
 import { STABLE_UNIT_PROPERTIES } from './script/process.js';
 import type { ProcessState } from './snapshot.js';
 
-/** What a service manager reports about a node's process. */
 export interface ManagerReport extends Omit<ProcessState, 'runId'> {
   readonly properties: readonly (readonly [name: string, value: string])[];
   /** Describes the latest exit, if it was a failure. */
   readonly failure: string | null;
-  /** True if the service manager, such as systemd, is waiting to restart the process. */
   readonly isRestartScheduled?: boolean;
   /** When systemd began running the unit's `ExecStartPre` commands, if they are still running. */
   readonly preparingSinceMs?: number;
@@ -157,10 +155,7 @@ function parseContainer(text: string | undefined): ManagerReport | null {
   };
 }
 
-/**
- * Describes a container's swap limit separately from its memory limit. The container engine reports memory plus swap,
- * so a change to the memory limit would otherwise show as two differences.
- */
+/** The engine reports memory plus swap, so a changed memory limit would otherwise show as two differences. */
 function describeSwap(memoryBytes: number, totalBytes: number): string {
   if (totalBytes === 2 * memoryBytes || !totalBytes) return 'default';
   return totalBytes < 0 ? 'unlimited' : String(totalBytes - memoryBytes);

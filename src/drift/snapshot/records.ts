@@ -25,7 +25,6 @@ export class Records {
     return this.all('out').get(name);
   }
 
-  /** Returns the non-empty lines of a command's output, with white space collapsed. */
   outputLines(name: string): readonly string[] {
     return (this.output(name) ?? '')
       .split('\n')

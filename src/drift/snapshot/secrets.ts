@@ -11,14 +11,12 @@ const DIGEST_SEPARATOR = '\0';
 export const getDigest = (text: string): string =>
   text.split(DIGEST_SEPARATOR)[1] ?? createHash('sha256').update(text).digest('hex').slice(0, 4);
 
-/** Removes the short hash that is appended to a redacted line or value. */
 export const withoutDigest = (text: string): string => text.split(DIGEST_SEPARATOR, 1)[0] ?? '';
 
 /** Adds the short hash of the original to a line or value, if redaction changed it. */
 export const withDigest = (redacted: string, original: string): string =>
   redacted === withoutDigest(original) ? original : `${redacted}${DIGEST_SEPARATOR}${getDigest(original)}`;
 
-/** Checks whether a stored, redacted line has the hash of `original`. */
 export const isRedactionOf = (stored: string, original: string): boolean =>
   stored === withoutDigest(stored) ? stored === original : getDigest(stored) === getDigest(original);
 

@@ -18,29 +18,17 @@ export interface Snapshot {
   readonly process: ProcessState;
   readonly dependencies: Omit<Dependencies, 'peerAddresses'>;
   readonly logFiles: readonly string[];
-  /**
-   * The value of each fact, keyed by `getDifferenceKey`. `null` means that the item, such as a file, does not exist.
-   */
+  /** Keyed by `getDifferenceKey`. `null` means that the item, such as a file, does not exist. */
   readonly facts: Readonly<Record<string, string | null>>;
-  /** The redacted lines of text files, by path. */
   readonly lines: Readonly<Record<string, readonly string[]>>;
   readonly inodes: Readonly<Record<string, Inode>>;
-  /**
-   * The kinds of fact that were collected in full. For these kinds, anything missing from `facts` is known not to
-   * exist.
-   */
+  /** For these kinds, anything missing from `facts` is known not to exist. */
   readonly completeKinds: readonly FactKind[];
-  /**
-   * The directories whose contents were listed. `all` means a full listing. `stable` means that numbered, rotated and
-   * temporary files were left out.
-   */
+  /** Keyed by directory. `stable` means that numbered, rotated and temporary files were left out. */
   readonly listings: Readonly<Record<string, 'all' | 'stable'>>;
   /** Entries in data directories whose owner, mode or attribute is unusual. */
   readonly outliers: readonly string[];
-  /**
-   * The files in each data directory that could be listed in full. Files are keyed by their path within the directory,
-   * with `*` in place of numbers, such as `/db/*.sst`.
-   */
+  /** The files of each data directory that could be listed in full, with `*` for numbers, as in `/db/*.sst`. */
   readonly dataFiles?: Readonly<Record<string, Readonly<Record<string, 'present' | 'empty'>>>>;
 }
 
@@ -102,10 +90,7 @@ export const isBelow = (path: string, directory: string): boolean => path !== di
 export const isInDataDir = ({ dependencies }: Snapshot, path: string): boolean =>
   dependencies.dataDirs.some((directory) => isBelow(path, directory));
 
-/**
- * Checks whether a file that is read at startup changed after the process started. If so, the process may never have
- * read the new version.
- */
+/** If a startup file changed after the process started, the process may never have read the new version. */
 export function isChangedSinceStart({ dependencies, inodes, process }: Snapshot, path: string): boolean {
   const changedAtMs = inodes[path]?.changedAtMs ?? 0;
   return dependencies.startFiles.includes(path) && changedAtMs > (process.startedAtMs ?? Number.POSITIVE_INFINITY);

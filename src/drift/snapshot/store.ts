@@ -6,12 +6,8 @@ import type { NodeDescription } from '../../subject/members.js';
 import { isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
 import { redactStored } from './stored-masks.js';
 
-/** The healthy snapshots of one node. */
 export interface Baseline {
-  /**
-   * The first snapshot from the process's most recent healthy run. It records the files and permissions with which the
-   * process started.
-   */
+  /** The first snapshot of the latest healthy run. It has the files and permissions that the run started with. */
   readonly atStart: Snapshot;
   /** The latest snapshot after which the node stayed healthy. */
   readonly latest: Snapshot;
@@ -34,22 +30,15 @@ const MAX_STORED_BYTES = 16 * 1024 * 1024;
 
 const getFolder = (subject: string): string => `snapshots/${subject}`;
 
-/**
- * Lists the nodes of a service that have a healthy snapshot. `objects` is the object store for Medic's state directory.
- */
 export const listNodesWithSnapshots = async (objects: ObjectStore, subject: string): Promise<readonly Target[]> =>
   (await objects.list(getFolder(subject)))
     .filter((name) => name.endsWith(SUFFIX))
     .map((name) => decodeURIComponent(name.slice(0, -SUFFIX.length)));
 
-/** Deletes a service's node snapshots that were last written before the given time. Returns the number deleted. */
 export const removeOldSnapshots = (objects: ObjectStore, subject: string, beforeMs: number): Promise<number> =>
   objects.removeOlder(getFolder(subject), beforeMs, (name) => !name.endsWith(SUFFIX));
 
-/**
- * Opens a baseline store that keeps one compressed object per node. Corruption is detected by the compression format's
- * checksum.
- */
+/** Keeps one compressed object per node. Corruption is detected by the compression format's checksum. */
 export function openBaselineStore(objects: ObjectStore, subject: string): BaselineStore {
   const getName = ({ name }: NodeDescription) => `${getFolder(subject)}/${encodeURIComponent(name)}${SUFFIX}`;
   const getKey = ({ host, runner }: NodeDescription) => JSON.stringify([FORMAT, host, runner]);
@@ -68,7 +57,6 @@ export function openBaselineStore(objects: ObjectStore, subject: string): Baseli
   };
 }
 
-/** Updates a baseline with a new snapshot, once the node has stayed healthy after that snapshot. */
 export function advanceBaseline(baseline: Baseline | null, snapshot: Snapshot): Baseline {
   if (!baseline) return { atStart: snapshot, latest: snapshot };
   const { atStart } = baseline;
@@ -76,10 +64,7 @@ export function advanceBaseline(baseline: Baseline | null, snapshot: Snapshot): 
   return { atStart: isSameRun ? atStart : keepProvenFiles(snapshot, atStart), latest: snapshot };
 }
 
-/**
- * Keeps the earlier snapshot's version of each startup file that changed after the process started. The new version is
- * not known to work, because the process may never have read it.
- */
+/** A startup file that changed after the start keeps its old version: the new one is not known to work. */
 function keepProvenFiles(snapshot: Snapshot, earlier: Snapshot): Snapshot {
   const [facts, lines, inodes] = [{ ...snapshot.facts }, { ...snapshot.lines }, { ...snapshot.inodes }];
   for (const name of snapshot.dependencies.startFiles.filter((path) => isChangedSinceStart(snapshot, path))) {

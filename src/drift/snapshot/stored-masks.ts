@@ -22,10 +22,7 @@ export function redactStored(snapshot: Snapshot): Snapshot {
   return mapFiles({ ...snapshot, facts: Object.fromEntries(facts) }, redactFile);
 }
 
-/**
- * Masks the lines that continue a masked value. Earlier versions masked the `|` or `\` that announces such lines, so the
- * redactor can no longer recognise them.
- */
+/** Earlier versions masked the `|` or `\` that continues a value, so the redactor misses the later lines. */
 function maskContinuations(lines: readonly string[]): readonly string[] {
   let maskedBeyond = Number.POSITIVE_INFINITY;
   return lines.map((line, at) => {
@@ -42,10 +39,7 @@ function maskContinuations(lines: readonly string[]): readonly string[] {
   });
 }
 
-/**
- * Rewrites the lines and values of a stored snapshot that are masked differently in `current` but are the same on the
- * host, so that they do not count as differences.
- */
+/** Text that is the same on the host but masked differently in `current` must not count as a difference. */
 export function alignMasks(stored: Snapshot, current: Snapshot): Snapshot {
   const facts = Object.entries(stored.facts).map(([key, value]) => {
     const now = current.facts[key];

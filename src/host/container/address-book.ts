@@ -2,19 +2,15 @@ import { isIP } from 'node:net';
 import { explainMissingExitCode, runAndCollect } from '../collect.js';
 import type { Host } from '../host.js';
 
-/** A container's address, as reported by the container engine (Docker or Podman). */
 export type ContainerAddress =
   | { readonly kind: 'running'; readonly pid: number; readonly ips: readonly string[] }
   /** The container has no address, so nothing in it can be listening. */
   | { readonly kind: 'stopped' }
   | { readonly kind: 'unknown'; readonly why: string };
 
-/** The current addresses of one engine's containers. */
 export interface AddressBook {
   add(container: string): void;
-  /**
-   * Returns a cached address if it is recent, so that querying the engine does not add to a node's measured latency.
-   */
+  /** Uses a recent cached address, so that querying the engine does not add to a node's measured latency. */
   find(container: string): Promise<ContainerAddress>;
   /** Returns the container that most recently had this IP address. */
   findOwner(ip: string): string | undefined;
@@ -28,9 +24,7 @@ export interface AddressBookOptions {
   readonly clock: () => number;
 }
 
-/**
- * Age at which the cached addresses are refreshed. `sameProcess` applies while the container's process is unchanged.
- */
+/** Age at which addresses are refreshed. `sameProcess` applies while the container's process is unchanged. */
 const REFRESH_MS = { sameProcess: 30_000, otherwise: 1_000 };
 /** Age after which callers wait for a refresh instead of using the cached addresses. */
 const EXPIRY_MS = 60_000;

@@ -19,20 +19,14 @@ export interface ContainerRef {
 export const buildEnterScript = ({ engine, name }: ContainerRef): string =>
   `exec bash --noprofile --norc -c ${quote(`engine=${engine} name=${quote(name)}\n${SCRIPT}`)}`;
 
-/**
- * An `inspect` format that prints the main process's PID, followed by two lines for each mount: its source and its
- * destination.
- */
+/** Prints the main process's PID, followed by two lines for each mount: its source and its destination. */
 const INSPECT_FORMAT = [
   '{{println .State.Pid}}',
   '{{println .HostsPath}}{{println "/etc/hosts"}}{{println .ResolvConfPath}}{{println "/etc/resolv.conf"}}',
   '{{range .Mounts}}{{println .Source}}{{println .Destination}}{{end}}',
 ].join('');
 
-/**
- * An `inspect` format that prints a container's overlay layers. It prints nothing for a container that has never
- * started, because the layers then lack mount points.
- */
+/** Prints the overlay layers, or nothing if the container never started, since they then lack mount points. */
 const LAYERS_FORMAT =
   '{{if ne .State.Status "created"}}{{.GraphDriver.Data.UpperDir}}:{{.GraphDriver.Data.LowerDir}}{{end}}';
 

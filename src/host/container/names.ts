@@ -39,10 +39,7 @@ export function resolveContainerNames(hosts: readonly HostSettings[], env: Env):
   }
 }
 
-/**
- * Checks whether `other` refers to a configured host. It must be either the host's configured address or, if the host
- * is a container, an IP address that was last seen on that container.
- */
+/** Accepts the host's configured address or, for a container, an IP address that was last seen on it. */
 export const isAddressOf = ({ address, container }: HostSettings, other: string): boolean =>
   address.toLowerCase() === other ||
   (container !== undefined && entries.get(address.toLowerCase())?.addressBook.findOwner(other) === container);
@@ -62,9 +59,7 @@ function withContainers(system: typeof dns.lookup): typeof dns.lookup {
   return Object.defineProperties(lookup, Object.getOwnPropertyDescriptors(system)) as unknown as typeof dns.lookup;
 }
 
-/**
- * Returns a container's IP address. If it is stopped, throws `ECONNREFUSED`, because nothing in it can be listening.
- */
+/** Throws `ECONNREFUSED` if the container is stopped, because nothing in it can be listening. */
 async function findIp({ container, addressBook }: Entry): Promise<string> {
   const found = await addressBook.find(container);
   if (found.kind === 'running') return found.ips[0] ?? '';

@@ -123,10 +123,7 @@ function createCloudApi(deps: ConfluenceAccess): Api {
   };
 }
 
-/**
- * Creates or updates the content property that records the last page version that Medic wrote. The property has its own
- * version number, which each update must increase.
- */
+/** The content property has its own version number, which each update must increase. */
 function writeMark(
   deps: ConfluenceAccess,
   { collection, name }: { readonly collection: string; readonly name: string | undefined },
@@ -139,10 +136,7 @@ function writeMark(
   return sendRequest(deps, z.object({}), 'PUT', `${collection}/${name}`, next);
 }
 
-/**
- * Sends a request and validates the response against the `answer` schema. HTTP 404 returns `null` if the schema allows
- * `null`. Redirects are not followed, because they could leak the token.
- */
+/** HTTP 404 gives `null` if `answer` allows it. Redirects are not followed, since they could leak the token. */
 async function sendRequest<S extends z.ZodType>(
   { place, token }: ConfluenceAccess,
   answer: S,

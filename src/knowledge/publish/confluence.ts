@@ -15,14 +15,10 @@ markdown.renderer.rules.image = (tokens, at) => markdown.utils.escapeHtml(tokens
 const INVALID_XML_CHARACTERS = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g;
 
 export interface ConfluenceDeps extends ConfluenceAccess {
-  /** Whether to replace a page that a person has edited in Confluence. */
   readonly whenEdited: 'refuse' | 'replace';
 }
 
-/**
- * Prefix of the version message on each page version that Medic writes. Pages published by older Medic releases lack
- * Medic's Confluence content property, so only this prefix shows that Medic wrote them.
- */
+/** Pages from older releases lack Medic's content property, so only this prefix shows that Medic wrote them. */
 const MEDIC_VERSION_PREFIX = 'Medic:';
 
 /**

@@ -3,10 +3,7 @@ import { isPair, isScalar, parseAllDocuments, visit } from 'yaml';
 /** Ansible lookups that read files on Medic's machine. They are allowed only for files in the play's folder. */
 const FILE_LOOKUPS = ['file', 'template', 'fileglob', 'first_found'];
 
-/**
- * Ansible lookups that only rearrange variables. Any other lookup can run a program on Medic's machine, contact a host
- * or reveal the environment.
- */
+/** These only rearrange variables. Others can run a program, contact a host or reveal the environment. */
 const DATA_LOOKUPS = [
   'dict',
   'indexed_items',
@@ -23,27 +20,16 @@ const DATA_LOOKUPS = [
 /** Keys whose values Ansible evaluates as Jinja expressions without braces. */
 const EXPRESSION_KEYS = ['when', 'changed_when', 'failed_when', 'break_when', 'until', 'that', 'var'];
 
-/**
- * Matches a call to `lookup()`, `query()` or `q()`. Captures the plugin name and first argument if they are string
- * literals.
- */
+/** Matches `lookup()`, `query()` or `q()`, capturing the plugin and first argument if they are literals. */
 const CALL = /(?<![\w.])(?:lookup|query|q)\s*\(\s*(?:['"]([\w.]+)['"]\s*(?:\)|,\s*(?:['"]([^'"]*))?))?/g;
 
-/**
- * Matches the start of a lookup call whose quotes are escaped for YAML. Such a call is checked in the parsed YAML value
- * instead of the raw text.
- */
+/** A lookup whose quotes are escaped for YAML is checked in the parsed value instead of the raw text. */
 const YAML_ESCAPED_ARGUMENT = /\(\s*(\\"|'')/g;
 
-/**
- * Matches a Jinja expression or statement. The pattern skips over string literals, which may contain closing braces.
- */
+/** Matches a Jinja expression or statement, skipping string literals, which may contain closing braces. */
 const JINJA = /\{[{%](?:'[^'\n]*'|"[^"\n]*"|[^'"])*?[}%]\}|\{[{%].*?[}%]\}/gs;
 
-/**
- * Removes the collection prefix from the name of a built-in module or plugin, so that `ansible.builtin.copy` becomes
- * `copy`.
- */
+/** For example, `ansible.builtin.copy` becomes `copy`. */
 export const getShortName = (name: string): string => name.replace(/^ansible\.(builtin|legacy)\./, '');
 
 export const isAllowedLookup = (plugin: string): boolean =>
@@ -82,7 +68,6 @@ interface YamlString {
   readonly isExpression: boolean;
 }
 
-/** Returns every string in a YAML or JSON text, or `null` if the text is neither. */
 function getYamlStrings(text: string): readonly YamlString[] | null {
   const documents = parseAllDocuments(text, { logLevel: 'silent', uniqueKeys: false });
   if (documents.some(({ errors }) => errors.length > 0)) return null;

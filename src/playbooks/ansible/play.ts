@@ -5,7 +5,6 @@ import { classify } from '../../policy/classify.js';
 import { findForbiddenLookup, getShortName, isAllowedLookup, leavesFolder } from './lookups.js';
 import type { Project } from './project.js';
 
-/** An Ansible task that a play may run, directly or through a role or included file. */
 export interface Task {
   readonly name: string;
   /** Module name. Built-in modules have no collection prefix, for example `copy`. */
@@ -14,7 +13,6 @@ export interface Task {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** The location of a definition: its file and, inside a role, the role's folder. */
 interface DefinitionLocation {
   readonly file: string;
   readonly role?: string;
@@ -73,10 +71,7 @@ class PlayReader {
     }
   }
 
-  /**
-   * Checks every file in the project for forbidden lookups, because Ansible also loads variables and templates that no
-   * task refers to.
-   */
+  /** Checks every file in the project, because Ansible also loads variables and templates that no task names. */
   checkLookups(): void {
     for (const [file, content] of this.#project.files) {
       const lookup = content.includes(0) ? null : findForbiddenLookup(content.toString('utf8'));
@@ -241,7 +236,6 @@ function findField(definition: Fields, names: readonly string[]): { readonly val
   return key === undefined ? null : { value: definition[key] };
 }
 
-/** Checks whether a value is true by Ansible's rules for booleans. */
 const isTrue = (value: unknown): boolean => /^(true|yes|on)$/i.test(String(value));
 
 const getIncludedFile = (value: unknown): unknown =>

@@ -7,10 +7,7 @@ import { quote } from '../../host/quote.js';
 import type { HostSettings } from '../../subject/settings.js';
 import type { Project } from './project.js';
 
-/**
- * Ansible's search path settings, with values relative to the play's folder. Medic sets them so that Ansible cannot
- * load unapproved roles or plugins from elsewhere.
- */
+/** Relative to the play's folder, so that Ansible cannot load unapproved roles or plugins from elsewhere. */
 const SEARCH_PATHS: Readonly<Record<string, string>> = {
   roles_path: 'roles',
   collections_path: 'collections',
@@ -46,10 +43,7 @@ const ENFORCED_SETTINGS = {
   nocows: 'true',
 };
 
-/**
- * Overrides the search paths in the user's `ansible.cfg`, so that Ansible can load only what was approved. The user's
- * other settings are preserved.
- */
+/** Overrides the search paths, so that Ansible can load only what was approved. Other settings are kept. */
 function restrictAnsibleConfig(own: string): string {
   const lines = own.split(/\r?\n/);
   const isEnforced = (line: string) =>
@@ -94,7 +88,6 @@ export interface PreparedPlay {
   command(host: string, variables: Readonly<Record<string, unknown>>): string;
 }
 
-/** Converts a play's command line into a dry run. */
 export const toDryRunCommand = (command: string): string =>
   command.replace('ansible-playbook ', 'ansible-playbook --check --diff ');
 
@@ -164,10 +157,7 @@ async function storeFiles(
   return projectDir;
 }
 
-/**
- * Converts the hosts in medic.yaml into an Ansible inventory with the same connection settings. Hosts without a
- * transport are omitted.
- */
+/** Uses the connection settings in medic.yaml. Hosts without a transport are omitted. */
 function buildAnsibleInventory(hosts: readonly HostSettings[]): string {
   const reached = hosts.filter(({ transport }) => transport !== 'none');
   return stringify({

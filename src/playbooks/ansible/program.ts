@@ -4,16 +4,12 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { MedicError } from '../../domain/errors.js';
 
-/**
- * The package that Medic installs for its own use if Ansible is missing. It needs Python 3.11 or later on Medic's
- * machine, and Python 3.8 or later on the target hosts.
- */
+/** Installed if Ansible is missing. It needs Python 3.11+ on Medic's machine and 3.8+ on the target hosts. */
 const ANSIBLE_CORE = 'ansible-core==2.18.19';
 const INSTALL_TIMEOUT_MS = 600_000;
 const VERSION_TIMEOUT_MS = 20_000;
 
 export interface Ansible {
-  /** The folder that contains the Ansible executables. */
   readonly bin: string;
   /** The first line of the version output, such as `ansible-playbook [core 2.18.19]`. */
   readonly version: string;
@@ -25,7 +21,6 @@ export interface AnsibleSearch {
   readonly path: string;
 }
 
-/** Finds Ansible on PATH, falling back to the private installation. Returns `null` if there is neither. */
 export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansible | null> {
   const searchDirs = [...path.split(delimiter).filter((directory) => directory !== ''), join(folder, 'bin')];
   for (const bin of searchDirs) {
@@ -61,11 +56,7 @@ export async function ensureAnsible(search: AnsibleSearch, onProgress: (what: st
   );
 }
 
-/**
- * Installs Ansible in a new virtual environment.
- *
- * @returns The reason for a failure, or `null` on success.
- */
+/** Installs into a new virtual environment. Returns the reason for a failure, or `null` on success. */
 async function installAnsible(folder: string): Promise<string | null> {
   const execOptions = { reject: false, timeout: INSTALL_TIMEOUT_MS, stdin: 'ignore', all: true } as const;
   const steps = [

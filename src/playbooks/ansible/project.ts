@@ -3,15 +3,11 @@ import { lstat, readdir, readFile } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { MedicError } from '../../domain/errors.js';
 
-/** An Ansible project folder, which contains everything that its plays can load. */
 export interface Project {
   readonly folder: string;
   /** File contents by relative path, with `/` separators. */
   readonly files: ReadonlyMap<string, Buffer>;
-  /**
-   * The files that are executable and start with `#!`. Ansible runs an inventory file as a script only if it is one of
-   * these.
-   */
+  /** Executable files that start with `#!`. Ansible runs an inventory as a script only if it is one of these. */
   readonly scripts: ReadonlySet<string>;
   readonly sha256: string;
 }

@@ -9,11 +9,9 @@ import { getEffectiveOperation, listDisruptedMembers } from './disruption.js';
 import { checkHostChange } from './guard.js';
 import { type Refusal, reject } from './refusal.js';
 
-/** What policy needs to know about a structured change, such as a file edit, besides the change itself. */
 export interface ChangeFacts {
   /** True if the commands in the plan step exactly match the ones that Medic generates for this change. */
   readonly isDerived: boolean;
-  /** The nodes on the change's host. */
   readonly neighbours: readonly Target[];
   /** In a test lab, the only directories that may be changed. */
   readonly confinedTo?: readonly string[];

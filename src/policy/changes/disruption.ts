@@ -59,10 +59,7 @@ function blocksTraffic(change: Change, isRollback: boolean): boolean {
   return getEntryRole(change) === (isAdded ? 'blocks' : 'carries');
 }
 
-/**
- * Classifies a network entry, such as a firewall rule or a route, as either blocking or carrying traffic. A routing
- * rule, or a route to a specific network, may do either.
- */
+/** A routing rule, or a route to a specific network, may either block or carry traffic. */
 function getEntryRole({ table, entry }: NetworkChange): 'blocks' | 'carries' | 'either' {
   switch (table) {
     case 'iptables':
@@ -90,10 +87,7 @@ const LOGIN_PATHS = [
 const NETWORK_UNIT =
   /^(sshd?|dropbear|network(ing)?|NetworkManager|systemd-(networkd|resolved)|firewalld|ufw|nftables|ip6?tables|netfilter-persistent|fail2ban|wg-quick|openvpn|tailscaled|dhcpcd|sssd|nscd)\b/;
 
-/**
- * Checks whether a change could make the host unreachable for Medic. If so, the host must be able to roll back the
- * change without Medic.
- */
+/** If a change could make the host unreachable, the host must be able to roll it back without Medic. */
 export function canCutOffHost(change: Change, site: ChangeSite): boolean {
   const { realPath, realTo, aliases = [], toAliases = [], unit, journal } = site;
   if (change.kind === 'network' || change.kind === 'set-interface') return true;

@@ -19,10 +19,7 @@ const EXECUTED_PATHS = [
 ];
 const UNIT_PATH = /\/systemd\/(system|user|transient|generator)|\.(service|socket)(\.d\/[^/]+)?$/;
 
-/**
- * Matches a harmless line of a systemd unit file: a comment, a section header or a setting with a one-word value. Any
- * other line may be part of a command.
- */
+/** Matches a comment, a section header or a one-word setting. Any other line may be part of a command. */
 const PLAIN_UNIT_LINE = /^\s*(?:[#;][^\\]*|\[\w+\]|(?!Exec|Environment|Standard)[A-Z]\w*\s*=\s*[\w.:%@/-]*)\s*$/;
 
 /** Matches configuration files. They are often deployed with execute permission, although they are never executed. */
@@ -44,10 +41,7 @@ interface HealthyState {
   readonly isRestoredBy: (step: PlacedChange) => boolean;
 }
 
-/**
- * Lists the non-blank lines that a change adds to a file. Converting a line from CRLF to LF does not count as adding
- * it.
- */
+/** Blank lines do not count, and neither does converting a line from CRLF to LF. */
 export function listAddedLines(change: Change): readonly string[] {
   const split = (text: string) => text.split('\n').filter((line) => line.trim() !== '');
   if (change.kind === 'create-file') return split(change.content);
@@ -66,7 +60,6 @@ const isConfiguration = (paths: readonly string[]): boolean => paths.every((path
 const isProgram = (content: ContentKind | undefined, paths: readonly string[]): boolean =>
   content === 'script' || content === 'programs' || (content === 'executable' && !isConfiguration(paths));
 
-/** Checks whether a change's path holds a program, or a folder with programs. */
 export const holdsProgram = (file: ChangedFile): boolean => isProgram(file.content, listPaths(file));
 
 /**

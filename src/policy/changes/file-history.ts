@@ -21,15 +21,10 @@ export function getCreatedContent({ content, mode }: Extract<Change, { kind: 'cr
   return allowsExecution(mode) ? 'executable' : 'text';
 }
 
-/** Lists every known path of the file that a change acts on. */
 export const listPaths = ({ change, site }: PlacedChange): readonly string[] =>
   isPathChange(change) ? [change.path, site.realPath ?? change.path, ...(site.aliases ?? [])] : [];
 
-/**
- * Translates a path at or below a file to the same place below `to`. Returns `undefined` if the path is elsewhere.
- *
- * @param from - The paths of the file.
- */
+/** Maps a path at or below one of `from` to the same place below `to`. Returns `undefined` for other paths. */
 function translate(path: string, from: readonly (string | undefined)[], to: string | undefined): string | undefined {
   const prefix = from.find((one) => one !== undefined && isWithin(path, one));
   return prefix === undefined || to === undefined ? undefined : to + path.slice(prefix.length);

@@ -4,10 +4,7 @@ import type { SelfScope } from '../classifiers/self.js';
 import { checkPathChange, type PathLimits } from './path-guard.js';
 import { forbid, forbidSelf, isOwnUnit, type Refusal, reject } from './refusal.js';
 
-/**
- * Returns the reason why a change on a host is always forbidden, or `null` if it is not. The decision is based on the
- * change's type and fields.
- */
+/** Returns the reason why a change is always forbidden, judging by its type and fields. */
 export function checkHostChange(change: Change, site: ChangeSite, limits: PathLimits): Refusal | null {
   if (limits.confinedTo && (change.kind === 'mount' || !(isPathChange(change) || site.unit?.member)))
     return forbidSelf("the lab runs on Medic's own machine, so only lab nodes and their files may be changed");
@@ -41,10 +38,7 @@ export function checkHostChange(change: Change, site: ChangeSite, limits: PathLi
 const RESOURCES = ['as', 'core', 'cpu', 'data', 'fsize', 'locks', 'memlock', 'nofile', 'nproc', 'sigpending', 'stack'];
 
 const TUNABLE = /^((net|vm|fs)\.|kernel\.(pid_max|threads-max|numa_balancing|sched_|shm|sem$|msg))/;
-/**
- * Matches sysctl parameters that must not be changed, because they trigger an action, run a program or protect the
- * host.
- */
+/** These sysctl parameters trigger an action, run a program or protect the host. */
 const NOT_TUNABLE =
   /\.\.|drop_caches|compact_memory|stat_refresh|flush$|binfmt_misc|protected_|suid_dumpable|mmap_min_addr|_key$|secret/;
 
@@ -64,10 +58,7 @@ const NAME = String.raw`\w[\w.-]*`;
  */
 const IPTABLES_WORD = String.raw`!|-[sdpiomjgf]|--(?!mod?\b|modp|ta)[a-z][\w-]*|\w[\w./:,+-]*|--(?:comment|log-prefix) "[^"\\]*"`;
 
-/**
- * The accepted format of an entry in each network table, such as a firewall rule or a route. No format allows a second
- * command, or an option that controls the tool instead of describing the entry.
- */
+/** No format allows a second command, or an option that controls the tool instead of describing the entry. */
 const ENTRY_FORMATS: Readonly<Record<NetworkTable, { readonly pattern: RegExp; readonly example: string }>> = {
   route: { pattern: /^[\w:][\w./:]*(?: +[\w:][\w./:@-]*)*$/, example: '10.0.2.0/24 via 10.0.1.1 dev eth0' },
   'routing-rule': { pattern: /^\d+:(?: +[\w:][\w./:-]*)+$/, example: '100: from all to 10.0.2.4 lookup 7' },

@@ -5,17 +5,13 @@ import type { SelfScope } from '../classifiers/self.js';
 import { literal } from '../shell/words.js';
 import { forbid, forbidSelf, isOwnUnit, type Refusal } from './refusal.js';
 
-/** The restrictions on which paths may be changed on a host. */
 export interface PathLimits {
   readonly self: SelfScope;
   /** In a test lab, the only directories that may be changed. They may be inside Medic's own state directory. */
   readonly confinedTo?: readonly string[];
 }
 
-/**
- * Returns the reason why a change to a path is forbidden, or `null`. It checks paths as written, as resolved, and under
- * every other path that leads to the same file.
- */
+/** Checks paths as written, as resolved, and under every other path that leads to the same file. */
 export function checkPathChange(change: PathChange, site: ChangeSite, limits: PathLimits): Refusal | null {
   const { realPath, realTo, aliases = [], toAliases = [] } = site;
   const to = 'to' in change && change.to?.startsWith('/') ? change.to : undefined;
@@ -35,10 +31,7 @@ const distinct = (...paths: readonly (string | undefined)[]): readonly string[] 
   ...new Set(paths.flatMap((path) => (path === undefined ? [] : [normalisePath(path)]))),
 ];
 
-/**
- * Paths that may never be changed, such as kernel interfaces and the files that control logins. In addition to these,
- * any path that queries are not allowed to read is protected from changes.
- */
+/** These may never be changed, and neither may any path that queries are not allowed to read. */
 const SYSTEM_PATHS = [
   ...['/proc', '/sys', '/dev', '/boot', '/etc/passwd', '/etc/group', '/etc/pam.d', '/etc/sudo.conf', '/etc/polkit-1'],
   ...[

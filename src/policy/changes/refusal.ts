@@ -1,7 +1,6 @@
 import type { ErrorCode } from '../../domain/errors.js';
 import type { SelfScope } from '../classifiers/self.js';
 
-/** The reason why a requested change, such as a file edit, is refused. */
 export interface Refusal {
   readonly code: ErrorCode;
   readonly reason: string;

@@ -13,7 +13,6 @@ import { type ParsedOption, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
 import { classifyHttp } from './http.js';
 
-/** The rules for classifying HTTP requests that a program sends, based on the API that listens on the endpoint. */
 export interface HttpClientRules extends Inventory {
   readonly httpClassifiers: readonly HttpClassifier[];
   /** APIs that no member of the service serves: Medic's own, such as `diff`, and the team's tools. */
@@ -110,10 +109,7 @@ function parseCurl({ words }: Argv): ParsedRequest | null {
   return toParsedRequest({ url: url.text + more, method, body: isGetOrHead ? null : (data.at(-1) ?? null) });
 }
 
-/**
- * Rejects unsafe option values. `@` makes curl read a file, `%output` makes it write one, and a header may override the
- * method.
- */
+/** `@` makes curl read a file, `%output` makes it write one, and a header may override the method. */
 function isHarmless({ name, value }: ParsedOption): boolean {
   if (name === 'o' || name === 'output') return value === '/dev/null' || value === '-';
   if (name === 'H' || name === 'header') return /^(Accept|Content-Type|Host):[^\r\n]*$/i.test(value ?? '');

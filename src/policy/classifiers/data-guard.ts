@@ -23,10 +23,7 @@ export const buildDataGuard = (
   },
 });
 
-/**
- * Returns the data directory that a command could delete or overwrite, or `null` if none is detected. Only redirections
- * and the usual file tools are recognised.
- */
+/** Returns the data directory at risk. Only redirections and the usual file tools are recognised. */
 export function findDataDestruction(argv: Argv, directories: readonly string[]): string | null {
   const redirections = argv.writes.map((text) => ({ ...literal(text), dynamic: /[$`]/.test(text) }));
   const paths = [...redirections, ...listDestroyedPaths(argv.words)].map((word) =>
@@ -62,10 +59,7 @@ function listDestroyedPaths(words: readonly Word[]): readonly Word[] {
   return [];
 }
 
-/**
- * Matches the `rsync` options that take the next word as their value. That word must not be mistaken for a source or
- * the destination.
- */
+/** These options take the next word as their value, which must not be mistaken for a source or destination. */
 const RSYNC_VALUE_OPTION =
   /^(-[ef]|--((ex|in)clude(-from)?|files-from|filter|rsh|rsync-path|log-file|bwlimit|timeout|chown|chmod|port))$/;
 
@@ -83,10 +77,7 @@ function listFindRoots(args: readonly Word[]): readonly Word[] {
   return roots.length > 0 ? roots : [literal('.')];
 }
 
-/**
- * Lists the paths that a copy or move would overwrite. Copying from a data directory, as a backup does, overwrites
- * nothing in that directory.
- */
+/** Copying from a data directory, as a backup does, overwrites nothing in that directory. */
 function listCopyTargets(
   args: readonly Word[],
   { removesSources, mirrors }: { readonly removesSources: boolean; readonly mirrors: boolean },
@@ -110,7 +101,6 @@ function listCopyTargets(
   return [...copies, ...(removesSources ? sources : [])];
 }
 
-/** Checks whether a path could be the directory, be inside it, or contain it. */
 function canOverlap(word: Word, directory: string): boolean {
   if (!word.text.startsWith('/')) return false;
   const fixed = getStaticPathPrefix(word);

@@ -1,10 +1,7 @@
 import type { HttpCall } from '../../domain/diagnosis/query.js';
 import { type CommandClass, type HttpClassifier, UNKNOWN_MUTATION } from '../classifier.js';
 
-/**
- * Classifies an HTTP call by method and path, regardless of the sender. Without a matching classifier, a GET is
- * read-only and anything else counts as a change with unknown targets.
- */
+/** Without a matching classifier, a GET is read-only and anything else is a change with unknown targets. */
 export function classifyHttp(call: HttpCall, rows: readonly HttpClassifier[]): CommandClass {
   const path = call.path.replace(/[?#].*$/s, '');
   if (!isPlainPath(call.path))
@@ -14,10 +11,7 @@ export function classifyHttp(call: HttpCall, rows: readonly HttpClassifier[]): C
   return call.method === 'GET' ? { kind: 'read' } : UNKNOWN_MUTATION;
 }
 
-/**
- * Checks that a path is sent as written. HTTP clients remove dot segments, even encoded ones, so the checked path could
- * differ from the one sent.
- */
+/** HTTP clients remove dot segments, even encoded ones, so the checked path could differ from the one sent. */
 function isPlainPath(path: string): boolean {
   if (!path.startsWith('/') || /[\\\s]/.test(path) || path.startsWith('//')) return false;
   const [route = ''] = path.split(/[?#]/);

@@ -18,10 +18,7 @@ import { isLiteral, literal } from '../shell/words.js';
 import { XARGS } from '../shell/wrappers.js';
 import { isReadable } from './restricted-paths.js';
 
-/**
- * Shell builtins that are harmless with any arguments. Dangerous builtins are refused earlier, when the command line is
- * split into simple commands.
- */
+/** Harmless with any arguments. Dangerous builtins are refused earlier, when the command line is split. */
 const BUILTINS = ['echo', 'true', 'false', ':', 'test', '[', 'read', 'exit', 'return', 'break', 'continue'];
 const QUIET_BUILTINS = ['shift', 'pwd', 'wait', 'unset', 'command', 'type', 'trap', 'times', 'jobs'];
 
@@ -33,10 +30,6 @@ const SHUTDOWN_SUBCOMMANDS =
   /^(reboot|soft-reboot|poweroff|halt|kexec|exit|isolate|rescue|emergency|suspend|hibernate|hybrid-sleep|switch-root)$/;
 const KILL_BY_NAME_PROGRAMS = ['pkill', 'killall', 'skill', 'fuser'];
 
-/**
- * Classifiers for everything other than ordinary read-only programs: shell builtins, commands such as `sudo` and
- * `kill`, and commands that are always forbidden.
- */
 export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
   ...[...BUILTINS, ...QUIET_BUILTINS].map((program) => createClassifier(program, () => READ)),
   createClassifier('printf', ({ words }) =>
@@ -74,18 +67,13 @@ function createClassifier(program: string, classify: (argv: Argv) => CommandClas
 
 const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason });
 
-/**
- * Checks whether a command has a first argument other than `-p`. Without one, commands such as `set` and `export` print
- * all variables.
- */
+/** Without a first argument other than `-p`, commands such as `set` and `export` print all variables. */
 const hasSpecificArguments = ([, first]: readonly Word[]): boolean => first !== undefined && first.text !== '-p';
 
 /** Allows exporting only variables that affect output formatting. Any other could change what later programs do. */
 const isFormattingExport = ({ text }: Word): boolean => isFormattingVariable(text.replace(/=.*$/s, ''));
 
-/**
- * Classifies `kill`. A PID decided at run time is forbidden, because the policy cannot tell which process it would hit.
- */
+/** A PID decided at run time is forbidden, because the policy cannot tell which process it would hit. */
 function classifyKill({ words }: Argv): CommandClass | null {
   const args = words.slice(1).map(({ text }) => text);
   if (words.every(isLiteral)) return /^(-l( \w+)?|-0( [1-9]\d*)+)$/.test(args.join(' ')) ? READ : null;

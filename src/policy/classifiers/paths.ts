@@ -1,10 +1,7 @@
 import type { Word } from '../classifier.js';
 import { isLiteral } from '../shell/words.js';
 
-/**
- * Normalizes a path by resolving `//`, `/./` and `/x/..`, so that equivalent paths compare equal. Symlinks are not
- * followed, because the policy does no I/O.
- */
+/** Resolves `//`, `/./` and `/x/..`. Symlinks are not followed, because the policy does no I/O. */
 export function normalisePath(path: string): string {
   const kept: string[] = [];
   for (const segment of path.split('/')) {
@@ -29,8 +26,5 @@ export function getStaticPathPrefix(word: Word): string {
   return normalisePath(word.text.slice(0, word.text.lastIndexOf('/', special) + 1));
 }
 
-/**
- * A path segment that the policy uses internally to mean "every file under the preceding folder". This is only the
- * policy's notation: bash does not expand `**` recursively in the commands that Medic runs.
- */
+/** The policy's own notation for every file under a folder. Bash does not expand `**` recursively for Medic. */
 export const RECURSIVE_GLOB = '**';

@@ -1,10 +1,7 @@
 import type { Word } from '../classifier.js';
 import { normalisePath, RECURSIVE_GLOB } from './paths.js';
 
-/**
- * Restricted paths: secrets, process internals, raw devices and endless files. `*` matches any name. Everything under
- * these paths is also restricted.
- */
+/** Secrets, process internals, raw devices and endless files, with everything under them. `*` is any name. */
 const RESTRICTED_PATHS = [
   ...['root', 'cwd', 'exe', 'fd', 'fdinfo', 'mem', 'environ', 'map_files', 'task'].map((name) => `/proc/*/${name}`),
   ...['/proc/kcore', '/proc/kmem', '/proc/kmsg', '/proc/kallsyms', '/proc/sysrq-trigger', '/proc/keys'],
@@ -25,7 +22,6 @@ const RESTRICTED_PATHS = [
 /** Paths under `/dev` that are treated like standard input, and so are allowed. */
 const STDIN_ALIASES: Readonly<Record<string, string>> = { '/dev/stdin': '-', '/dev/null': '-' };
 
-/** File and folder names that indicate secrets in any location. */
 const SECRET_NAME =
   /^\.(ssh|aws|azure|gnupg|kube|docker|config|netrc|pgpass|my\.cnf|mylogin\.cnf|\w*history|git-credentials|env(\..+)?|vault-token)$|^id_(rsa|dsa|ecdsa|ed25519)$|_key$|[-_.]?key\.pem$|\.(key|p12|pfx|jks|keystore|keytab|kdbx|ovpn)$|^(credentials?|secrets?|passwords?|passwd-s3fs|tokens?)(\.\w+)?$/i;
 
@@ -129,10 +125,7 @@ export const isReadable = (word: Word): boolean => getPathAccess(word) === 'open
 
 const matchNothing: NameMatcher = () => false;
 
-/**
- * Checks whether a folder may be read recursively. Either it contains nothing restricted, or the file name pattern
- * cannot match a secret.
- */
+/** True if the folder contains nothing restricted, or if the file name pattern cannot match a secret. */
 function canReadRecursively(path: string, last: NameMatcher): boolean {
   if (UNRESTRICTED_FOLDERS.test(path)) return true;
   if (/^\/(proc|sys|dev|run|\*)/.test(path) || path.endsWith(RECURSIVE_GLOB)) return false;
@@ -141,10 +134,7 @@ function canReadRecursively(path: string, last: NameMatcher): boolean {
   );
 }
 
-/**
- * Returns a function that tests whether a glob could match a name. Character classes and extended globs are assumed to
- * match anything.
- */
+/** Character classes and extended globs are assumed to match anything. */
 function createGlobMatcher(segment: string): NameMatcher {
   const rough = segment.replace(/(\[|[@+!?*]\().*$/s, '*');
   const source = rough

@@ -3,10 +3,7 @@ import { isLiteral, literal } from '../shell/words.js';
 import { getProgramName } from '../shell/wrappers.js';
 import { getStaticPathPrefix, isWithin, normalisePath } from './paths.js';
 
-/**
- * The resources that belong to Medic and its Temporal server. The code that starts Medic and the server supplies these
- * values.
- */
+/** The resources that belong to Medic and its Temporal server. */
 export interface SelfScope {
   /**
    * Absolute paths: the home directory (journal, evidence and credentials), policies/, agents/, playbooks/ and the
@@ -55,10 +52,7 @@ function mentionsPath(given: Word, path: string, depth: Depth): boolean {
   return isRelative(text) && canResolveInto(path, normalisePath(text));
 }
 
-/**
- * Checks whether a shell word could refer to `path`. A word with a glob or variable is assumed to match anything in the
- * folder that precedes the glob or variable.
- */
+/** A word with a glob or variable is assumed to match anything in the folder that precedes it. */
 function overlapsPath(word: Word, path: string, depth: Depth): boolean {
   const fixed = getStaticPathPrefix(word);
   return isWithin(fixed, path) || ((depth === 'below' || !isLiteral(word)) && isWithin(path, fixed));
@@ -75,10 +69,7 @@ function containsPath(text: string, path: string): boolean {
 
 const isRelative = (text: string): boolean => !text.startsWith('/') && (text.startsWith('.') || text.includes('/'));
 
-/**
- * Checks whether a relative path could lead into `path`. The working directory is unknown, so `.medic/journal` may be
- * `/home/m/.medic/journal`.
- */
+/** The working directory is unknown, so `.medic/journal` may be `/home/m/.medic/journal`. */
 function canResolveInto(path: string, relative: string): boolean {
   let beginning = '';
   for (const segment of relative.split('/')) {
@@ -100,10 +91,7 @@ function findTouchedEndpoint(words: readonly Word[], scope: SelfScope): string |
   return touched ? `the command connects to ${touched}, which belongs to Medic` : null;
 }
 
-/**
- * Finds an endpoint inside one word, such as `http://localhost:7233/x`, `--address=127.0.0.1:7233` or
- * `/dev/tcp/127.0.0.1/7233`.
- */
+/** Finds an endpoint in one word, such as `--address=127.0.0.1:7233` or `/dev/tcp/127.0.0.1/7233`. */
 function hasEndpoint(word: string, own: string): boolean {
   const found = word.matchAll(/(?<![A-Za-z0-9_.-])([A-Za-z0-9_.-]+|\[[0-9a-fA-F:.]+\])[:/](\d{2,5})(?![\w.])/g);
   return [...found].some(([, host, port]) => isSameEndpoint(own, `${host}:${port}`));
@@ -124,9 +112,7 @@ function splitEndpoint(endpoint: string): [string, string] {
   return [endpoint.slice(0, colon).toLowerCase(), endpoint.slice(colon + 1)];
 }
 
-/**
- * Checks whether `kill` targets one of Medic's processes by PID, by group (`-PID`) or by signalling everything (`-1`).
- */
+/** `kill` can reach Medic's processes by PID, by group (`-PID`) or by signalling everything (`-1`). */
 function findTouchedProcess({ words }: Argv, { pids }: SelfScope): string | null {
   if (getProgramName(words) !== 'kill') return null;
   const targets = words.slice(1).filter((word, at) => at > 0 || !/^-/.test(word.text));

@@ -33,7 +33,6 @@ const SUMMARISERS = /^(wc|cksum|md5sum|sha\d+sum)$/;
 /** Programs that print a compressed file whole. They count as commands whose output is redacted. */
 const DECOMPRESSORS = /^\w*z\w*cat$/;
 
-/** A call of a program that selects or rewrites text. */
 export interface Filter {
   readonly program: string;
   readonly options: readonly ParsedOption[];

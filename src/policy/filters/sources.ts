@@ -4,7 +4,6 @@ import { literal, readWord } from '../shell/words.js';
 import { unwrapCommand } from '../shell/wrappers.js';
 import { type Filter, hasOption, isRecursive } from './programs.js';
 
-/** A range of characters in the command line. */
 export interface Span {
   readonly pos: number;
   readonly end: number;

@@ -8,9 +8,7 @@ const UNSAFE_FEATURES =
 const COUNTING_LOOP =
   /\bfor\s*\(\s*(\w+)\s*=\s*\w+\s*;\s*\1\s*<=?\s*(\d{1,5}|[A-Za-z_]\w*)\s*;\s*(?:\1\s*\+\+|\+\+\s*\1)\s*\)/g;
 
-/**
- * Checks that an awk program only computes and prints: it writes no file, starts no program, and its loops terminate.
- */
+/** The program must write no file and start no program, and its loops must terminate. */
 export function checkAwkProgram(program: string): Finding {
   const code = stripLiterals(program);
   if (code === null || UNSAFE_FEATURES.test(code) || hasRedirect(code)) return 'unknown';
@@ -23,10 +21,7 @@ const MAX_ITERATIONS = 1_000_000;
 const WORD = /^[A-Za-z_]\w*/;
 const BEFORE_EXPRESSION = /^(print|printf|return|in|else|exit|delete)$/;
 
-/**
- * Returns an awk program with its string and regular expression literals emptied. Returns `null` if it cannot be parsed
- * reliably, for example if a `/` could be either division or the start of a regular expression.
- */
+/** Empties strings and regular expressions. Returns `null` if unsure, as when a `/` could also be division. */
 function stripLiterals(program: string): string | null {
   let code = '';
   let last = '';
@@ -80,10 +75,7 @@ function hasRedirect(code: string): boolean {
   return false;
 }
 
-/**
- * Checks that every loop iterates over an array or counts up to a fixed bound, and that no string doubles with each
- * input line.
- */
+/** Every loop must run over an array or count to a fixed bound, and no string may double on each line. */
 function isBounded(code: string): boolean {
   // Reject `while` and `do` loops, which may never end, and strings that double in size, which can exhaust memory.
   if (/\b(while|do)\b/.test(code) || code.split(/[;{}\n]/).some(isStringDoubling)) return false;
@@ -100,7 +92,6 @@ function isBounded(code: string): boolean {
   );
 }
 
-/** Detects a statement that doubles a string, such as `x = x x`. */
 function isStringDoubling(statement: string): boolean {
   const [, name = '', value = ''] = /(\w+)\s*=(?!=)(.*)$/.exec(statement) ?? [];
   return (value.match(/\w+/g) ?? []).filter((word) => word === name).length > 1;

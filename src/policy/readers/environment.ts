@@ -14,7 +14,6 @@ const askFor = (form: string): Finding => ({
 const getValues = ({ given }: ParsedArguments, names: RegExp): readonly string[] =>
   given.flatMap(({ name, value }) => (names.test(name) ? [value ?? ''] : []));
 
-/** Checks the properties that `systemctl show` prints. */
 export function checkUnitProperties(options: ParsedArguments): Finding {
   const properties = getValues(options, /^(p|property)$/);
   const showsAll = options.operands[0]?.text === 'show' && properties.length === 0;
@@ -27,7 +26,6 @@ export function checkUnitProperties(options: ParsedArguments): Finding {
 const PUBLIC_CONTAINER_FIELD =
   /^\.(?!(Config|ContainerConfig|Args|Spec|info|Env)\b)\w|^\.Config\.(Image|User|Hostname|WorkingDir|ExposedPorts|Volumes|Labels|Stop\w+)\b/;
 
-/** Checks the Go template of `docker inspect` and its equivalents. */
 export function checkInspectFormat(options: ParsedArguments): Finding {
   const formats = getValues(options, /^(f|format|o|output)$/);
   return formats.length > 0 && formats.every(isPublicTemplate)
@@ -53,7 +51,6 @@ const PUBLIC_RESOURCE =
 const PUBLIC_PATH =
   /^(\.items)?(\.status\b|\.metadata\.(?!annotations|managedFields)\w|\.spec\.(nodeName|replicas|nodeSelector|affinity|tolerations|volumes)\b|\.spec\.[\w.]*\.(name|image|resources|ports)(\.|$))/;
 
-/** Checks the output format of `kubectl get`. */
 export function checkKubernetesOutput(options: ParsedArguments): Finding {
   const [, first, ...rest] = options.operands.map(({ text }) => text);
   const types = first?.includes('/') ? [first, ...rest].map((name) => name.replace(/\/.*/, '')) : first?.split(',');

@@ -19,17 +19,11 @@ const COMMAND = String.raw`(?:[pdqQ=lnN]\d*|s(?:${SUBSTITUTION_PARTS})[gpIi\d]*|
 const STATEMENT = String.raw`\s*${ADDRESS_RANGE}(?:${COMMAND}|\{\s*${COMMAND}(?:\s*;\s*${COMMAND})*\s*;?\s*\})\s*`;
 const SCRIPT = new RegExp(`^${STATEMENT}(?:[;\\n]${STATEMENT})*[;\\n]?\\s*$`);
 
-/**
- * Checks that a sed script only selects and transforms output lines, without file access (`w`, `r`), command execution
- * (`e`) or jumps.
- */
+/** Allows selecting and transforming lines, but not file access (`w`, `r`), execution (`e`) or jumps. */
 const checkSedScript = (script: string): Finding =>
   SCRIPT.test(script.replace(/[ \t]+/g, ' ').replace(/\s*\n\s*/g, '\n')) ? 'reads' : 'unknown';
 
-/**
- * Describes the operands of a program such as `grep` or `sed`: a pattern or script, followed by files. If one of
- * `options`, such as `-e`, supplies the pattern or script, all the operands are files.
- */
+/** The first operand is a pattern or script, unless one of `options`, such as `-e`, supplies it. */
 const filesAfterFirstOperand =
   (first: ArgumentKind, ...options: string[]) =>
   (given: readonly ParsedOption[]): readonly ArgumentKind[] =>
@@ -90,10 +84,7 @@ const JSON_TOOL: ReadOnlySpec = {
 const LOG_PATH =
   /^\/(?!.*\/(?:\.|auth|secure|audit|sudo))(?:var\/log|[\w./-]+\/log)\/(?:[\w-]+\/)*[\w-]+(?:\.log[\w.-]*)?$/;
 
-/**
- * Read-only programs that may run as root. They are limited to log files, because file permissions do not protect
- * secrets from root.
- */
+/** These may run as root, but only on logs, because file permissions do not protect secrets from root. */
 export const LOG_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   cat: { flags: 'n', operands: [LOG_PATH] },
   head: { ...HEAD_TAIL, operands: [LOG_PATH] },
@@ -102,7 +93,6 @@ export const LOG_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   grep: { flags: 'abcEFHhiIlLnoPqsvwx', digits: true, values: { 'A B C e m': 'text' }, operands: ['text', LOG_PATH] },
 };
 
-/** Programs that print the contents of files or of standard input. */
 export const FILE_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   cat: { flags: 'AbEensTtuv', longs: ['number', 'show-all'], operands: ['file'] },
   head: HEAD_TAIL,

@@ -3,16 +3,10 @@ import { getQueryAccess } from '../classifiers/restricted-paths.js';
 import { literal } from '../shell/words.js';
 import { buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
-/**
- * Name of the host on which git reads a monitored service's source code. On this host, git ignores any configuration
- * supplied by the repository.
- */
+/** The host on which git reads a service's source. There, git ignores the repository's own configuration. */
 export const SOURCE_HOST = 'source';
 
-/**
- * Checks a revision, a revision range, a repository path or `REV:PATH`. A path outside the repository would make `git
- * diff` compare arbitrary files on the machine.
- */
+/** A path outside the repository would make `git diff` compare arbitrary files on the machine. */
 function checkRepositoryArgument(text: string): Finding {
   const path = text.replace(/^[^:]*:/, '');
   if (/^\/|(^|\/)\.\.(\/|$)/.test(text) || /^\/|(^|\/)\.\.(\/|$)/.test(path)) return 'unknown';
@@ -88,10 +82,7 @@ const SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'for-each-ref': { values: { 'sort format count contains points-at': FORMAT }, operands: ['text'] },
 };
 
-/**
- * Classifiers for read-only git commands. They apply only on `SOURCE_HOST`, because on any other host a repository's
- * configuration could make git run arbitrary programs.
- */
+/** These apply only on `SOURCE_HOST`. Elsewhere, a repository's configuration could run any program. */
 export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClassifiers(
   'git',
   { order: 'mixed' },

@@ -32,10 +32,7 @@ export type ArgumentKind =
   | number
   | ((text: string, inventory: Inventory) => Finding);
 
-/**
- * The result of a check: read-only (`reads`), read-only but needing approval for the given reason (`ask`), or capable
- * of anything (`unknown`).
- */
+/** `ask` means read-only but needing approval for the given reason. `unknown` means capable of anything. */
 export type Finding = 'reads' | 'unknown' | { readonly ask: string };
 
 /**
@@ -43,21 +40,13 @@ export type Finding = 'reads' | 'unknown' | { readonly ask: string };
  * contact any host, so a command that uses one is classified as a mutation whose effect is unknown.
  */
 export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> {
-  /**
-   * Options that take a value. Each key is a space-separated list of short or long names, mapped to the kind of their
-   * value.
-   */
+  /** Options that take a value. Each key is a space-separated list of short or long names. */
   readonly values?: Readonly<Record<string, ArgumentKind>>;
-  /**
-   * The kinds of the operands, in order. The last kind applies to all remaining operands. If omitted, the program takes
-   * none.
-   */
+  /** The last kind applies to all remaining operands. If omitted, the program takes none. */
   readonly operands?: readonly ArgumentKind[] | ((given: readonly ParsedOption[]) => readonly ArgumentKind[]);
   /** Maximum number of operands in a read-only call. For example, `uniq IN OUT` writes to its second operand. */
   readonly maxOperands?: number;
-  /**
-   * Minimum number of operands in a read-only call. With fewer operands, the program performs a different operation.
-   */
+  /** With fewer operands, the program performs a different operation. */
   readonly minOperands?: number;
   /** Options that make the program run forever, such as `-f`. */
   readonly endless?: readonly string[];
@@ -70,20 +59,15 @@ export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> 
   /** Returns how long the program waits, in seconds, or `Infinity` if it never terminates. */
   readonly getWaitSeconds?: (options: ParsedArguments) => number;
   readonly checkOptions?: (options: ParsedArguments) => Finding;
-  /**
-   * Set if the program never prints file contents, whatever its arguments. It is then allowed to take arguments whose
-   * values are known only at run time.
-   */
+  /** Set if the program never prints file contents. It may then take arguments known only at run time. */
   readonly harmless?: true;
 }
 
 /** Maximum length of an awk, sed or jq program. Real one-liners are shorter. */
 const MAX_PROGRAM_LENGTH = 2_000;
 
-/** Maximum time that a query may wait, in seconds. */
 export const MAX_WAIT_SECONDS = 60;
 
-/** Creates one classifier for each program in a table of read-only specifications. */
 export const buildProgramClassifiers = (
   readers: Readonly<Record<string, ReadOnlySpec>>,
 ): readonly CommandClassifier[] =>
@@ -92,11 +76,7 @@ export const buildProgramClassifiers = (
     classify: (argv, _, inventory) => classifyBySpec(argv, reader, inventory),
   }));
 
-/**
- * Classifies a command against the specification of its program's read-only arguments.
- *
- * @returns `null` if the command is not known to be read-only.
- */
+/** Returns `null` if the command is not known to be read-only. */
 export function classifyBySpec(
   { words, folder }: Argv,
   reader: ReadOnlySpec,
@@ -128,7 +108,6 @@ const TOO_LONG_REASON = `the command takes longer than ${MAX_WAIT_SECONDS} s`;
 
 const optionSpecCache = new WeakMap<ReadOnlySpec, OptionSpec>();
 
-/** Converts a read-only specification into the form that the option parser needs, and caches the result. */
 export function toOptionSpec(reader: ReadOnlySpec): OptionSpec {
   const known = optionSpecCache.get(reader);
   if (known) return known;
@@ -146,10 +125,7 @@ export function toOptionSpec(reader: ReadOnlySpec): OptionSpec {
   return spec;
 }
 
-/**
- * Creates one classifier per subcommand for a program such as `kubectl`. Each key of `subcommands` is a comma-separated
- * list of subcommands that share one specification. Each word of a subcommand is a regular expression.
- */
+/** Each key of `subcommands` is a comma-separated list. Each word of a subcommand is a regular expression. */
 export const buildSubcommandClassifiers = (
   program: string,
   common: ReadOnlySpec,
@@ -224,7 +200,6 @@ function checkOperands(
   });
 }
 
-/** Resolves a relative path if the working directory is known. */
 export const resolveRelativePath = (word: Word, folder: string | undefined): Word =>
   folder === undefined || word.pipe || /^[-/]/.test(word.text) ? word : { ...word, text: `${folder}/${word.text}` };
 
@@ -255,10 +230,7 @@ function checkFile(word: Word): Finding {
     : 'unknown';
 }
 
-/**
- * Rejects paths that are known only at run time, and paths that go through another process's root or working directory.
- * Either kind could lead to a restricted path.
- */
+/** A path known only at run time, or through another process's root or working directory, may be restricted. */
 const checkPath = ({ text, dynamic }: Word): Finding =>
   dynamic || /^\/+proc\/+[^/]+\/+(root|cwd|task)(\/|$)/.test(text) ? 'unknown' : 'reads';
 
@@ -269,7 +241,6 @@ const checkNumber = (text: string, limit: number): Finding => {
     : { ask: `${text} exceeds the limit of ${limit}, so the command may take a long time` };
 };
 
-/** Checks a comma-separated list of one or more hosts, each with an optional port. */
 export function checkHost(text: string, inventory: Inventory): Finding {
   for (const one of text.split(',')) {
     const host = /^(?:https?:\/\/)?(\[[\da-fA-F:.]+\]|[\w.-]+|[\da-fA-F]*:[\da-fA-F:.]+?)(?::\d+)?\/?$/.exec(one)?.[1];

@@ -1,18 +1,12 @@
 import type { ParsedArguments } from '../shell/options.js';
 
-/**
- * Returns the duration of a sampling command. `vmstat 1 5` ends after 5 s, and `vmstat 1` never ends. Non-numeric
- * operands are devices.
- */
+/** `vmstat 1 5` ends after 5 s, and `vmstat 1` never ends. Non-numeric operands are devices. */
 export function getSamplingSeconds({ operands }: ParsedArguments): number {
   const numbers = operands.flatMap(({ text }) => (/^\d+(\.\d+)?$/.test(text) ? [Number(text)] : []));
   return numbers.length === 1 ? Number.POSITIVE_INFINITY : (numbers[0] ?? 0) * (numbers[1] ?? 0);
 }
 
-/**
- * Returns a function that computes a command's duration in seconds, as its repeat count multiplied by its interval.
- * `times` names the command's count option, and `every` names its interval option.
- */
+/** The duration in seconds is the count option (`times`) multiplied by the interval option (`every`). */
 export const durationFromOptions =
   (times: string, every: string, otherwise: number) =>
   ({ given }: ParsedArguments): number =>

@@ -109,10 +109,7 @@ const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
   },
 };
 
-/**
- * Checks a Kubernetes resource argument. Secrets need approval, even within a list of resource types, because fetching
- * one reveals its content.
- */
+/** Secrets need approval, even within a list of resource types, because fetching one reveals its content. */
 const checkKubernetesResource = (text: string): Finding => {
   if (/(^|[,/])secrets?([./,]|$)/i.test(text)) return { ask: 'the command reads Kubernetes secrets' };
   return NAME.test(text.replaceAll(',', '.')) ? 'reads' : 'unknown';
@@ -166,7 +163,6 @@ const KUBERNETES = buildSubcommandClassifiers(
   },
 );
 
-/** Classifiers for read-only commands of service managers and container tools. */
 export const SERVICE_CLASSIFIERS: readonly CommandClassifier[] = [
   ...SYSTEMD,
   ...['docker', 'podman', 'crictl', 'nerdctl'].flatMap((program) =>

@@ -34,10 +34,7 @@ function checkSlice(operation: bash.ParameterOperation | undefined): Refusal | n
 
 const checkIndex = (index: bash.Word): Refusal | null => (/^[@*]$/.test(index.text) ? null : checkWord(index));
 
-/**
- * Requires a word to be a plain number. It checks the raw text rather than the unquoted value, because quoting does not
- * stop bash from evaluating it as arithmetic.
- */
+/** Checks the raw text, because quoting does not stop bash from evaluating a word as arithmetic. */
 const checkWord = (word: bash.Word): Refusal | null => (isNumber(word.text) ? null : refuse(word.text));
 
 const isNumber = (text: string): boolean => /^\s*-?\d+\s*$/.test(text);

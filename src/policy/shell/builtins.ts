@@ -42,10 +42,7 @@ const CHECKS: Readonly<Record<string, (words: readonly Word[]) => Refusal | null
   wait: (words) => checkEveryWord(words, (word) => /^(\d+|%\d+)$/.test(word.text) || word.text === '$!'),
 };
 
-/**
- * Refuses a builtin that could run or redefine a command without the policy checking it. Some builtins are always
- * refused, and others only with certain arguments.
- */
+/** Refuses a builtin that could run or redefine a command without the policy checking it. */
 export function checkBuiltin(program: string, args: readonly Word[]): Refusal | null {
   const why = Object.hasOwn(FORBIDDEN, program) ? FORBIDDEN[program] : undefined;
   if (why) return refuse(`\`${program}\` is not allowed: ${why}`);
@@ -64,9 +61,7 @@ function checkNames(words: readonly Word[], { flags }: { flags: RegExp }): Refus
   return null;
 }
 
-/**
- * Checks the variables that `read` sets. `-t`, `-n`, `-N`, `-d` and `-u` take a value, and `-a` takes a variable name.
- */
+/** `-t`, `-n`, `-N`, `-d` and `-u` take a value, and `-a` takes a variable name. */
 function checkRead(words: readonly Word[]): Refusal | null {
   const names: Word[] = [];
   for (let at = 0; at < words.length; at += 1) {
@@ -88,10 +83,7 @@ function checkPrintf([first]: readonly Word[]): Refusal | null {
 
 const BINARY_OPERATOR = /^(=|==|!=|<|>|-eq|-ne|-lt|-le|-gt|-ge|-nt|-ot|-ef)$/;
 
-/**
- * Requires the operator of `test` to be literal, and neither `-v` nor `-R`, because `test -v 'a[$(reboot)]'` runs
- * `reboot`.
- */
+/** The operator must be literal, and neither `-v` nor `-R`, because `test -v 'a[$(reboot)]'` runs `reboot`. */
 function checkTest(words: readonly Word[]): Refusal | null {
   const rest = words[0]?.text === '!' && isLiteral(words[0]) && words.length > 1 ? words.slice(1) : words;
   if (rest.some((word) => word.multi)) return refuse('`test` has an unquoted expansion; quote it, or use [[ ]]');

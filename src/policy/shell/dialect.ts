@@ -1,16 +1,10 @@
 import type * as bash from 'unbash';
 import type { Refusal } from './text.js';
 
-/**
- * The shell dialect of a script. In most images `sh` is dash or BusyBox, which parse bash extensions differently or not
- * at all.
- */
+/** In most images `sh` is dash or BusyBox, which parse bash extensions differently or not at all. */
 export type Shell = 'bash' | 'sh';
 
-/**
- * Refuses bash-only syntax in an `sh` script, because `sh` would not read it as the parser does. For example, dash
- * reads `a &> f` as `a & > f`.
- */
+/** Refuses bash-only syntax in an `sh` script. For example, dash reads `a &> f` as `a & > f`. */
 export function checkDialect(node: bash.SyntaxNode, shell: Shell): Refusal | null {
   const construct = shell === 'sh' ? findBashOnlySyntax(node) : null;
   return construct

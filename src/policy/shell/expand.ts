@@ -1,14 +1,11 @@
 import type * as bash from 'unbash';
 
-/** Variable values that are known for certain, by name. */
 export type KnownVariables = ReadonlyMap<string, string>;
 
 /** Matches text that is not subject to word splitting or globbing. */
 const PLAIN = /^[\w@%+=:,./-]+$/;
 
-/**
- * Maximum number of values that a shell word is expanded to. A longer list would be too much for an approver to review.
- */
+/** A longer list of values would be too much for an approver to review. */
 export const MAX_EXPANSIONS = 64;
 
 /** Expands braces and known variables in a word as bash would. Returns `null` if the result is decided at run time. */
@@ -52,10 +49,7 @@ function expandVariable(name: string, known: KnownVariables): readonly string[] 
   return value !== undefined && PLAIN.test(value) ? [value] : null;
 }
 
-/**
- * Expands the contents of braces, such as `a,b` or `0..3`. Returns `null` for nested, zero-padded and stepped forms,
- * whose values are then treated as unknown until run time.
- */
+/** Expands `a,b` or `0..3`. Nested, zero-padded and stepped forms give `null`, and so count as unknown. */
 function expandBraces(inner: string): readonly string[] | null {
   const [, from, to] = /^(0|[1-9]\d{0,5})\.\.(0|[1-9]\d{0,5})$/.exec(inner) ?? [];
   if (from !== undefined && to !== undefined) return expandRange(Number(from), Number(to));

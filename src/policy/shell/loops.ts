@@ -27,10 +27,7 @@ export function listLoopIterations(
   return values.flat().map((value) => new Map([...known, [name, value]]));
 }
 
-/**
- * Returns the glob or PID lookup that a loop iterates over, as in `for f in /var/log/*.log` or
- * `for p in $(pgrep tikv-server)`. Returns `null` for any other loop.
- */
+/** Returns the glob or PID lookup in loops such as `for f in /var/log/*.log` or `for p in $(pgrep tikv)`. */
 export function getLoopPattern(loop: bash.For, script: bash.SyntaxNode): string | null {
   const [only, more] = loop.wordlist ?? [];
   if (!only || more || someNode(script, (node) => canModifyVariable(node, loop.name.value))) return null;

@@ -28,7 +28,6 @@ export interface OptionSpec {
   readonly order?: 'first' | 'mixed';
 }
 
-/** One parsed option. `value` is `null` if the option takes none. */
 export interface ParsedOption {
   readonly name: string;
   readonly value: string | null;
@@ -39,11 +38,7 @@ export interface ParsedArguments {
   readonly operands: readonly Word[];
 }
 
-/**
- * Splits an argv, without its program, into options and operands.
- *
- * @returns `null` if an option is unknown, or if a word could turn into an option at run time.
- */
+/** `words` excludes the program. Returns `null` for an unknown option or a word that could become an option. */
 export function readOptions(words: readonly Word[], spec: OptionSpec): ParsedArguments | null {
   const given: ParsedOption[] = [];
   const operands: Word[] = [];
@@ -64,10 +59,7 @@ export function readOptions(words: readonly Word[], spec: OptionSpec): ParsedArg
   return { given, operands };
 }
 
-/**
- * Checks whether a word is certainly an operand. A glob that starts with a slash expands to paths, never to an option.
- * A lone `-` means standard input.
- */
+/** A glob that starts with a slash expands to paths, never to an option. A lone `-` means standard input. */
 function isOperand(word: Word): boolean {
   if (isLiteral(word)) return word.text === '-' || !word.text.startsWith('-');
   return (
@@ -75,10 +67,7 @@ function isOperand(word: Word): boolean {
   );
 }
 
-/**
- * Checks whether a word is still exactly one word after expansion. A glob such as `[t]ikv`, commonly used to keep grep
- * from matching itself, is accepted because it either stays unchanged or expands to `tikv`.
- */
+/** A glob such as `[t]ikv`, which keeps grep from matching itself, either stays unchanged or becomes `tikv`. */
 export const isOneWord = (word: Word): boolean =>
   isLiteral(word) || (!word.dynamic && /^\[\w\][\w.-]*$/.test(word.text));
 

@@ -7,10 +7,7 @@ const LONG_OPTIONS = /^--(noprofile|norc|posix)$/;
 const SHORT_OPTIONS = /^[-+][euxfnvc]*$/;
 const SET_NAMES = /^(pipefail|errexit|nounset|noglob|noexec|xtrace|verbose)$/;
 
-/**
- * Parses `bash -c SCRIPT` as bash does: all options first, then the script. A shell that would read its script from a
- * file or standard input is reported as unclear.
- */
+/** A shell that would read its script from a file or standard input is reported as unclear. */
 export function unwrapShell(args: readonly Word[], shell: Shell): WrappedCommand {
   const options = readShellOptions(args);
   if (!options) return unclear(`the command uses a ${shell} option that Medic cannot parse`);

@@ -1,12 +1,7 @@
 import type * as bash from 'unbash';
 
-/** Maximum number of words that a brace expansion may produce. */
 const MAX_WORDS = 1_000;
 
-/**
- * Returns the reason that a loop or brace expansion may not terminate or may exhaust memory, or `null` if there is
- * none.
- */
 export function getUnboundedReason(node: bash.SyntaxNode): string | null {
   switch (node.type) {
     case 'ArithmeticFor':
@@ -22,10 +17,7 @@ export function getUnboundedReason(node: bash.SyntaxNode): string | null {
   }
 }
 
-/**
- * Recognizes `while read -r line`, which ends with its input. Excludes loops that reopen the input on each iteration or
- * only poll for it.
- */
+/** `while read -r line` ends with its input, unless it reopens the input on each iteration or only polls it. */
 function isLineReadLoop({ kind, clause }: bash.While): boolean {
   const [only, more] = clause.commands;
   if (kind !== 'while' || more || only?.command.type !== 'Command') return false;

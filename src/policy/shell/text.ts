@@ -1,6 +1,5 @@
 import type { ErrorCode } from '../../domain/errors.js';
 
-/** The reason that a command may not run: a registered error code and a specific message. */
 export interface Refusal {
   readonly code: ErrorCode;
   readonly reason: string;

@@ -1,9 +1,6 @@
 import type { Refusal } from './text.js';
 
-/**
- * Variables that control what other commands run, load or connect to. Setting one is always refused, because it can
- * change what later commands do. For example, after `PATH=/tmp`, `cat` could be any program.
- */
+/** These change what later commands run, load or connect to. After `PATH=/tmp`, `cat` could be any program. */
 const UNSAFE_VARIABLES = [
   /^(PATH|HOME|SHELL|ENV|BASH_.*|BASHOPTS|SHELLOPTS|PS[0-4]|PROMPT_COMMAND|CDPATH|EXECIGNORE|FPATH|IGNOREEOF)$/,
   /^(LD_.*|DYLD_.*|GCONV_PATH|LOCPATH|NLSPATH|TEXTDOMAIN.*|TERMINFO.*|MALLOC_.*|GLIBC_.*|HOSTALIASES|LOCALDOMAIN|RES_OPTIONS)$/,
@@ -17,30 +14,20 @@ const FORMATTING_VARIABLES = /^(LANG|LANGUAGE|LC_[A-Z]+|TZ|COLUMNS|LINES|TERM|NO
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
-/**
- * Checks an assignment to the variable `name`. Returns `null` if the assignment's only effect is to change what `$name`
- * expands to, and a refusal otherwise.
- */
+/** Refuses an assignment unless its only effect is to change what `$name` expands to. */
 export function checkVariableName(name: string): Refusal | null {
   if (!NAME.test(name)) return refuse(`\`${name}\` is not a plain variable name, and bash would evaluate it`);
   if (!UNSAFE_VARIABLES.some((pattern) => pattern.test(name))) return null;
   return refuse(`the command sets ${name}, which controls what other commands run or load`);
 }
 
-/**
- * Checks whether a variable changes only the output format, so that setting it does not change how a command is
- * classified.
- */
 export const isFormattingVariable = (name: string): boolean => FORMATTING_VARIABLES.test(name);
 
 /** Variables that never contain secrets: the shell's own, and those that identify the user and host. */
 const PUBLIC_VARIABLES =
   /^(HOME|USER|LOGNAME|HOSTNAME|HOSTTYPE|OSTYPE|MACHTYPE|PWD|OLDPWD|PATH|SHELL|SHLVL|LANG|LANGUAGE|LC_\w+|TZ|TERM|COLUMNS|LINES|RANDOM|SECONDS|EPOCH\w+|PPID|UID|EUID|GROUPS|BASHPID|BASH_VERSION|LINENO|IFS|REPLY|PIPESTATUS|OPTARG|OPTIND|TMPDIR|[\d?$!#@*_-]+)$/;
 
-/**
- * Checks whether a variable is known to be free of secrets. A command line may print such a variable even if the value
- * is inherited from the environment.
- */
+/** A command line may print such a variable even if its value is inherited from the environment. */
 export const isPublicVariable = (name: string): boolean => PUBLIC_VARIABLES.test(name);
 
 const refuse = (reason: string): Refusal => ({ code: 'MEDIC_POLICY_DYNAMIC_COMMAND', reason });

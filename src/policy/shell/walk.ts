@@ -17,15 +17,9 @@ import { getProgramName, unwrapCommand } from './wrappers.js';
 
 /** A simple command extracted from a command line, with the context in which it runs. */
 export interface FlatArgv extends Argv {
-  /**
-   * The containers and hosts that the command enters, as with `docker exec` or `ssh`, outermost first. Empty if the
-   * command stays on the host that Medic sends it to.
-   */
+  /** The containers and hosts that the command enters, as with `docker exec` or `ssh`, outermost first. */
   readonly where: readonly string[];
-  /**
-   * Names of the variables set for this command only. If `words` is empty, this is a standalone assignment that sets
-   * the variables in the shell itself.
-   */
+  /** Names of the variables set for this command only or, if `words` is empty, in the shell itself. */
   readonly env: readonly string[];
   /** True if the command only starts another command, in which case only the inner command is classified. */
   readonly transparent: boolean;
@@ -47,7 +41,6 @@ export interface Flattened {
   readonly approvalReasons: ParseRejection[];
 }
 
-/** Records a refusal, unless the same refusal has already been recorded. */
 function addRefusal(out: Flattened, refusal: Refusal | null): void {
   if (refusal && !out.refusals.some(({ reason }) => reason === refusal.reason)) out.refusals.push(refusal);
 }
@@ -55,7 +48,6 @@ function addRefusal(out: Flattened, refusal: Refusal | null): void {
 /** Maximum nesting depth of scripts. Deeper nesting would be too hard for an approver to review. */
 const MAX_DEPTH = 8;
 
-/** The context in which a script runs. */
 export interface ScriptContext {
   readonly shell: Shell;
   readonly where: readonly string[];
@@ -68,24 +60,17 @@ export interface ScriptContext {
 
 interface WalkContext extends ScriptContext {
   readonly within: 'script' | 'substitution';
-  /** The whole script. */
   readonly script: bash.SyntaxNode;
   readonly known: KnownVariables;
   readonly own: ReadonlySet<string>;
   /** Maps each loop variable that iterates over a glob or PID lookup to that glob or lookup. */
   readonly patterns: KnownVariables;
-  /** Working directory for relative paths, if known. */
   readonly folder?: string;
-  /**
-   * Number of times that this part of the script appears in the flattened command list, because the loops around it are
-   * unrolled.
-   */
+  /** How often this part appears in the flattened command list, because the loops around it are unrolled. */
   readonly rounds: number;
 }
 
-/**
- * Extracts the simple commands from a script and from all scripts nested in it. Commands are listed in source order.
- */
+/** Extracts the simple commands from a script and all scripts nested in it, in source order. */
 export function flattenScript(text: string, scriptContext: ScriptContext, out: Flattened): void {
   const refusal = scriptContext.depth > MAX_DEPTH ? createTooDeepRefusal() : checkText(text);
   if (refusal) return addRefusal(out, refusal);
@@ -126,10 +111,7 @@ function walk(node: bash.SyntaxNode, walkContext: WalkContext, out: Flattened): 
   for (const known of rounds) walk(node.body, { ...inner, known, rounds: walkContext.rounds * rounds.length }, out);
 }
 
-/**
- * Returns the context in which a syntax node's children run. A loop changes how many times they may run, and `cd FOLDER
- * &&` changes their working directory.
- */
+/** A loop changes how many times its children may run, and `cd FOLDER &&` changes their working directory. */
 function getChildContext(node: bash.SyntaxNode, walkContext: WalkContext): WalkContext {
   if (node.type === 'While' || node.type === 'ArithmeticFor')
     return { ...walkContext, times: Number.POSITIVE_INFINITY };
@@ -260,9 +242,7 @@ function readArgument(argument: bash.CommandArgument, { known, patterns }: WalkC
   return expandWord(argument, known)?.map(literal) ?? [word];
 }
 
-/**
- * Replaces each loop variable that iterates over a PID lookup, such as `$(pgrep tikv-server)`, with the lookup itself.
- */
+/** Replaces each loop variable that iterates over a PID lookup, such as `$(pgrep tikv)`, with the lookup. */
 const inlineProcessSearches = (text: string, patterns: KnownVariables): string =>
   text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (whole, braced: string | undefined, bare: string) => {
     const search = patterns.get(braced ?? bare);
@@ -300,7 +280,6 @@ const createTooDeepRefusal = (): Refusal => ({
   reason: `scripts are nested more than ${MAX_DEPTH} levels deep`,
 });
 
-/** Returns the variables that a script sets itself. */
 function listScriptVariables(script: bash.SyntaxNode): ReadonlySet<string> {
   const names = new Set<string>();
   const collect = (node: bash.SyntaxNode): void => {
@@ -318,10 +297,6 @@ function listAssignedNames(node: bash.SyntaxNode): readonly string[] {
   return node.args.map(({ text }) => text);
 }
 
-/**
- * If a syntax node expands an environment variable that may contain a secret, returns the variable's name. Otherwise,
- * returns `null`.
- */
 function findRevealedVariable(node: bash.SyntaxNode, own: ReadonlySet<string>): string | null {
   const name =
     node.type === 'SimpleExpansion' ? node.text.slice(1) : node.type === 'ParameterExpansion' ? node.parameter : null;

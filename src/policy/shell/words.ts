@@ -1,7 +1,6 @@
 import type * as bash from 'unbash';
 import type { Word } from '../classifier.js';
 
-/** Types of word parts that bash expands at run time. */
 const DYNAMIC_PART_TYPES = new Set<bash.WordPart['type']>([
   'SimpleExpansion',
   'ParameterExpansion',
@@ -11,10 +10,7 @@ const DYNAMIC_PART_TYPES = new Set<bash.WordPart['type']>([
   'BraceExpansion',
 ]);
 
-/**
- * Matches a tilde at the start of a word or after `=` or `:`. It expands to a home directory that is known only at run
- * time.
- */
+/** A tilde at the start or after `=` or `:` expands to a home directory that is known only at run time. */
 const TILDE = /(^|[=:])~/;
 
 /** Converts a parsed word into the policy's form: unquoted, with run-time expansions flagged. */
@@ -45,11 +41,7 @@ const DATE_SUBSTITUTION =
 /** Checks whether text consists only of substitutions that expand to PIDs, such as `$(pidof redis-server)`. */
 export const isPidLookup = (text: string): boolean => text.replace(PID_LOOKUP, '') === '' && text !== '';
 
-/**
- * Returns an example of what a shell word could expand to, such as `/proc/1/status` for
- * `/proc/$(pidof redis-server)/status`. Returns `undefined` unless the word's only expansions are PID lookups and
- * dates.
- */
+/** Gives `/proc/1/status` for `/proc/$(pidof x)/status`. Only PID lookups and dates have a sample value. */
 export function getSampleValue(text: string): string | undefined {
   const sample = text.replace(PID_LOOKUP, '1').replace(DATE_SUBSTITUTION, '1');
   if (sample === text) return undefined;
@@ -58,7 +50,6 @@ export function getSampleValue(text: string): string | undefined {
   return quoted ?? (/^[\w./][\w./-]*$/.test(sample) ? sample : undefined);
 }
 
-/** Creates a literal word without expansions. */
 export const literal = (text: string): Word => ({ text, dynamic: false, multi: false });
 
 /** Placeholder for any number of words that a wrapper such as `xargs` adds at run time. */

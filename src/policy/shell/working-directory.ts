@@ -1,10 +1,7 @@
 import type * as bash from 'unbash';
 import { forEachChild } from 'unbash';
 
-/**
- * Determines the working directory of the commands after a prefix such as `cd /var/log &&`. It is unknown if the script
- * changes directory anywhere else.
- */
+/** Follows a prefix such as `cd /var/log &&`. It is unknown if the script changes directory elsewhere. */
 export function inferWorkingDirectory(
   { commands, operators }: bash.AndOr,
   script: bash.SyntaxNode,

@@ -1,19 +1,14 @@
 import type { Word } from '../classifier.js';
 import type { Shell } from './dialect.js';
 
-/** Describes what a wrapper program would start. */
 export type WrappedCommand =
   /** The wrapper starts nothing with these arguments. */
   | { readonly kind: 'nothing' }
-  /**
-   * The wrapper starts the commands in `runs`. If `transparent` is true, it does nothing else, so only those commands
-   * are classified.
-   */
+  /** If `transparent` is true, the wrapper only starts the commands in `runs`, so only those are classified. */
   | {
       readonly kind: 'runs';
       readonly runs: readonly Invocation[];
       readonly transparent: boolean;
-      /** The host that the wrapper connects to. */
       readonly host?: string;
       /** The wrapper runs the command once for each input item. */
       readonly often?: true;

@@ -6,17 +6,13 @@ import { unwrapShell } from './shells.js';
 import { ANY_WORDS, isLiteral, literal } from './words.js';
 import type { Invocation, WrappedCommand } from './wrapped-command.js';
 
-/**
- * Determines which commands a wrapper command, such as `ssh` or `xargs`, would start. `shell` is the dialect in which
- * `eval` and `trap` scripts are parsed.
- */
+/** `shell` is the dialect in which `eval` and `trap` scripts are parsed. */
 export function unwrapCommand(words: readonly Word[], shell: Shell): WrappedCommand {
   const program = getProgramName(words);
   const carrier = Object.hasOwn(WRAPPER_PARSERS, program) ? WRAPPER_PARSERS[program] : undefined;
   return carrier ? carrier(words.slice(1), shell) : { kind: 'nothing' };
 }
 
-/** The program's name without its folder. */
 export const getProgramName = (words: readonly Word[]): string => words[0]?.text.replace(/^.*\//s, '') ?? '';
 
 type WrapperParser = (args: readonly Word[], shell: Shell) => WrappedCommand;
@@ -67,10 +63,7 @@ function rejectUnsupportedShells(shells: readonly string[]): Record<string, Wrap
   return Object.fromEntries(shells.map((name) => [name, () => unclear(`Medic cannot parse ${name} syntax`)]));
 }
 
-/**
- * Builds the parser for a wrapper program whose arguments are its options, a fixed number (`skip`) of its own operands,
- * and then the command to run.
- */
+/** For a wrapper that takes its options, then `skip` operands of its own, and then the command to run. */
 function createPrefixParser(
   spec: OptionSpec,
   { skip = 0, transparent = true }: { skip?: number; transparent?: boolean } = {},
@@ -176,7 +169,6 @@ function unwrapDockerExec(args: readonly Word[]): WrappedCommand {
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words, env: [], where: container.text }] };
 }
 
-/** Handles `kubectl exec POD -- COMMAND`. */
 function unwrapKubectlExec(args: readonly Word[]): WrappedCommand {
   if (!args.some(({ text }) => text === 'exec')) return { kind: 'nothing' };
   const end = args.findIndex((word) => word.text === '--' && isLiteral(word));
@@ -211,10 +203,7 @@ function unwrapSsh(args: readonly Word[]): WrappedCommand {
   return carried.kind === 'runs' ? { ...carried, host: host.text.replace(/^.*@/, '') } : carried;
 }
 
-/**
- * Handles `eval` and remote `ssh` commands, which join their arguments and parse the result as a script. With `ssh`,
- * the remote shell is not known to be bash.
- */
+/** `eval` and `ssh` join their arguments and parse them as a script. The remote shell may not be bash. */
 function unwrapJoinedScript(args: readonly Word[], { shell, where }: { shell: Shell; where?: string }): WrappedCommand {
   if (!args.every(isLiteral)) return unclear('the script is built at run time');
   const text = args.map((word) => word.text).join(' ');
@@ -228,10 +217,7 @@ function unwrapTrap(args: readonly Word[], shell: Shell): WrappedCommand {
   return { kind: 'runs', transparent: true, runs: [{ kind: 'script', text: script.text, shell }] };
 }
 
-/**
- * Returns patterns for what `{}` in a `find` can expand to: everything under the starting folders that matches the
- * searched name. Returns an empty list if this is uncertain.
- */
+/** Returns patterns for what `{}` can expand to, or an empty list if that is uncertain. */
 function getFindResultPatterns(args: readonly Word[]): readonly Word[] {
   const end = args.findIndex(({ text }) => /^[-(!]/.test(text));
   const starts = args.slice(0, end < 0 ? undefined : end).map(({ text }) => text);

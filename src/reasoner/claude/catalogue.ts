@@ -1,17 +1,8 @@
-/**
- * Everything that a model may refer to. The model is given the whole catalogue, and its responses are validated against
- * it.
- */
+/** Everything that a model may refer to. It is given all of this, and its responses are checked against it. */
 export interface Catalogue {
-  /**
-   * The causes for which Medic has a built-in check that the service has recovered. A plan for any other cause must
-   * include its own query to detect the fault.
-   */
+  /** Causes with a built-in recovery check. A plan for another cause needs its own query to detect the fault. */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
-  /**
-   * Cause classes whose symptoms resemble a resource shortage. They must be refuted before nodes are scaled, moved or
-   * restarted.
-   */
+  /** Causes that resemble a resource shortage, and must be refuted before scaling, moving or restarting nodes. */
   readonly upstream: readonly string[];
   /** Actions within the agent's scope. */
   readonly actions: readonly {
@@ -22,7 +13,6 @@ export interface Catalogue {
   }[];
   /** Admin operations, such as `purge-memory`, that an `admin-call` repair step may run. Defaults to none. */
   readonly adminCalls?: readonly { readonly name: string; readonly description: string }[];
-  /** Names of the hosts and APIs to which the model can send commands and requests. */
   readonly hosts: readonly string[];
   readonly apis: readonly string[];
   /** Example command lines that show the model which queries it can run. */

@@ -25,10 +25,7 @@ import {
 } from './transcript.js';
 import { sumModelUsage } from './usage.js';
 
-/**
- * Command output up to this size is shown to the model in full, because that costs less than an extra model call to
- * read it.
- */
+/** Output up to this size is shown in full, because that costs less than an extra model call to read it. */
 const MAX_WHOLE_BYTES = 4_096;
 
 /** Replaces excerpts with the full output, for each short command output that the model has not seen yet. */
@@ -74,18 +71,11 @@ const toStoredForm = (tools: Prompt['tools']): unknown => JSON.parse(JSON.string
 
 export interface ClaudeDeps extends ModelCallDeps {
   readonly contextTokens: number;
-  /** The current prompt. */
   readonly prompt: Prompt;
-  /**
-   * Selects the prompt to use. With `conversation`, a conversation keeps the prompt that it started with. With `today`,
-   * recorded turns are rerun with the current prompt.
-   */
+  /** `conversation` keeps the prompt that it started with. `today` reruns recorded turns with the current one. */
   readonly promptFrom: 'conversation' | 'today';
   readonly evidence: EvidenceStore;
-  /**
-   * Masks secrets in text from people or reports before it is sent to the model. Evidence does not need this, because
-   * it is masked when it is collected.
-   */
+  /** For text from people or reports. Evidence does not need this, because it is masked when it is collected. */
   readonly redact: (text: string) => string;
 }
 

@@ -6,12 +6,8 @@ import { BYTES_PER_TOKEN } from './token-counts.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';
 
 export interface Context {
-  /**
-   * The conversation to send to the model. Turns that were dropped to fit the context limit stay in the list, with
-   * empty `messages`.
-   */
+  /** Turns that were dropped to fit the context limit stay in the list, with empty `messages`. */
   readonly turns: readonly TranscriptTurn[];
-  /** The message that opens this turn. */
   readonly opening: MessageParam;
   /** Describes the content that was summarised to fit the context limit, or `null` if none was. */
   readonly note: string | null;
@@ -25,10 +21,7 @@ export interface ContextBounds {
   readonly reserveTokens: number;
 }
 
-/**
- * Share of the available context that the first message of a restarted conversation may use. The rest is left for later
- * investigation rounds.
- */
+/** Share of the context for a restarted conversation's first message. The rest is left for later rounds. */
 const FIRST_MESSAGE_SHARE = 0.5;
 
 /**

@@ -9,18 +9,11 @@ import type { EvidenceRead, Toolbox } from './tools.js';
 import { EMPTY_RESPONSE_BLOCK } from './transcript.js';
 import { markUntrusted } from './untrusted.js';
 
-/** Maximum length of the text returned by one evidence read. Longer output is truncated with a notice. */
 const MAX_READ_CHARS = 8_000;
-/**
- * Matches the pieces into which a long line, such as a JSON response, is wrapped. A piece has up to 1,000 characters,
- * and ends at a comma or space if possible.
- */
+/** Wraps a long line into pieces of up to 1,000 characters, which end at a comma or space if possible. */
 const LINE_PIECE = /.{1,1000}$|.{0,999}[, ]|.{1000}/gsu;
 
-/**
- * Returns the requested lines of one evidence item, numbered and marked as untrusted. If there are none, it explains
- * why.
- */
+/** Returns the requested lines, numbered and marked as untrusted, or explains why there are none. */
 export async function readEvidence({ id, range, grep }: EvidenceRead, body: ReasonerTools['body']): Promise<string> {
   const text = await tryReadBody(id, body);
   if (text.kind === 'unreadable') return text.message;
@@ -56,12 +49,8 @@ function truncateLines(lines: readonly string[]): { shown: readonly string[]; le
   return { shown, left: lines.length - shown.length };
 }
 
-/** Maximum number of evidence reads per investigation round. */
 export const MAX_READS = 6;
-/**
- * Maximum number of times that an invalid response is sent back with the validation error. After that, the ticket is
- * escalated.
- */
+/** An invalid response is sent back with its error this many times before the ticket is escalated. */
 export const MAX_CORRECTIONS = 2;
 /** Maximum number of times that a truncated response is continued. The token limit doubles each time. */
 export const MAX_CONTINUATIONS = 3;
@@ -70,10 +59,7 @@ export interface ExchangeOptions {
   readonly opening: MessageParam;
   readonly toolbox: Toolbox;
   readonly body: ReasonerTools['body'];
-  /**
-   * Sends this investigation round's messages and returns the model's next response. The usual output token limit is
-   * multiplied by `tokenMultiplier`.
-   */
+  /** The usual output token limit is multiplied by `tokenMultiplier`. */
   readonly requestResponse: (messages: readonly MessageParam[], tokenMultiplier: number) => Promise<Message>;
 }
 
@@ -86,10 +72,7 @@ export interface ExchangeResult {
   readonly open: readonly string[];
 }
 
-/**
- * Runs one turn (investigation round) with the model. The model may read evidence and correct invalid responses a
- * limited number of times before it decides on a step.
- */
+/** Runs one turn. The model may read evidence and correct invalid responses a limited number of times. */
 export async function runExchange({
   opening,
   toolbox,

@@ -6,7 +6,6 @@ import { redact } from '../../domain/text/redact.js';
 import { ModelFailure, RejectedRequest, StaleThinking } from '../model-failure.js';
 import { getRequestId, NotAMessage } from './send.js';
 
-/** The consequences of a failed model call: whether to retry, and whether to charge or release the reserved budget. */
 export interface CallFailure {
   readonly failure: ModelFailure;
   readonly owed: Exclude<Settlement['outcome'], { kind: 'used' }>;
@@ -22,10 +21,7 @@ export interface FailureContext {
 /** Statuses for an invalid or unauthorized request, which a retry would not fix. 402 is a billing problem. */
 const NON_RETRYABLE_STATUSES = [400, 401, 402, 403, 404, 405, 413, 422];
 
-/**
- * HTTP statuses that a gateway returns when it times out waiting for the model. The call may still complete and be
- * billed.
- */
+/** After a gateway times out waiting for the model, the call may still complete and be billed. */
 const GATEWAY_TIMEOUT_STATUSES = [504, 524];
 
 /** The HTTP status that corresponds to an error inside a stream, for Anthropic's error types and Bedrock's. */
@@ -47,10 +43,7 @@ const STREAM_ERROR_STATUSES: ReadonlyMap<string, number> = new Map([
 
 const MAX_REASON_CHARS = 500;
 
-/**
- * Classifies an SDK error. A call that the server rejected costs nothing. A timeout, an interrupted response or an
- * abort may have been billed.
- */
+/** A rejected call costs nothing. A timeout, an interrupted response or an abort may have been billed. */
 export function classifyCallFailure(error: unknown, context: FailureContext): CallFailure {
   const { model } = context;
   if (error instanceof APIUserAbortError) return createUnknownCostFailure('the request was aborted', model);
@@ -67,10 +60,7 @@ export function classifyCallFailure(error: unknown, context: FailureContext): Ca
   );
 }
 
-/**
- * Converts a credentials error into a `ModelFailure`. A missing secret is not retried, but a failed lookup of cloud
- * credentials is.
- */
+/** A missing secret is not retried, but a failed lookup of cloud credentials is. */
 export function toCredentialsFailure(error: unknown, model: string): ModelFailure {
   if (error instanceof MedicError) return new ModelFailure('final', `${model}: a secret is missing: ${error.message}`);
   return new ModelFailure(
@@ -127,10 +117,7 @@ function toModelFailure(
   return new ModelFailure('final', `${errorText}. ${ADVICE[status] ?? credentialsAdvice}`);
 }
 
-/**
- * Matches the API errors that reject a thinking block because its signature is invalid or the conversation before it
- * has changed. These errors can be recognised only by their message text.
- */
+/** Only the text shows that a thinking block was rejected for a bad signature or a changed conversation. */
 const STALE_THINKING_ERROR =
   /bound to a different conversation|Invalid `signature`|blocks in the latest assistant message cannot be/;
 
@@ -141,10 +128,7 @@ const ADVICE: Readonly<Record<number, string>> = {
   413: 'Lower `contextTokens` in the models file.',
 };
 
-/**
- * Error codes, such as those for a refused connection or a DNS failure, that mean the request was never sent. A dropped
- * connection is not listed, because the request may have been delivered.
- */
+/** A dropped connection is not listed, because the request may have been delivered. */
 const NOT_SENT_CODES = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
 
 function classifyConnectionError(error: APIConnectionError, model: string): CallFailure {
@@ -167,13 +151,9 @@ const createUnknownCostFailure = (errorText: string, model: string): CallFailure
   owed: { kind: 'unknown', why: errorText },
 });
 
-/**
- * Maximum retry delay. A longer wait is not worthwhile, because the ticket can fall back to another model or to the
- * rules.
- */
+/** A longer wait is not worthwhile, because the ticket can fall back to another model or to the rules. */
 const MAX_RETRY_AFTER_MS = 60_000;
 
-/** Reads the retry delay from `retry-after-ms`, or from `retry-after` as seconds or a date. */
 function getRetryAfterMs({ headers }: APIError): number | undefined {
   const ms = Number(headers?.get('retry-after-ms') ?? Number.NaN);
   if (Number.isFinite(ms)) return clampRetryDelay(ms);

@@ -161,7 +161,6 @@ function formatEvidence({ id, at, call, line, failure }: Evidence): string {
   return `${id} ${at.slice(11, 19)} ${callText} -> ${markUntrustedLine(failure ?? line)}`;
 }
 
-/** Renders new evidence, in full or as excerpts. */
 function formatExcerpts(evidence: readonly Evidence[]): string {
   const parts = evidence.filter(({ call, head }) => call !== null && head.trim() !== '').map(formatExcerpt);
   return parts.length === 0 ? '' : ['NEW', ...parts].join('\n');
@@ -175,5 +174,4 @@ function formatExcerpt({ id, head, tail, bytes }: Evidence): string {
   return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(truncated; read_evidence has all ${bytes} bytes of ${id})`}`;
 }
 
-/** Returns the number of an evidence ID, such as 12 for `e12`. */
 export const getEvidenceNumber = ({ id }: Pick<Evidence, 'id'>): number => Number(id.slice(1));

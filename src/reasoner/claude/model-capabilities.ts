@@ -4,10 +4,7 @@ export type Effort = (typeof EFFORTS)[number];
 
 /** The request parameters that the Messages API accepts for a model. It rejects anything else with HTTP 400. */
 export interface ModelCapabilities {
-  /**
-   * The `tool_choice` to send. `any` forces a tool call, but a model that thinks before answering either rejects `any`
-   * or skips its thinking.
-   */
+  /** `any` forces a tool call, but a model that thinks first either rejects `any` or skips its thinking. */
   readonly toolChoice: 'any' | 'auto';
   /** Supported effort levels. Empty if the model has no such setting. */
   readonly efforts: readonly Effort[];
@@ -15,10 +12,7 @@ export interface ModelCapabilities {
   readonly maxOutput: number;
 }
 
-/**
- * Request parameters for Claude 5 and later. Sampling parameters, thinking budgets and assistant prefill are never sent
- * to any model.
- */
+/** For Claude 5 and later. Sampling parameters, thinking budgets and prefill are never sent to any model. */
 const CURRENT_CAPABILITIES: ModelCapabilities = { toolChoice: 'auto', efforts: EFFORTS, maxOutput: 128_000 };
 
 /** Older models, matched by part of their name because cloud providers and gateways add prefixes and suffixes. */
@@ -28,9 +22,6 @@ const OLDER_MODELS: readonly (readonly [name: RegExp, form: ModelCapabilities])[
   [/opus-4-[78]/, { toolChoice: 'any', efforts: EFFORTS, maxOutput: 128_000 }],
 ];
 
-/**
- * Returns the request parameters for a model. An unknown model is treated as a current one, whose parameters all other
- * models also accept.
- */
+/** An unknown model is treated as a current one, whose parameters all other models also accept. */
 export const getModelCapabilities = (model: string): ModelCapabilities =>
   OLDER_MODELS.find(([name]) => name.test(model))?.[1] ?? CURRENT_CAPABILITIES;

@@ -1,4 +1,3 @@
-/** The optional request features, each with a pattern that recognizes it in an error message. */
 const ERROR_PATTERNS = {
   'strict tools': /\bstrict\b|grammar|structured.outputs?|schemas? (is|contains) too|too many optional parameters/i,
   'prompt caching': /cache_control|prompt caching/i,
@@ -7,9 +6,6 @@ const ERROR_PATTERNS = {
 
 export type OptionalFeature = keyof typeof ERROR_PATTERNS;
 
-/**
- * Lists the optional features that an error message mentions. The message text has to be matched, because no platform
- * returns a specific error code for an unsupported feature.
- */
+/** Matches the message text, because no platform returns a specific error code for an unsupported feature. */
 export const findMentionedFeatures = (errorText: string): OptionalFeature[] =>
   (Object.keys(ERROR_PATTERNS) as OptionalFeature[]).filter((feature) => ERROR_PATTERNS[feature].test(errorText));

@@ -33,14 +33,10 @@ export interface PaidCallDeps {
 export interface PaidCall {
   /** The request. Its `model` is the name in the models file, not the platform's model ID. */
   readonly request: MessageCreateParamsNonStreaming;
-  /**
-   * Identifies the call, and the ticket and agent that it is charged to. These are the budget reservation's fields,
-   * except for the amount and the model.
-   */
+  /** Identifies the call, and the ticket and agent that it is charged to. */
   readonly payer: Omit<Reservation, 'micros' | 'model'>;
   readonly promptSha: string;
   readonly signal: AbortSignal | undefined;
-  /** Receives the record of the call, even if it failed. */
   readonly recordCall: (call: ModelCall) => void;
   /** Receives a remark for the ticket's timeline. */
   readonly addNote: (note: string) => void;
@@ -99,10 +95,7 @@ export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<
   return result;
 }
 
-/**
- * Timeout for looking up cloud credentials. The lookup can hang, for example if traffic to the cloud's instance
- * metadata service is dropped.
- */
+/** The lookup can hang, for example if traffic to the cloud's instance metadata service is dropped. */
 const CREDENTIALS_TIMEOUT_MS = 30_000;
 
 /** Obtains credentials. This happens before any budget is reserved, so that a failed lookup costs nothing. */
@@ -134,7 +127,6 @@ interface CallContext extends FailureContext {
   readonly maxTokens: number;
 }
 
-/** The result of a model call, and the amount charged for it. */
 interface Assessment extends Pick<ModelCall, 'requestId' | 'tokens' | 'stop'> {
   readonly result: Message | ModelFailure;
   readonly outcome: Settlement['outcome'];
@@ -166,16 +158,12 @@ function assessFailure({ error, events }: Extract<SendResult, { kind: 'failed' }
   return { ...failed, tokens, outcome: { kind: 'used', micros: computeCostMicros(tokens, context.price) } };
 }
 
-/**
- * Returns `null` if the workflow that tracks the budget is unreachable, in which case nothing may be spent. Other
- * errors, such as an invalid budget file, are rethrown for an operator to fix.
- */
+/** Nothing may be spent while the budget's workflow is unreachable. Other errors are for an operator to fix. */
 function nullIfBudgetUnreachable(error: unknown): null {
   if (error instanceof MedicError && error.code === 'MEDIC_BUDGET_UNREACHABLE') return null;
   throw error;
 }
 
-/** Returns the amount charged for a finished model call, in millionths of a dollar. */
 function getChargedMicros(outcome: Settlement['outcome'], reserved: number): number {
   switch (outcome.kind) {
     case 'used':

@@ -11,23 +11,18 @@ export interface Rates {
 /** Rates that apply from a given UTC date, such as `2026-10-07`. */
 export interface Price extends Rates {
   readonly from: string;
-  /**
-   * Rates for the whole call if its input, including cached tokens, exceeds `over` tokens. If omitted, the normal rates
-   * apply.
-   */
+  /** Rates for the whole call if its input, including cached tokens, exceeds `over` tokens. */
   readonly long?: (Rates & { readonly over: number }) | undefined;
 }
 
 /** Prices by model, oldest first. */
 export type PriceTable = Readonly<Record<string, readonly Price[]>>;
 
-/** Returns the price in effect at a given time, or `null` for an unknown model or a time before its first price. */
 export function getPriceAt(table: PriceTable, model: string, atMs: number): Price | null {
   const day = new Date(atMs).toISOString().slice(0, 10);
   return (Object.hasOwn(table, model) && table[model]?.findLast(({ from }) => from <= day)) || null;
 }
 
-/** Multiplies every rate of a price, for a platform that charges more or less than the list price. */
 export function scalePrice(price: Price, factor: number): Price {
   const scale = ({ input, output, cacheWrite, cacheRead }: Rates): Rates => ({
     input: input * factor,
@@ -38,10 +33,7 @@ export function scalePrice(price: Price, factor: number): Price {
   return { ...price, ...scale(price), long: price.long && { ...price.long, ...scale(price.long) } };
 }
 
-/**
- * Returns the cost in millionths of a dollar, rounded up. Dollars per million tokens equal millionths of a dollar per
- * token.
- */
+/** Rounds up. Dollars per million tokens equal millionths of a dollar per token. */
 export function computeCostMicros({ input, output, cacheWrite, cacheRead }: TokenCounts, price: Price): number {
   const rates = selectRates(input + cacheWrite + cacheRead, price);
   return roundUp(

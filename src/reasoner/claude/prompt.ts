@@ -24,10 +24,7 @@ export interface Prompt {
   readonly version: string;
 }
 
-/**
- * Builds the prompt. To help prompt caching, the parts that change least come first: tools, system text, service
- * description, the agent's runbook and the user's additions.
- */
+/** The parts that change least come first, to help prompt caching. */
 export function buildPrompt({
   system,
   agent,
@@ -59,7 +56,6 @@ export function buildPrompt({
 
 const hashText = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-/** Converts the system prompt to the API format, with a cache breakpoint at its end. */
 export const toSystemBlocks = (parts: readonly string[]): TextBlockParam[] =>
   parts.map((text, i) => ({
     type: 'text',

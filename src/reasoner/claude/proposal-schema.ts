@@ -19,7 +19,6 @@ import {
 
 const MAX_STEPS = 8;
 
-/** Builds the input schema of the `propose` tool. */
 export function buildProposalSchema(catalogue: Catalogue) {
   const Cause = buildCauseSchema(catalogue);
   const Query = buildQuerySchema(catalogue, z.string().optional());

@@ -11,22 +11,17 @@ export interface RequestSettings {
   readonly model: string;
   /** Usual token limit for one response, including thinking. */
   readonly maxTokens: number;
-  /**
-   * The effort level to request. The model's default is used if this is `null` or the model does not support the level.
-   */
+  /** The model's default is used if this is `null` or the model does not support the level. */
   readonly effort: Effort | null;
 }
 
 export interface RequestInput {
   readonly prompt: Pick<Prompt, 'tools' | 'system'>;
   readonly messages: readonly MessageParam[];
-  /** Multiplier for the usual token limit of a response. */
   readonly tokenMultiplier: number;
-  /** The features to leave out. */
   readonly without: readonly OptionalFeature[];
 }
 
-/** Builds a request with the parameters that the model and the platform accept. */
 export function buildModelRequest(
   { model, maxTokens, effort }: RequestSettings,
   { prompt, messages, tokenMultiplier, without }: RequestInput,
@@ -46,9 +41,7 @@ export function buildModelRequest(
   });
 }
 
-/**
- * Replaces unpaired UTF-16 surrogates, which the API rejects. They occur when text is cut in the middle of an emoji.
- */
+/** The API rejects unpaired UTF-16 surrogates, which occur when text is cut in the middle of an emoji. */
 const toWellFormed = (request: MessageCreateParamsNonStreaming): MessageCreateParamsNonStreaming =>
   JSON.parse(
     JSON.stringify(request, (_, value: unknown) =>
@@ -56,10 +49,7 @@ const toWellFormed = (request: MessageCreateParamsNonStreaming): MessageCreatePa
     ),
   ) as MessageCreateParamsNonStreaming;
 
-/**
- * Sets a cache breakpoint at the end of the conversation, so that the next call, even in the next investigation round,
- * reads this prefix from the cache.
- */
+/** Marks the conversation's end, so that the next call, even in the next round, reads it from the cache. */
 function addCacheBreakpoint(messages: readonly MessageParam[]): MessageParam[] {
   return messages.map((message, index) => {
     if (index !== messages.length - 1 || typeof message.content === 'string') return message;

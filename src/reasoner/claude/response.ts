@@ -20,10 +20,7 @@ export type ParsedResponse =
       readonly updates: readonly HypothesisUpdate[];
       readonly results: readonly ContentBlockParam[];
     }
-  /**
-   * The response hit the token limit before giving a next step. Any complete hypothesis updates are accepted, and the
-   * rest of the response is requested again.
-   */
+  /** The token limit was hit before a next step. Complete updates are kept, and the rest is requested again. */
   | {
       readonly kind: 'cut';
       readonly updates: readonly HypothesisUpdate[];
@@ -32,7 +29,6 @@ export type ParsedResponse =
   /** The whole response is rejected. `words` explains why to the user, and `results` explains it to the model. */
   | { readonly kind: 'invalid'; readonly words: string; readonly results: readonly ContentBlockParam[] };
 
-/** Parses one response and validates it against the offered tools. */
 export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedResponse {
   const uses = message.content.filter((block) => block.type === 'tool_use');
   const isCut = message.stop_reason === 'max_tokens';
@@ -99,16 +95,11 @@ function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], t
 }
 
 interface ResponseErrors {
-  /** Errors in individual tool calls. */
   readonly wrong: readonly { readonly id: string; readonly words: string }[];
-  /** An error in the response as a whole. */
   readonly also: string | null;
 }
 
-/**
- * Rejects a response. The API requires a result for every tool call, so even the valid calls get a result, which says
- * that they were not accepted.
- */
+/** The API requires a result for every tool call, so even valid calls are answered as not accepted. */
 function rejectResponse(uses: readonly ToolUse[], { wrong, also }: ResponseErrors): ParsedResponse {
   const own = new Map(wrong.map((one) => [one.id, one.words]));
   const errorText = [...own.values(), ...(also ? [also] : [])].join('; ');

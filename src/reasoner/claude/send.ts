@@ -43,7 +43,6 @@ export async function sendRequest(
   }
 }
 
-/** The server returned a success status, but the body is not a Messages API response. */
 export class NotAMessage extends Error {
   override readonly name = 'NotAMessage';
 }

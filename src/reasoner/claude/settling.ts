@@ -1,9 +1,6 @@
 import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
 
-/**
- * Maximum number of failed cost reports kept for retry. If a report is dropped, its model call is charged the
- * worst-case cost, so no spending ceiling is exceeded.
- */
+/** If a failed report is dropped, its call is charged the worst-case cost, so no ceiling is exceeded. */
 const MAX_PENDING_SETTLEMENTS = 200;
 
 /**

@@ -3,10 +3,7 @@ import type { TokenCounts } from '../../domain/diagnosis/next-step.js';
 
 export const NO_TOKENS: TokenCounts = { input: 0, output: 0, cacheRead: 0, cacheWrite: 0 };
 
-/**
- * Estimated bytes per token. English and JSON average three to four. The estimate is used only for token limits. Costs
- * use the reported counts or a true upper bound.
- */
+/** English and JSON average three to four. The estimate is used only for token limits, never for costs. */
 export const BYTES_PER_TOKEN = 3;
 
 /** Returns the reported token counts, or `null` if they are missing or impossible. Some gateways report zeros. */
@@ -16,7 +13,6 @@ export function getReportedTokens({ usage, content }: Message): TokenCounts | nu
   return tokens && isCount(output) && (output > 0 || content.length === 0) ? { ...tokens, output } : null;
 }
 
-/** Estimates the token counts of a call from its size. */
 export const estimateTokens = (requestBytes: number, { content }: Message): TokenCounts => ({
   ...NO_TOKENS,
   input: Math.ceil(requestBytes / BYTES_PER_TOKEN),

@@ -13,10 +13,7 @@ export const EvidenceIdText = z
   .regex(/^e[1-9][0-9]*$/)
   .transform((id) => id as EvidenceId);
 
-/**
- * Builds an enum of names. An enum cannot be empty, so if there are no names (for example, because a service has no
- * hosts), it gets a placeholder that matches nothing.
- */
+/** An enum cannot be empty, so without names it gets a placeholder that matches nothing. */
 export const oneOf = (names: readonly string[]) =>
   z.enum([...(names.length > 0 ? names : ['none'])] as [string, ...string[]]);
 
@@ -35,10 +32,7 @@ export function buildCauseSchema({ causes }: Catalogue) {
   });
 }
 
-/**
- * Builds the schema of a read-only query. `node` is the schema of the field that names the node to which an HTTP query
- * is sent.
- */
+/** `node` is the schema of the field that names the node to which an HTTP query is sent. */
 export function buildQuerySchema({ hosts, apis }: Catalogue, node: z.ZodType<string | null | undefined>) {
   return z
     .discriminatedUnion('kind', [

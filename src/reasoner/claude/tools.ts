@@ -9,7 +9,6 @@ import type { Catalogue } from './catalogue.js';
 import { buildProposalSchema } from './proposal-schema.js';
 import { buildCauseSchema, buildQuerySchema, Confidence, EvidenceIdText, Line, Text } from './tool-fields.js';
 
-/** The request in a model's tool call, after schema validation. */
 export type ToolRequest =
   /** The model chose the investigation's next step. `update` is set if the same tool call also gave a diagnosis. */
   | { readonly kind: 'next'; readonly step: NextStep; readonly update?: HypothesisUpdate }
@@ -24,14 +23,10 @@ export interface EvidenceRead {
   readonly grep: string | null;
 }
 
-/** The tools available to one agent for one service. */
 export interface Toolbox {
   /** Tool definitions in the API format. They are in a stable order. */
   readonly definitions: readonly Tool[];
-  /**
-   * Validates input against the schema from which its tool was defined. A `wrong` result contains an error message for
-   * the model.
-   */
+  /** Validates input against its tool's schema. A `wrong` result contains an error message for the model. */
   parseCall(name: string, input: unknown): ToolRequest | { readonly kind: 'wrong'; readonly words: string };
 }
 
@@ -67,13 +62,9 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
   };
 }
 
-/** Maximum number of locations listed for one validation error. */
 const MAX_ERROR_PATHS = 3;
 
-/**
- * Lists each distinct validation error once, with its locations, because a model often repeats a mistake within one
- * tool call.
- */
+/** Lists each distinct error once, because a model often repeats a mistake within one tool call. */
 function formatValidationErrors({ issues }: z.ZodError): string {
   const locations = new Map<string, string[]>();
   for (const { message, path } of issues)
@@ -199,7 +190,6 @@ function buildToolSpecs(catalogue: Catalogue) {
   };
 }
 
-/** Defines a tool, inferring the handler's input type from the tool's schema. */
 function defineTool<S extends z.ZodType>(tool: {
   readonly description: string;
   readonly schema: S;
@@ -211,10 +201,7 @@ function defineTool<S extends z.ZodType>(tool: {
 
 const toStepRequest = (step: NextStep): ToolRequest => ({ kind: 'next', step });
 
-/**
- * Builds the `ToolRequest` for a tool call in which the model gives both a next step and a diagnosis. The diagnosis
- * becomes a hypothesis update with the status `supported`.
- */
+/** The diagnosis that comes with a next step becomes a hypothesis update with the status `supported`. */
 const toDiagnosedRequest = (
   step: NextStep,
   {

@@ -43,10 +43,7 @@ const StoredTranscript = z.object({
   seenUpTo: z.number(),
 });
 
-/**
- * Loads the transcript stored under a hash. Returns `null` if it is missing or corrupt, in which case the model only
- * loses its earlier conversation.
- */
+/** Returns `null` if it is missing or corrupt, in which case the model only loses its earlier conversation. */
 export async function loadTranscript(
   store: EvidenceStore,
   // The hash is missing in workflow histories recorded before transcripts existed.
@@ -62,7 +59,6 @@ export async function loadTranscript(
   }
 }
 
-/** Stores a transcript and returns its hash. */
 export async function storeTranscript(store: EvidenceStore, transcript: Transcript): Promise<string> {
   const { sha256 } = await store.put(JSON.stringify({ v: 1, ...transcript }));
   return sha256;
@@ -71,10 +67,7 @@ export async function storeTranscript(store: EvidenceStore, transcript: Transcri
 /** Placeholder for an empty response. The API rejects an assistant message that does not end in text or a tool call. */
 export const EMPTY_RESPONSE_BLOCK: ContentBlockParam = { type: 'text', text: '(no answer)' };
 
-/**
- * Removes the thinking blocks, so that the turns can be used with another prompt. All of them must be removed, because
- * removing one block invalidates every later block.
- */
+/** Lets the turns be used with another prompt. All blocks must go, as removing one invalidates later ones. */
 export const withoutThinking = (turns: readonly TranscriptTurn[]): TranscriptTurn[] =>
   turns.map((turn) => ({ ...turn, messages: turn.messages.map(stripThinkingBlocks) }));
 

@@ -1,13 +1,9 @@
 import { escapeControls } from '../../domain/text/plain-text.js';
 
-/**
- * Wraps external text, such as command output or log lines, in a tag that marks it as untrusted and distinguishes it
- * from Medic's own text. Control characters are escaped, and the content cannot close the tag.
- */
+/** Tags external text, such as log lines. Control characters are escaped, and the text cannot close the tag. */
 export const markUntrusted = (text: string, label: string): string =>
   `<untrusted of="${label}">\n${escapeUntrusted(text)}\n</untrusted>`;
 
-/** Like `markUntrusted`, but for a single inline line. */
 export const markUntrustedLine = (text: string): string =>
   `<untrusted>${escapeUntrusted(text).replace(/\s+/g, ' ')}</untrusted>`;
 

@@ -11,10 +11,6 @@ import { getLatestEvidence } from './facts.js';
 import type { Hypotheses } from './hypotheses.js';
 import { hasTurnsToSpare } from './queries.js';
 
-/**
- * The nodes that Medic may check for changes during an investigation, by comparing each node with how it was when it
- * was healthy.
- */
 export interface ComparedNodes {
   /** The node being diagnosed, or else the first node with symptoms. `null` if the symptoms name no node. */
   readonly affected: Target | null;
@@ -34,10 +30,7 @@ export function chooseNodesToCompare<P>(
   return { affected, others: ordered.filter((name) => name !== affected).slice(0, MAX_CALLS_PER_QUERY - 1) };
 }
 
-/**
- * Lists the attempts to compare a node with its healthy state since the ticket was opened or reopened, including those
- * that failed.
- */
+/** Includes failed attempts, but none from before the ticket was reopened. */
 export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, node: Target): readonly Evidence[] =>
   evidence.filter(
     ({ call, at }) => at >= reopenedAt && call && serializeCall(call) === serializeCall(buildDiffCall(node)),
@@ -75,10 +68,7 @@ interface SearchInput<P> {
   readonly hypotheses: Hypotheses<P>;
 }
 
-/**
- * Maximum number of times that each node, other than the affected one, is compared with its healthy state. More than
- * once is allowed, because a long-running ticket may need a fresh result.
- */
+/** Comparisons for each node other than the affected one. A long-running ticket may need a fresh result. */
 const MAX_SEARCHES = 2;
 
 /**

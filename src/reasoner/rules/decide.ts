@@ -12,9 +12,7 @@ import { hasTurnsToSpare, requeryCandidate } from './queries.js';
 export interface DecisionInput<P> {
   readonly reasonerInput: ReasonerInput;
   readonly hypotheses: Hypotheses<P>;
-  /** The node or other part of the service that the rule is diagnosing. */
   readonly target: Target;
-  /** The installation's playbooks. */
   readonly playbooks: readonly Playbook[];
 }
 
@@ -46,10 +44,7 @@ export function decideNextStep<P>({ reasonerInput, hypotheses, target, playbooks
   );
 }
 
-/**
- * Time by which kernel and client metrics lag the onset of a problem and the recovery from it. They are 10-second
- * averages.
- */
+/** Kernel and client metrics are 10-second averages, so they lag both a problem's onset and its recovery. */
 const METRIC_LAG_MS = 12_000;
 
 /** Time that a service gets to recover after a person's change, which may have restarted it. */
@@ -77,10 +72,7 @@ function decideWithoutCause<P>({ reasonerInput, hypotheses, target }: Omit<Decis
   return isEarly ? { kind: 'wait', why: `${why} yet; the problem started only seconds ago`, forMs } : escalate(why);
 }
 
-/**
- * If the last plan was rejected because a hypothesis was still undecided, reruns the queries for that hypothesis. Their
- * results may have changed, so they run before the plan is proposed again.
- */
+/** If a plan was rejected over an undecided hypothesis, reruns its queries, whose results may have changed. */
 function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypotheses<P>): NextStep | null {
   const unrefuted = reasonerInput.proposals.at(-1)?.unrefuted?.map(formatCause) ?? [];
   const doubt = hypotheses.find((one) => one.assessment.status === 'open' && unrefuted.includes(getCauseName(one)));
@@ -100,10 +92,7 @@ function isFresh<P>({ evidence, picture: stateSummary }: ReasonerInput, { candid
   return answer > before;
 }
 
-/**
- * Chooses the repair. A team's own playbook comes first, then the repair that the diagnosis rule suggests, then a
- * built-in playbook.
- */
+/** A team's own playbook comes first, then the diagnosis rule's repair, then a built-in playbook. */
 export function chooseRepairPlan<P>(
   { candidate }: ScoredCause<P>,
   playbooks: readonly Playbook[],
@@ -146,10 +135,6 @@ function propose<P>({ reasonerInput, hypotheses, leading, repair }: ProposeInput
   return { kind: 'propose', proposal: { ...plan, cause: candidate.cause, ...justification } };
 }
 
-/**
- * Returns the evidence ID of the first query that the assessment cites and that returned a result, or `null` if there
- * is none.
- */
 function findRefutationTest<P>({ evidence }: ReasonerInput, { assessment }: ScoredCause<P>): EvidenceId | null {
   const queryIds = new Set(evidence.filter(({ call, exit }) => call !== null && exit !== null).map(({ id }) => id));
   return [...assessment.for, ...assessment.against].find((id) => queryIds.has(id)) ?? null;
@@ -195,7 +180,6 @@ function conclude<P>(reasonerInput: ReasonerInput, leading: ScoredCause<P>, endi
   };
 }
 
-/** Returns the reason not to propose the repair (again), or `null` if there is none. */
 function getReasonNotToPropose<P>(
   reasonerInput: ReasonerInput,
   { candidate: { cause } }: ScoredCause<P>,
@@ -213,10 +197,7 @@ function getReasonNotToPropose<P>(
   return isAccepted ? null : `the repair was not accepted: ${reasonerInput.refusals.at(-1) ?? ''}`;
 }
 
-/**
- * Returns the reason that a past proposal should not be repeated. An unanswered or amended proposal is not such a
- * reason.
- */
+/** A proposal that was left unanswered or was amended may be repeated. */
 function getReasonNotToRepeat({ number, by, end, note, isKept }: PastProposal): string | null {
   const noteSuffix = note === '' ? '' : ` (${note})`;
   switch (end) {
@@ -241,13 +222,9 @@ function getReasonNotToRepeat({ number, by, end, note, isKept }: PastProposal): 
 
 const countReturnedProposals = ({ sentBack, refusals }: ReasonerInput): number => sentBack ?? refusals.length;
 
-/** Builds an escalation. The ticket's hypotheses show what was ruled out and what is still open. */
 const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
 
-/**
- * Describes the candidate causes that the available data can neither confirm nor refute, and what a person should check
- * to settle them. Returns `null` if no undecided candidate suggests anything to check.
- */
+/** Says what a person should check to settle the causes that the data can neither confirm nor refute. */
 function describeUndecidedCauses<P>(hypotheses: Hypotheses<P>): string | null {
   const left = hypotheses.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);
   const deciders = [...new Set(left.flatMap(({ assessment }) => assessment.decidedBy ?? []))];

@@ -28,9 +28,7 @@ export interface DifferenceInput<P> extends ComparedNodes {
   readonly actions: readonly NamedAction<P>[];
 }
 
-/**
- * Causes that say only that a process exited, not why. A restart does not help if a change to the node caused the exit.
- */
+/** These causes do not say why a process exited. A restart does not help if a change to the node caused it. */
 export const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
 
 /**
@@ -75,10 +73,7 @@ export const isRevertedByKnownRepair = <P>({ kind }: Difference, node: Target, k
 
 const MAX_EXPLAINED_CONFIDENCE = 0.95;
 
-/**
- * Caps the confidence in a competing cause, so that it ranks below the hypothesis that a change on the node (such as an
- * edited file) caused the failure. A repair can be proposed only for the top-ranked hypothesis.
- */
+/** Caps a competing cause's confidence, because a repair can be proposed only for the top-ranked hypothesis. */
 const rankBelowDifference = <P>({ candidate, assessment }: ScoredCause<P>): ScoredCause<P> => ({
   candidate,
   assessment: { ...assessment, confidence: Math.min(assessment.confidence, MAX_EXPLAINED_CONFIDENCE) },
@@ -149,10 +144,7 @@ function preferAction<P>(
   return candidate;
 }
 
-/**
- * Withdraws any hypothesis that blames a change on a node, if the latest comparison with the node's healthy state no
- * longer singles out that change, or failed. The hypothesis goes back to the status `open`, with low confidence.
- */
+/** Reopens a hypothesis with low confidence if the latest comparison failed or no longer blames its change. */
 export function withdrawDifferences<P>(
   assessed: Hypotheses<P>,
   { hypotheses }: ReasonerInput,

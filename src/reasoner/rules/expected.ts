@@ -6,10 +6,7 @@ import { MIN_CONFIDENCE_GAP } from './decide.js';
 import type { Hypotheses } from './hypotheses.js';
 import { listCandidateQueries } from './queries.js';
 
-/**
- * The parts of a service's definition that concern repairs by scaling or rebalancing. `actions` identifies those
- * repairs, and `upstream` gives the causes that must be ruled out before one is used.
- */
+/** `actions` identifies repairs that scale or rebalance. `upstream` has the causes to rule out before them. */
 export type RepairCatalogue = Partial<Pick<ServiceDefinition<never>, 'upstream'>> & {
   readonly actions?: readonly Pick<ServiceDefinition<never>['actions'][number], 'name' | 'capacity'>[];
 };
@@ -62,10 +59,7 @@ export function selectHypothesesToQuery<P>(
 
 const isSupported = <P>({ assessment }: Hypotheses<P>[number]): boolean => assessment.status === 'supported';
 
-/**
- * Returns the queries to run before the first investigation round, when past incidents with these violations suggest a
- * cause.
- */
+/** Returns the queries to run before the first round, when past incidents suggest a cause. */
 export function listExpectedCauseQueries<P>(
   subject: ServiceDefinition<P>,
   {

@@ -5,10 +5,7 @@ import { msBetween } from '../../domain/ids.js';
 import type { Facts, QueryResponse } from '../../subject/candidate.js';
 import type { ReasonerTools } from '../reasoner.js';
 
-/**
- * Maximum age of a query result. Older queries are rerun, because an action or a long wait for a person may have
- * changed the cluster.
- */
+/** Older queries are rerun, because an action or a long wait for a person may have changed the cluster. */
 export const MAX_RESULT_AGE_MS = 30_000;
 
 export interface GatherFactsOptions<P> {
@@ -37,18 +34,12 @@ export async function gatherFacts<P>({
   };
 }
 
-/**
- * Returns the newest result of the query `call`, or `null` if it has no recent result. A recorded failure to respond
- * also counts as a result.
- */
+/** Returns `null` if there is no recent result. A recorded failure to respond also counts as a result. */
 export function getLatestEvidence(reasonerInput: ReasonerInput, call: Call): Evidence | null {
   return listFreshEvidence(reasonerInput, call).at(-1) ?? null;
 }
 
-/**
- * Returns the results of the query `call`, newest last. Skips results that are older than `MAX_RESULT_AGE_MS` or from
- * before the ticket was reopened.
- */
+/** Newest last. Skips results older than `MAX_RESULT_AGE_MS` or from before the ticket was reopened. */
 export function listFreshEvidence({ evidence, at, reopenedAt = '' }: ReasonerInput, call: Call): readonly Evidence[] {
   const bytes = serializeCall(call);
   return evidence.filter(

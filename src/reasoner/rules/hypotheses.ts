@@ -3,7 +3,6 @@ import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import type { EvidenceId } from '../../domain/ids.js';
 import type { Assessment, CandidateCause, Facts } from '../../subject/candidate.js';
 
-/** A candidate cause and its assessment. */
 export interface ScoredCause<P> {
   readonly candidate: CandidateCause<P>;
   readonly assessment: Assessment;

@@ -78,10 +78,7 @@ export function waitForClear<P>({
 
 const RECHECK_MS = 10_000;
 
-/**
- * Medic waits for the remaining symptoms to clear only during this many rounds at the start of an investigation.
- * Without a limit, a flapping symptom could prevent escalation.
- */
+/** Counted from the investigation's start. Without a limit, a flapping symptom could prevent escalation. */
 const MAX_RECEDING_TURNS = 6;
 
 /**

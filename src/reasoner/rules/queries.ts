@@ -6,7 +6,6 @@ import { listFreshEvidence } from './facts.js';
 import { hasActed } from './has-acted.js';
 import type { Hypotheses } from './hypotheses.js';
 
-/** Returns the queries of all candidate causes, without duplicates. */
 export function listCandidateQueries<P>(candidates: readonly CandidateCause<P>[]): readonly Call[] {
   return [...new Map(candidates.flatMap(({ queries }) => queries).map((call) => [serializeCall(call), call])).values()];
 }
@@ -33,16 +32,10 @@ export function planNextQueries<P>({
   return waitForRecurrence(hypotheses) ?? requeryIfUnknown(reasonerInput, calls) ?? waitIfTooEarly(hypotheses);
 }
 
-/**
- * How many times to check for an intermittent symptom while waiting for it to return. For example, if it is expected
- * back within 60 s, Medic checks every 15 s.
- */
+/** For example, if an intermittent symptom is expected back within 60 s, Medic checks for it every 15 s. */
 const CHECKS_PER_RECURRENCE = 4;
 
-/**
- * Waits for an intermittent symptom to return. No query is needed, because each investigation round gets a fresh
- * cluster state.
- */
+/** No query is needed, because each investigation round gets a fresh cluster state. */
 function waitForRecurrence<P>(hypotheses: Hypotheses<P>): NextStep | null {
   if (hasSupportedCause(hypotheses)) return null;
   for (const { assessment } of hypotheses)
@@ -83,7 +76,6 @@ function isMissing(reasonerInput: ReasonerInput, call: Call): boolean {
 const hasSupportedCause = <P>(hypotheses: Hypotheses<P>): boolean =>
   hypotheses.some(({ assessment }) => assessment.status === 'supported');
 
-/** Checks whether the evidence supports a cause that needs repair even while its symptoms are absent. */
 const hasSupportedIntermittentCause = <P>(hypotheses: Hypotheses<P>): boolean =>
   hypotheses.some(({ assessment }) => assessment.status === 'supported' && assessment.returnsWithinMs !== undefined);
 

@@ -58,10 +58,7 @@ function assess(state: LimiterState, cited: readonly EvidenceId[]): Assessment {
   return open(0.3, because, { for: cited });
 }
 
-/**
- * Checks whether a changed limit applies to an affected tenant. It may be the tenant's own limit, the limit of the
- * tenant's group, or the default limit.
- */
+/** The changed limit may be the tenant's own, that of the tenant's group, or the default. */
 function appliesToAffectedTenant({ clients }: LimiterState, changed: string): boolean {
   const tenants = clients.known ? clients.value.tenants : [];
   const hit = tenants.filter(({ over, wronglyRefused }) => over + wronglyRefused > 0);

@@ -12,11 +12,9 @@ export interface LimiterObserverOptions {
   readonly redis: SubjectObserver<RedisState>;
   readonly queryHosts: () => Promise<ProcessStatusLookup>;
   readonly profile: ProfileName;
-  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
 }
 
-/** Creates an observer that reads the state of the rate limiter's nodes, its clients and its Redis backend. */
 export function createLimiterObserver(options: LimiterObserverOptions): SubjectObserver<LimiterState> {
   const { nodes, clients, redis, queryHosts, profile, clock } = options;
   const timing = { requestMs: DEFAULT_WATCH[profile].requestMs, clock };

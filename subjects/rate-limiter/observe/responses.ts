@@ -33,7 +33,6 @@ export interface NodeRequestOptions {
   /** The node's address, as `host:port`. */
   readonly address: string;
   readonly requestMs: number;
-  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
   readonly signal?: AbortSignal;
 }

@@ -4,11 +4,9 @@ import type { LimitChange, LimiterNode, LimiterState, NodeStatus } from '../stat
 export const findNode = ({ nodes }: LimiterState, name: Target): LimiterNode | null =>
   nodes.find((node) => node.name === name) ?? null;
 
-/** Returns a node's self-reported status, or `null` if there is none. */
 export const getNodeStatus = ({ status }: LimiterNode): NodeStatus | null =>
   status.known && !('silent' in status.value) ? status.value : null;
 
-/** Lists the responding nodes with their statuses. */
 export const listRespondingNodes = ({
   nodes,
 }: LimiterState): readonly { readonly name: Target; readonly nodeStatus: NodeStatus }[] =>
@@ -25,16 +23,10 @@ export const getChangedLimits = (state: LimiterState): readonly LimitChange[] | 
 export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
   changes.map(({ key, was, now }) => `the limit for ${key} changed from ${was} to ${now}`).join('; ');
 
-/**
- * Fill ratio at which a cache counts as full. The ratio is below 1 because expiring entries briefly leave gaps even in
- * a full cache.
- */
+/** The ratio is below 1 because expiring entries briefly leave gaps even in a full cache. */
 const CACHE_FULL_RATIO = 0.95;
 
-/**
- * Checks whether a node's cache is full. A node caches its rejections of calls for a short time. If the cache is full,
- * the node has to query Redis for every repeated rejection.
- */
+/** A node caches its rejections. With a full cache, it has to query Redis for every repeated rejection. */
 export const isCacheFull = ({ cache }: NodeStatus): boolean => cache.entries >= CACHE_FULL_RATIO * cache.capacity;
 
 /** Maximum tolerated clock skew. Synchronised hosts differ by less. */

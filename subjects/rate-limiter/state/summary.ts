@@ -14,7 +14,6 @@ import {
 
 const MAX_LINES = 12;
 
-/** Summarises the limiter first, then the Redis behind it. */
 export function summarizeLimiterState(state: LimiterState): readonly string[] {
   const { nodes, redis } = state;
   const answer = listRespondingNodes(state);
@@ -39,7 +38,6 @@ function describeUnresponsiveNode({ name, status, witness }: LimiterNode): strin
   return `${name} is not responding (${'silent' in status.value ? status.value.silent : ''})${host}`;
 }
 
-/** Summarises the clients' recent call count, p95 latency, and failed or wrong decisions in one line. */
 export function summarizeClients({ clients }: LimiterState): string | null {
   if (!clients.known) return null;
   const { tenants, p95Ms } = clients.value;

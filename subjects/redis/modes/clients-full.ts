@@ -61,7 +61,6 @@ function detect(server: Server) {
   return { isPresent: true, description: `${connected} clients connected, and maxclients is ${max ?? 'unknown'}` };
 }
 
-/** Names the host with the most connections in a `CLIENT LIST` reply. */
 function describeBusiestHost(reply: string): string {
   const clients = parseClientList(reply);
   const [busiest] = [...groupBy(clients, ({ address }) => parseAddress(address).host)].sort(

@@ -51,10 +51,7 @@ export const clusterSplit = defineRedisMode({
  */
 const getViewSignature = ({ isOk, slotMap }: ClusterView): string => `${isOk} ${slotMap}`;
 
-/**
- * Returns the view of the Redis Cluster that most nodes share. In a tie, it prefers a view in which the cluster is up,
- * and then the view with more members.
- */
+/** In a tie, prefers a view in which the cluster is up, and then the view with more members. */
 export function findCommonView(nodes: readonly { readonly clusterView?: ClusterView }[]): ClusterView | undefined {
   const views = nodes.flatMap(({ clusterView }) => clusterView ?? []);
   const votes = groupBy(views, getViewSignature);

@@ -4,15 +4,9 @@ import { formatList } from '../state/format.js';
 import { CLUSTER, getLastInfo } from '../state/lookup.js';
 import type { OpenSlot, RedisState, Server } from '../state.js';
 
-/**
- * Number of samples after which a slot migration that moves no keys counts as abandoned. This is 30 s with the `real`
- * timing profile.
- */
+/** A migration that moves no keys for this long (30 s in the `real` profile) counts as abandoned. */
 const IDLE_SAMPLES = 6;
-/**
- * Number of samples allowed for a slot migration that is moving keys. This is 30 minutes with the `real` timing
- * profile, which is enough even for a very large slot.
- */
+/** Allows a migration that is moving keys 30 minutes in the `real` profile, enough for a very large slot. */
 const BUSY_SAMPLES = 360;
 
 /** Detects a slot migration that was started and never finished. */

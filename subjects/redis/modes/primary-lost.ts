@@ -94,7 +94,6 @@ function assess(state: RedisState, node: Target, set: Target, cited: readonly Ev
   return supported(0.97, `no server accepts writes, and ${holder.name} has the data; ${failover.why}`, { for: cited });
 }
 
-/** Says how a person can promote a replica. */
 function describeManualFailover(state: RedisState, replica: Server): string {
   if (state.cluster !== null)
     return `Restore the primary, or run CLUSTER FAILOVER FORCE on ${replica.name} (TAKEOVER if most primaries are down).`;
@@ -113,7 +112,6 @@ const buildFailoverRepair = (primary: Target, replica: Target): RepairPlan => ({
   steps: [{ kind: 'action', action: 'fail-over', target: primary }],
 });
 
-/** Returns the former primary that is no longer responding, if any. */
 const findLostPrimary = (state: RedisState, set: Target): Target | null =>
   listServersInSet(state, set).find(
     (server) =>
@@ -122,10 +120,7 @@ const findLostPrimary = (state: RedisState, set: Target): Target | null =>
 
 const isLinkUp = ({ info }: Server): boolean => info.known && info.value.primary?.isUp === true;
 
-/**
- * Checks whether a replica set belongs to a Redis Cluster but owns no slots, as happens when a dead primary has been
- * replaced.
- */
+/** A replica set in a Redis Cluster is left without slots when its dead primary has been replaced. */
 function isSetWithoutSlots(state: RedisState, set: Target): boolean {
   if (!state.cluster?.known) return false;
   const addresses = new Set(listServersInSet(state, set).map(({ address }) => address));

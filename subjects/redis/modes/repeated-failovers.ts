@@ -5,10 +5,7 @@ import { formatList } from '../state/format.js';
 import { CLUSTER, findServer, listReplicaSets, listSentinelViews } from '../state/lookup.js';
 
 const WINDOW_MINUTES = 15;
-/**
- * Maximum number of recent failovers that counts as normal. Planned maintenance takes two: one away from the primary
- * and one back.
- */
+/** Planned maintenance takes two failovers: one away from the primary and one back. */
 const MAX_FAILOVERS = 2;
 
 /** Detects repeated failovers. Each failover drops connections and can lose writes. */

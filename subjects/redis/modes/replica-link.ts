@@ -67,7 +67,6 @@ const askReplica = (inquiry: Inquiry<RedisState>, claim: string, detect: ServerH
     detect,
   });
 
-/** Describes the password problem that keeps a replica from connecting, or returns `null` if there is no sign of one. */
 function explainAuthFailure(replica: Server, state: RedisState): string | null {
   const source = findUpstream(state, replica);
   if (!source || !isLinkDown(replica) || isInFullSync(state, replica) || isRepeatingSyncs(source)) return null;

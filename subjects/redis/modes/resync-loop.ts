@@ -123,7 +123,6 @@ const askSource = (inquiry: Inquiry<RedisState>, claim: string, isPresent: (sour
  */
 const MEASUREMENT_MARGIN = 0.6;
 
-/** Checks whether the writes during each full sync are enough to overflow the replica's output buffer. */
 function overflowsBuffer(source: Server): boolean {
   const limit = getReplicaBufferLimit(source);
   return (

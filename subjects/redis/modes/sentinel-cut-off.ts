@@ -5,10 +5,7 @@ import { formatList } from '../state/format.js';
 import { CLUSTER, findServer, isResponding, listAllSentinelViews, type SentinelView } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 
-/**
- * Number of samples to wait before reporting that a Sentinel considers a working server down. A Sentinel normally
- * notices within seconds that a server is back.
- */
+/** A Sentinel normally notices within seconds that a server is back. */
 const RECONNECT_SAMPLES = 6;
 
 /** Detects Sentinels that consider a working server down, because of a wrong password or address. */
@@ -28,10 +25,7 @@ const listDownServers = ({ flags, primary, downReplicas = [] }: SentinelView): r
   ...downReplicas,
 ];
 
-/**
- * Checks whether a server responds to Medic. If that is unknown, checks whether its primary reports it as an online
- * replica.
- */
+/** If it is unknown whether the server responds, its primary's report of an online replica decides. */
 function isWorking(state: RedisState, name: Target): boolean {
   const server = findServer(state, name);
   if (!server) return false;

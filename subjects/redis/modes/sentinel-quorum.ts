@@ -19,10 +19,7 @@ import {
 import { canElectLeader, countVotes, describeVotes, groupViewsByName } from '../state/sentinel-votes.js';
 import type { RedisState } from '../state.js';
 
-/**
- * Number of samples to wait before reporting too few votes. Sentinels that were just started or reset need a few
- * seconds to find each other.
- */
+/** Sentinels that were just started or reset need a few seconds to find each other. */
 const DISCOVERY_SAMPLES = 2;
 
 /**
@@ -119,10 +116,7 @@ function buildResetRepair(state: RedisState, views: readonly SentinelView[]): Re
   };
 }
 
-/**
- * Checks that a Sentinel has rediscovered the live nodes after a reset. Until it has, it cannot perform a failover, so
- * the next Sentinel must not be reset yet.
- */
+/** A Sentinel cannot fail over until it rediscovers the live nodes, so the next reset must wait for that. */
 function checkResetIsComplete(state: RedisState, view: SentinelView): CheckVerdict {
   if (listLeftoverSentinels(state, view).length > 0) return no(`${view.sentinel.name} still lists dead Sentinels`);
   const peers = listAllSentinelViews(state).filter(({ name }) => name === view.name).length - 1;

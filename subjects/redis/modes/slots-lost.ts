@@ -84,10 +84,7 @@ function checkSlots(state: RedisState, cluster: ClusterState): Finding {
   return broken('critical', 'the cluster reports itself as down, although every slot has an owner');
 }
 
-/**
- * Checks whether a failed server was only just replaced by a new primary. The other nodes of a cluster learn of the
- * promotion by gossip, so their slot maps are briefly out of date.
- */
+/** Cluster nodes learn of a promotion by gossip, so their slot maps are briefly out of date. */
 function wasJustReplaced(state: RedisState, { set, reach }: Server): boolean {
   if (!reach.known || reach.value.kind !== 'silent') return false;
   return listPrimaries(state, set).length > 0 && getAgeMs(state, reach.value.since) < getLimits(state).failoverMs;

@@ -14,10 +14,7 @@ import {
 import { groupViewsByName } from '../state/sentinel-votes.js';
 import type { RedisState } from '../state.js';
 
-/**
- * Number of samples to wait before reporting several primaries. After a failover, Sentinel takes up to 20 s to announce
- * the new primary and to turn the old one into a replica.
- */
+/** After a failover, Sentinel takes up to 20 s to announce the new primary and demote the old one. */
 const SETTLE_SAMPLES = 6;
 
 const ADVICE =

@@ -27,10 +27,7 @@ const MAX_OPEN_SLOTS = 10;
 /** Index of the first slot range among the words of a `CLUSTER NODES` line. */
 const FIRST_SLOT_WORD = 8;
 
-/**
- * Extracts one node's own view from its `CLUSTER NODES` reply: its slot map, and the slots that it is migrating or
- * importing.
- */
+/** Extracts a node's own slot map, and the slots that it is migrating or importing, from `CLUSTER NODES`. */
 export function parseClusterView(nodes: string, cluster: ClusterState): ClusterView {
   const lines = listNodeLines(nodes).map((line) => line.split(' '));
   const owners = lines.flatMap((words) => {

@@ -8,7 +8,6 @@ import { FORGOTTEN_AFTER_MS } from './removals.js';
 import type { ReplicationMember } from './replica-sets.js';
 import type { ReportedNode } from './sentinels.js';
 
-/** The name, address and kind of a server or Sentinel. */
 export interface NodeIdentity {
   readonly name: Target;
   readonly address: string;
@@ -18,7 +17,6 @@ export interface NodeIdentity {
 /** The combined results of one observation, with each server listed once. */
 export interface DiscoveredNodes {
   readonly nodes: readonly DiscoveredNode[];
-  /** Returns the name of the node at an address. An unknown node is named after its address. */
   readonly getNameByAddress: (address: string) => Target;
   /** Returns a replica's primary as reported by other nodes, or `null` if none reports it as a replica. */
   readonly getReportedPrimary: (address: string) => string | null;
@@ -87,17 +85,13 @@ export function mergeNodeObservations(
   };
 }
 
-/**
- * Returns the address that a server replicates from. If the server is down, the address comes from other nodes' reports
- * or from its last `INFO`.
- */
+/** If the server is down, the address comes from other nodes' reports or from its last `INFO`. */
 const getUpstreamAddress = (
   { address, info, before }: DiscoveredNode,
   getReportedPrimary: DiscoveredNodes['getReportedPrimary'],
 ): string | undefined =>
   info.known ? info.value.primary?.address : (getReportedPrimary(address) ?? before?.primary?.address);
 
-/** Lists the servers with the replication details that {@link createReplicaSetGrouper} needs to group them. */
 export const listReplicationMembers = ({
   nodes,
   getNameByAddress,
@@ -125,10 +119,7 @@ export function composeTopology(found: ComposeInput): Pick<RedisState, 'servers'
   };
 }
 
-/**
- * Returns the view that most cluster nodes share, so that the view of one isolated or reset node is not taken as the
- * state of the whole cluster.
- */
+/** Takes the view that most nodes share, so that one isolated or reset node does not speak for the cluster. */
 function chooseClusterState(nodes: readonly DiscoveredNode[]): RedisState['cluster'] {
   const common = findCommonView(nodes);
   const node =
@@ -177,10 +168,7 @@ function buildSentinel(node: DiscoveredNode, found: ComposeInput): Sentinel {
   return { name, address, reach: getReachability(node, found), watched, isTilted, witness: found.statusOf(name) };
 }
 
-/**
- * Lists the replicas that a Sentinel considers down. A replica with several addresses is listed only if it is reported
- * as down at all of them.
- */
+/** A replica with several addresses is listed only if the Sentinel reports it as down at all of them. */
 function listDownReplicas(replicas: readonly ReportedNode[], { getNameByAddress }: ComposeInput): readonly Target[] {
   const up = new Set(replicas.filter(({ isDown }) => !isDown).map(({ address }) => getNameByAddress(address)));
   return [...new Set(replicas.map(({ address }) => getNameByAddress(address)))].filter((name) => !up.has(name));

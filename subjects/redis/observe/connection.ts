@@ -3,7 +3,6 @@ import { responsiveNow, startTimeout, withTimeout } from '../../../src/host/resp
 import { parseAddress } from '../../../src/subject/address.js';
 import { CONNECTION_REFUSED } from '../state.js';
 
-/** Credentials and TLS settings for a connection. Omitted parts are not used. */
 export interface RedisAccess {
   readonly username?: string;
   readonly password?: string;
@@ -13,9 +12,7 @@ export interface RedisAccess {
 
 export type Reply =
   | { readonly kind: 'value'; readonly value: unknown; readonly ms: number }
-  /**
-   * The server replied with an error, such as `NOPERM User medic has no permissions to run the 'config|get' command`.
-   */
+  /** An error reply, such as `NOPERM User medic has no permissions to run the 'config|get' command`. */
   | { readonly kind: 'error'; readonly text: string; readonly ms: number }
   /** There was no reply. If `sent` is true, the server may still have received the command. */
   | { readonly kind: 'silence'; readonly why: string; readonly sent: boolean };
@@ -28,7 +25,6 @@ export interface Connection {
 }
 
 export interface RequestOptions {
-  /** If omitted, the connection's timeout is used. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
@@ -103,10 +99,7 @@ type Client = ReturnType<typeof buildClient>;
  */
 const createClient = RedisClient.factory({ RESP: 2 });
 
-/**
- * Creates a client that neither sets a connection name nor sends `CLIENT SETINFO`. Both would require extra permissions
- * for a read-only user.
- */
+/** Sets no connection name and sends no `CLIENT SETINFO`, because both need extra permissions. */
 function buildClient(address: string, { tls, ...credentials }: RedisAccess, signal: AbortSignal) {
   const { host, port } = parseAddress(address);
   return createClient({

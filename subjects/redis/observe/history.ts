@@ -15,10 +15,7 @@ interface LastPrimary {
   readonly at: Instant;
 }
 
-/**
- * Creates a function that adds `history` to each cluster state. The history has the events and durations found by
- * comparing the state with earlier ones.
- */
+/** Adds `history` to each state: the events and durations found by comparing it with earlier states. */
 export function createHistoryRecorder(isOnDemand?: true): (state: RedisState) => RedisState {
   const primaries = new Map<Target, LastPrimary>();
   let previous: RedisState | null = null;
@@ -48,10 +45,7 @@ const listConditions = (state: RedisState): readonly string[] => [
   ...DETECTED_MODES.flatMap((mode) => mode.listConditions(state)),
 ];
 
-/**
- * Drops old events. Each kind of event has its own maximum count, so that many events from a flapping link cannot push
- * out a data loss event.
- */
+/** Each kind has its own maximum count, so that a flapping link cannot push out a data loss event. */
 function pruneEvents(events: readonly HistoryEvent[], now: Instant): readonly HistoryEvent[] {
   const recent = events.filter(({ at }) => msBetween(at, now) < EVENT_RETENTION_MS);
   const kinds = new Set(recent.map(({ kind }) => kind));
@@ -71,10 +65,7 @@ function listServerEvents({ name, info }: Server, previous: Server | undefined, 
   ];
 }
 
-/**
- * Detects failovers and data loss by comparing a replica set's current primary with the previously recorded one.
- * Records the current primary in `primaries`.
- */
+/** Detects failovers and data loss since the recorded primary, and records the current one in `primaries`. */
 function trackPrimary(state: RedisState, set: Target, primaries: Map<Target, LastPrimary>): readonly HistoryEvent[] {
   const primary = findActingPrimary(state, set);
   if (!primary?.info.known || primary.info.value.isLoading) return [];
@@ -88,10 +79,7 @@ function trackPrimary(state: RedisState, set: Target, primaries: Map<Target, Las
   ];
 }
 
-/**
- * Returns a replica set's primary, or `undefined` if there is not exactly one. An old primary keeps its role for a
- * while after a failover, so a server counts as the primary only if all Sentinels agree that it is.
- */
+/** An old primary keeps its role for a while after a failover, so all Sentinels must agree on the primary. */
 function findActingPrimary(state: RedisState, set: Target): Server | undefined {
   const all = listPrimaries(state, set);
   const views = listSentinelViews(state, set);

@@ -70,7 +70,6 @@ const subtractCounts = (before: Counts, now: Counts): Omit<RecentCounters, 'full
 /** The result of polling one server or Sentinel address, including values kept from earlier polls. */
 export interface NodeObservation {
   readonly address: string;
-  /** Whether the node is a server or a Sentinel, or `null` if the node has never reported this. */
   readonly kind: 'server' | 'sentinel' | null;
   readonly reach: Reachability;
   readonly info: Reading<ServerInfo>;
@@ -80,13 +79,10 @@ export interface NodeObservation {
   readonly recent: RecentCounters | null;
   readonly settings: Reading<Settings>;
   readonly changes: readonly SettingChange[];
-  /** The primaries that the node monitors, if it is a Sentinel. */
   readonly watched: Reading<readonly MonitoredSetByAddress[]>;
-  /** The Redis Cluster state, if the node is a cluster member. */
   readonly cluster: Reading<ClusterState> | null;
   /** The other nodes that this node knows of, such as its primary and its replicas. */
   readonly names: readonly ReportedNode[];
-  /** The last run ID that the node reported. */
   readonly runId?: string;
   readonly isTilted?: boolean;
   readonly clusterView?: ClusterView;
@@ -230,7 +226,6 @@ export function createNodePoller(
   };
 }
 
-/** Lists the nodes that a server reports: its primary, its replicas and the members of its cluster. */
 const listReportedNodes = (
   { primary, replicas }: ServerInfo,
   cluster: Reading<ClusterState> | null,
@@ -255,10 +250,7 @@ const getReplyError = (reply: Reply): string | null =>
 
 const EMPTY_REPLICATION_ID = /^0*$/;
 
-/**
- * Returns a server's replication IDs. A replica has the same ID as its primary. A newly promoted primary also keeps the
- * ID of its former primary.
- */
+/** A replica has the same ID as its primary. A newly promoted primary also keeps its former primary's ID. */
 const getReplicationIds = (fields: InfoFields): readonly string[] =>
   ['master_replid', 'master_replid2'].flatMap((name) => {
     const stream = fields.get(name) ?? '';

@@ -47,7 +47,6 @@ export interface RedisObserverOptions {
   /** Maps a node's former address to its current address. If omitted, addresses are assumed never to change. */
   readonly relocate?: (address: string) => string;
   readonly profile: ProfileName;
-  /** Queries the hosts for the status of the nodes' processes. */
   readonly queryHosts: (
     nodes: readonly NodeIdentity[],
     tier: ObservationTier,
@@ -62,7 +61,6 @@ export interface RedisObserverOptions {
   readonly kept?: readonly StoredNode[];
   /** Called with the node data to save whenever it changes. */
   readonly saveNodes?: (kept: readonly StoredNode[]) => Promise<void>;
-  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
   /** Tracks how busy this machine is, and is closed with the observer. If omitted, the observer creates its own. */
   readonly slowdown?: SlowdownWatch;
@@ -70,9 +68,7 @@ export interface RedisObserverOptions {
   readonly isOnDemand?: true;
 }
 
-/**
- * Creates a Redis observer. It remembers counters, settings and known nodes, so it should live as long as the process.
- */
+/** The observer remembers counters, settings and known nodes, so it should live as long as the process. */
 export function createRedisObserver(options: RedisObserverOptions): SubjectObserver<RedisState> {
   const { addresses: given, getCredentials = () => [{}], getNodeName = (address: string) => address } = options;
   const { profile, clock, queryHosts, listUnits, kept = [], slowdown = startSlowdownWatch() } = options;

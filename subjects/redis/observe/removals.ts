@@ -84,10 +84,7 @@ function hasMemberList({ watched, cluster, clusterView }: NodeObservation): bool
 
 const isPrimary = ({ info }: NodeObservation): boolean => info.known && info.value.role === 'primary';
 
-/**
- * Checks whether a server was detached from its replica set. That is the case if it is a primary and shares a
- * replication ID with another primary.
- */
+/** A server counts as detached if it is a primary and shares a replication ID with another primary. */
 const isDetached = (node: NodeObservation, observations: readonly NodeObservation[]): boolean =>
   isPrimary(node) &&
   observations.some(

@@ -4,7 +4,6 @@ export interface ReplicationMember {
   readonly name: Target;
   /** IDs of the replication streams that the server's data comes from. Empty if the server is not responding. */
   readonly streams: readonly string[];
-  /** The primary that the server replicates from. */
   readonly primary: Target | null;
 }
 
@@ -30,10 +29,7 @@ export function createReplicaSetGrouper(): (copies: readonly ReplicationMember[]
   };
 }
 
-/**
- * Counts the servers upstream of the named one in its replication chain. The count is capped at the number of servers,
- * in case they replicate from each other in a cycle.
- */
+/** Counts the servers upstream of this one. The count is capped, in case they replicate in a cycle. */
 function getDepth(name: Target, upstreams: ReadonlyMap<Target, Target | null>): number {
   let depth = 0;
   for (let above = upstreams.get(name); above && depth < upstreams.size; above = upstreams.get(above)) depth += 1;

@@ -10,14 +10,10 @@ export interface RosterOptions {
   /** Maps a node's former address to its current address, for example after a pod gets a new IP address. */
   readonly relocate?: (address: string) => string;
   readonly createPoller: (kept: StoredNode) => NodePoller;
-  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
 }
 
-/**
- * Maximum number of discovery rounds. Several rounds are needed because Sentinels report servers, servers report their
- * replicas, and replicas may have replicas of their own.
- */
+/** Sentinels report servers, servers report their replicas, and replicas may have replicas of their own. */
 const MAX_DISCOVERY_ROUNDS = 6;
 /** Maximum number of nodes. A larger deployment cannot be polled every few seconds. */
 const MAX_NODES = 1_000;
@@ -38,10 +34,7 @@ export function createRoster(options: RosterOptions) {
 
   const findRemoved = createRemovalTracker(given, clock);
 
-  /**
-   * Switches polling to the new address of each node that has moved. Its old address may be reassigned to another
-   * program.
-   */
+  /** The old address of a node that has moved may be reassigned to another program. */
   function followMovedNodes(): void {
     const moved = [...nodes].filter(([address]) => relocate(address) !== address);
     for (const [address, { connection }] of moved) {

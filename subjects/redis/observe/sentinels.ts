@@ -4,11 +4,9 @@ import { toAddress } from './info.js';
 /** A Sentinel's view of one primary, identified by address instead of name. */
 export type MonitoredSetByAddress = Omit<MonitoredSet, 'set' | 'primary' | 'downSentinels' | 'downReplicas'> & {
   readonly address: string;
-  /** The replicas and the other Sentinels that the Sentinel lists for this primary. */
   readonly members?: readonly ReportedNode[];
 };
 
-/** Parses the `SENTINEL MASTERS` reply from the Sentinel at `from`. */
 export const parseSentinelMasters = (reply: unknown, from: string): readonly MonitoredSetByAddress[] =>
   parseReplyPairsList(reply).map((fields) => {
     const count = (name: string) => Number(fields.get(name) ?? 0);
@@ -27,28 +25,18 @@ export const parseSentinelMasters = (reply: unknown, from: string): readonly Mon
 /** What one Redis server or Sentinel reports about another node, such as a primary about its replica. */
 export interface ReportedNode {
   readonly address: string;
-  /** Whether the reporting node considers this node down. */
   readonly isDown: boolean;
-  /** Address of the node's primary. Omitted if it has none or that is not reported. */
   readonly follows?: string;
-  /** Set if the node is known to be a Sentinel. */
   readonly isSentinel?: boolean;
-  /**
-   * True if the report comes from a Sentinel's or a cluster's list of members. Such a list keeps dead nodes until a
-   * person removes them.
-   */
+  /** True if from a Sentinel's or a cluster's member list, which keeps dead nodes until a person removes them. */
   readonly isListed?: boolean;
   /** True if the node is a replica that is acknowledging its primary's replication stream. */
   readonly isOnline?: boolean;
   readonly runId?: string;
-  /** For how long a Sentinel has considered the node down. */
   readonly downMs?: number;
 }
 
-/**
- * Parses a reply to `SENTINEL REPLICAS NAME` or `SENTINEL SENTINELS NAME`. For replicas, `follows` is the address of
- * their primary.
- */
+/** Parses `SENTINEL REPLICAS` or `SENTINEL SENTINELS`. For replicas, `follows` is their primary's address. */
 export const parseReportedNodes = (
   reply: unknown,
   { from, follows }: { readonly from: string; readonly follows?: string },

@@ -4,10 +4,7 @@ import { CONTEXT_SETTINGS, SETTINGS, type SettingChange, type Settings } from '.
 import type { Connection, Reply } from './connection.js';
 import { parseReplyPairs } from './sentinels.js';
 
-/**
- * Interval between reads of a server's settings during routine sampling. Settings change only when a person changes
- * them.
- */
+/** Settings change only when a person changes them, so routine samples seldom need to read them. */
 const READ_INTERVAL_MS = 60_000;
 
 /**
@@ -48,10 +45,7 @@ export function watchSettings(first: Settings | null, startMs: number) {
   };
 }
 
-/**
- * Drops settings that were not requested, such as aliases. Replaces the password with a value that shows only whether a
- * password is set.
- */
+/** Drops settings that were not requested, such as aliases, and reduces the password to whether it is set. */
 function keepSetting([name, value]: readonly [string, string]): readonly (readonly [string, string])[] {
   if (name === 'masterauth') return [[name, value === '' ? 'no' : 'yes']];
   return [...SETTINGS, ...CONTEXT_SETTINGS].some((one) => one === name) ? [[name, value]] : [];
@@ -60,10 +54,7 @@ function keepSetting([name, value]: readonly [string, string]): readonly (readon
 const describeReadFailure = (replies: readonly Reply[]): string =>
   replies.flatMap((reply) => (reply.kind === 'error' ? [reply.text] : []))[0] ?? 'the server returned no settings';
 
-/**
- * Lists the changed settings, each with its value from before the first change. A setting that was reverted is not
- * listed.
- */
+/** Each change has the value from before the first change. A setting that was reverted is not listed. */
 function listSettingChanges(
   known: readonly SettingChange[],
   was: Settings,

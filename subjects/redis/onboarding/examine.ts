@@ -14,10 +14,7 @@ import { DETECTED_MODES } from '../subject.js';
 import { describeDeployment, observeRedisOnce } from './observe-once.js';
 import { checkPermissions } from './permissions.js';
 
-/**
- * The default Sentinel port. It has to be assumed, because a server's client list shows a Sentinel's name but not its
- * listening port.
- */
+/** The port has to be assumed, because a server's client list does not show a Sentinel's listening port. */
 const DEFAULT_SENTINEL_PORT = '26379';
 
 /** Versions that Medic was tested with. Others may work too. */
@@ -43,10 +40,7 @@ export async function examineRedis(settings: RedisSettings, deps: DiscoveryDeps)
   ];
 }
 
-/**
- * Lists the problems that a single sample shows. Slot migrations are left out, because a single sample cannot show
- * whether a migration is stuck.
- */
+/** Slot migrations are left out, because a single sample cannot show whether one is stuck. */
 const listCurrentProblems = (name: string, state: RedisState): readonly Finding[] =>
   DETECTED_MODES.filter((mode) => mode !== openSlots).flatMap((mode) =>
     mode
@@ -70,10 +64,7 @@ function checkVersions(name: string, state: RedisState): Finding {
   return ok(`${name} versions`, `${versions.join(', ')}${note}`);
 }
 
-/**
- * Connects to one responding server, preferably a primary, and runs the checks that need a connection. One server is
- * enough, because the others usually have the same user accounts.
- */
+/** One server, preferably a primary, is enough, because the others usually have the same user accounts. */
 async function runConnectionChecks(
   name: string,
   { servers, sentinels }: RedisState,
@@ -94,10 +85,7 @@ async function runConnectionChecks(
   }
 }
 
-/**
- * Warns about primaries without persistence. If a service manager restarts such a primary immediately, the primary
- * comes back empty and its replicas discard their data.
- */
+/** Without persistence, a primary that restarts at once comes back empty, and replicas discard their data. */
 function checkPersistence(name: string, state: RedisState): readonly Finding[] {
   const isRisk = (server: Server) =>
     getLastInfo(server)?.role === 'primary' && getDataAfterRestart(server) === 'nothing';
@@ -114,10 +102,7 @@ function checkPersistence(name: string, state: RedisState): readonly Finding[] {
   });
 }
 
-/**
- * Warns if Sentinels are monitoring a server but medic.yaml lists no Sentinel. Medic would not know that it should wait
- * for them to perform a failover.
- */
+/** If medic.yaml lists no Sentinel, Medic would not know that it should wait for their failover. */
 async function checkUnknownSentinels(check: string, connection: Connection): Promise<readonly Finding[]> {
   const reply = await connection.send(['CLIENT', 'LIST', 'TYPE', 'normal']);
   if (reply.kind !== 'value') return [];

@@ -9,11 +9,6 @@ import type { RedisSettings } from '../settings.js';
 import { listReplicaSets, listVersions } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 
-/**
- * Observes the Redis once to discover its nodes.
- *
- * @throws `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`.
- */
 export async function observeRedisOnce(
   { redis, hosts }: Pick<RedisSettings, 'redis' | 'hosts'>,
   { env, now }: DiscoveryDeps,

@@ -1,10 +1,7 @@
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import type { Connection, Reply } from '../observe/connection.js';
 
-/**
- * The commands that Medic runs on a server. Each entry gives the ACL permission that the command needs, and what Medic
- * cannot see without that permission.
- */
+/** Each entry gives the ACL permission that a command needs, and what Medic cannot see without it. */
 const REQUIRED_COMMANDS: readonly {
   readonly right: string;
   readonly words: readonly string[];
@@ -29,10 +26,7 @@ const REPAIR_PERMISSION = '+config|set +client|kill';
 
 const REQUIRED_PERMISSIONS = REQUIRED_COMMANDS.map(({ right }) => `+${right}`).join(' ');
 
-/**
- * Checks whether the login may run Medic's queries. If not, the finding includes the exact ACL command that grants
- * them.
- */
+/** If the login may not run Medic's queries, the finding includes the ACL command that grants them. */
 export async function checkPermissions(check: string, server: string, connection: Connection): Promise<Finding> {
   const replies = await Promise.all(
     REQUIRED_COMMANDS.map(async (required) => ({ ...required, reply: await connection.send(required.words) })),
@@ -65,7 +59,6 @@ export async function checkPermissions(check: string, server: string, connection
 
 const isRefused = (reply: Reply, why: RegExp): boolean => reply.kind === 'error' && why.test(reply.text);
 
-/** Returns the connection's user name, or `null` if the server does not reveal it. */
 async function fetchUserName(connection: Connection): Promise<string | null> {
   const whoami = await connection.send(['ACL', 'WHOAMI']);
   if (whoami.kind === 'value') return String(whoami.value);

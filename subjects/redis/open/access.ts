@@ -6,11 +6,7 @@ import type { RedisSettings } from '../settings.js';
 
 type Login = Pick<RedisSettings['redis'], 'username' | 'password'>;
 
-/**
- * Reads the credentials for this Redis's servers and for its Sentinels, which often have no password.
- *
- * @throws MedicError `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`, naming the location of the problem.
- */
+/** Reads the credentials for the servers and for the Sentinels, which often have no password. */
 export async function readAccess(redis: RedisSettings['redis'], env: Env): Promise<readonly RedisAccess[]> {
   const { tls, sentinel = {} } = redis;
   const texts = tls && { tls: { ...(await readTls(tls, env)), servername: tls.serverName } };

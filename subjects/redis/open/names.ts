@@ -9,10 +9,7 @@ import type { NodeIdentity } from '../observe/compose.js';
 import type { StoredNode } from '../observe/node.js';
 import type { RedisState } from '../state.js';
 
-/**
- * Names a node after its pod or its host in medic.yaml, such as `cache-1:6379`. If neither is known, uses the node's
- * address.
- */
+/** Names a node after its pod or its host in medic.yaml, such as `cache-1:6379`, or else its address. */
 export const createNodeNamer =
   (hosts: readonly HostSettings[], pods?: PodDirectory) =>
   (address: string): Target => {
@@ -21,11 +18,9 @@ export const createNodeNamer =
     return formatAddress({ host: pods?.findPodName(host) ?? found?.name ?? host, port });
   };
 
-/** Returns the node data that an earlier run of Medic saved, or an empty list if there is none. */
 export const getStoredNodes = (memory: unknown): readonly StoredNode[] =>
   Array.isArray(memory) ? (memory as StoredNode[]) : [];
 
-/** Lists the addresses of the servers and Sentinels. */
 export const listNodeAddresses = ({ servers, sentinels }: RedisState): readonly string[] =>
   [...servers, ...sentinels].map(({ address }) => address);
 

@@ -20,10 +20,7 @@ import {
   mapNodesToUnits,
 } from './names.js';
 
-/**
- * Opens a Redis deployment that is configured in medic.yaml. Medic observes it through Redis commands, and by querying
- * any hosts to which medic.yaml gives access.
- */
+/** Medic observes the deployment through Redis commands, and by querying any hosts that it can access. */
 export async function openRedis(
   settings: RedisSettings,
   deps: OpenDeps,

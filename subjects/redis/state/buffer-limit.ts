@@ -9,7 +9,6 @@ export interface ReplicaBufferLimit {
   readonly softSeconds: number;
 }
 
-/** Returns a server's output buffer limit for replicas, or `null` if the setting cannot be read. */
 export function getReplicaBufferLimit({ settings }: Server): ReplicaBufferLimit | null {
   return parseReplicaBufferLimit((settings.known && settings.value['client-output-buffer-limit']) || '');
 }
@@ -20,7 +19,6 @@ export function parseReplicaBufferLimit(value: string): ReplicaBufferLimit | nul
   return hard === undefined ? null : { hardBytes: Number(hard), softBytes: Number(soft), softSeconds: Number(seconds) };
 }
 
-/** Returns the smaller of the enabled limits, or infinity if both are disabled. */
 export const getLowestLimitBytes = ({ hardBytes, softBytes }: ReplicaBufferLimit): number =>
   Math.min(hardBytes || Infinity, softBytes || Infinity);
 
@@ -33,14 +31,10 @@ export const describeBufferLimit = ({ hardBytes, softBytes, softSeconds }: Repli
     ...(softBytes > 0 ? [`${formatBytes(softBytes)} for ${softSeconds} s`] : []),
   ].join(', or ') || 'unlimited';
 
-/**
- * Returns the bytes that a primary recently wrote to the replication stream, divided by the number of full syncs that
- * it served in the same period.
- */
+/** Divides the bytes recently written to the replication stream by the full syncs in the same period. */
 export const getBytesPerSync = ({ recent }: Server): number =>
   Math.round((recent?.streamBytes ?? 0) / Math.max(1, recent?.fullSyncs ?? 0));
 
-/** Redis's default hard limit. */
 const DEFAULT_HARD_BYTES = 256 * 1024 ** 2;
 /** Maximum share of the host's memory that the server's current usage and a full replica buffer may take together. */
 const MAX_HOST_SHARE = 0.75;
@@ -62,7 +56,6 @@ export function getRaisedBufferLimit(server: Server): ReplicaBufferLimit | null 
   };
 }
 
-/** Checks whether the output buffer limit for replicas is now higher than when Medic first read it. */
 export function wasBufferLimitRaised({ changes }: Server): boolean {
   const change = changes.find(({ name }) => name === 'client-output-buffer-limit');
   const [was, now] = [change?.was, change?.now].map((value = '') => parseReplicaBufferLimit(value));

@@ -11,16 +11,10 @@ import { countVotes } from './sentinel-votes.js';
 
 const RESTART_WINDOW_MS = 15 * 60_000;
 
-/**
- * Settings that should be equal on a primary and its replicas. If they differ, clients see different behaviour after
- * the next failover.
- */
+/** If these differ between a primary and its replicas, clients see different behaviour after a failover. */
 const SHARED_SETTINGS = ['maxmemory', 'maxmemory-policy', 'maxclients', 'min-replicas-to-write', 'appendonly'] as const;
 
-/**
- * Returns the data of the `server` data source, which health checks defined in YAML can use. `docs/redis.md` lists its
- * fields.
- */
+/** Health checks defined in YAML can use this source. `docs/redis.md` lists its fields. */
 export function readServerSource(state: RedisState, name: Target): Reading<unknown> {
   const server = state.servers.find((one) => one.name === name);
   if (!server) return gap(`${name} is not a server`, { at: state.at, source: name });
@@ -59,10 +53,7 @@ function describeFailover(state: RedisState, server: Server) {
   };
 }
 
-/**
- * Returns the fields that are derived from the server's settings, including how they differ from its peers' settings.
- * For a peer that is down, the last known settings are used.
- */
+/** Includes differences from the peers' settings. For a peer that is down, its last known ones are used. */
 function describeSettings(state: RedisState, server: Server, own: Settings) {
   const peers = listPeers(state, server).flatMap(({ name, settings }) =>
     settings.known ? [{ name, settings: settings.value }] : [],

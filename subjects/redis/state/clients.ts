@@ -25,14 +25,10 @@ export function parseClientList(reply: string): readonly ClientBuffer[] {
   });
 }
 
-/** Lists the clients in a `CLIENT LIST` reply that use the most memory, largest first. */
 export const listLargestClients = (reply: string): readonly ClientBuffer[] =>
   [...parseClientList(reply)].sort((a, b) => b.totalBytes - a.totalBytes).slice(0, MAX_CLIENTS);
 
-/**
- * Client buffers below this total size are never reported. Ordinary connections use this much, and should not be blamed
- * when `maxmemory` is set very low.
- */
+/** Ordinary connections use this much, and should not be blamed when `maxmemory` is set very low. */
 const MIN_BYTES = 4 * 1024 ** 2;
 /** Client buffers of this size matter even if the server is not near its memory limit. */
 const LARGE_BYTES = 64 * 1024 ** 2;
@@ -58,7 +54,6 @@ export const MIN_CLIENT_SHARE = 0.2;
  */
 const MAX_CLIENTS_LISTED_ROUTINELY = 1_000;
 
-/** Checks whether `INFO` shows that one client's buffer is a large part of all client memory. */
 export const hasDominantClient = ({ details }: ServerInfo): boolean =>
   details !== undefined && details.largestBufferBytes >= MIN_CLIENT_SHARE * details.clientBytes;
 

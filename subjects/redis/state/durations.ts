@@ -11,7 +11,6 @@ export function getDurationMs(state: RedisState, key: string): number {
 export const predatesMedic = ({ history }: RedisState, key: string): boolean =>
   history !== undefined && history.since[key] === history.startedAt;
 
-/** Lists the events of one kind within the last `windowMs`, oldest first. */
 export const listEvents = <Kind extends HistoryEvent['kind']>(state: RedisState, kind: Kind, windowMs = Infinity) =>
   (state.history?.events ?? []).filter(
     (event): event is Extract<HistoryEvent, { kind: Kind }> =>
@@ -41,6 +40,5 @@ export const listLinkConditions = (state: RedisState): readonly string[] =>
 export const getLinkDownMs = (state: RedisState, replica: Server): number =>
   getDurationMs(state, getLinkDownKey(replica));
 
-/** Returns for how long a replica's full sync has made no progress. */
 export const getSyncStallMs = (state: RedisState, replica: Server): number =>
   getDurationMs(state, getSyncProgressKey(state, replica));

@@ -13,7 +13,6 @@ import {
 } from './lookup.js';
 import { canElectLeader, describeVotes } from './sentinel-votes.js';
 
-/** The failover status of a replica set. */
 export type FailoverStatus =
   /** The set has a primary. */
   | { readonly kind: 'none' }
@@ -24,10 +23,7 @@ export type FailoverStatus =
   /** The replica set has no primary and cannot fail over automatically. */
   | { readonly kind: 'by-hand'; readonly why: string };
 
-/**
- * Returns a replica set's failover status. Medic waits for a Sentinel or Redis Cluster failover, because acting in the
- * meantime would interfere with it.
- */
+/** Medic waits for a Sentinel or Redis Cluster failover, because acting meanwhile would interfere with it. */
 export function getFailoverStatus(state: RedisState, set: Target): FailoverStatus {
   if (listPrimaries(state, set).length > 0) return { kind: 'none' };
   const servers = listServersInSet(state, set);
@@ -70,16 +66,12 @@ function getOutageMs(state: RedisState, servers: readonly Server[]): number {
   return Math.min(...(primaries.length > 0 ? primaries : silent).map((server) => getUnresponsiveMs(state, server)));
 }
 
-/**
- * Checks whether a server's settings allow an automatic promotion. Settings that cannot be read are assumed to have
- * their default values.
- */
+/** Settings that cannot be read are assumed to have their default values. */
 export function isPromotable({ settings }: Server): boolean {
   const values = settings.known ? settings.value : {};
   return values['replica-priority'] !== '0' && values['cluster-replica-no-failover'] !== 'yes';
 }
 
-/** Returns what prevents an automatic failover, or `null` if Medic sees no obstacle. */
 function findFailoverObstacle(state: RedisState, set: Target): string | null {
   const replicas = listServersInSet(state, set).filter(isResponding);
   if (replicas.length > 0 && !replicas.some(isPromotable))

@@ -12,11 +12,9 @@ export const getSampleMs = ({ profile }: RedisState): number => DEFAULT_WATCH[pr
 export const findServer = ({ servers }: RedisState, name: Target): Server | null =>
   servers.find((server) => server.name === name) ?? null;
 
-/** Finds a server or Sentinel by name. */
 export const findNode = ({ servers, sentinels }: RedisState, name: Target): Server | Sentinel | null =>
   [...servers, ...sentinels].find((node) => node.name === name) ?? null;
 
-/** Returns the process status of a server or Sentinel, as reported by its host. */
 export const getProcessStatus = (state: RedisState, name: Target): Reading<ProcessStatus> =>
   findNode(state, name)?.witness ??
   gap(`${name} is not among the nodes that Medic observed`, { at: state.at, source: 'picture' });
@@ -31,7 +29,6 @@ export const isUnresponsive = ({ reach }: { readonly reach: Reading<Reachability
 /** Returns the server's current `INFO`, or the last one that it reported. */
 export const getLastInfo = ({ info, before }: Server): ServerInfo | null => (info.known ? info.value : before);
 
-/** Lists the distinct replica set names. */
 export const listReplicaSets = ({ servers }: RedisState): readonly Target[] => [
   ...new Set(servers.map(({ set }) => set)),
 ];
@@ -39,11 +36,9 @@ export const listReplicaSets = ({ servers }: RedisState): readonly Target[] => [
 export const listServersInSet = ({ servers }: RedisState, set: Target): readonly Server[] =>
   servers.filter((server) => server.set === set);
 
-/** Lists the servers of a set that are currently primaries. */
 export const listPrimaries = (state: RedisState, set: Target): readonly Server[] =>
   listServersInSet(state, set).filter(({ info }) => info.known && info.value.role === 'primary');
 
-/** One Sentinel's view of one replica set. */
 export interface SentinelView extends MonitoredSet {
   readonly sentinel: Sentinel;
 }
@@ -64,7 +59,6 @@ export const listSentinelViews = (state: RedisState, set: Target): readonly Sent
 export const listWithoutHostAccess = ({ units }: RedisState, names: readonly Target[]): readonly Target[] =>
   units ? names.filter((name) => !units.some(({ node }) => node === name)) : [];
 
-/** Returns the milliseconds from `then` to the time of the cluster state. */
 export const getAgeMs = ({ at }: RedisState, then: Instant): number => Date.parse(at) - Date.parse(then);
 
 /** Takes the place of a node name for a problem that belongs to no single node. */
@@ -85,10 +79,7 @@ interface RedisLimits {
   readonly lagS: number;
   /** Maximum amount by which a server's latency may exceed its own fastest response time. */
   readonly slowerMs: number;
-  /**
-   * Time allowed for a new primary to take over after a Sentinel marks the old one as down. After that, the failover is
-   * assumed to have failed.
-   */
+  /** Time allowed for a new primary to take over after a Sentinel marks the old one as down. */
   readonly failoverMs: number;
   /** Maximum number of full syncs per replica within 60 samples. More indicate a resync loop. */
   readonly fullSyncs: number;

@@ -10,10 +10,7 @@ import { buildRedisCall } from '../commands.js';
 import type { RedisState, Sentinel, Server } from '../state.js';
 import { findServer, findSettingChange, getLastInfo, getProcessStatus } from './lookup.js';
 
-/**
- * Lists the servers and the Sentinels. A server that is not responding keeps its last known role. If it has never
- * responded, its role is `unknown`.
- */
+/** A server that is not responding keeps its last known role, or `unknown` if it has never responded. */
 export function listRedisNodes({ servers, sentinels, units = [] }: RedisState): readonly SubjectNode[] {
   const toNode = ({ name, address }: Pick<Server, 'name' | 'address'>, role: string): SubjectNode => {
     const unit = units.find(({ node }) => node === name);

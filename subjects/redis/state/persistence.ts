@@ -1,13 +1,9 @@
 import type { RedisState, Server } from '../state.js';
 import { getLastInfo, listServersInSet } from './lookup.js';
 
-/** The data that a server recovers when it restarts. */
 export type DataAfterRestart = 'all' | 'older' | 'nothing' | 'unknown';
 
-/**
- * Determines which data survives a restart. The AOF has everything but the last second. A snapshot has the data from
- * when it was taken.
- */
+/** The AOF has everything but the last second. A snapshot has the data from when it was taken. */
 export function getDataAfterRestart(server: Server): DataAfterRestart {
   const info = getLastInfo(server);
   if (!info) return 'unknown';
@@ -25,10 +21,7 @@ const RESTART_DESCRIPTIONS: Readonly<Record<DataAfterRestart, string>> = {
   unknown: 'possibly empty, because its persistence settings are unknown',
 };
 
-/**
- * Returns the reason that a server must not be started, or `null` if starting it is safe. If a primary comes back empty
- * or with old data, its replicas discard their own data and copy the primary's.
- */
+/** If a primary comes back empty or with old data, its replicas discard their own data and copy it. */
 export function explainUnsafeStart(state: RedisState, server: Server): string | null {
   if (getLastInfo(server)?.role === 'replica' || getDataAfterRestart(server) === 'all') return null;
   const others = listServersInSet(state, server.set).filter(({ name }) => name !== server.name);

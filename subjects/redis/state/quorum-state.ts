@@ -6,11 +6,7 @@ import type { RedisState, Sentinel, Server } from '../state.js';
 import { getLastInfo, isResponding, isUnresponsive, listReplicaSets, listServersInSet } from './lookup.js';
 import { explainUnsafeStart } from './persistence.js';
 
-/**
- * Builds the groups and members for the quorum check, which refuses a repair that would leave too few nodes running.
- * Each replica set must keep one server. The Sentinels need a majority to fail over, and so do the primaries of a
- * cluster.
- */
+/** Each replica set must keep one server. Sentinels and a cluster's primaries need a majority to fail over. */
 export function buildQuorumState(state: RedisState): QuorumState {
   const { at, servers, sentinels } = state;
   return {
@@ -28,10 +24,7 @@ export function buildQuorumState(state: RedisState): QuorumState {
   };
 }
 
-/**
- * Builds the quorum group for a replica set. A replica that is in a full sync or has lost its link to the primary is
- * listed as `behind`, because its data may be incomplete.
- */
+/** A replica that is in a full sync or has lost its link is `behind`, because its data may be incomplete. */
 function buildReplicaSetGroup(state: RedisState, set: Target): Group {
   const servers = listServersInSet(state, set);
   return {
@@ -69,10 +62,7 @@ const toQuorumMember = (node: Server | Sentinel): Member => ({
   ...(!isResponding(node) && getDownFlag(node.witness)),
 });
 
-/**
- * Determines whether a node is alive. A node that responds to Medic is alive, whatever its host reports. A lack of
- * response does not by itself prove that the node is dead, because the cause may be a network problem.
- */
+/** A node that responds is alive, whatever its host reports. Silence alone may be a network problem. */
 function isAlive(node: Server | Sentinel): Verdict {
   if (isResponding(node)) return 'yes';
   return isUnresponsive(node) && node.witness.known && node.witness.value.state !== 'running' ? 'no' : 'unknown';

@@ -1,10 +1,7 @@
 import type { Server } from '../state.js';
 import { formatBytes } from './format.js';
 
-/**
- * Memory usage is shown alongside recent OOM errors only if it is at least this fraction of `maxmemory`. Lower usage
- * would not explain the errors.
- */
+/** Memory usage below this share of `maxmemory` would not explain OOM errors, so it is not shown with them. */
 const NEARLY_FULL_SHARE = 0.9;
 
 export type WriteRefusalReason = 'memory' | 'snapshot' | 'replicas';
@@ -14,10 +11,6 @@ export interface RefusedWrites {
   readonly words: string;
 }
 
-/**
- * Returns the reason a primary is rejecting writes, based on its own state or on recent client errors. Returns `null`
- * if it accepts writes.
- */
 export function getWriteRefusal(server: Server): RefusedWrites | null {
   const { info, recent, settings } = server;
   if (!info.known || info.value.role !== 'primary') return null;

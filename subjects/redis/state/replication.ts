@@ -7,29 +7,20 @@ import { findServer, getLastInfo, getLimits, getSampleMs, listPrimaries } from '
 export const listFollowers = ({ servers }: RedisState, { name }: Server): readonly Server[] =>
   servers.filter(({ upstream }) => upstream === name);
 
-/** Returns the server that a replica replicates from, if Medic knows that server. */
 export const findUpstream = (state: RedisState, { upstream }: Server): Server | null =>
   upstream === undefined ? null : findServer(state, upstream);
 
 export const isLinkDown = ({ info }: Server): boolean => info.known && info.value.primary?.isUp === false;
 
-/**
- * Maximum seconds since a replica's last acknowledgement for it to count as online. A replica normally acknowledges the
- * replication stream every second, so a longer silence means that it may be frozen.
- */
+/** A replica normally acknowledges every second, so a longer silence means that it may be frozen. */
 const MAX_ONLINE_LAG_S = 3;
 
-/** Checks whether a replica has finished its full sync and keeps acknowledging the replication stream. */
 export const isOnline = ({ state, lagS }: ReplicaLink): boolean => state === 'online' && lagS <= MAX_ONLINE_LAG_S;
 
-/** Returns a numeric setting, or `fallback` if the setting cannot be read. */
 export const getNumericSetting = ({ settings }: Server, name: keyof Settings, fallback: number): number =>
   Number((settings.known ? settings.value[name] : undefined) ?? fallback);
 
-/**
- * Checks whether a replica is really in a full sync. Valkey also reports a sync in progress while the handshake keeps
- * failing, so the primary has to confirm the sync.
- */
+/** Valkey also reports a sync while the handshake keeps failing, so the primary has to confirm the sync. */
 export function isInFullSync(state: RedisState, replica: Server): boolean {
   const info = getLastInfo(replica);
   if (!info?.primary || info.primary.isUp) return false;
@@ -40,13 +31,9 @@ export function isInFullSync(state: RedisState, replica: Server): boolean {
 }
 
 const DEFAULT_REPL_TIMEOUT_S = 60;
-/**
- * Maximum duration of a full sync that is still making progress, as a multiple of `repl-timeout`. With the default
- * `repl-timeout`, the maximum is 30 minutes.
- */
+/** Limits a full sync that is making progress to this multiple of `repl-timeout`: 30 minutes by default. */
 const MAX_SYNC_TIMEOUTS = 30;
 
-/** Returns why a full sync is not expected to finish, or `null` if it is on course. */
 export function explainStuckSync(state: RedisState, replica: Server): string | null {
   if (!isInFullSync(state, replica)) return null;
   const timeoutS = Math.max(DEFAULT_REPL_TIMEOUT_S, getNumericSetting(replica, 'repl-timeout', DEFAULT_REPL_TIMEOUT_S));
@@ -55,18 +42,11 @@ export function explainStuckSync(state: RedisState, replica: Server): string | n
   return runningS > MAX_SYNC_TIMEOUTS * timeoutS ? `has not finished in ${Math.round(runningS / 60)} minutes` : null;
 }
 
-/**
- * Number of samples without a new full sync after which a resync loop counts as ended, provided that every replica is
- * connected.
- */
+/** A resync loop has ended after this many samples without a new full sync, if every replica is connected. */
 const STABLE_SAMPLES = 12;
-/** The number of samples over which full syncs are counted. */
 export const SYNC_WINDOW_SAMPLES = 60;
 
-/**
- * Checks whether a server is in a resync loop, which means that it keeps serving more full syncs than its replicas need
- * for their initial sync.
- */
+/** In a resync loop, a server keeps serving more full syncs than its replicas need for their initial sync. */
 export function isInResyncLoop(state: RedisState, server: Server): boolean {
   const followers = listFollowers(state, server);
   const replicas = Math.max(1, followers.length, getLastInfo(server)?.replicas.length ?? 0);

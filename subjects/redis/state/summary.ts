@@ -20,10 +20,7 @@ import { getWriteRefusal } from './refusals.js';
 
 const MAX_LINES = 12;
 
-/**
- * Summarises the state in at most 12 lines: how many nodes respond, any problems, then the primary and replicas of each
- * replica set.
- */
+/** The summary has at most 12 lines. */
 export function summarizeRedisState(state: RedisState): readonly string[] {
   const { servers, sentinels } = state;
   const amiss = [...servers, ...sentinels].filter((node) => !isResponding(node)).map(describeUnresponsiveNode);
@@ -72,7 +69,6 @@ function describeCluster({ cluster }: RedisState): readonly string[] {
   return [`the cluster is ${isOk ? 'ok' : 'down'}, ${uncoveredSlots} slots have no owner`];
 }
 
-/** Describes a replica set: its primary (with key count and memory), its replicas, and its name in Sentinel. */
 function describeReplicaSet(state: RedisState, set: Target): string {
   const primaries = listPrimaries(state, set).map(
     (server) => `${server.name} is the primary (${describeServerData(server)})`,

@@ -19,12 +19,10 @@ import { probeConnection } from './port.js';
  */
 const TIMINGS = { real: { hostPollMs: 15_000, stableMs: 60_000 }, fast: { hostPollMs: 5_000, stableMs: 12_000 } };
 
-/** A node's automatic restarts, as counted between samples. */
 interface RestartHistory {
   /** The node's start count, as last reported by the service manager, or `null` if it is unknown. */
   readonly starts: number | null;
   readonly recent: number;
-  /** Time at which the count of starts last rose, by Medic's clock. */
   readonly lastRestartMs: number;
 }
 

@@ -26,20 +26,15 @@ export const describePortProblem = ({ name, address, connection }: ServiceNode):
     ? `${name} is not accepting connections on ${address} (${connection.value.reason})`
     : null;
 
-/** Describes what is wrong with a node's process or port, or returns `null` if no problem is known. */
 export const describeOutage = (node: ServiceNode): string | null =>
   describeProcessProblem(node) ?? (isRestarting(node) ? describeRestarts(node) : describePortProblem(node));
 
 export interface NodeHealth {
   readonly isUp: Verdict;
-  /** Description of the node's problem, or `null` if no problem is known. */
   readonly problem: string | null;
 }
 
-/**
- * Determines whether a node is up, which requires that its process runs, its port is open and its critical checks pass.
- * A data source that is not configured is ignored.
- */
+/** A node is up if its process, port and critical checks are healthy. Unconfigured sources are ignored. */
 export function getNodeHealth(state: ServiceState, node: ServiceNode): NodeHealth {
   const critical = getCheckOutcomes(state, node.name).filter(({ severity }) => severity === 'critical');
   const failing = critical.find(({ verdict }) => verdict === 'failing');

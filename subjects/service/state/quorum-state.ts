@@ -7,10 +7,7 @@ import type { ServiceNode, ServiceState } from '../state.js';
 import { findNode, getNodeHealth } from './nodes.js';
 import { explainUnsafeStart } from './unsafe-start.js';
 
-/**
- * Builds the input to the quorum check, which refuses a repair that would leave too few nodes running. All nodes form
- * one group, of which `minUp` must stay up.
- */
+/** All nodes form one group, of which `minUp` must stay up. */
 export function buildQuorumState(state: ServiceState): QuorumState {
   const { at, name, minUp, nodes } = state;
   return {
@@ -38,10 +35,7 @@ function toMember(state: ServiceState, node: ServiceNode): Member {
   };
 }
 
-/**
- * Identifies a node by its role, its address and its process, so that an approval does not apply to a process that was
- * started later.
- */
+/** Includes the node's process, so that an approval does not apply to a process that was started later. */
 export function getIdentityFacts(state: ServiceState, target: Target): readonly ApprovalFact[] {
   const node = findNode(state, target);
   if (!node) return [createEqualityFact('target', target)];

@@ -38,10 +38,7 @@ function describeNode({ name, role, port, process, connection }: ServiceNode, { 
   return `${name} (${role}): ${[processText, ...portText].join(', ')}${problemText}`;
 }
 
-/**
- * Lists the data sources that gave no data. If Medic has access to no host at all, the list is empty, because
- * `listMissingSources` reports that case for every type of service.
- */
+/** Empty if Medic has access to no host at all, because `listMissingSources` reports that case. */
 export const listMissingServiceSources = ({ nodes }: ServiceState): readonly MissingSource[] =>
   nodes.some(({ hasHostAccess }) => hasHostAccess)
     ? listIfMissingOnNodes('the process status', nodes, ({ process }) => process)

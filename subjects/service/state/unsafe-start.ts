@@ -32,7 +32,6 @@ export const listStartGuards = (state: ServiceState, checks: readonly RecordedCh
     )
     .flatMap((node) => listGuards(state, node, checks));
 
-/** Lists the check results that must pass before a node is started or resumed. */
 export function listGuards(
   state: ServiceState,
   node: ServiceNode,

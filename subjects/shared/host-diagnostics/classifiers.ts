@@ -57,10 +57,7 @@ const NFT_ADD = /^(?:sudo -n )?nft (?:add|insert) rule(?: \w[\w.-]*){3} (?!(?:.*
 const IPTABLES_CHANGE = /^(?:sudo -n )?iptables -w -t \w+ (-D|-I) \w[\w.-]* (?:\d+ )?(?=[-!])/;
 const TARGET_OPTIONS = /^(?: --(?:reject-with|queue-num|queue-balance) [\w:-]+| --queue-(?:bypass|cpu-fanout))*$/;
 
-/**
- * Checks whether iptables arguments form a plain rule that drops, rejects or queues packets. `--modprobe` and its
- * abbreviations are not allowed, because they would run a program.
- */
+/** `--modprobe` and its abbreviations are not allowed, because they would run a program. */
 function isDropOrQueueRule(words: readonly string[]): boolean {
   const name = readIptablesMatches(words).target?.name ?? '';
   const options = words.slice(words.lastIndexOf(name) + 1).map((word) => ` ${word}`);

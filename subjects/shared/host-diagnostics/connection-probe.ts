@@ -14,22 +14,13 @@ export interface ProbeResult {
   readonly timedOut: number;
 }
 
-/**
- * Maximum number of connection attempts from one host. Each attempt is a process, and a query may start at most 250
- * processes.
- */
+/** Each attempt is a process, and a query may start at most 250 processes. */
 export const MAX_ATTEMPTS_PER_HOST = 128;
 
-/**
- * Time to wait for the connection attempts, in tenths of a second. Linux retransmits a lost SYN after 1 s, so a shorter
- * wait makes a single lost packet visible.
- */
+/** In tenths of a second. Linux resends a lost SYN after 1 s, so a shorter wait reveals one lost packet. */
 const WAIT_TENTHS = 8;
 
-/**
- * Builds a bash command that tries TCP connections to all the given ports concurrently. It needs no privileges and no
- * program other than `sleep`.
- */
+/** The bash command tries all ports concurrently. It needs no privileges and no program other than `sleep`. */
 export const buildProbeCommand = (probes: readonly Probe[]): string =>
   [
     'attempt() { if true 3<>"/dev/tcp/$2/$3"; then echo "probe $1 connected"; else echo "probe $1 refused"; fi; }',
@@ -42,7 +33,6 @@ export const buildProbeCommand = (probes: readonly Probe[]): string =>
     'echo probes ended',
   ].join('; ');
 
-/** Parses the output of {@link buildProbeCommand}. Returns `null` if the command did not finish. */
 export function parseProbeResults(output: string, probes: readonly Probe[]): readonly ProbeResult[] | null {
   const lines = output.split('\n');
   if (!lines.includes('probes ended')) return null;

@@ -9,10 +9,7 @@ export interface UnstableLink {
   readonly steadyS: number;
 }
 
-/**
- * Command that reads the kernel's carrier change counts and the link-up messages from networkd, NetworkManager and
- * drivers. Does not need root.
- */
+/** Reads carrier change counts and link-up messages from networkd, NetworkManager and drivers without root. */
 export const LINK_STATUS_COMMAND = `date +now=%s; grep -H . /sys/class/net/*/carrier_changes; journalctl -q --since=-5min -o short-unix -t systemd-networkd -t NetworkManager -t kernel | grep -E 'Gained carrier|link connected|[Ll]ink (is Up|becomes ready)'`;
 
 /** Minimum number of link losses that counts as flapping. Fewer could be a person replugging the cable. */
@@ -49,10 +46,7 @@ const parseLinkUpTimes = (output: string, device: string): readonly number[] =>
     .sort((a, b) => a - b)
     .filter((time, at, all) => at === 0 || time - (all[at - 1] ?? 0) > SAME_EVENT_SECONDS);
 
-/**
- * A link counts as no longer flapping once it has stayed up for the longest recent interval between link losses,
- * multiplied by this factor.
- */
+/** A link is stable again once it has stayed up for its longest recent gap between losses times this factor. */
 const STABLE_GAP_FACTOR = 1.5;
 
 export const getStableAfterSeconds = ({ everyS }: UnstableLink): number => STABLE_GAP_FACTOR * everyS;
@@ -93,10 +87,7 @@ export function parseLinkResets(output: string): readonly string[] {
   return [...new Set(found)].filter((filePath) => /^\/(etc|run)\//.test(filePath));
 }
 
-/**
- * Returns an interface's combined receive and transmit errors from the output of `FIND_RESETS_COMMAND`. A high count suggests a
- * faulty cable or NIC.
- */
+/** Sums receive and transmit errors. A high count suggests a faulty cable or NIC. */
 export function parseInterfaceErrors(output: string, device: string): number {
   const own = output.split(/^\d+: /m).find((part) => part.split(/[@:]/, 1)[0] === device) ?? '';
   return [...own.matchAll(/^ +[RT]X: .*\n *\d+ +\d+ +(\d+)/gm)].reduce((sum, [, errors]) => sum + Number(errors), 0);

@@ -92,10 +92,7 @@ async function runTrials(trials: readonly Trial[], run: MeasureOptions['run']): 
   return trials.map((trial) => ({ ...trial, result: results.get(trial) ?? null }));
 }
 
-/**
- * Plans the connection tests from one host. Connections that a firewall rule certainly stops go first. Those beyond
- * `MAX_ATTEMPTS_PER_HOST` are not tested.
- */
+/** Connections that a rule certainly stops go first. Those beyond `MAX_ATTEMPTS_PER_HOST` are not tested. */
 function planProbes(trials: readonly Trial[]) {
   const isCertain = ({ hits }: Trial) => Number(hits.some((hit) => hit.isCertain));
   let total = 0;
@@ -131,10 +128,7 @@ function measureGrowth(later: Readings): (hit: ConnectionHit) => number | null {
   };
 }
 
-/**
- * Returns the traffic shapers on the interfaces through which the host reaches cluster members, or `null` if the
- * shapers cannot be determined.
- */
+/** Covers the interfaces that lead to cluster members. Returns `null` if the shapers cannot be determined. */
 function listShapersOnRoutes(
   { shapers, routes }: NetworkReading,
   members: readonly Member[],

@@ -3,16 +3,10 @@ import { lowerMedian } from '../../../src/util/statistics.js';
 import { isMuchSlower } from './round-trips.js';
 import { findUnit, getHostState, type HostsState } from './view.js';
 
-/**
- * Round-trip time from a node's host to the other hosts, compared with the round-trip times that those hosts measure.
- */
 export interface NetworkQuality {
   readonly ms: number;
   readonly othersMs: number;
-  /**
-   * True if round trips are far slower than on other hosts. Something is delaying this host's traffic, regardless of
-   * what runs on it.
-   */
+  /** True if round trips are far slower than on other hosts, regardless of what runs on this one. */
   readonly isSlow: boolean;
   /** True if much of this host's traffic is retransmitted, unlike on other hosts. */
   readonly isLossy: boolean;
@@ -42,7 +36,6 @@ export function getNetworkQuality(clusterState: HostsState, node: Target): Netwo
   };
 }
 
-/** Describes a host's round-trip time next to that of the other hosts. */
 export const describeNetworkQuality = (node: Target, { ms, othersMs, isLossy }: NetworkQuality): string =>
   `round-trip time is ${formatMs(ms)} ms on the host of ${node} and ${formatMs(othersMs)} ms on other hosts${isLossy ? ', with heavy packet loss' : ''}`;
 

@@ -7,7 +7,6 @@ import type { NetworkReading } from './traffic.js';
 /** Marker printed as the last line of a command's output, which shows that the output was not truncated. */
 export const END_OF_READING = 'end of network reading';
 
-/** Marker printed before the nftables listing. */
 export const NFT_FOLLOWS = 'start of nftables listing';
 
 export const isComplete = (output: string): boolean => output.trimEnd().endsWith(END_OF_READING);
@@ -22,11 +21,7 @@ const DOCKER_DNS_RULE = /^\S+ -A DOCKER_(OUTPUT|POSTROUTING) -[sd] 127\.0\.0\.11
 /** Checks whether `nft` is installed on a host, given the output of a command that includes `ls /usr/sbin/nft`. */
 export const hasNft = (output: string): boolean => output.split('\n').includes(NFT);
 
-/**
- * Parses a host's output about its firewall, queues and routes.
- *
- * @param nftOutput - The complete nftables listing, or `null` if it was not read.
- */
+/** `nftOutput` is the complete nftables listing, or `null` if it was not read. */
 export function parseNetworkReading(output: string, nftOutput: string | null): NetworkReading {
   const iptables = parseIptables(output.replaceAll(DOCKER_DNS_RULE, ''));
   const nftables = nftOutput === null ? null : parseNftables(nftOutput, output);

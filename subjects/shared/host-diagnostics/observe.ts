@@ -32,17 +32,13 @@ export interface HostStateQuery {
    * keeps this set between calls so that Medic does not try again, because the host logs every refusal.
    */
   readonly refused: Set<string>;
-  /** Hosts, keyed by name. */
   readonly hosts: ReadonlyMap<string, Host>;
   readonly clock: () => number;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
-/**
- * Maximum size of a command's output. It is large because a node of a large Kubernetes cluster has tens of thousands of
- * firewall rules, which both `iptables-save` and `nft` list.
- */
+/** A node of a large Kubernetes cluster has tens of thousands of rules, which both firewall tools list. */
 const MAX_BYTES = 16 * 1024 * 1024;
 const SUDO_REFUSAL = /^(sudo: (a password|a terminal)|Sorry, user |\S+ is not (in the sudoers|allowed to))/m;
 
@@ -51,7 +47,6 @@ interface HostReading {
   readonly network: NetworkReading;
 }
 
-/** Reads the state of each host, all at the same time, and measures traffic between members. Returns the states by host name. */
 export async function observeHostStates(
   hostQuery: HostStateQuery,
 ): Promise<Readonly<Record<string, Reading<HostState>>>> {
@@ -157,10 +152,7 @@ function listConnections(members: readonly Member[]): readonly Connection[] {
   );
 }
 
-/**
- * Sorts connections so that the most suspect come first. A connection ranks higher the more hosts report trouble
- * reaching its endpoints.
- */
+/** The more hosts report trouble reaching a connection's endpoints, the earlier it comes. */
 function orderByTrouble(
   connections: readonly Connection[],
   read: readonly (readonly [string, Reading<HostReading>])[],

@@ -12,12 +12,8 @@ export interface Shaper {
   readonly sent: number;
   readonly dropped: number;
   readonly overlimits: number;
-  /** Number of packets waiting in the queue. */
   readonly backlog: number;
-  /**
-   * The commands that delete and restore the shaper. `null` unless it is a root `tbf` or `netem` without children,
-   * because only those can be restored by one command.
-   */
+  /** Set only for a root `tbf` or `netem` without children, because only those can be restored by one command. */
   readonly removal: Removal | null;
 }
 

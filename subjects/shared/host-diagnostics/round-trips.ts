@@ -11,7 +11,6 @@ export interface RoundTrips {
   readonly worst: readonly RoundTrip[];
 }
 
-/** The round trip to one peer address. */
 export interface RoundTrip {
   readonly address: string;
   /** Lowest recent average RTT among the connections to this peer, or `null` if none is established. */
@@ -27,12 +26,10 @@ export interface RoundTrip {
 /** Command that lists TCP connections. On a host with thousands, the first 300 serve as a sample. */
 export const ROUND_TRIPS_COMMAND = 'ss -HOtin state connected exclude time-wait | head -n 300';
 
-/** Maximum number of slow or unreachable peers stored per host in the cluster state. */
 const MAX_PROBLEM_PEERS = 8;
 const SLOW_MS = 20;
 const SLOW_FACTOR = 3;
 
-/** Checks whether a round-trip time is both slow and far above that of other routes. */
 export const isMuchSlower = (ms: number, othersMs: number): boolean => ms >= Math.max(SLOW_MS, SLOW_FACTOR * othersMs);
 
 const SOCKET = /^(\S+) +\d+ +\d+ +\S+:\d+ +\[?(?:::ffff:)?([\d.]+|[\da-f:]+)\]?:\d+ *(.*)$/gm;

@@ -3,7 +3,6 @@
  * it is stored in the cluster state.
  */
 export interface ChangedSetting {
-  /** The unit's name, such as `tikv-20160`. */
   readonly unit: string;
   /** The file's path, such as `/etc/systemd/system/tikv-20160.service.d/limits.conf`. */
   readonly path: string;
@@ -18,14 +17,10 @@ export const DROP_IN_SETTINGS_COMMAND = `find ${UNIT_FOLDERS.join(' ')} -path '*
   (folder) => `${folder}/*.service.d/*.conf`,
 ).join(' ')}`;
 
-/**
- * Matches the path of a drop-in file. Shell metacharacters are excluded, because the path is put into a command
- * unquoted.
- */
+/** Shell metacharacters are excluded, because the path is put into a command unquoted. */
 const DROP_IN_PATH = /^(\/(?:etc|run)\/systemd\/system\/([\w@.-]+)\.service\.d\/[\w@.-]+\.conf)$/gm;
 const MAX_LINES = 5;
 
-/** Parses the output of `DROP_IN_SETTINGS_COMMAND`. */
 export const parseChangedSettings = (output: string): readonly ChangedSetting[] =>
   [...output.matchAll(DROP_IN_PATH)].map(([, path = '', unit = '']) => {
     const own = output.split('\n').filter((line) => line.startsWith(`${path}:`));

@@ -24,23 +24,15 @@ const MIN_PRESSURE_PERCENT = 20;
  * state.
  */
 export interface HostState {
-  /**
-   * The effect of the host's firewall and traffic shaping (`tc`) on traffic between members. Omitted in cluster states
-   * that earlier releases stored.
-   */
+  /** Omitted in cluster states that earlier releases stored. */
   readonly traffic?: HostTraffic;
   readonly links: readonly UnstableLink[];
   readonly volumes: readonly Volume[];
   /** Large non-data files on a nearly full data volume. Omitted if no data volume is nearly full. */
   readonly strays?: readonly StrayFile[];
-  /** Round-trip times to other hosts. Omitted if the host does not report them. */
   readonly roundTrips?: RoundTrips;
-  /**
-   * Percentage of the last 10 seconds that each unit spent runnable but waiting for CPU. Omitted if the host does not
-   * report it.
-   */
+  /** Percentage of the last 10 seconds that each unit spent runnable but waiting for CPU. */
   readonly waiting?: Readonly<Record<string, number>>;
-  /** Recently changed systemd drop-in files. Omitted if there are none. */
   readonly settings?: readonly ChangedSetting[];
 }
 
@@ -58,10 +50,7 @@ export const buildHostStateQuery = (
   command: `${programs.length > 0 ? `ps -ww -o args= -C ${programs.join()}; ` : ''}${buildIptablesSaveCommand({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ROUND_TRIPS_COMMAND}; ${CPU_PRESSURE_COMMAND}; ${LINK_STATUS_COMMAND}; ${DROP_IN_SETTINGS_COMMAND}; df -Pk`,
 });
 
-/**
- * Builds the command that lists the iptables rules. `iptables-save` prints nothing for an empty firewall, so the
- * command also prints `COMMIT` to show that it ran.
- */
+/** `iptables-save` prints nothing for an empty firewall, so the command prints `COMMIT` to show that it ran. */
 export const buildIptablesSaveCommand = ({ sudo }: Pick<Service, 'sudo'>): string =>
   `${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT`;
 
@@ -72,7 +61,6 @@ export const buildNftQuery = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): S
   command: `${sudo ? 'sudo -n ' : ''}${LIST_NFT}`,
 });
 
-/** Builds the query for files that may have filled a volume. */
 export const buildStrayFilesQuery = (host: string, volume: Volume): ShellCall => ({
   kind: 'shell',
   host,
@@ -97,10 +85,7 @@ export function parseHostState(output: string, dataDirs: readonly string[] = [])
   };
 }
 
-/**
- * Checks whether a volume holds data or could receive files moved off a full volume. Other volumes are left out to keep
- * stored cluster states small.
- */
+/** Only volumes that hold data or could receive moved files are kept, so that stored states stay small. */
 const isRelevantVolume = ({ data, mount }: Volume): boolean =>
   data.length > 0 || mount === '/' || HOLDING_DIR.startsWith(mount);
 

@@ -4,7 +4,6 @@ import type { Removal, Ruleset } from './firewall/ruleset.js';
 import type { Shaper } from './queue.js';
 import type { Route } from './routes.js';
 
-/** A node of the cluster, with the address and ports at which it is reached. */
 export interface Member {
   readonly node: Target;
   /** The name of the member's host, or `null` if Medic has no access to that host. */
@@ -87,9 +86,6 @@ export interface HostTraffic {
   readonly unreadPeer?: Target;
   /** Whether a rule may drop connections from outside the cluster, such as those of clients or of Medic. */
   readonly mayBlockOutsiders: boolean;
-  /**
-   * The traffic shapers and queueing rules on routes to other members, or `null` if the host's queues could not be
-   * read.
-   */
+  /** Shapers and queueing rules on routes to other members, or `null` if the queues could not be read. */
   readonly queues: readonly QueueFinding[] | null;
 }

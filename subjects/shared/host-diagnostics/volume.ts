@@ -3,7 +3,6 @@ export interface Volume {
   readonly mount: string;
   readonly size: number;
   readonly free: number;
-  /** Data directories on this file system. */
   readonly data: readonly string[];
 }
 
@@ -16,10 +15,7 @@ export interface StrayFile {
 const DF_LINE = /^\S+ +(\d+) +\d+ +(\d+) +\d+% +(\/\S*)$/gm;
 const DATA_DIR = / --data-dir[= ]([^\s"']+)/g;
 
-/**
- * Parses every file system in the output of `df -Pk`, and assigns each data directory to its file system. The
- * directories come from `dataDirs` and from `--data-dir` arguments in the same output.
- */
+/** Parses `df -Pk`. Data directories come from `dataDirs` and from `--data-dir` arguments in the output. */
 export function parseVolumes(output: string, dataDirs: readonly string[] = []): readonly Volume[] {
   const mounts = [...output.matchAll(DF_LINE)].map(([, size, free, mount = '']) => ({ mount, size, free }));
   const folders = [...new Set([...dataDirs, ...[...output.matchAll(DATA_DIR)].flatMap(([, folder]) => folder ?? [])])];
@@ -39,9 +35,7 @@ export function parseVolumes(output: string, dataDirs: readonly string[] = []): 
 const isInsideFolder = (path: string, folder: string): boolean =>
   path === folder || path.startsWith(folder.endsWith('/') ? folder : `${folder}/`);
 
-/**
- * Builds the command that finds the likeliest causes of a full volume, which are large files modified in the last hour.
- */
+/** Finds large files modified in the last hour, which are the likeliest causes of a full volume. */
 export const buildFindStraysCommand = ({ mount, size }: Volume): string =>
   `find ${mount} -xdev -type f -size +${Math.ceil((size * LARGE_FILE_RATIO) / 1024)}k -mmin -60 -printf '%s %p\\n'`;
 

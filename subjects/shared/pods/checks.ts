@@ -16,10 +16,7 @@ export const POD_READY: HealthCheck<WithPods> = {
   }),
 };
 
-/**
- * Returns a health check failure for each broken pod of a workload. Pods with the same kind of problem are grouped into
- * the first such pod's ticket.
- */
+/** Pods with the same kind of problem are grouped into the first such pod's ticket. */
 function listFailures({ pods }: Workload): readonly CheckFailure[] {
   const broken = pods.filter(({ health }) => isProblem(health));
   return broken.map((pod) => {

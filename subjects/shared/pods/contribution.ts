@@ -45,11 +45,6 @@ const MODES = [
   podStarting,
 ];
 
-/**
- * Contributes Kubernetes support to a service whose nodes run in pods.
- *
- * @param getState - Returns the latest cluster state that was read for a ticket, if there is one.
- */
 export function contributePods(
   members: Pick<Members<WithPods>, 'quorum'>,
   getState: () => WithPods | null,

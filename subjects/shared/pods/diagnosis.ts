@@ -97,10 +97,7 @@ function findUnresponsiveNode(target: Target, { members }: QuorumState): string 
   return members.find(({ id, alive }) => id === target && alive !== 'yes')?.impaired ?? null;
 }
 
-/**
- * Checks that the target's pod is ready. If a Deployment has replaced the pod, the replacement has a different name, so
- * all of the Deployment's pods must be ready.
- */
+/** A Deployment's replacement pod has a different name, so all of the Deployment's pods must then be ready. */
 function checkReady(state: WithPods, target: Target): CheckVerdict {
   const { workloads } = state.kubernetes;
   if (!workloads.known) return unknown(`Kubernetes cannot be read: ${workloads.reason}`);
@@ -120,7 +117,6 @@ function checkReady(state: WithPods, target: Target): CheckVerdict {
  */
 export const SYMPTOM = 0.75;
 
-/** Describes a pod's problem and quotes the log line that most likely explains the problem. */
 export function describeExit({ pod, log }: PodFacts): string {
   const line = log && (findErrorLine(log.lines) ?? findLastLine(log.lines));
   if (line) return `${describePod(pod)}; its log says "${toOneLine(line, 300)}"`;

@@ -16,19 +16,14 @@ export const listPods = (state: WithPods): readonly PodInWorkload[] =>
 export const findPod = (state: WithPods, target: Target): PodInWorkload | undefined =>
   listPods(state).find(({ pod }) => pod.name === target || pod.nodes.includes(target));
 
-/**
- * Finds the workload of a pod or service node. A pod that a Deployment has already replaced is matched by name prefix.
- */
+/** A pod that a Deployment has already replaced is matched by name prefix. */
 export const findWorkload = (state: WithPods, target: Target): Workload | undefined =>
   findPod(state, target)?.workload ??
   listWorkloads(state)
     .filter(({ kind, name }) => kind === 'deployment' && target.startsWith(`${name}-`))
     .sort((a, b) => b.name.length - a.name.length)[0];
 
-/**
- * Returns the names by which health checks and the quorum check refer to a pod. These are the names of the service
- * nodes, such as Redis servers, that run in the pod, or the pod's own name if there are none.
- */
+/** Checks refer to a pod by the names of the service nodes in it, or by its own name if there are none. */
 export const listTargets = ({ name, nodes }: Pod): readonly [Target, ...Target[]] => [
   nodes[0] ?? name,
   ...nodes.slice(1),
@@ -42,7 +37,6 @@ export const isProblem = (health: PodHealth): health is PodProblem =>
 export const describePod = ({ name, health }: Pick<Pod, 'name' | 'health'>): string =>
   `pod ${name} ${health.kind === 'ready' ? 'is ready' : health.message}`;
 
-/** Returns the number at the end of the name of a StatefulSet's pod. */
 export const getOrdinal = ({ name }: Pick<Pod, 'name'>): number => Number(name.slice(name.lastIndexOf('-') + 1));
 
 /** Returns a line such as `statefulset/web 2 of 3 ready`. */

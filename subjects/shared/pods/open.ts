@@ -23,10 +23,7 @@ import type { WithPods, Workload } from './state.js';
 /** Timeout for each Kubernetes request during a sample, so that a hung API server cannot stall monitoring. */
 const SAMPLE_REQUEST_MS = 3_000;
 
-/**
- * Connects to a service whose nodes run in pods. Each time Medic polls the service, it first asks Kubernetes for the
- * nodes' current addresses.
- */
+/** Each time Medic polls the service, it first asks Kubernetes for the nodes' current addresses. */
 export async function openInPods<P>(
   settings: SubjectKubernetesConfig,
   deps: Pick<OpenDeps, 'env' | 'now' | 'profile' | 'podMemory'>,

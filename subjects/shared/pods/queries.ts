@@ -35,13 +35,11 @@ export function parseReport(body: string): PodReport | null {
   return report?.pod ? (report as PodReport) : null;
 }
 
-/** Summarises a pod's status in one line. If the pod is not ready, adds its newest warning event. */
 export function summarizeReport({ pod, events }: PodReport): string {
   const warning = pod.health.kind === 'ready' ? undefined : events.find(({ type }) => type === 'Warning');
   return `${describePod(pod)}${warning ? `; newest warning: ${warning.reason}` : ''}`;
 }
 
-/** A pod's status, events and log, as collected during an investigation. */
 export interface PodFacts extends PodReport {
   readonly reportId: EvidenceId;
   /** The end of the failing container's log. Omitted if it could not be read. */
@@ -51,7 +49,6 @@ export interface PodFacts extends PodReport {
 /** The kubelet answers with status 200 and this text if it no longer has the container. */
 const NO_LOG = /^unable to retrieve container logs for /;
 
-/** Returns a pod's status, events and log from earlier queries, or `null` if its status has not been read. */
 export function getPodFacts({ state, getResponse }: Facts<WithPods>, pod: Pod): PodFacts | null {
   const response = getResponse(buildReportQuery(pod));
   const report = response?.evidence.exit === 200 ? parseReport(response.body) : null;

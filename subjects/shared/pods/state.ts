@@ -11,7 +11,6 @@ export interface KubernetesState {
   readonly workloads: Reading<readonly Workload[]>;
 }
 
-/** A StatefulSet or a Deployment. */
 export interface Workload {
   readonly kind: 'statefulset' | 'deployment';
   readonly name: string;
@@ -36,7 +35,6 @@ export interface Workload {
   readonly pods: readonly Pod[];
 }
 
-/** How the controller replaces pods after the pod template has changed. */
 export type UpdateStrategy =
   /**
    * Pods are replaced one at a time, and only while all pods are ready. Pods with an ordinal below `partition` are not
@@ -63,24 +61,18 @@ export interface Owner {
 export interface TemplateChange {
   /** The field, such as `spec.containers[web].image`. */
   readonly path: string;
-  /** A human-readable description of the field and its old and new values. */
   readonly text: string;
 }
 
-/** A ConfigMap that a workload's pods use. */
 export interface ConfigMapUse {
   readonly name: string;
-  /** The current version of the ConfigMap. Omitted if the ConfigMap could not be read. */
   readonly current?: {
     readonly uid: string;
     readonly hash: string;
     readonly managedBy?: string;
     readonly owner?: string;
   };
-  /**
-   * The hash of the content with which a pod last started and stayed ready. Omitted if Medic has not yet seen a pod do
-   * so.
-   */
+  /** The hash of the content with which a pod last started and stayed ready. */
   readonly goodHash?: string;
   /** The lines that differ from the last known good content, with secrets redacted. */
   readonly changes: readonly ConfigChange[];
@@ -110,7 +102,6 @@ export interface Container {
   readonly name: string;
   readonly ports: readonly number[];
   readonly memoryLimit?: string;
-  /** Omitted while the container is not running. */
   readonly startedAt?: Instant;
   readonly restarts: number;
 }

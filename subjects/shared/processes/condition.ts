@@ -34,11 +34,9 @@ export interface ProcessContext {
   readonly recentRestarts?: number;
   /** Automatic restarts that the log mentions. Used if the manager does not count starts. */
   readonly loggedRestarts?: number;
-  /** Whether the node responds to Medic. */
   readonly doesAnswer?: boolean;
 }
 
-/** The number of automatic restarts in quick succession that make a crash loop. */
 export const CRASH_LOOP_RESTARTS = 3;
 /** Time that a process may take from its start to its first response. */
 const STARTUP_GRACE_MS = 15_000;
@@ -78,7 +76,6 @@ export function getProcessCondition(status: ProcessStatus, context: ProcessConte
   return isImmediate ? is('failed-to-start', 'right after it started') : is('dead');
 }
 
-/** Checks whether starting a process again would only repeat its failure. */
 export const isFailingToStart = ({ kind }: ProcessCondition): boolean =>
   kind === 'crash-loop' || kind === 'failed-to-start';
 

@@ -41,10 +41,7 @@ export function createContainerRunner(programs: readonly string[]): Runner {
  */
 export const buildResumeArguments = (name: string): string => `exec ${name} sh -c '${RESUME_COMMAND}'`;
 
-/**
- * Format string that selects only some fields, because the full output includes the environment, which may contain
- * secrets.
- */
+/** Selects only some fields, because the full output includes the environment, which may contain secrets. */
 const INSPECT_FORMAT =
   '{"name":{{json .Name}},"state":{{json .State}},"restarts":{{json .RestartCount}},"policy":{{json .HostConfig.RestartPolicy}}}';
 

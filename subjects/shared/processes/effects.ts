@@ -9,7 +9,6 @@ export const classifyNodeStart = (node: Target): CommandClass => ({
   restorative: true,
 });
 
-/** Classification of a command that stops or restarts a node. */
 export const classifyNodeStop = (node: Target): CommandClass => ({
   kind: 'mutate',
   influence: { touches: [node], takesAway: [node] },

@@ -5,12 +5,7 @@ import type { Clue } from '../verdicts/assessment.js';
 import { findErrorLine, findLastLine } from './log-errors.js';
 import { splitNonEmptyLines } from './manager.js';
 
-/**
- * Quotes the log line that best explains why a node's process exited.
- *
- * @param logQueries - The queries for the node's logs. List the journal or container log first, because a log file may
- *   end with errors from an earlier run.
- */
+/** List the journal or container log first, because a log file may end with errors from an earlier run. */
 export function quoteExitReason(responses: Responses, node: Target, logQueries: readonly ShellCall[]): Clue {
   // The comparison with the healthy state reads the files that the process had open, which no query may know of.
   const compared = getComparison(responses, node);

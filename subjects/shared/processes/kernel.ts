@@ -1,4 +1,3 @@
-/** Linux signal numbers. */
 const SIGNALS: Readonly<Record<number, string>> = {
   1: 'SIGHUP',
   2: 'SIGINT',
@@ -12,10 +11,7 @@ const SIGNALS: Readonly<Record<number, string>> = {
 
 export const getSignalName = (number: number): string => SIGNALS[number] ?? `signal ${number}`;
 
-/**
- * Builds the command that lists the state of the given programs' processes. If `programs` is empty, the command lists
- * every process that a signal has suspended.
- */
+/** If `programs` is empty, the command lists every process that a signal has suspended. */
 export const buildProcessStatesCommand = (programs: readonly string[]): string =>
   programs.length > 0 ? `ps -o pid=,stat= -C ${programs.join()}` : 'ps -e -o pid=,stat= | grep T';
 

@@ -7,15 +7,11 @@ import { classifyNodeStart, classifyNodeStop } from './effects.js';
 import { type ProcessManager, type ProcessQueryResult, splitNonEmptyLines } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
-/** Name of a lab's only host. */
 const HOST = 'lab';
 
 const buildLabHostCall = (command: string): ShellCall => ({ kind: 'shell', host: HOST, command });
 
-/**
- * Process manager for Medic's test labs. For each node, `labctl` reports whether its data exists and whether its exit
- * was requested.
- */
+/** For each node of a lab, `labctl` reports whether its data exists and whether its exit was requested. */
 export const LABCTL: ProcessManager = {
   commands: (node) => ({
     status: buildLabHostCall(`labctl inspect ${node}`),
@@ -44,10 +40,6 @@ function parseOutput({ command }: ShellCall, output: string): ProcessQueryResult
   return found ? { kind: 'status', node: found[0], status: success(found[1]) } : null;
 }
 
-/**
- * Parses the output of `labctl ps --json` into statuses by node name. Returns `null` if the output is not a list of
- * nodes.
- */
 export function parseNodeStatuses(listed: unknown): ReadonlyMap<Target, ProcessStatus> | null {
   if (!Array.isArray(listed)) return null;
   const nodes = listed.flatMap((node: unknown) => {
@@ -88,10 +80,7 @@ function parseTimestamp(value: unknown): Instant | null {
 
 const NODE_NAME = /^[a-z]+-\d{1,3}$/;
 
-/**
- * Classifies `labctl` subcommands that have exactly their documented arguments. Any other argument leaves the command
- * unclassified.
- */
+/** A subcommand with anything but its documented arguments stays unclassified. */
 function classify({ words }: Argv): CommandClass | null {
   if (words.some((word) => word.dynamic || word.multi)) return null;
   const [verb, node = '', ...options] = words.slice(1).map((word) => word.text);

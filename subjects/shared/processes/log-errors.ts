@@ -34,9 +34,6 @@ function splitRuns(lines: readonly string[]): string[][] {
   return runs;
 }
 
-/**
- * Shortens a long line but keeps both ends, because structured logs put the message near the start and the error at the
- * end.
- */
+/** Keeps both ends, because structured logs put the message near the start and the error at the end. */
 const shorten = (line: string): string =>
   line.length <= MAX_LINE_CHARS ? line : `${line.slice(0, MAX_LINE_CHARS / 2)} … ${line.slice(-MAX_LINE_CHARS / 2)}`;

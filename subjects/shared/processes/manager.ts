@@ -10,7 +10,6 @@ import type { ProcessStatus } from './status.js';
  * parses the command's output.
  */
 export interface ProcessManager {
-  /** Returns the commands for a node, or `null` if this manager does not run it. */
   commands(node: Target): ProcessCommands | null;
   /** Returns one query per host. Together they cover the status of every node. */
   listStatusQueries(): readonly ShellCall[];
@@ -19,11 +18,8 @@ export interface ProcessManager {
    * Placeholders for node and unit names are in capitals.
    */
   listExampleQueries(): readonly string[];
-  /**
-   * Parses the output of one of this manager's queries. Returns `null` for any other query or for unrecognised output.
-   */
+  /** Returns `null` for a query that is not this manager's, or for unrecognised output. */
   parseOutput(question: ShellCall, output: string): ProcessQueryResult | null;
-  /** Rules that recognise this manager's commands and work out how each one affects the nodes. */
   readonly rows: readonly CommandClassifier[];
 }
 
@@ -37,13 +33,10 @@ export interface Runner {
   listExamples(service: Service): readonly string[];
 }
 
-/** The shell commands for one node's process. */
 export interface ProcessCommands {
   readonly status: ShellCall;
-  /** Reads the tail of the log. */
   readonly log: ShellCall;
   readonly start: ShellCall;
-  /** Resumes the process if it is paused. */
   readonly resume: ShellCall;
   readonly stop: ShellCall;
 }
@@ -56,14 +49,10 @@ export type ProcessQueryResult =
 export interface LogTail {
   /** Non-empty lines, oldest first. */
   readonly lines: readonly string[];
-  /** Number of automatic restarts that the log mentions. */
   readonly restarts: number;
 }
 
-/**
- * Identifies the systemd unit or container that runs a node's process, on a host that Medic can access. It is plain
- * data, because it is stored in the cluster state.
- */
+/** The systemd unit or container that runs a node. Plain data, because it is stored in the cluster state. */
 export interface Service {
   readonly node: Target;
   readonly host: string;
@@ -94,7 +83,6 @@ export const findLineSuffix = (output: string, start: string): string | null =>
     .find((line) => line.startsWith(start))
     ?.slice(start.length) || null;
 
-/** The services on one host and how they are managed, as configured in medic.yaml. */
 export interface HostServices {
   readonly services: readonly string[];
   readonly sudo: boolean;
@@ -103,7 +91,6 @@ export interface HostServices {
   readonly container?: string;
 }
 
-/** The access that Medic's login user has to a host's services. */
 export interface HostAccess {
   /** Human-readable findings: the user, the service manager and each service's state. */
   readonly seen: readonly string[];

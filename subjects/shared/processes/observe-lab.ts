@@ -15,7 +15,6 @@ export interface LabHostQuery {
   readonly clock: () => number;
 }
 
-/** Queries a lab's host for the status of all its nodes at once. */
 export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<ProcessStatusLookup> {
   const answer = await nodes().then(
     (listed) => parseNodeStatuses(listed) ?? 'the lab host returned an invalid node list',

@@ -6,12 +6,10 @@ import type { Host } from '../../../src/host/host.js';
 import type { ProcessManager, ProcessQueryResult } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
-/** Returns a node's process status as reported by its host. */
 export type ProcessStatusLookup = (node: Target) => Reading<ProcessStatus>;
 
 export interface ProcessQuery {
   readonly manager: ProcessManager;
-  /** Hosts, keyed by name. */
   readonly hosts: ReadonlyMap<string, Host>;
   /** The reason to report when a node has no status because this process manager does not run the node. */
   readonly otherwise: string;
@@ -23,10 +21,8 @@ export interface ProcessQuery {
 /** The least time to allow for a host query, which includes an SSH login. */
 export const HOST_QUERY_TIMEOUT_MS = 8_000;
 
-/** Maximum output size. Status output is small and never comes close to 512 KiB. */
 const MAX_BYTES = 512 * 1024;
 
-/** Queries all hosts concurrently for the status of their nodes. */
 export async function observeProcesses(processQuery: ProcessQuery): Promise<ProcessStatusLookup> {
   const { manager, otherwise, clock } = processQuery;
   const resultsByHost = new Map(

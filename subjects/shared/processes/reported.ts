@@ -5,14 +5,10 @@ import { open } from '../verdicts/assessment.js';
 import type { LogTail, ProcessManager, ProcessQueryResult } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
-/**
- * A fact taken from a query's response, with the ID under which that response is stored. `value` is `null` if the query
- * was not run or its response lacked the fact.
- */
+/** `value` is `null` if the query was not run or its response lacked the fact. */
 export interface ReportedFact<T> {
   readonly value: T | null;
   readonly id: EvidenceId | null;
-  /** Human-readable reason for a missing value. */
   readonly why: string;
   /** True if Medic has no access to the host. */
   readonly isUnavailable?: boolean;
@@ -24,7 +20,6 @@ export const unanswered = (confidence: number, { why, isUnavailable }: ReportedF
   ...(isUnavailable && { lacksHostAccess: true }),
 });
 
-/** Returns one node's process status as reported by its host. */
 export function getReportedStatus<P>(
   facts: Facts<P>,
   manager: ProcessManager,
@@ -49,7 +44,6 @@ export function getReportedStatuses<P>(
   return { ...asked, value: new Map(known) };
 }
 
-/** Returns the tail of a node's log. */
 export function getReportedLog<P>(
   facts: Facts<P>,
   manager: ProcessManager,

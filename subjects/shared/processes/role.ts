@@ -82,7 +82,6 @@ export interface NodeFacts {
   readonly doesAnswer: boolean;
   /** ID of the evidence for `contact`. */
   readonly answerId: EvidenceId;
-  /** Quotes the log line that best explains why the process exited. */
   quoteExit(): Clue;
 }
 

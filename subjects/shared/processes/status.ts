@@ -3,14 +3,11 @@ import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../verdicts/verdict.js';
 
-/**
- * A process's status as reported by its host's process manager. Plain data, because it is stored in the cluster state.
- */
+/** Plain data, because it is stored in the cluster state. */
 export interface ProcessStatus {
   readonly state: 'running' | 'paused' | 'exited';
   /** The manager's own words for the state, such as `is starting (ContainerCreating)`. */
   readonly description?: string;
-  /** True if the process exited on request rather than dying. */
   readonly stoppedByRequest: boolean;
   readonly pid: number | null;
   /** Start time of the current or most recent process. */
@@ -44,10 +41,6 @@ export function describeProcessStatus(status: ProcessStatus): string {
   return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'no stop was requested'}`;
 }
 
-/**
- * Returns `{ isDown: true }` if the process is known not to be running. The quorum check reads this flag on each
- * member.
- */
 export const getDownFlag = (status: Reading<ProcessStatus>): { readonly isDown?: true } =>
   status.known && status.value.state !== 'running' ? { isDown: true } : {};
 

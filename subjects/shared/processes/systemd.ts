@@ -45,10 +45,7 @@ export function createSystemdRunner(programs: readonly string[], options: System
   };
 }
 
-/**
- * Unit properties to query. Before version 235, systemd omits `NRestarts`. Before version 240, it omits unset
- * timestamps.
- */
+/** Before version 235, systemd omits `NRestarts`. Before version 240, it omits unset timestamps. */
 const PROPERTIES = [
   'Id',
   'LoadState',

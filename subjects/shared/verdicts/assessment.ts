@@ -1,10 +1,7 @@
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { Assessment } from '../../../src/subject/candidate.js';
 
-/**
- * IDs of the evidence for and against a cause. The ID is `null` for a query that has not run yet, and is then left out
- * of the assessment.
- */
+/** An ID is `null` for a query that has not run yet, and is then left out of the assessment. */
 export interface CitedEvidence {
   readonly for?: readonly (EvidenceId | null)[];
   readonly against?: readonly (EvidenceId | null)[];
@@ -25,10 +22,7 @@ export const tooEarly = (confidence: number, because: string, citedEvidence: Cit
   tooEarly: true,
 });
 
-/**
- * Creates an assessment that leaves a cause open because no query available to Medic can confirm or refute it.
- * `checkNext` describes the evidence that would settle the question.
- */
+/** Leaves open a cause that no available query can settle. `checkNext` describes the evidence that would. */
 export const undecided = (
   because: string,
   { checkNext }: { readonly checkNext: string },

@@ -10,15 +10,9 @@ export type Finding =
 
 export const PASSED: Finding = { kind: 'holds' };
 export const UNKNOWN: Finding = { kind: 'unknown' };
-/**
- * The finding for a slow response while Medic's own machine is overloaded. It counts as unknown, because the service
- * may not be at fault.
- */
+/** A slow response is unknown while Medic's machine is overloaded, because the service may not be at fault. */
 export const LATE: Finding = { kind: 'unknown', late: true };
-/**
- * Returns an `unknown` finding for a check that cannot be evaluated because the given reading is missing. The finding
- * records whether Medic has no access to the reading's source.
- */
+/** The finding records whether Medic has no access to the missing reading's source. */
 export const unknownWithout = (fact: Reading<unknown>): Finding =>
   isUnavailable(fact) ? { kind: 'unknown', unavailable: true } : UNKNOWN;
 export const broken = (severity: Severity, message: string): Finding => ({ kind: 'broken', severity, message });
@@ -39,10 +33,7 @@ export function withOldestReadingTime(
   return oldest === undefined ? check : { ...check, asOf: oldest };
 }
 
-/**
- * Builds a check result from one finding per target. The result is known if at least one target could be evaluated, and
- * it lists those that could not.
- */
+/** The result is known if at least one target could be evaluated, and it lists those that could not. */
 export function checkEach<T extends { readonly name: Target }>(
   checkName: string,
   targets: readonly T[],

@@ -3,10 +3,6 @@ import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { MissingSource } from '../../../src/subject/sources.js';
 
-/**
- * Lists a data source as missing if any of its readings is unknown. Returns one entry in that case, and an empty list
- * otherwise.
- */
 export function listIfMissing(
   name: string,
   ...readings: readonly (Reading<unknown> | null | undefined)[]

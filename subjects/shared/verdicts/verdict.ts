@@ -5,10 +5,7 @@ export const yes = (reason: string): CheckVerdict => ({ verdict: 'yes', reason }
 export const no = (reason: string): CheckVerdict => ({ verdict: 'no', reason });
 export const unknown = (reason: string): CheckVerdict => ({ verdict: 'unknown', reason });
 
-/**
- * Combines verdicts with AND. Any `no` gives `no`, and otherwise any `unknown` gives `unknown`. The result keeps the
- * reasons of the deciding verdicts.
- */
+/** Any `no` gives `no`, and otherwise any `unknown` gives `unknown`. Keeps the deciding verdicts' reasons. */
 export function allOf(...parts: readonly CheckVerdict[]): CheckVerdict {
   const decides = (['no', 'unknown', 'yes'] as const).find((verdict) => parts.some((part) => part.verdict === verdict));
   const verdict = decides ?? 'unknown';

@@ -46,10 +46,7 @@ export const defineStoreCheck = (
   },
 });
 
-/**
- * Returns the "unknown" health check result for data that is missing, or that is unreliable because Medic's own machine
- * is overloaded.
- */
+/** The finding is unknown if the data is missing, or unreliable because Medic's own machine is overloaded. */
 export const gapToFinding = (gap: Gap, { late }: TikvState): Finding =>
   gap.reason === late ? LATE : unknownWithout(gap);
 
@@ -66,8 +63,6 @@ export const ignoreWhenOverloaded = (healthCheck: TikvCheck): TikvCheck => ({
   },
 });
 
-/** The checks that fail when a store falls behind its peers. */
 export const LAGGING_STORE_EFFECTS = ['regions-no-pending-peer', 'regions-no-down-peer'];
 
-/** The checks that fail when a store stops serving. */
 export const LOST_STORE_EFFECTS = [...LAGGING_STORE_EFFECTS, 'regions-have-leader', 'regions-have-majority'];

@@ -67,10 +67,7 @@ export const pdLeaderCheck = defineCheck(
   },
 );
 
-/**
- * Checks whether too few members respond to form a quorum. In that case the quorum violation names the members, and
- * they are not reported individually.
- */
+/** If too few members respond for a quorum, the quorum violation names them instead of separate violations. */
 function isGroupDown(state: TikvState): boolean {
   const { voters, need } = getPdMajority(state);
   return voters.length - state.health.pd.filter(isUnresponsive).length < need;

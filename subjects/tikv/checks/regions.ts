@@ -37,10 +37,7 @@ export const regionsHaveLeaderCheck: TikvCheck = {
     ),
 };
 
-/**
- * Number of region heartbeat intervals for which a large number of peers must stay pending before the check fails. One
- * interval is not enough, because PD's count can be a whole interval out of date.
- */
+/** One region heartbeat interval is not enough, because PD's count can be a whole interval out of date. */
 const PENDING_HEARTBEATS = 2;
 
 /**
@@ -109,10 +106,7 @@ function checkPeerCount(state: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS
   return explainNewPdLeader(state) === null ? PASSED : UNKNOWN;
 }
 
-/**
- * Reports a violation for each lost store that has pending or down peers, depending on `kind`. Keeps the cluster-wide
- * violation only if other stores have such peers too.
- */
+/** Reports a violation per lost store. Keeps the cluster-wide one only if other stores have such peers too. */
 function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pendingPeer' | 'downPeer'): CheckResult {
   const [found] = whole.broken;
   const on = state.health.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
@@ -139,10 +133,7 @@ function checkRegionLeaders(state: TikvState): Finding {
   return broken('critical', `${formatRegionsHave(without)} no leader`);
 }
 
-/**
- * Checks whether the PD leader may have just started. Medic may have started later than PD, so this uses the start time
- * of the leader's process if known, and otherwise the time Medic first saw that leader.
- */
+/** Medic may have started later than PD, so this prefers the leader's start time to when Medic first saw it. */
 function mayHaveJustStarted(state: TikvState): boolean {
   const { leadership } = state.health;
   if (!leadership.known || leadership.value.leader === null) return false;

@@ -66,28 +66,16 @@ export const leadersBalancedCheck = defineCheck(
   },
 );
 
-/**
- * Minimum fraction of its own regions that a store must lead for leaders to count as concentrated on it. With three
- * replicas, a store normally leads a third of the regions for which it has a replica.
- */
+/** With three replicas, a store normally leads a third of the regions for which it has a replica. */
 const OWN_REGIONS_LED_RATIO = 0.9;
 
-/**
- * Minimum share of the cluster's total leader score (PD's weighted measure of leader load) that a store must have for
- * leaders to count as concentrated on it. Below this share, the other stores together have a higher score than this
- * store.
- */
+/** Below this share of PD's total leader score, the other stores together score higher than this one. */
 const LEADER_SCORE_SHARE = 0.5;
 
-/**
- * Minimum average number of leaders per store for the concentration check to apply. With fewer, an imbalance is normal.
- */
+/** With a lower average, an imbalance is normal and the concentration check does not apply. */
 const MIN_LEADERS_PER_STORE = 2;
 
-/**
- * Minimum number of other stores that must be Up for the concentration check to apply. With fewer, the remaining stores
- * have simply taken over the leaders of the lost ones.
- */
+/** With fewer stores Up, the remaining ones have simply taken over the leaders of the lost ones. */
 const MIN_OTHER_STORES_UP = 2;
 
 /**
@@ -122,10 +110,7 @@ export const leadersSpreadCheck = defineCheck(
   },
 );
 
-/**
- * Checks whether the configuration explains why one store holds most of the leaders. With one replica, each store leads
- * every region it holds. Placement rules may also allow only one store to lead.
- */
+/** With one replica, each store leads every region it holds. Placement rules may also let only one lead. */
 function isConcentrationIntended({ health }: TikvState, up: readonly PdStore[]): boolean {
   const replicaRules = health.scheduling.copies;
   if (!replicaRules?.known) return false;

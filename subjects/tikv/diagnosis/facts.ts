@@ -11,11 +11,9 @@ import type { Reachability, TikvState } from '../state.js';
 
 export type TikvFacts = Facts<TikvState>;
 
-/** Returns one node's process status as reported by its host. */
 export const getHostReport = (facts: TikvFacts, node: Target): ReportedFact<ProcessStatus> =>
   getReportedStatus(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).status);
 
-/** Returns the result of the query to a node's status port. */
 export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {
   const answer = facts.getResponse(buildStatusPortQuery(node));
   if (!answer) return { value: null, id: null, why: 'the status port has not been checked yet' };
@@ -28,10 +26,6 @@ export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFac
   return { value, id, why: '' };
 }
 
-/**
- * Returns the ID under which a query's response is stored, so that a diagnosis can cite it as evidence. Returns `null`
- * if the query did not succeed.
- */
 export function getEvidenceId(facts: TikvFacts, call: Call): EvidenceId | null {
   const answer = facts.getResponse(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
@@ -53,9 +47,7 @@ export const listStoreQueries = (state: TikvState, store: Target): readonly Call
 export const describeHostStatus = (store: Target, processStatus: ProcessStatus): string =>
   `the host shows ${store} ${describeProcessStatus(processStatus)}`;
 
-/**
- * Checks whether the process is in its start-up grace period, or even started after the cluster state was collected.
- */
+/** Also true if the process started after the cluster state was collected. */
 export function isInStartupGrace(state: TikvState, { startedAt }: ProcessStatus): boolean {
   return getAgeMs(state, startedAt) <= 2 * getTimings(state).storeHeartbeatMs;
 }

@@ -57,7 +57,6 @@ function checkPortResponds(state: TikvState, node: Target): CheckVerdict {
     : no(`${node}: ${describeReachability(reach.value)}`);
 }
 
-/** Checks that PD reports the store as Up and that its heartbeat is fresh. */
 export function checkPdReportsUp(state: TikvState, name: Target): CheckVerdict {
   const store = findStore(state, name);
   if (!store) return unknown(`${name} is not among the stores that Medic observed`);
@@ -105,7 +104,6 @@ function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdict {
   return member.quorum.known && member.quorum.value.healthy ? yes(message) : no(message);
 }
 
-/** Checks that no network slow score between this store and another is elevated. */
 export function checkNetworkHealthy(state: TikvState, store: Target): CheckVerdict {
   const networkProblems = getNetworkProblems(state, store);
   if (!networkProblems.known)

@@ -34,10 +34,7 @@ export function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy
 /** If more schedulers than this are paused, one call resumes them all. */
 const MAX_INDIVIDUAL_RESUMES = 2;
 
-/**
- * Returns the steps that let PD schedule again. Returns `null` if the settings that block scheduling are unknown, or
- * include `halt-scheduling`, which only an operator may turn off.
- */
+/** Returns `null` if the blockers are unknown or include `halt-scheduling`, which only an operator may lift. */
 export function buildUnblockSteps(state: TikvState): readonly StepDraft[] | null {
   const blockers = listSchedulingBlockers(state);
   if (blockers === null || blockers.some(({ kind }) => kind === 'halt')) return null;

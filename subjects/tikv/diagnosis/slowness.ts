@@ -29,7 +29,6 @@ export interface SlownessFacts {
   readonly port: Reachability;
   readonly slow: ScoreRise | null;
   readonly network: NetworkProblems;
-  /** Evidence IDs of all the queries, for citation. */
   readonly all: readonly Assessment['for'][number][];
 }
 
@@ -99,10 +98,7 @@ export function isRiseRecent({ facts, network }: SlownessFacts): boolean {
   return Math.min(...ages) <= 1.5 * getTimings(facts.state).storeHeartbeatMs;
 }
 
-/**
- * Response time at which a status port counts as slow. It is far longer than the port normally takes, even on a busy
- * machine.
- */
+/** This is far longer than a status port normally takes, even on a busy machine. */
 const SLOW_RESPONSE_MS = 300;
 
 export const isSlowToRespond = (port: Reachability): boolean =>

@@ -58,10 +58,7 @@ function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<R
   return { value: new Map(known), id, why: '' };
 }
 
-/**
- * Rules out dead or frozen stores without querying hosts, since only a running process sends heartbeats. Returns `null`
- * if any store lacks a fresh heartbeat.
- */
+/** Only a running process sends heartbeats. Returns `null` if any store lacks a fresh one. */
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());
   const { state, stateId } = facts;

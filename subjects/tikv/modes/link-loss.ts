@@ -126,10 +126,7 @@ function assessRecentlyRecovered({ health: { clients } }: TikvState, store: Targ
   );
 }
 
-/**
- * Describes PD's view of a store whose heartbeats are missing. Returns `null` if the store is not listed by PD, is
- * being removed (`Offline`) or has been removed (`Tombstone`).
- */
+/** Returns `null` if the store is not listed by PD, is being removed (`Offline`) or is a `Tombstone`. */
 function describeMissingHeartbeats(pdView: PdStoreView): string | null {
   if (pdView.kind !== 'listed' || pdView.store.state === 'Offline' || pdView.store.state === 'Tombstone') return null;
   const { state, leaders, pendingPeers } = pdView.store;

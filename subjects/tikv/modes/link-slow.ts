@@ -31,10 +31,7 @@ export const linkSlow: FailureMode<TikvState> = {
     ),
 };
 
-/**
- * Assesses whether all of a store's links are slow but none is cut. Such a store keeps its leaders, because Raft
- * heartbeats still get through.
- */
+/** A store whose links are all slow but not cut keeps its leaders, because Raft heartbeats get through. */
 function assessLinks(slowness: SlownessFacts): Assessment {
   const { facts, slow, network, store, all } = slowness;
   if (slow)
@@ -62,10 +59,7 @@ function assessLinks(slowness: SlownessFacts): Assessment {
   return assessUnexplained(slowness, HOST_NETWORK_HINT) ?? refuted(message, { against: all });
 }
 
-/**
- * Checks whether PD has received a heartbeat from the store since other stores began reporting it as slow. If so, the
- * store is not cut off from the network.
- */
+/** A heartbeat since other stores began to report the store as slow shows that it is not cut off. */
 function hasHeartbeatSinceRise({ facts, store, network }: SlownessFacts): boolean {
   const heartbeat = findPdStore(facts.state, store)?.lastHeartbeat ?? null;
   const first = network.about.map(({ since }) => since).sort()[0];

@@ -106,10 +106,7 @@ function assessStoreDead(fromHost: Assessment, { node, host }: NodeFacts, facts:
   ]);
 }
 
-/**
- * Number of heartbeat intervals to leave a frozen process alone. A process that was paused by a debugger or for a
- * snapshot may resume without Medic's help.
- */
+/** A process that was paused by a debugger or for a snapshot may resume without Medic's help. */
 const FROZEN_GRACE_HEARTBEATS = 4;
 
 function assessStoreFrozen(

@@ -167,10 +167,7 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
   );
 }
 
-/**
- * Confidence in the `scheduling-stopped` cause when a non-default scheduler is also present. It is lower than usual, so
- * that the non-default scheduler clearly ranks first.
- */
+/** Lowers the confidence in `scheduling-stopped`, so that a non-default scheduler clearly ranks first. */
 const SECONDARY_CONFIDENCE = 0.6;
 
 function planRepair(state: TikvState): RepairPlan | undefined {

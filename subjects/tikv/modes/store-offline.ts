@@ -100,10 +100,7 @@ const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
 const buildSetStateCall = (state: TikvState, store: Target, wanted: 'Up' | 'Offline'): HttpCall =>
   buildPdMutation('POST', `/store/${getPdStoreId(state, store) ?? 'unknown'}/state?state=${wanted}`);
 
-/**
- * Checks that PD is receiving the store's heartbeats. A dead store's removal must continue, because that is what
- * restores its regions' replicas.
- */
+/** A dead store's removal must continue, because that is what restores its regions' replicas. */
 function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
   const pdView = getPdViewByName(state, target);
   if (pdView.kind === 'unknown') return unknown(pdView.why);
@@ -112,10 +109,7 @@ function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
     : no(`${target} is down: PD has no recent heartbeat from it`);
 }
 
-/**
- * Checks the store state that PD reports. A stale reading is acceptable, because PD persists whether a store is being
- * removed, and does not derive that from heartbeats.
- */
+/** A stale reading is acceptable, because PD persists a removal and does not derive it from heartbeats. */
 function checkStoreState(state: TikvState, target: Target, wanted: StoreState): CheckVerdict {
   const pd = findStore(state, target)?.pd;
   if (!pd?.known)

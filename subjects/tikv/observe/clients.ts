@@ -29,10 +29,8 @@ export interface ClientsWatchOptions {
   readonly clock: () => number;
 }
 
-/** Resolves an address to a store name. Returns `null` for an unknown address. */
 export type StoreNameLookup = (address: string) => string | null;
 
-/** Source of the latest client metrics for a cluster. */
 export interface ClientsWatch {
   reading(storeAt: StoreNameLookup): { readonly probe: Reading<Probe>; readonly clients: Reading<ClientStatsByStore> };
   close(): void;
@@ -71,7 +69,6 @@ const getClientStats = ({ stores }: Report, storeAt: StoreNameLookup): ClientSta
     }),
   );
 
-/** Converts client metrics to the result format of Medic's own test reads and writes. */
 function toProbe(report: Report, storeAt: StoreNameLookup): Probe {
   const stores = Object.entries(getClientStats(report, storeAt));
   const worst = (pick: (now: z.infer<typeof ClientStatsSchema>) => number | null) => {

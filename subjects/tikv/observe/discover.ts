@@ -7,7 +7,6 @@ import { createPdClient, listPdEndpoints } from './pd-client.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { hasTiFlashLabel, idSchema } from './pd-schemas.js';
 
-/** Information about a cluster that is available before discovery. */
 export interface DiscoverOptions {
   /** Origins of one or more PD members. */
   readonly endpoints: readonly string[];
@@ -20,7 +19,6 @@ export interface DiscoverOptions {
   readonly before?: TikvInventory;
 }
 
-/** A cluster as its PD describes it. */
 export interface DiscoveredCluster {
   readonly clusterId: string;
   readonly inventory: TikvInventory;
@@ -76,20 +74,14 @@ export async function discover(options: DiscoverOptions): Promise<Reading<Discov
   return { ...members, value: { clusterId: members.value.header.cluster_id, inventory, versions } };
 }
 
-/**
- * Returns the list of cluster nodes to use before PD has responded. It lists the configured endpoints as PD members and
- * has no stores.
- */
+/** Until PD has responded, the configured endpoints count as the PD members and there are no stores. */
 export const buildInitialInventory = (endpoints: readonly string[]): TikvInventory => ({
   subject: 'tikv',
   pd: endpoints.map((clientUrl) => ({ name: new URL(clientUrl).host, clientUrl })),
   stores: [],
 });
 
-/**
- * Returns a PD member's name and URL. A configured endpoint is preferred, because the address that the member
- * advertises may be internal or unusable.
- */
+/** Prefers a configured endpoint, because the address that a member advertises may be internal or unusable. */
 function toInventoryMember(
   { name, client_urls, peer_urls }: z.infer<typeof membersSchema>['members'][number],
   endpoints: readonly string[],

@@ -14,37 +14,24 @@ export interface KnownCluster {
 
 export interface FleetObserverOptions {
   readonly first: KnownCluster;
-  /** Discovers the current members. `before` is the previous inventory. */
   readonly discover: (before: TikvInventory) => Promise<Reading<DiscoveredCluster>>;
-  /**
-   * Opens an observer for an inventory. `ports` records which ports have ever responded, and is reused for as long as
-   * the cluster is monitored.
-   */
+  /** `ports` records which ports have ever responded, and is reused for as long as the cluster is monitored. */
   readonly openObserver: (
     inventory: TikvInventory,
     ports: PortMemory,
     clusterId: string | null,
   ) => SubjectObserver<TikvState>;
-  /** Called with each new inventory. */
   readonly onDiscovered: (found: KnownCluster) => Promise<void>;
-  /**
-   * Called with an explanation when PD reports a different cluster ID, in which case Medic keeps its previous
-   * inventory.
-   */
+  /** Called when PD reports a different cluster ID, in which case Medic keeps its previous inventory. */
   readonly warn: (why: string) => void;
-  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
-  /**
-   * Minimum time between attempts to discover the cluster's members. A failed attempt is retried sooner if PD is
-   * responding to routine monitoring.
-   */
+  /** Minimum time between discoveries. A failed one is retried sooner if PD responds to routine monitoring. */
   readonly everyMs: number;
 }
 
 /** Observer for a cluster whose membership changes. */
 export interface FleetObserver extends SubjectObserver<TikvState> {
   inventory(): TikvInventory;
-  /** Returns the latest cluster state, or `null` if there is none yet. */
   lastState(): TikvState | null;
 }
 
@@ -106,10 +93,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
   };
 }
 
-/**
- * Checks whether the cluster's membership differs from the inventory. Returns true if PD lists an unknown store, omits
- * a known store, reports a different store address, or has different members.
- */
+/** A store's changed address also counts as a membership change. */
 function hasMembershipChanged({ health }: TikvState, { pd, stores }: TikvInventory): boolean {
   const knownAddresses = new Map(stores.map(({ name, address }) => [name, address]));
   const isOther = health.stores.some(({ name, pd: pdView }) => {

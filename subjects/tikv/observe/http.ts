@@ -14,10 +14,7 @@ import { gunzip, gunzipSync } from 'node:zlib';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow, startTimeout } from '../../../src/host/responsive-clock.js';
 
-/**
- * Credentials and trust settings, with certificates and keys as PEM text. The defaults are the system CAs, no client
- * certificate and no authorization header.
- */
+/** Certificates and keys are PEM text. By default, the system CAs are trusted and no credentials are sent. */
 export interface HttpAccess {
   readonly tls?: {
     readonly ca?: string;
@@ -30,7 +27,6 @@ export interface HttpAccess {
   readonly token?: string;
 }
 
-/** One request to one address. */
 export interface HttpRequest {
   /** The origin to send the request to, such as `http://127.0.0.1:2379`. */
   readonly origin: string;
@@ -43,7 +39,6 @@ export interface HttpRequest {
   readonly signal?: AbortSignal;
 }
 
-/** An HTTP response with any status code, or the reason why no response arrived. */
 export type HttpOutcome =
   | {
       readonly kind: 'answered';
@@ -82,15 +77,10 @@ export async function sendHttpRequest(httpRequest: HttpRequest): Promise<HttpOut
   }
 }
 
-/**
- * Decodes a response body as UTF-8. Nearly every response is plain ASCII, in which case the bytes are simply copied.
- */
+/** Nearly every response is plain ASCII, in which case the bytes are simply copied. */
 const decode = (bytes: Buffer): string => bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
 
-/**
- * Decompresses a gzip body. A gzip stream ends with the size of its uncompressed content. Using that size as the chunk
- * size avoids dozens of round trips to Node's thread pool.
- */
+/** A gzip stream ends with its unpacked size. As the chunk size, it saves dozens of thread pool round trips. */
 function decompress(packed: Buffer): Buffer | Promise<Buffer> {
   const size = packed.length >= 4 ? packed.readUInt32LE(packed.length - 4) : 0;
   const chunkSize = Math.min(size, MAX_CHUNK_BYTES) + 1024;
@@ -173,10 +163,7 @@ function readAll(
 
 const LOOPBACK = ['127.0.0.1', 'localhost', '[::1]'];
 
-/**
- * Checks whether the bearer token can be sent safely to this origin, which must use HTTPS or loopback. The check is
- * needed because the origin may be one that PD advertised, rather than one that the operator configured.
- */
+/** The token needs HTTPS or loopback. The origin may be one that PD advertised rather than a configured one. */
 function isSecureOrigin(origin: string): boolean {
   const { protocol, hostname } = new URL(origin);
   return protocol === 'https:' || LOOPBACK.includes(hostname);

@@ -3,17 +3,12 @@ import { getValueOrNull, mapReading, type Reading } from '../../../src/domain/mo
 import type { PdLeadership, PdMember } from '../state.js';
 import type { PdMembers } from './pd-schemas.js';
 
-/** The process that last led PD, and when Medic first saw it lead. */
 export interface LeaderMemory {
   readonly leader: string;
-  /** Start time of the PD leader's process, or `null` if it was never reported. */
   readonly startedAt: Instant | null;
   readonly seenSince: Instant;
   readonly seenBy: PdLeadership['seenBy'];
-  /**
-   * True if PD was seen without a quorum. The next leader then starts with empty in-memory state, even if it is the
-   * same member.
-   */
+  /** True if PD was seen without a quorum. The next leader, even the same member, starts with empty memory. */
   readonly lost: boolean;
 }
 
@@ -35,10 +30,7 @@ function rememberLeader(
   return { ...memory, startedAt: startedAt ?? memory.startedAt };
 }
 
-/**
- * Creates a function that finds the current PD leader in PD's member list and remembers when that leader took over.
- * Create one per cluster and reuse it between polls.
- */
+/** The watch remembers when the PD leader took over, so create one per cluster and reuse it between polls. */
 export function createLeaderWatch(): (
   answer: Reading<PdMembers>,
   members: readonly Pick<PdMember, 'name' | 'startedAt' | 'quorum'>[],

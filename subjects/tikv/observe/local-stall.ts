@@ -57,16 +57,10 @@ export function discountLocalStall<T extends ObservedHealth>(health: T, { lostMs
   };
 }
 
-/**
- * Checks whether any store's clients have problems. A store that just started has no leaders and serves no requests,
- * which is not a problem.
- */
+/** A store that just started has no leaders and serves no requests, which is not a problem. */
 const hasClientProblems = (clients: ClientStatsByStore): boolean =>
   Object.values(clients).some((served) => isFailing(served.now) || describeClientProblem(served));
 
-/**
- * Checks whether any node is definitely down. If one is, slow responses may be due to that outage rather than to load
- * on Medic's machine.
- */
+/** If a node is definitely down, that outage rather than load on Medic's machine may explain slow responses. */
 export const isSomethingDown = ({ pd, stores }: Pick<ObservedHealth, 'pd' | 'stores'>): boolean =>
   [...pd, ...stores].some((node) => isNotRunning(node) || getValueOrNull(node.reach)?.kind === 'refused');

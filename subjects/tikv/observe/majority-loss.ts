@@ -11,16 +11,10 @@ interface DownStore {
   readonly regions: number;
 }
 
-/**
- * Cache lifetime of the count of regions without a majority. Such regions cannot be moved, so the count rarely changes
- * unless the set of down stores changes.
- */
+/** Regions without a majority cannot move, so their count rarely changes unless the down stores change. */
 const CACHE_MS = 5 * 60_000;
 const RETRY_MS = 30_000;
-/**
- * Limits on how many regions and stores Medic lists from PD to count the regions without a majority. A list of 20,000
- * regions is about 10 MB.
- */
+/** Limits how much Medic lists from PD for the count. A list of 20,000 regions is about 10 MB. */
 const MAX_LISTED_REGIONS = 20_000;
 const MAX_LISTED_STORES = 4;
 /** The number of regions that are sampled if the down stores have too many to list. */

@@ -8,10 +8,7 @@ import type { ProcessQuery, ProcessStatusLookup } from '../../shared/processes/o
 type HostQueryOptions = Pick<ProcessQuery, 'hosts' | 'timeoutMs' | 'signal'>;
 
 const MAX_BYTES = 256 * 1024;
-/**
- * Matches an absolute path that is safe to put into a shell command. This check is needed because Medic inserts paths
- * from a host's output into its next command.
- */
+/** Medic inserts paths from a host's output into its next command, so they must be safe in a shell. */
 const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+\/?$/;
 
 /** Adds `hasData` to the status of each PD member whose unit has exited, if that can be determined on its host. */
@@ -34,10 +31,7 @@ export async function withMemberData(
   };
 }
 
-/**
- * Checks whether the data directory that the next start would use contains a Raft write-ahead log. Returns `undefined`
- * if this cannot be determined.
- */
+/** Looks in the data directory that the next start would use. Returns `undefined` if it cannot tell. */
 async function hasRaftLog(
   service: Service,
   { hosts, timeoutMs, signal }: HostQueryOptions,
@@ -68,10 +62,7 @@ const buildStartOptionsCommand = ({ engine, systemd, name }: Service): string =>
     ? `${engine} inspect --type container --format '{{.Path}}{{range .Args}} {{.}}{{end}}' ${name}`
     : `systemctl ${systemd ? '--user ' : ''}show ${name} -p ExecStart`;
 
-/**
- * Checks whether a directory in a container is visible to Medic. `shown` lists the visible paths, one per line. In a
- * stopped container, only the volumes may be visible.
- */
+/** `shown` lists the visible paths, one per line. In a stopped container, only the volumes may be visible. */
 const isShown = (folder: string, shown: string): boolean =>
   shown.split('\n').some((path) => path.startsWith('/') && isWithin(folder, path));
 

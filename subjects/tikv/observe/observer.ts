@@ -32,10 +32,7 @@ export interface TikvObserverOptions {
   /** The cluster ID that PD is expected to report. If omitted, any ID is accepted. */
   readonly clusterId?: string;
   readonly profile: Profile;
-  /**
-   * Fetches the process status of the nodes in `units` from their hosts, or of all nodes if `units` is omitted. `tier`
-   * says whether the data is for routine monitoring (`vitals`) or for an incident (`placement`).
-   */
+  /** Covers all nodes if `units` is omitted. `tier` is `vitals` for monitoring and `placement` for a ticket. */
   readonly fetchProcessStatus: (
     tier: ObservationTier,
     signal?: AbortSignal,
@@ -45,9 +42,7 @@ export interface TikvObserverOptions {
   readonly units?: readonly Service[];
   /** Probe that writes and reads test keys in the background. The caller starts and closes it. */
   readonly probe: { reading(): Reading<Probe> };
-  /** Source of client metrics, which also runs in the background. Omitted if there is none. */
   readonly clients?: { reading(): Reading<ClientStatsByStore> };
-  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
   /** Returns the credentials for PD and the status ports. If omitted, plain HTTP is used. */
   readonly access?: () => HttpAccess;
@@ -173,10 +168,7 @@ function compareClusterId(
   return { clusterIdChange: { expected, found } };
 }
 
-/**
- * Builds the record of which stores hold each region's replicas, with stores identified by name. A replica that is
- * joining or leaving during a Raft membership change (joint consensus) counts as a voter.
- */
+/** A replica that is joining or leaving during a Raft membership change (joint consensus) counts as a voter. */
 function buildPlacement({ list, others }: RegionListing, names: StoreNames): Placement {
   const regions = list.regions.map((region) => toPlacedRegion(region, names));
   if (!others) return { regions };
@@ -198,10 +190,7 @@ function toPlacedRegion(region: PdRegions['regions'][number], names: StoreNames)
   };
 }
 
-/**
- * Returns the name of the store that leads a region, or `null` if it is unknown. PD returns `{}` or store 0 for a
- * leader that has not reported since PD loaded the region.
- */
+/** PD returns `{}` or store 0 for a leader that has not reported since PD loaded the region. */
 function getLeaderName(id: string | undefined, names: StoreNames): string | null {
   return id === undefined || id === '0' ? null : getStoreName(names, id);
 }

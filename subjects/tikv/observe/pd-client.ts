@@ -3,7 +3,6 @@ import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import type { TikvInventory } from '../inventory.js';
 import { type HttpAccess, type HttpOutcome, sendHttpRequest } from './http.js';
 
-/** One PD endpoint. */
 export interface PdEndpoint {
   /** Name of the member behind the endpoint, or the endpoint's address if no member advertises it. */
   readonly name: string;
@@ -26,10 +25,7 @@ export function listPdEndpoints(members: TikvInventory['pd'], given: readonly st
   ];
 }
 
-/**
- * Drops advertised endpoints if a token is configured. An operator who puts an authenticating proxy in front of PD
- * wants all traffic to go through it.
- */
+/** With a token, advertised endpoints are dropped, so that all traffic uses the authenticating proxy. */
 export const filterUsableEndpoints = (
   endpoints: readonly PdEndpoint[],
   access: HttpAccess | undefined,
@@ -40,16 +36,9 @@ export interface PdClientOptions {
   readonly endpoints: readonly PdEndpoint[];
   /** Timeout for one query, across all the members that are tried. */
   readonly requestMs: number;
-  /**
-   * Timeout for one write request. Never less than the query timeout.
-   *
-   * @default 10_000
-   */
+  /** Timeout for one write request. It defaults to 10 s and is never less than the query timeout. */
   readonly changeMs?: number;
-  /**
-   * Returns the credentials. Called for each request, so renewed certificates take effect immediately. If omitted, no
-   * credentials are sent.
-   */
+  /** Called for each request, so that renewed certificates take effect immediately. */
   readonly access?: () => HttpAccess;
 }
 
@@ -67,7 +56,6 @@ export interface PdRequest {
   readonly signal?: AbortSignal;
 }
 
-/** The result of sending a request to one member. */
 export interface Attempt {
   readonly node: string;
   readonly outcome: HttpOutcome;
@@ -75,10 +63,7 @@ export interface Attempt {
 
 export type PdResponse =
   | { readonly kind: 'answered'; readonly node: string; readonly status: number; readonly body: string }
-  /**
-   * No member gave a usable response. Each attempt is kept, because a refused connection and a missing leader are
-   * different problems.
-   */
+  /** Each attempt is kept, because a refused connection and a missing leader are different problems. */
   | { readonly kind: 'unanswered'; readonly reason: string; readonly attempts: readonly Attempt[] };
 
 /** PD client that fails over between members. */
@@ -159,10 +144,7 @@ async function sendHedged({ order, question, requestMs, attempt }: AttemptPlan):
   }
 }
 
-/**
- * Sends a write request to one member at a time. The next member is tried only if the connection was refused, because
- * only then is it certain that the request was not received.
- */
+/** Tries the next member only after a refused connection, which alone proves that the write did not arrive. */
 async function sendSequentially({ order, question, requestMs, attempt }: AttemptPlan): Promise<PdResponse> {
   const attempts: Attempt[] = [];
   for (const node of order) {
@@ -173,7 +155,6 @@ async function sendSequentially({ order, question, requestMs, attempt }: Attempt
   return buildNoResponse(attempts);
 }
 
-/** Returns the first good response, or `null` if all attempts fail or the time runs out. */
 async function waitForFirstSuccess(
   running: readonly Promise<Attempt>[],
   withinMs: number | null,
@@ -189,10 +170,7 @@ async function waitForFirstSuccess(
   return Promise.race([good, over]).finally(() => clearTimeout(timer));
 }
 
-/**
- * Treats a 5xx as a failed attempt. The member has no leader or is still starting (`[PD:apiutil:ErrRedirect...`), and
- * another member may be able to respond.
- */
+/** A 5xx means that the member has no leader or is still starting, and another may be able to respond. */
 function toUsableResponse({ node, outcome }: Attempt): PdResponse | null {
   if (outcome.kind !== 'answered' || outcome.status >= 500) return null;
   return { kind: 'answered', node, status: outcome.status, body: outcome.body };

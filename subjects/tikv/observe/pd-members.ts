@@ -44,10 +44,7 @@ export interface MemberQueryOptions {
   /** Cache lifetime of the member's start time. */
   readonly everyMs: number;
   readonly ports: PortMemory;
-  /**
-   * True if an operator configured this address. A lack of response then counts as a failure, even if the address has
-   * never responded before.
-   */
+  /** True if an operator configured this address. Silence is then a failure even if it has never responded. */
   readonly isGiven: boolean;
 }
 
@@ -111,7 +108,6 @@ async function queryMemberDirectly({ pd, clock }: PdReader, name: string, path: 
 
 type MemberAnswer = Awaited<ReturnType<typeof queryMemberDirectly>>;
 
-/** Converts an HTTP outcome to the reachability of the port. */
 export function toReachability(outcome: HttpOutcome): Reachability {
   switch (outcome.kind) {
     case 'answered':

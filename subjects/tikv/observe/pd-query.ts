@@ -22,19 +22,13 @@ export interface PdObservation {
 
 export interface PdQueryOptions {
   readonly reader: PdReader;
-  /** Cache lifetime of the scheduler configuration. */
   readonly everyMs: number;
-  /** Checks whether the scheduler configuration must be read again although it is cached. */
   readonly isSchedulingOutdated: () => boolean;
   readonly pollingBudget: PollingBudget | undefined;
-  /** Names of the PD endpoints. */
   readonly endpointNames: readonly string[];
 }
 
-/**
- * Creates the PD query, which sends all its requests in parallel. If polling is rate-limited, the query first checks
- * that PD responds, to avoid adding load to a struggling PD.
- */
+/** If polling is rate-limited, first checks that PD responds, to avoid adding load to a struggling PD. */
 export function createPdQuery({ reader, everyMs, isSchedulingOutdated, pollingBudget, endpointNames }: PdQueryOptions) {
   const observeScheduling = createSchedulingQuery(reader, pollingBudget?.everyMs ?? everyMs, isSchedulingOutdated);
   const fetchRegionTotals = createRegionTotals({ reader, everyMs: pollingBudget?.everyMs ?? 0, endpointNames });
@@ -71,10 +65,7 @@ export function createPdQuery({ reader, everyMs, isSchedulingOutdated, pollingBu
   return pollingBudget ? observeRateLimited : observeConcurrently;
 }
 
-/**
- * Marks the list of paused schedulers as unavailable if PD is older than v4.0.8. Those versions ignore `?status=paused`
- * and return every scheduler.
- */
+/** Before v4.0.8, PD ignores `?status=paused` and returns every scheduler. */
 function dropUnsupportedPaused(scheduling: Scheduling, version: string | null): Scheduling {
   if (isVersionAtLeast(version, 4, 0, 8)) return scheduling;
   return {

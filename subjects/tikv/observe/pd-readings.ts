@@ -13,14 +13,10 @@ const STRING_OR_LONG_INTEGER = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.
 
 export interface PdReader {
   readonly pd: PdClient;
-  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
 }
 
-/**
- * Reads a value from any PD member. Unless the response is a 200 that matches the schema, the result is marked unknown
- * and describes what was received.
- */
+/** Unless the response is a 200 that matches the schema, the reading is unknown and says what was received. */
 export async function readPd<T>(
   { pd, clock }: PdReader,
   route: string,

@@ -4,16 +4,10 @@ import type { TikvInventory } from '../inventory.js';
 import type { PdStore } from '../state.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 
-/**
- * Maps store IDs to inventory names. Stores are matched by ID, or by address if the inventory has no ID. Unmatched
- * stores are named `store-<id>`.
- */
+/** Inventory names by store ID. Stores are matched by ID, or by address if the inventory has no ID. */
 export type StoreNames = ReadonlyMap<string, string>;
 
-/**
- * Returns a store's name, or `store-<id>` if the ID is unknown. For example, a region may still refer to a tombstone
- * store that PD no longer lists.
- */
+/** An ID can be unknown because a region may still refer to a tombstone store that PD no longer lists. */
 export const getStoreName = (names: StoreNames, id: string): string => names.get(id) ?? `store-${id}`;
 
 export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInventory): StoreNames {
@@ -28,10 +22,7 @@ export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInve
   );
 }
 
-/**
- * Formats a timestamp. Results are cached, because the same start times and heartbeat times recur from one sample to
- * the next.
- */
+/** Cached, because the same start times and heartbeat times recur from one sample to the next. */
 const formatInstant = memoize(instant, 2_000);
 
 export function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore {
@@ -59,9 +50,7 @@ export function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): P
   };
 }
 
-/**
- * Parses a store's last heartbeat time. Returns `null` if there was no heartbeat, which PD reports as the Unix epoch.
- */
+/** PD reports the Unix epoch if there was no heartbeat. */
 function parseHeartbeat(text: string | undefined): Instant | null {
   const at = text === undefined ? Number.NaN : Date.parse(text);
   return at > 0 ? formatInstant(at) : null;

@@ -4,10 +4,7 @@ import { PROFILES, type Profile } from '../profiles.js';
 export interface PollingBudget {
   /** Cache lifetime for data that changes slowly: region counts, scheduler configuration and PD member start times. */
   readonly everyMs: number;
-  /**
-   * Origins that an operator configured as reachable. A lack of response from one counts as a failure, even if it has
-   * never responded before.
-   */
+  /** Origins that an operator configured. Silence from one is a failure even if it has never responded. */
   readonly endpoints: readonly string[];
   /** How long a successful check of a store's port is cached. */
   readonly portsMs: number;
@@ -16,10 +13,7 @@ export interface PollingBudget {
 /** Maximum requests per second that routine polling may send to PD, across all its members. */
 export const PD_REQUESTS_PER_SECOND = 2;
 
-/**
- * Maximum requests per second to PD across all clusters that one Medic instance monitors. The requests that every
- * sample needs are always sent, even if they exceed this limit.
- */
+/** Limits the requests to PD across all clusters. Those that every sample needs are sent even above it. */
 const TOTAL_REQUESTS_PER_SECOND = 200;
 
 /**
@@ -37,21 +31,12 @@ const countCheckRequestsPerMinute = (members: number): number => members + 16;
 
 /** Counts the requests to PD in every poll: the health of each member, the member list and the store list. */
 const countPerSampleRequests = (members: number): number => members + 2;
-/**
- * Counts the requests that are sent only periodically: one for each member's start time, one for the region count and
- * three for the scheduler configuration.
- */
+/** One for each member's start time, one for the region count and three for the scheduler configuration. */
 const countPeriodicRequests = (members: number): number => members + 4;
 
-/**
- * Number of stores whose ports are checked in one sample. In a larger cluster, the stores are checked in rotation, but
- * a store whose heartbeat is overdue is checked immediately.
- */
+/** A larger cluster's stores are checked in rotation, but one with an overdue heartbeat is checked at once. */
 const STORES_PER_SAMPLE = 60;
-/**
- * In a cluster with more stores than this, each poll checks the ports of only `STORES_PER_SAMPLE / 4` stores. That
- * leaves time to read the stores' metrics.
- */
+/** Above this, a poll checks only `STORES_PER_SAMPLE / 4` stores, which leaves time to read their metrics. */
 const MANY_STORES = 120;
 /** Number of stores checked per sample across all clusters that one Medic instance monitors. */
 const TOTAL_STORES_PER_SAMPLE = 750;
@@ -60,11 +45,7 @@ export interface GroupSize {
   readonly members: number;
   /** If omitted, the cluster is assumed to have few stores. */
   readonly stores?: number;
-  /**
-   * Number of clusters that the same process monitors.
-   *
-   * @default 1
-   */
+  /** Number of clusters that the same process monitors. Defaults to 1. */
   readonly clusters?: number;
   readonly endpoints: readonly string[];
 }

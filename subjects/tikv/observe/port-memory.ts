@@ -1,6 +1,5 @@
 import { type Gap, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 
-/** A port and the query that checks it. */
 export interface PortQuery<T> {
   /** Kind and address of the port, such as `status 10.0.1.4:20180`. */
   readonly port: string;
@@ -14,10 +13,7 @@ const STAGGER_SLOTS = 10;
 
 /** Tracks which ports have ever responded to Medic. */
 export interface PortMemory {
-  /**
-   * Checks a port, or reuses a cached reading. A cached reading is returned synchronously to avoid the cost of a
-   * promise, because most readings in a large cluster come from the cache.
-   */
+  /** Returns a cached reading without the cost of a promise, because most in a large cluster are cached. */
   query<T>(port: PortQuery<T>): Reading<T> | Promise<Reading<T>>;
 }
 
@@ -28,10 +24,7 @@ interface CachedReading {
   readonly lifetimeFactor: number;
 }
 
-/**
- * Time after a failed check during which a port's responses are not cached. The port is checked in every sample while
- * the problem clears.
- */
+/** For this long after a failure, a port is checked in every sample while the problem clears. */
 const CACHE_BYPASS_MS = 60_000;
 
 /** Retry interval for a port that has never responded. Each attempt costs a full timeout. */

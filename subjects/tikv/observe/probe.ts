@@ -4,16 +4,12 @@ import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { quantile } from '../../../src/util/statistics.js';
 import type { Probe } from '../state.js';
 
-/** The part of a store client that the probe uses. */
 export interface ProbeClient {
   get(key: string): Promise<ProbeResult<string | null>>;
   put(key: string, value: string): Promise<ProbeResult<unknown>>;
 }
 
-/**
- * Result of a probe request. If the client gave up, the result lists its failed attempts, and the last one identifies
- * the problem.
- */
+/** If the client gave up, the result lists its failed attempts, and the last one identifies the problem. */
 export type ProbeResult<T> =
   /** `address` is the address of the store that served the request. */
   | { readonly ok: true; readonly value: T; readonly address: string | null }
@@ -32,16 +28,12 @@ export interface ServiceProbeOptions {
    */
   readonly inFlight: number;
   readonly clock: () => number;
-  /** Returns the name of the store with this client address, or `null` if it is unknown. */
   readonly getStoreName: (address: string) => string | null;
 }
 
 /** Writes and reads test keys in the background, on a timer separate from the health checks. */
 export interface ServiceProbe {
-  /**
-   * Summarizes the latest attempt for each key. A failure counts immediately, but reporting full success requires a
-   * recent attempt for every key.
-   */
+  /** A failure counts immediately, but reporting full success requires a recent attempt for every key. */
   reading(): Reading<Probe>;
   /** Stops starting new attempts. Those in flight end when their client closes. */
   close(): void;
@@ -66,7 +58,6 @@ const BATCH_COUNT = 4;
 /** Number of rounds after which a key's last attempt is stale. */
 const STALE_ROUNDS = 5;
 
-/** Starts probing immediately. */
 export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
   const { keys, roundMs, inFlight, clock } = options;
   const tried = new Map<string, ProbeAttempt>();

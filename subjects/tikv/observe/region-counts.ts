@@ -18,13 +18,9 @@ export async function countRegions(reader: PdReader, signal?: AbortSignal): Prom
   };
 }
 
-/** Counts of regions with an unhealthy peer. */
 export type UnhealthyRegionCounts = Omit<Regions, 'total' | 'withLeader'>;
 
-/**
- * Counts unhealthy regions using PD's `/regions/check` endpoints. They return the full metadata of every matching
- * region, with no limit, so use this only for clusters with few regions.
- */
+/** Use this only with few regions, because `/regions/check` returns every matching region in full. */
 export async function countUnhealthyRegions(reader: PdReader, signal?: AbortSignal): Promise<UnhealthyRegionCounts> {
   const [pending, down, missing] = await Promise.all([
     readPd(reader, '/regions/check/pending-peer', unhealthyPeersSchema, signal),

@@ -29,10 +29,7 @@ async function listRegions({ reader, version, signal }: RegionListingQuery): Pro
   }
 }
 
-/**
- * Builds the path for the page of regions that starts at `key`. PD returns keys in hex, but accepts hex keys in
- * requests only since v8.5. Earlier versions need the raw bytes.
- */
+/** PD returns keys in hex, but accepts hex keys only since v8.5. Earlier versions need the raw bytes. */
 const buildPagePath = (key: string, version: string | null): string => {
   const text = isVersionAtLeast(version, 8, 5) ? `${key}&format=hex` : key.replaceAll(/../g, '%$&');
   return `/regions/key?key=${text}&limit=${PAGE_SIZE}`;
@@ -47,7 +44,6 @@ export interface RegionListing {
 
 export interface RegionListingQuery {
   readonly reader: PdReader;
-  /** Version of the PD leader, or `null` if it reported none. */
   readonly version: string | null;
   readonly stores: Reading<PdStores>;
   readonly regions: Regions;
@@ -113,7 +109,6 @@ function explainsAllUnhealthyPeers(
   return isCurrent && isNone(regions.downPeer) && isNone(regions.missingPeer);
 }
 
-/** Reports every region that is not in `list` as fully replicated. */
 function buildFullyReplicatedListing(
   { regions: { total }, scheduling }: RegionListingQuery,
   list: readonly PdRegions['regions'][number][] = [],
@@ -127,7 +122,6 @@ function buildFullyReplicatedListing(
   }));
 }
 
-/** Maps each count of unhealthy regions to the PD check that lists them. */
 const REGION_CHECKS = { pendingPeer: 'pending-peer', downPeer: 'down-peer', missingPeer: 'miss-peer' } as const;
 
 /** Lists the regions with an unhealthy peer and reports all others as fully replicated. */

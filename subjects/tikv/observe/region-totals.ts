@@ -18,14 +18,10 @@ export interface RegionTotalsOptions {
   readonly reader: PdReader;
   /** Cache lifetime of the total region count. */
   readonly everyMs: number;
-  /** Names of the PD endpoints. */
   readonly endpointNames: readonly string[];
 }
 
-/**
- * Interval between fetches of the PD leader's metrics. The response is half a megabyte and grows with the number of
- * stores.
- */
+/** The PD leader's metrics are half a megabyte and grow with the number of stores. */
 const METRICS_INTERVAL_MS = 60_000;
 /** Up to this many regions, PD's region lists are small enough to fetch. */
 const SMALL_CLUSTER_REGIONS = 1_000;
@@ -34,12 +30,8 @@ export const isSmallCluster = (total?: Reading<number>): boolean =>
   total?.known === true && total.value <= SMALL_CLUSTER_REGIONS;
 
 export interface RegionTotalsQuery {
-  /** Name of the PD leader, or `null` if there is none. */
   readonly leader: string | null;
-  /**
-   * Fetches the stores. Called after the region count is known, so that the stores' leader counts are not older than
-   * the region count.
-   */
+  /** Called after the region count is known, so that the stores' leader counts are not older than it. */
   readonly fetchStores: () => Promise<Reading<PdStores>>;
 }
 
@@ -79,10 +71,7 @@ export function createRegionTotals({ reader, everyMs, endpointNames }: RegionTot
   };
 }
 
-/**
- * Attributes pending and down peers to the stores that are Disconnected, Down or Offline. PD's metrics count those
- * peers but do not say which stores they are on.
- */
+/** PD's metrics count pending and down peers, but do not say which stores they are on. */
 function attributeToDisconnectedStores(listed: Reading<PdStores>): Pick<Regions, 'pendingOn' | 'downOn'> {
   const silent = (getValueOrNull(listed)?.stores ?? []).filter(
     ({ store, status }) => ['Disconnected', 'Down', 'Offline'].includes(store.state_name) && status.region_count > 0,
@@ -99,10 +88,7 @@ const countLeaders = ({ stores }: PdStores): number => stores.reduce((sum, { sta
 /** Region counts by kind of problem, such as `miss-peer` or `pending-peer`. */
 type RegionCountsByProblem = ReadonlyMap<string, number>;
 
-/**
- * Converts the metrics to counts. A newly added peer is a learner and is pending until it receives its snapshot, which
- * is normal when replicas move. The learner count is therefore subtracted from the pending count.
- */
+/** Learners are subtracted from the pending count, because a new peer is pending until it has its snapshot. */
 function toUnhealthyRegionCounts(regionCounts: Reading<RegionCountsByProblem>): UnhealthyRegionCounts {
   const count = (kind: string) => mapReading(regionCounts, (counts) => counts.get(kind) ?? 0);
   return {
@@ -118,10 +104,7 @@ const MAX_ATTEMPTS = 3;
 /** Status codes that a proxy returns when it does not expose `/metrics`. */
 const BLOCKED_STATUS_CODES = [401, 403, 404];
 
-/**
- * Creates a query for the region counts in the PD leader's metrics. Each member serves its own metrics, and only the
- * leader's include these counts.
- */
+/** Each member serves its own metrics, and only the leader's include the region counts. */
 function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string[]) {
   let reportedBy: string | null = null;
   return async (leader: string | null, signal?: AbortSignal): Promise<Reading<RegionCountsByProblem>> => {
@@ -140,10 +123,7 @@ function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string
   };
 }
 
-/**
- * Parses the region counts. Returns `null` if the metrics did not come from a leader. A follower has the same region
- * metrics, all at 0, but no store metrics.
- */
+/** Returns `null` for a follower, which has the same region metrics, all at 0, but no store metrics. */
 function parseRegionCounts(text: string): RegionCountsByProblem | null {
   if (!text.includes('\npd_cluster_status{')) return null;
   const lines = text.matchAll(/^pd_regions_status\{[^}]*type="([a-z-]+)-region-count"[^}]*\} (\S+)/gm);

@@ -4,13 +4,9 @@ import { createCachedQuery, type TieredQuery } from './cached-query.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { replicationSchema, rulesSchema } from './pd-schemas.js';
 
-/**
- * Polling interval for placement rules. They rarely change, and there can be many, because TiDB has one for each table
- * with a TiFlash replica.
- */
+/** Placement rules rarely change and can be many, because TiDB has one per table with a TiFlash replica. */
 const REFRESH_INTERVAL_MS = 60_000;
 
-/** Creates the cached query for PD's replication settings and placement rules. */
 export const createReplicaRulesQuery = (reader: PdReader): TieredQuery<Reading<ReplicaRules>> =>
   createCachedQuery({ everyMs: REFRESH_INTERVAL_MS, clock: reader.clock }, (signal) =>
     observeReplicaRules(reader, signal),
@@ -52,9 +48,7 @@ function toReplicaRules(config: ReturnType<typeof replicationSchema.parse>): Rep
 const listLabelsUpTo = (labels: readonly string[], level: string): readonly string[] =>
   labels.slice(0, labels.indexOf(level) + 1);
 
-/**
- * Lists what the placement rules require, without duplicates. Thousands of per-table rules can require the same thing.
- */
+/** Removes duplicates, because thousands of per-table rules can require the same thing. */
 function listDemands(rules: readonly Rule[]): readonly PlacementDemand[] {
   const demands = new Map<string, PlacementDemand>();
   for (const rule of rules) {
@@ -69,10 +63,7 @@ function listDemands(rules: readonly Rule[]): readonly PlacementDemand[] {
 const getConstraints = ({ label_constraints }: Rule): readonly LabelConstraint[] =>
   (label_constraints ?? []).map(({ key, op, values }) => ({ key, op, values: values ?? [] }));
 
-/**
- * Returns the minimum and maximum number of voters that the placement rules require for a region. The counts of rules
- * with the same group and key range are added together.
- */
+/** The voter counts of rules with the same group and key range are added together. */
 function getVoterRange(rules: readonly Rule[]): Pick<ReplicaRules, 'fewestVoters' | 'mostVoters'> {
   const counts = new Map<string, number>();
   for (const { group_id, start_key, end_key, count } of rules) {
@@ -82,10 +73,7 @@ function getVoterRange(rules: readonly Rule[]): Pick<ReplicaRules, 'fewestVoters
   return { fewestVoters: Math.min(...counts.values()), mostVoters: Math.max(...counts.values()) };
 }
 
-/**
- * Returns the distinct label constraints of the placement rules whose replicas may become leaders. Rules with the
- * `follower` role are excluded, because their replicas vote but never lead.
- */
+/** Rules with the `follower` role are excluded, because their replicas vote but never lead. */
 function listLeaderConstraints(rules: readonly Rule[]): readonly (readonly LabelConstraint[])[] {
   const sets = rules.filter(({ role }) => role !== 'follower').map(getConstraints);
   return [...new Map(sets.map((set) => [JSON.stringify(set), set])).values()];

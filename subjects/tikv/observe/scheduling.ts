@@ -5,10 +5,7 @@ import { type PdReader, readPd } from './pd-readings.js';
 import { scheduleConfigSchema, schedulerNamesSchema, schedulerStoresSchema } from './pd-schemas.js';
 import { createReplicaRulesQuery } from './replica-rules.js';
 
-/**
- * Creates the query for PD's scheduler configuration. Only operators change it, so the result is cached for `everyMs`
- * with its original timestamp. Incomplete results are not cached.
- */
+/** Only operators change the scheduler configuration, so a complete result is cached for `everyMs`. */
 export function createSchedulingQuery(
   reader: PdReader,
   everyMs: number,
@@ -51,10 +48,7 @@ async function fetchSchedulerConfig(reader: PdReader, signal?: AbortSignal): Pro
 
 const PER_STORE_SCHEDULERS = /^(evict|grant)-leader-scheduler$/;
 
-/**
- * Fetches the stores that the evict-leader and grant-leader schedulers apply to. Sends requests only if such a
- * scheduler exists, which is rare.
- */
+/** Sends requests only if an evict-leader or grant-leader scheduler exists, which is rare. */
 async function fetchSchedulerStores(
   reader: PdReader,
   schedulers: Scheduling['schedulers'],

@@ -22,16 +22,12 @@ export interface StorePortOptions {
   readonly goodForMs?: number;
 }
 
-/** Results of connecting to a store's status port and client port from Medic's machine. */
 export interface StorePorts {
   readonly reach: Reading<Reachability>;
   readonly clientPort: Reading<ClientPort>;
 }
 
-/**
- * Sends `GET /status` to each store in the inventory and opens a TCP connection to its client port. Returns the results
- * by store name.
- */
+/** Sends `GET /status` to each store and opens a TCP connection to its client port. */
 export async function observeStorePorts(
   options: StorePortOptions,
   signal?: AbortSignal,

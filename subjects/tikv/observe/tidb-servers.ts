@@ -7,10 +7,7 @@ import { buildFailureResult } from './api-client.js';
 import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
 
 export interface TidbServersOptions {
-  /**
-   * The TiDB servers' status addresses from medic.yaml. If any are configured, Medic does not discover servers through
-   * PD.
-   */
+  /** Status addresses from medic.yaml. If there are any, Medic does not discover servers through PD. */
   readonly configured: readonly string[] | undefined;
   readonly http: SubjectObserver<unknown>['http'];
   readonly access: () => HttpAccess;
@@ -19,10 +16,7 @@ export interface TidbServersOptions {
 }
 
 const DISCOVERY_INTERVAL_MS = 300_000;
-/**
- * Interval between discoveries of the TiDB servers while one of them is down. Discovery is repeated because that server
- * may have been removed on purpose.
- */
+/** Discovery is repeated while a server is down, because that server may have been removed on purpose. */
 const REDISCOVERY_INTERVAL_MS = 45_000;
 const MAX_SERVERS = 500;
 const CONCURRENT_PROBES = 32;
@@ -82,10 +76,7 @@ async function probe(address: string, { access, requestMs }: TidbServersOptions,
   return { address, why: outcome.status === 200 ? null : `status ${outcome.status}` };
 }
 
-/**
- * Lists the status addresses that TiDB servers have registered in PD's etcd, or returns `null` if they cannot be read.
- * etcd's HTTP gateway accepts a read only as a POST.
- */
+/** TiDB servers register in PD's etcd, whose HTTP gateway accepts a read only as a POST. */
 async function discoverServers(
   http: TidbServersOptions['http'],
   signal?: AbortSignal,

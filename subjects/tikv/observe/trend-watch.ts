@@ -5,7 +5,6 @@ import { hasManyPendingPeers } from '../state/trends.js';
 import type { PdLeadership, Regions, ResponseTimes, Scheduling, Store, Trends } from '../state.js';
 import { type Counts, createScoreWatch, getListedStores, haveSameValues } from './score-memory.js';
 
-/** The parts of a sample that trends are computed from. */
 export interface TrendSample {
   readonly at: Instant;
   readonly leadership: Reading<PdLeadership>;
@@ -19,12 +18,7 @@ export interface TrendWatchOptions {
   readonly isOnDemand?: true;
 }
 
-/**
- * Creates a function that tracks how slow scores, leader counts and response times change between polls. It keeps
- * history, so create one per cluster and reuse it.
- *
- * @param windowMs - How long past leader counts and slow score rises are remembered.
- */
+/** The watch keeps `windowMs` of history, so create one per cluster and reuse it. */
 export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sample: TrendSample) => Trends {
   const trackScoreRises = createScoreWatch(windowMs, options.isOnDemand);
   const trackMaxLeaders = createCountWatch(windowMs);
@@ -126,10 +120,7 @@ function createResponseTimeWatch(): (sample: TrendSample) => Readonly<Record<str
 
 type StartTimes = Readonly<Record<string, Instant>>;
 
-/**
- * Tracks when each port became unresponsive. A port that was not checked, or whose check is unreliable, keeps its
- * previous state.
- */
+/** A port that was not checked, or whose check is unreliable, keeps its previous state. */
 function trackUnresponsiveSince(
   { at, stores }: TrendSample,
   before: StartTimes,
@@ -145,7 +136,6 @@ function trackUnresponsiveSince(
   return Object.fromEntries(entries);
 }
 
-/** Tracks when leader eviction began for each store. */
 function trackEvictedSince({ at, scheduling }: TrendSample, before: StartTimes): StartTimes {
   if (!scheduling?.held.known) return before;
   const ids = scheduling.held.value['evict-leader-scheduler'] ?? [];

@@ -21,10 +21,7 @@ export const draftFromTiup = (
   summary: formatCountWithNoun(endpoints.length, 'PD endpoint'),
 });
 
-/**
- * Drafts a configuration from a discovered cluster. `given` holds the PD settings from the command line, which are
- * known to work.
- */
+/** `given` holds the PD settings from the command line, which are known to work. */
 export function draftFromPd(
   { clusterId, inventory }: DiscoveredCluster,
   { given, pem }: { readonly given: PdSettings; readonly pem: PemFiles },
@@ -73,10 +70,7 @@ function formatPdSettings(endpoints: readonly string[], pem: PemFiles | undefine
 
 const toYamlScalar = (text: string): string => stringify(text, { lineWidth: 0 }).trim();
 
-/**
- * Lists the hosts with their systemd units. Each unit's name includes its port, following TiUP's convention. PD does
- * not report the port that appears in a TiFlash unit's name, so the default port is assumed.
- */
+/** TiUP names each unit after its port. PD does not report that port for TiFlash, so the default is assumed. */
 function draftHosts({ pd, stores }: TikvInventory): HostDraft[] {
   const units = [
     ...pd.map(({ clientUrl }) => ({ ...parseAddress(new URL(clientUrl).host), kind: 'pd' })),

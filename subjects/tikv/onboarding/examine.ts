@@ -9,16 +9,12 @@ import { hasMixedVersions, isVersionAtLeast } from '../state/versions.js';
 
 export interface ClusterDeps {
   readonly access: (subject: TikvSettings) => Promise<HttpAccess>;
-  /** Returns the current time in epoch milliseconds. */
   readonly now: () => number;
 }
 
 const { requestMs } = PROFILES.real.watch;
 
-/**
- * Maximum acceptable clock skew. With more skew, log timestamps and heartbeat ages can no longer be compared with
- * Medic's own clock.
- */
+/** With more skew, log timestamps and heartbeat ages can no longer be compared with Medic's own clock. */
 const CLOCK_TOLERANCE_MS = 2_000;
 
 /**
@@ -47,7 +43,6 @@ export async function examineCluster(subject: TikvSettings, deps: ClusterDeps): 
 interface Endpoint {
   readonly origin: string;
   readonly outcome: HttpOutcome;
-  /** Cluster ID from the endpoint's member list, or `null` if it reported none. */
   readonly clusterId: string | null;
 }
 
@@ -132,10 +127,7 @@ async function observeHealth(
   };
 }
 
-/**
- * Estimates a server's clock offset from its `Date` header. The header is truncated to whole seconds, so half a second
- * is added, which limits the error to half a second.
- */
+/** The `Date` header is truncated to whole seconds. Adding half a second limits the error to that much. */
 function getClockOffsetMs(date: string | undefined, middle: number): number | null {
   const reportedMs = date === undefined ? Number.NaN : Date.parse(date);
   return Number.isNaN(reportedMs) ? null : Math.round(reportedMs + 500 - middle);

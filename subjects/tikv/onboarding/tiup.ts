@@ -38,19 +38,13 @@ const TopologyOrMeta = z.looseObject({ topology: z.unknown().optional() }).descr
 export interface TiupCluster {
   /** Base URLs of the PD members. */
   readonly endpoints: readonly string[];
-  /**
-   * Certificate paths. Omitted for plain HTTP. A path is `null` if TiUP does not store that file next to the topology.
-   */
+  /** Omitted for plain HTTP. A path is `null` if TiUP does not store that file next to the topology. */
   readonly tls?: Readonly<Record<'ca' | 'cert' | 'key', string | null>>;
   /** Hosts with the units that TiUP creates on them. Each host appears once, in file order. */
   readonly hosts: readonly HostDraft[];
 }
 
-/**
- * Reads a `tiup cluster deploy` topology or a cluster's `meta.yaml`, and locates the certificates next to it.
- *
- * @throws MedicError `MEDIC_CONFIG_*` with the line and column.
- */
+/** Reads a `tiup cluster deploy` topology or a cluster's `meta.yaml`, and finds the certificates beside it. */
 export async function loadTiup(path: string): Promise<TiupCluster> {
   const { text } = await readConfigText(path);
   const isMeta = parseYaml({ path, text }, TopologyOrMeta).topology !== undefined;
@@ -66,10 +60,7 @@ export async function loadTiup(path: string): Promise<TiupCluster> {
   };
 }
 
-/**
- * Locates the certificates. It deliberately ignores `ca.pem` in the same directory: that file is the CA's private key,
- * which only TiUP needs.
- */
+/** Deliberately ignores `ca.pem`, which is the CA's private key and which only TiUP needs. */
 const findCertificates = (folder: string): NonNullable<TiupCluster['tls']> => ({
   ca: findExistingFile(folder, 'tls', 'ca.crt'),
   cert: findExistingFile(folder, 'tls', 'client.crt'),
@@ -103,6 +94,5 @@ function draftHosts({ user, topology }: z.infer<typeof Meta>, identity: string |
   }));
 }
 
-/** Returns the address that the store advertises to PD, if one is set. */
 const getAdvertisedHost = ({ advertise_addr }: { readonly advertise_addr?: string }): { host: string } | object =>
   advertise_addr ? { host: advertise_addr } : {};

@@ -4,11 +4,6 @@ import type { Env } from '../../../src/util/env.js';
 import type { HttpAccess } from '../observe/http.js';
 import type { PdSettings } from '../settings.js';
 
-/**
- * Reads PD's certificates and token from the locations in medic.yaml.
- *
- * @throws MedicError `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`, naming the location.
- */
 export async function readAccess({ tls, token }: PdSettings, env: Env): Promise<HttpAccess> {
   const texts = tls && (await readTls(tls, env));
   const bearer = token && (await readSecret(token, env));

@@ -38,7 +38,6 @@ import { readAccess } from './access.js';
 import { readKnownCluster } from './offline.js';
 import { mapNodesToUnits } from './units.js';
 
-/** Minimum time between membership discoveries. */
 const DISCOVERY_INTERVAL_MS = 60_000;
 
 /**
@@ -185,10 +184,7 @@ const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>
     isExpensiveQuery(call, observer.lastState()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : observer.http(call, signal),
 });
 
-/**
- * Detects requests to which PD responds with full details of an unbounded number of regions. These are the requests for
- * all regions, for the regions that fail a PD check, and for one store's regions.
- */
+/** Detects requests to which PD responds with full details of an unbounded number of regions. */
 function isExpensiveQuery({ api, path }: HttpCall, state: TikvState | null): boolean {
   if (api !== 'pd') return false;
   if (/^\/pd\/api\/v1\/regions\/?(\?|$)/.test(path)) return true;

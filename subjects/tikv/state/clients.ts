@@ -1,11 +1,7 @@
 import type { RequestStats, StoreClientStats, TikvState } from '../state.js';
 
-/** Minimum number of requests needed to assess a store. */
 const MIN_REQUESTS = 20;
-/**
- * Fraction of failed requests at which a store counts as failing. The failures that a normal leader transfer causes
- * stay below this threshold.
- */
+/** The failures that a normal leader transfer causes stay below this fraction of requests. */
 const FAILING_RATIO = 0.1;
 /** Median latency below which a store never counts as slow, because clients would not be affected. */
 const SLOW_P50_MS = 30;

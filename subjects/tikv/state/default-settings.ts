@@ -4,10 +4,7 @@ import { buildPdQuery } from '../services.js';
 /** Config sections that determine how PD manages a cluster. The other settings are specific to one PD process. */
 const SECTIONS = ['schedule', 'replication', 'pd-server'] as const;
 
-/**
- * Settings that are not compared with their defaults. Limits and schedulers have their own health checks. The dashboard
- * address only records where PD placed its dashboard.
- */
+/** Limits and schedulers have their own checks. The dashboard address only records where PD placed it. */
 const NOT_COMPARED = /^(store-limit|schedulers-|max-merge-region-keys$|dashboard-address$)/;
 
 /** Compares PD's current settings with its defaults, both of which PD serves. */
@@ -31,10 +28,7 @@ function getSection(config: unknown, section: string): Readonly<Record<string, u
   return typeof found === 'object' && found !== null ? (found as Record<string, unknown>) : {};
 }
 
-/**
- * Formats a setting so that equivalent values compare as equal. PD encodes some booleans as strings, and an empty list
- * as `null` or `""`.
- */
+/** Makes equivalent values equal. PD encodes some booleans as strings, and an empty list as `null` or `""`. */
 const formatValue = (value: unknown): string => {
   if (value === null || value === undefined || value === '') return 'empty';
   return typeof value === 'object' ? JSON.stringify(value) : String(value);

@@ -6,7 +6,6 @@ import type { TikvState } from '../state.js';
 import { findPdMember, getAgeMs, getTimings } from './lookup.js';
 import { listVotingStores } from './pd-store-view.js';
 
-/** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
 export const listExpectations = (state: TikvState): readonly Expectation[] => [
   ...[...state.health.stores, ...state.health.pd].flatMap(({ name, witness }) => listPlannedStop(name, witness)),
   ...listColdStartExpectations(state),
@@ -31,10 +30,7 @@ function listColdStartExpectations(state: TikvState): Expectation[] {
   return [{ kind: 'cold-start', target: null, reason }];
 }
 
-/**
- * Reports uneven leader or region counts as expected if the stores' balance scores are equal. PD balances scores, not
- * counts, so stores with different weights or sizes have uneven counts.
- */
+/** PD balances scores, not counts, so stores with different weights or sizes have uneven counts. */
 function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
   const stores = listVotingStores(clusterState);
   if (!stores?.every(({ state }) => state === 'Up')) return [];
@@ -51,10 +47,7 @@ const BALANCED_RESOURCES = [
   ['regions', 'regionScore'],
 ] as const;
 
-/**
- * Stores count as balanced if their leader or region scores are within this fraction of each other. PD does not
- * rebalance stores to correct a small difference.
- */
+/** PD does not rebalance stores whose leader or region scores are within this fraction of each other. */
 const SCORE_TOLERANCE = 0.1;
 
 function areEqual(scores: readonly number[]): boolean {

@@ -17,10 +17,8 @@ export function describeReachability(reach: Reachability): string {
 export const describeClientPort = (port: ClientPort): string =>
   port.kind === 'open' ? 'open' : describeReachability(port.kind === 'silent' ? { ...port, connected: false } : port);
 
-/** Formats a count as `1 region has` or `7 regions have`. */
 export function formatRegionsHave(count: number): string {
   return count === 1 ? '1 region has' : `${count} regions have`;
 }
 
-/** Returns the command that removes a store from PD manually. */
 export const formatStoreDeleteCommand = (id: string): string => `\`pd-ctl store delete ${id}\``;

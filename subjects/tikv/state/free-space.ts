@@ -3,7 +3,6 @@ import { parseByteSize } from '../../../src/domain/text/size.js';
 import { THRESHOLDS } from '../profiles.js';
 import type { PdStore, TikvState } from '../state.js';
 
-/** Returns available space divided by capacity, from 0 to 1, or `null` if PD does not report them. */
 export function getFreeRatio({ available, capacity }: Pick<PdStore, 'available' | 'capacity'>): number | null {
   const [free, whole] = [parseByteSize(available, 1024), parseByteSize(capacity, 1024)];
   return free === null || whole === null || whole === 0 ? null : free / whole;

@@ -5,7 +5,6 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
 import type { PdMember, PdStore, Reachability, Store, TikvState } from '../state.js';
 
-/** Returns the time thresholds that apply to this cluster state. */
 export const getTimings = ({ profile }: TikvState): ClusterTimes => PROFILES[profile].cluster;
 
 const storeIndexes = new WeakMap<readonly Store[], ReadonlyMap<Target, Store>>();
@@ -25,13 +24,11 @@ export function findPdStore(state: TikvState, name: Target): PdStore | null {
 export const findPdMember = ({ health }: TikvState, name: Target): PdMember | null =>
   health.pd.find((member) => member.name === name) ?? null;
 
-/** Returns the process status of a store or PD member, as reported by its host. */
 export function getProcessStatus(state: TikvState, node: Target): Reading<ProcessStatus> {
   const found = findStore(state, node) ?? findPdMember(state, node);
   return found?.witness ?? buildUnknownNodeGap(state, node);
 }
 
-/** Returns the result of Medic's own request to a store or PD member. */
 export function getReachability(state: TikvState, node: Target): Reading<Reachability> {
   const found = findStore(state, node) ?? findPdMember(state, node);
   return found?.reach ?? buildUnknownNodeGap(state, node);
@@ -39,10 +36,7 @@ export function getReachability(state: TikvState, node: Target): Reading<Reachab
 
 export const isResponding = (reach: Reachability): boolean => reach.kind === 'answers' && reach.status === 200;
 
-/**
- * Parses a timestamp. Results are cached, because several checks need the age of each store's heartbeat in every
- * sample.
- */
+/** Cached, because several checks need the age of each store's heartbeat in every sample. */
 const parseInstant = memoize(Date.parse, 2_000);
 
 /** Returns the milliseconds from `then` to the time of the cluster state. Negative if `then` is later. */

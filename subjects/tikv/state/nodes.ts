@@ -29,7 +29,6 @@ export function listTikvNodes({ health, units = [] }: TikvState): readonly Subje
 
 const isInService = ({ pd }: Store): boolean => !pd.known || (pd.value !== null && pd.value.state !== 'Tombstone');
 
-/** The part of a node's description that comes from PD and from the node's own ports. */
 export type ClusterNode = Omit<NodeDescription, 'host' | 'sudo' | 'runner'>;
 
 /** Describes the stores and PD members whose host Medic can access and whose systemd unit or container it knows. */
@@ -88,10 +87,7 @@ const describeMember = ({ name, clientUrl, reach, startedAt }: PdMember): Cluste
   settings: { call: { ...buildPdQuery('/config'), node: name }, ignored: LEADER_SETTINGS },
 });
 
-/**
- * Returns the facts that identify a node: its ID in PD and its process start time. If PD itself is down, the ID is
- * `unknown` and the process status alone identifies the process.
- */
+/** If PD itself is down, the node's ID is `unknown` and the process status alone identifies the process. */
 export function getIdentityFacts(state: TikvState, target: Target): readonly ApprovalFact[] {
   const store = findStore(state, target);
   const role = store ? 'store' : findPdMember(state, target) ? 'pd' : 'none';

@@ -3,14 +3,12 @@ import { getProcessCondition } from '../../shared/processes/condition.js';
 import type { PdMember, TikvState } from '../state.js';
 import { describeReachability } from './format.js';
 
-/** Returns the voters of the PD group and the number needed for a majority. */
 export function getPdMajority({ health }: TikvState): { readonly voters: readonly string[]; readonly need: number } {
   const { leadership, pd } = health;
   const voters = leadership.known ? leadership.value.members : pd.map(({ name }) => name);
   return { voters, need: Math.floor(voters.length / 2) + 1 };
 }
 
-/** Members whose etcd sees a quorum. */
 export const listMembersInQuorum = ({ health }: TikvState): readonly PdMember[] =>
   health.pd.filter(({ quorum }) => quorum.known && quorum.value.healthy);
 
@@ -29,10 +27,7 @@ export const listRecoverableMembers = ({ health }: TikvState): readonly Target[]
     witness.known && ['frozen', 'dead', 'restarting'].includes(getProcessCondition(witness.value).kind) ? name : [],
   );
 
-/**
- * Describes the mismatch if PD's cluster ID differs from the one that Medic first saw, and otherwise returns `null`. PD
- * generates a new ID when it starts on empty data directories, and the stores then refuse to join it.
- */
+/** PD generates a new ID when it starts on empty data directories, and the stores then refuse to join it. */
 export function describeClusterIdChange({ health: { clusterIdChange } }: TikvState): string | null {
   if (!clusterIdChange) return null;
   const { expected, found } = clusterIdChange;

@@ -42,10 +42,7 @@ export function isMissingHeartbeats(state: TikvState, store: Store): boolean {
   return pdView.kind === 'listed' && isDisconnectedOrDown(pdView.store);
 }
 
-/**
- * Detects a store whose host was removed without informing PD. The store is Down, has no regions, and has no process
- * known to be running. PD lists it until an operator deletes it.
- */
+/** Detects a store whose host was removed without informing PD, which lists it until an operator deletes it. */
 export function isAbandonedStore(state: TikvState, store: Store): boolean {
   const pdView = getPdStoreView(state, store);
   if (pdView.kind !== 'listed' || pdView.store.state !== 'Down' || pdView.store.regions > 0) return false;
@@ -65,9 +62,7 @@ export function listVotingStores(state: TikvState): readonly PdStore[] | null {
   return listed.length < views.length ? null : listed;
 }
 
-/**
- * Checks whether the store is not responding to Medic's own client, or PD has had no heartbeat from it for a long time.
- */
+/** A store is lost if it does not respond to Medic, or if PD has had no heartbeat from it for a long time. */
 export function isStoreLost(state: TikvState, store: Store): boolean {
   if (isUnresponsive(store)) return true;
   const pdView = getPdStoreView(state, store);
@@ -104,19 +99,13 @@ function explainStalePdView(state: TikvState, store: PdStore): string | null {
   return `PD leader ${leadership.value.leader ?? '-'} was first seen ${formatPreciseAge(ledMs)} ago and has no heartbeat from this store yet`;
 }
 
-/**
- * Checks whether the current PD leader has had a heartbeat from the store. Slow scores exist only in the leader's
- * memory, so having one for the store proves that a heartbeat arrived.
- */
+/** Slow scores exist only in the PD leader's memory, so having one proves that a heartbeat reached it. */
 function hasReceivedHeartbeat({ seenSince, seenBy }: PdLeadership, { lastHeartbeat, slowScore }: PdStore): boolean {
   if (lastHeartbeat !== null && lastHeartbeat >= seenSince) return true;
   return seenBy === 'first-look' && slowScore !== null;
 }
 
-/**
- * Explains that a store's first heartbeat is not due yet, or returns `null`. A store sends it one interval after it
- * registers, and until then PD reports the store as Down.
- */
+/** A store sends its first heartbeat one interval after it registers. Until then, PD reports it as Down. */
 function explainFirstHeartbeatWait(state: TikvState, { startedAt }: PdStore): string | null {
   if (startedAt === null) return null;
   const sinceStart = getAgeMs(state, startedAt);

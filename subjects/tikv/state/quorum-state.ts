@@ -10,9 +10,7 @@ import { getTimings, isResponding, isTiFlashStore, isUnresponsive } from './look
 import { describePdMember, getPdMajority } from './pd-quorum.js';
 import { explainNewPdLeader, getPdStoreView, type PdStoreView } from './pd-store-view.js';
 
-/**
- * Builds the Raft groups and their members for the quorum check. There is one group per region and one for PD itself.
- */
+/** There is one group per region and one for PD itself. */
 export function buildQuorumState(state: TikvState): QuorumState {
   const { placement, health } = state;
   const regions = placement.known ? placement.value.regions : [];
@@ -25,10 +23,7 @@ export function buildQuorumState(state: TikvState): QuorumState {
   };
 }
 
-/**
- * Describes, for the quorum check, the regions that were not fetched from PD individually. Either PD's counts show that
- * they are fully replicated, or their state is unknown.
- */
+/** Regions that were not fetched are either fully replicated, according to PD's counts, or unknown. */
 function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
   const { placement, health } = state;
   const stores = health.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
@@ -44,10 +39,7 @@ function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unl
   return { unlisted: { of: stores.filter((name) => name !== others.store), why, unavailable: true } };
 }
 
-/**
- * Builds the Raft group for a region. A pending or down peer counts as behind, because it has no usable replica even if
- * its process is running.
- */
+/** A pending or down peer counts as behind, because it has no usable replica even if its process is running. */
 function buildRegionGroup({ id, voters, pending, down }: PlacedRegion): Group {
   return {
     id: `region-${id}`,

@@ -36,7 +36,6 @@ const MIN_USABLE_STORE_LIMIT = DEFAULT_STORE_LIMIT / 10;
 export const STORE_LIMITS = ['add-peer', 'remove-peer'] as const;
 export type StoreLimitName = (typeof STORE_LIMITS)[number];
 
-/** Default leader weight and region weight of a store. */
 export const DEFAULT_WEIGHT = 1;
 
 /** A setting that prevents PD from moving leaders or replicas. */
@@ -54,10 +53,7 @@ export type SchedulingBlocker =
       readonly rate: number;
     };
 
-/**
- * Lists the settings that block scheduling. Returns `null` if none were found but part of the configuration could not
- * be read.
- */
+/** Returns `null` if none were found but part of the configuration could not be read. */
 export function listSchedulingBlockers(state: TikvState): readonly SchedulingBlocker[] | null {
   const { paused, limits } = state.health.scheduling;
   const blockers: readonly SchedulingBlocker[] = [
@@ -88,7 +84,6 @@ export function describeSchedulingBlocker(blocker: SchedulingBlocker): string {
   }
 }
 
-/** Returns the current value of a limit, or `null` if PD did not report it. */
 export function getScheduleLimit({ limits }: Scheduling, name: LimitName): number | null {
   if (!limits.known) return null;
   const { leaders, regions, replicas } = limits.value;

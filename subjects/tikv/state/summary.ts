@@ -11,9 +11,7 @@ import { describeSchedulingBlocker, listForeignSchedulers, listSchedulingBlocker
 import { isDrained } from './trends.js';
 import { describeMixedVersions } from './versions.js';
 
-/**
- * Maximum number of stores described individually. If more stores than this are unhealthy, they probably share a cause.
- */
+/** If more stores than this are unhealthy, they probably share a cause. */
 const MAX_STORES_SHOWN = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */
@@ -40,10 +38,7 @@ function formatHeadline(state: TikvState): string {
   return `${describeStoreCounts(state)}, ${describePdStatus(state)}${extra}`;
 }
 
-/**
- * Summarizes store states. A store that PD does not report counts as unknown rather than down, as in `2 of 4 stores Up,
- * 2 unknown`.
- */
+/** A store that PD does not report counts as unknown rather than down, as in `2 of 4 stores Up, 2 unknown`. */
 function describeStoreCounts(state: TikvState): string {
   const { stores } = state.health;
   const unknown = stores.filter((store) => getStoreState(state, store) === 'unknown').length;
@@ -88,10 +83,7 @@ function isRunningAndResponding(store: Store): boolean {
   return runs && (isUnavailable(store.reach) || doesRespond(store));
 }
 
-/**
- * Checks whether the store is running and responding while PD reports nothing about any store. One summary line covers
- * all such stores.
- */
+/** One summary line covers all stores that run and respond while PD reports nothing about any store. */
 function isOnlyMissingPdData(state: TikvState, store: Store): boolean {
   return !state.health.leadership.known && !store.pd.known && isRunningAndResponding(store);
 }
@@ -181,7 +173,6 @@ function formatUnavailableLine({ health: { stores } }: TikvState): readonly stri
   return summaryParts.length === 0 ? [] : [summaryParts.join('; ')];
 }
 
-/** Summarizes trends and non-default scheduler configuration. Returns no line if there is nothing to report. */
 function formatSignalsLine(state: TikvState): readonly string[] {
   const { scheduling, stores, trends } = state.health;
   const scoreRises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
@@ -205,10 +196,7 @@ function formatSignalsLine(state: TikvState): readonly string[] {
   return summaryParts.length === 0 ? [] : [`notes: ${summaryParts.join('; ')}`];
 }
 
-/**
- * Maximum number of slow score rises shown. A slow link between two stores produces two rises, and a store that is slow
- * to all the others produces a few more.
- */
+/** A slow link produces two rises, and a store that is slow to all the others produces a few more. */
 const MAX_RISES_SHOWN = 6;
 
 const describeScoreRise = ({ kind, reporter, about, from, to }: ScoreRise): string =>

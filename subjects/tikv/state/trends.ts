@@ -6,7 +6,6 @@ import type { Regions, ResponseTimes, ScoreRise, TikvState } from '../state.js';
 import { findPdStore, findStore, getAgeMs, getTimings } from './lookup.js';
 import { isUp } from './pd-store-view.js';
 
-/** A store's network problems with other stores, based on the network slow scores that rose. */
 export interface NetworkProblems {
   /** Elevated scores that other stores report about this one. */
   readonly about: readonly ScoreRise[];
@@ -26,7 +25,6 @@ export interface NetworkProblems {
   readonly isSlow: boolean;
 }
 
-/** Returns any increases in TiKV's network slow score for the links between this store and other stores. */
 export function getNetworkProblems(state: TikvState, store: Target): Reading<NetworkProblems> {
   return mapReading(state.health.trends.rises, (scoreRises) => {
     const network = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
@@ -61,7 +59,6 @@ export function getSlowScoreRise(state: TikvState, store: Target): Reading<Score
   );
 }
 
-/** A group of slow links that are all attributed to one store. */
 export interface SlowLinks {
   readonly store: Target;
   /** The stores at the other end of the links. */
@@ -141,10 +138,7 @@ export function getLeaderLoss(state: TikvState, name: Target): LeaderLoss | null
   return { most, now, isLoss: most - now >= THRESHOLDS.leaderLoss && now <= most / 2 };
 }
 
-/**
- * Checks whether a store lost its leaders although it is running and PD has its heartbeats. Returns false if a recent
- * restart explains the loss.
- */
+/** True if a running store with heartbeats lost its leaders, unless a recent restart explains the loss. */
 export function isDrained(state: TikvState, name: Target): boolean {
   const store = findStore(state, name);
   if (!store?.witness.known || store.witness.value.state !== 'running') return false;
@@ -182,7 +176,6 @@ export function getSlowResponseTimes({ health: { trends } }: TikvState, name: Ta
   return ownIncreaseMs >= slowerThanOthers * middle ? own : null;
 }
 
-/** A store's median latency compared with that of the other stores. */
 export interface StoreLatency {
   readonly p50Ms: number;
   readonly othersMs: number;
@@ -209,22 +202,13 @@ export const describeResponseTimes = (store: Target, { quickestMs, usualMs }: Re
 export const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string =>
   `slow_score of ${about} rose from ${from} to ${to}`;
 
-/**
- * Number of regions with a pending peer above which the count is abnormal in a cluster of any size. It is the threshold
- * of PingCAP's alert `PD_pending_peer_region_count`.
- */
+/** The threshold of PingCAP's alert `PD_pending_peer_region_count`. More is abnormal in any cluster. */
 export const MANY_REGIONS = 100;
 
-/**
- * In a cluster with fewer than 10,000 regions, this fraction of all regions is used as the threshold instead of
- * `MANY_REGIONS`.
- */
+/** Below 10,000 regions, this fraction of all regions is the threshold instead of `MANY_REGIONS`. */
 export const MANY_RATIO = 0.01;
 
-/**
- * Checks whether more regions have a pending peer than normal write load explains. In a busy cluster, a few followers are
- * behind at any moment.
- */
+/** In a busy cluster, a few followers are behind at any moment. */
 export function hasManyPendingPeers({ pendingPeer, total }: Pick<Regions, 'pendingPeer' | 'total'>): boolean {
   return (getValueOrNull(pendingPeer) ?? 0) > Math.min(MANY_REGIONS, MANY_RATIO * (getValueOrNull(total) ?? 0));
 }

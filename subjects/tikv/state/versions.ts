@@ -1,9 +1,6 @@
 import type { TikvState } from '../state.js';
 
-/**
- * Checks whether a PD or TiKV version (`v8.5.5`, `8.5.5-alpha`) is at least the given one. An unknown version is
- * assumed to be current.
- */
+/** Accepts forms such as `v8.5.5` and `8.5.5-alpha`. An unknown version is assumed to be current. */
 export function isVersionAtLeast(version: string | null, major: number, minor: number, patch = 0): boolean {
   const [, ...parts] = /^v?(\d+)\.(\d+)\.?(\d+)?/.exec(version ?? '') ?? [];
   if (parts.length === 0) return true;
@@ -25,9 +22,7 @@ export function hasMixedVersions({ pd, stores }: Record<'pd' | 'stores', readonl
   return pd.length > 1 || stores.length > 1 || minors.size > 1;
 }
 
-/**
- * Returns the versions of the stores and the PD leader if they differ because an upgrade is in progress or has stalled.
- */
+/** Versions of the stores and the PD leader differ while an upgrade is in progress or has stalled. */
 export function describeMixedVersions({ health: { leadership, stores } }: TikvState): readonly string[] {
   const pd = normalizeVersions([leadership.known ? leadership.value.version : undefined]);
   const ofStores = normalizeVersions(stores.map((store) => (store.pd.known ? store.pd.value?.version : undefined)));

@@ -6,7 +6,6 @@ export interface Mention {
   readonly text: string;
   readonly name: string;
   readonly kind: NameKind;
-  /** Where the name ends. */
   readonly end: number;
   /** The part of the line before the name, unless it is very long. */
   readonly linePrefix: string | null;

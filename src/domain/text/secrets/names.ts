@@ -79,7 +79,6 @@ const METHOD = new RegExp(
   `^(?:-?\\d{1,5}|jwt,.*|${anyOf('simple jwt basic bearer md5 trust password ldap oidc token')})$`,
 );
 
-/** Checks whether a value is a secret, given the name under which it stands. */
 export function isSecretValue(name: string, value: string, kind = classifyName(name)): boolean {
   if (kind === null || value === '' || SUBSTITUTION.test(value) || isHarmless(name, kind, value)) return false;
   // TiKV and TiDB print row keys under many names, in upper-case hexadecimal or with one of their own prefixes.
@@ -112,7 +111,6 @@ export const PROSE = new RegExp(
 const WORD = /^(?:[a-z]{0,20}|[A-Z]{1,20}|(?:[a-z]{2,20}|[A-Z]{2,5})?(?:[A-Z][a-z]{2,20}){1,8}(?:[A-Z]{2,5})?)$/;
 const NUMBERED_WORD = /^(?:\d+[a-z]{0,3}|(?:[a-z]{1,20}|[A-Z]{1,20}[a-z]?|[A-Z][a-z]{1,20})\d{1,4})$/;
 
-/** Checks whether a value looks like a generated secret rather than words, numbers or a path. */
 const looksGenerated = (value: string): boolean =>
   value.length >= 8 &&
   !/[\s:]/.test(value) &&

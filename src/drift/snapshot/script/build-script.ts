@@ -63,10 +63,7 @@ inspect_from_inside() {
 }
 `;
 
-/**
- * The user, files and ports that a node used in an earlier snapshot. They are inspected again for a new snapshot, even
- * if the node's process is down or no longer uses them.
- */
+/** What a node used in an earlier snapshot. It is inspected again even if the process no longer uses it. */
 export interface KnownDependencies {
   readonly user: string | null;
   readonly workingDirectory: string | null;
@@ -76,19 +73,14 @@ export interface KnownDependencies {
   readonly ports: readonly number[];
   /** Time of the first snapshot of the node's most recent healthy process. Omitted if there is no such snapshot. */
   readonly healthyAtMs?: number;
-  /**
-   * Maps each path to inspect to its inode number in the earlier snapshot, or to an empty string if that is unknown.
-   */
+  /** Maps each path to its inode number in the earlier snapshot, or to an empty string if that is unknown. */
   readonly paths: ReadonlyMap<string, string>;
 }
 
 export interface ScriptOptions {
   readonly known?: KnownDependencies;
   readonly readsErrors: boolean;
-  /**
-   * Which facts to collect: `network` for the host's network configuration and sysctls, or `node` for everything else.
-   * If omitted, both are collected.
-   */
+  /** `network` is the network configuration and sysctls, and `node` is everything else. Defaults to both. */
   readonly part?: 'network' | 'node';
   /** The only kind of fact that the caller needs. Slow searches for other kinds are then skipped. */
   readonly kind?: FactKind;
@@ -96,10 +88,7 @@ export interface ScriptOptions {
 
 export const SCRIPT_TIMEOUT_SECONDS = 8;
 
-/**
- * Size limits for the lists embedded in the script. The whole script is passed as a single argument, which Linux limits
- * to 128 KiB.
- */
+/** The whole script is passed as a single argument, which Linux limits to 128 KiB. */
 const MAX_LIST_BYTES = { paths: 32_000, other: 6_000 };
 
 /**

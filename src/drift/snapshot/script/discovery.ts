@@ -5,7 +5,6 @@ export const MAX_PATHS = 800;
 const MAX_START_FILES = 40;
 const MAX_LISTED_ENTRIES = 100;
 
-/** Bash functions that build the lists of paths on which a node depends. */
 export const DISCOVERY_FUNCTIONS = bash`
 churning='${CHURNING_NAME.source}'
 path_pattern='(^|[][:space:]"'\''=:,;(<>[])[-@+!]?([A-Za-z0-9_.@+*-]*/[A-Za-z0-9_./@+*-]*)'

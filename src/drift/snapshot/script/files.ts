@@ -2,10 +2,7 @@ import { bash } from './bash.js';
 
 const MAX_TEXT_BYTES = 131_072;
 const MAX_TOTAL_TEXT_BYTES = 524_288;
-/**
- * Maximum size of a program that is checksummed in full. A larger program is identified by its size and its first and
- * last MiB.
- */
+/** A larger program is identified by its size and its first and last MiB. */
 const MAX_CHECKSUM_BYTES = 8 * 1_048_576;
 export const LOG_TAIL_BYTES = 49_152;
 const MAX_OUTLIERS = 200;

@@ -1,6 +1,5 @@
 import { bash } from './bash.js';
 
-/** Bash functions that read the state which all processes on a host share. */
 export const HOST_FUNCTIONS = bash`
 describe_holder() {
   [[ $1 =~ ^[0-9]+$ && -r /proc/$1/comm ]] && emit holder "$1" "$(< /proc/$1/cgroup)"$'\n'"$(tr '\n' ' ' < /proc/$1/comm)"

@@ -13,13 +13,9 @@ const STATUS_PROPERTIES =
   `ActiveState SubState StateChangeTimestamp Result MainPID NRestarts ExecMainCode ExecMainStatus
   ExecMainStartTimestamp FragmentPath DropInPaths EnvironmentFiles StateDirectory RuntimeDirectory`.split(/\s+/);
 
-/**
- * The output format for inspecting a container. It selects specific fields, because the full output includes the
- * environment, which may contain secrets.
- */
+/** Selects specific fields, because the full output includes the environment, which may contain secrets. */
 const CONTAINER_FORMAT = `{"state":{{json .State}},"restarts":{{json .RestartCount}},"mounts":{{json .Mounts}},"image":{{json .Image}},"command":{{json .Config.Cmd}},"entrypoint":{{json .Config.Entrypoint}},"user":{{json .Config.User}},"host":{{json .HostConfig}}}`;
 
-/** Bash functions that find a node's process, and the files that start it. */
 export const PROCESS_FUNCTIONS = bash`
 inspect_systemd() {
   local line value base directory file unit=$name.service

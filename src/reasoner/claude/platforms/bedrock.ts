@@ -23,11 +23,7 @@ const GOV_CLOUD_PRICE_FACTOR = 1.2;
 /** Temporary credentials are renewed this long before they expire. */
 const RENEWAL_MARGIN_MS = 5 * 60_000;
 
-/**
- * Creates the Amazon Bedrock platform.
- *
- * @param findCredentials - Looks up credentials if medic.yaml sets none. The default is the AWS credential chain.
- */
+/** `findCredentials` is used if medic.yaml sets no credentials. It defaults to the AWS credential chain. */
 export function createBedrockPlatform(
   config: BedrockConfig,
   env: Env,
@@ -96,10 +92,7 @@ function getVersionSuffix(model: string): string {
   return RELEASE_DATES.has(model) ? `-${RELEASE_DATES.get(model)}-v1:0` : '';
 }
 
-/**
- * Looks for AWS credentials in environment variables, profiles, SSO, web identity, and the container's or instance's
- * role.
- */
+/** Looks in environment variables, profiles, SSO, web identity, and the container's or instance's role. */
 async function runCredentialChain({ awsProfile, region }: BedrockConfig): Promise<AwsCredentials> {
   const { fromNodeProviderChain } = await import('@aws-sdk/credential-providers');
   return fromNodeProviderChain({ profile: awsProfile, ignoreCache: true, clientConfig: { region } })();

@@ -26,10 +26,7 @@ export function createAnthropicPlatform(config: PlatformConfigOf<'anthropic'>, e
   };
 }
 
-/**
- * Creates a platform for a gateway or proxy that implements Anthropic's Messages API. The gateway is sent only the
- * secrets that are explicitly configured for it.
- */
+/** The gateway implements the Messages API, and is sent only the secrets that are configured for it. */
 export function createGatewayPlatform(config: PlatformConfigOf<'gateway'>, env: Env): ModelPlatform {
   return {
     ...LIST_NAMES_AND_PRICES,

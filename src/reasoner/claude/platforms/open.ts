@@ -4,10 +4,7 @@ import type { OptionalFeature } from '../optional-features.js';
 import { createAnthropicPlatform, createGatewayPlatform } from './messages-api.js';
 import type { ModelPlatform } from './platform.js';
 
-/**
- * Sets up the model provider that medic.yaml selects, such as Anthropic or Bedrock, and applies the user's overrides.
- * Nothing is contacted and no secret is read until the first call.
- */
+/** Nothing is contacted and no secret is read until the first call. */
 export async function openPlatform(selected: PlatformConfig | undefined, env: Env): Promise<ModelPlatform> {
   const config = selected ?? { type: 'anthropic' };
   const platform = await createPlatform(config, env);

@@ -7,13 +7,11 @@ import type { OptionalFeature } from '../optional-features.js';
 
 /** A service that runs models, such as Anthropic's API, Bedrock or Vertex AI. It hides the differences between them. */
 export interface ModelPlatform {
-  /** Converts a model's name in the models file to the ID that this platform uses. */
   getModelId(model: string): string;
   /** Returns the multiplier that turns the list prices into the platform's prices for a model ID. */
   getPriceFactor(modelId: string): number;
   /** Optional API features, such as prompt caching, that Medic never requests from this platform. */
   readonly disabledFeatures: readonly OptionalFeature[];
-  /** What the user should check when the platform rejects the credentials. */
   readonly credentialsAdvice: string;
   /** Obtains the current credentials. It is called before every model call, so that rotation takes effect at once. */
   connect(timeoutMs: number): Promise<ModelConnection>;

@@ -11,11 +11,7 @@ import {
   RELEASE_DATES,
 } from './platform.js';
 
-/**
- * Creates the Google Vertex AI platform.
- *
- * @param findCredentials - Looks up credentials if medic.yaml sets none. The default is Application Default Credentials.
- */
+/** `findCredentials` is used if medic.yaml sets none. It defaults to Application Default Credentials. */
 export function createVertexPlatform(
   { project, region, url, accessToken }: PlatformConfigOf<'vertex'>,
   env: Env,

@@ -3,10 +3,8 @@ import type { Connection, Member, NetworkReading } from '../traffic.js';
 import { ANY_ADDRESS, type Packet, parseAddressRange, type Range } from './packet.js';
 import { type Hit, tracePacket } from './trace.js';
 
-/** Each host's network state, such as its firewall rules and routes, keyed by host name. */
 export type Readings = ReadonlyMap<string, NetworkReading>;
 
-/** A firewall rule that may stop one packet of a connection. */
 export interface ConnectionHit extends Hit {
   readonly host: string;
   readonly packet: Packet;

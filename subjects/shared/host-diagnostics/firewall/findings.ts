@@ -12,10 +12,7 @@ export interface Trial extends Connection {
 
 export interface FindingsInput {
   readonly trials: readonly Trial[];
-  /**
-   * Returns the increase of a rule's packet counter during the connection tests, or `null` if the rule has no counter
-   * or the counter was not read again.
-   */
+  /** The rise of a rule's packet counter during the tests, or `null` if it has none or it was not read again. */
   readonly growth: (hit: ConnectionHit) => number | null;
   readonly scope: (hit: ConnectionHit) => RuleFinding['scope'];
 }
@@ -26,10 +23,7 @@ interface EvaluatedHit {
   readonly status: RuleFinding['status'];
 }
 
-/**
- * Determines what the connection tests show about each firewall rule. A rule can have different statuses on different
- * connections, such as `blocks` and `unverified`, and gets one finding for each status.
- */
+/** A rule can have different statuses on different connections, and gets one finding for each status. */
 export function evaluateRules(input: FindingsInput): readonly (RuleFinding & { readonly host: string })[] {
   const byRule = new Map<string, EvaluatedHit[]>();
   for (const evaluation of input.trials.flatMap((trial) => evaluateTrial(trial, input))) {

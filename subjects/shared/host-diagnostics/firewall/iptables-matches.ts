@@ -21,10 +21,7 @@ export interface IptablesMatches {
   readonly target: { readonly name: string; readonly isGoto: boolean } | null;
 }
 
-/**
- * Parses the arguments of one iptables rule. If the rule uses a module or an option that this file does not handle,
- * Medic cannot tell whether a packet matches it.
- */
+/** If the rule uses a module or option that is not handled here, Medic cannot tell whether a packet matches. */
 export function readIptablesMatches(words: readonly string[]): IptablesMatches {
   const matches: Match[] = [];
   let module = '';

@@ -99,9 +99,6 @@ const TARGETS: Readonly<Record<string, Exclude<Verdict['kind'], 'jump' | 'goto'>
 const nameRule = ({ table, chain }: Location, spec: string): string =>
   `${table === 'filter' ? '' : `${table} `}${chain} ${spec}`;
 
-/**
- * Splits a rule into words. `iptables-save` puts free text in double quotes, and escapes quotes and backslashes inside
- * them.
- */
+/** `iptables-save` puts free text in double quotes, and escapes quotes and backslashes inside them. */
 const splitWords = (spec: string): readonly string[] =>
   [...spec.matchAll(/"((?:[^"\\]|\\.)*)"|\S+/g)].map(([word, quoted]) => quoted?.replace(/\\(.)/g, '$1') ?? word);

@@ -36,10 +36,7 @@ const COMMENT = / ?comment "[^"]*"$/;
 const NO_EFFECT = /^(?:counter(?: name \S+)?|log(?: (?:prefix "[^"]*"|(?:level|group|flags|snaplen) \S+))*)(?: |$)/;
 const RANDOM = /^numgen (?:random|inc) mod \d+ (?:[<>!]=? )?[\d-]+(?: |$)/;
 const EXPRESSION = /^((?:meta |ip |tcp |th |ct )?\w+) (!= )?(\{ [^}]* \}|"[^"]*"|[^\s.&]\S*)(?: (?![.&|/] )|$)/;
-/**
- * Matches an expression about a protocol other than TCP over IPv4. Such an expression restricts its rule to that
- * protocol, so the rule never applies to the packets that Medic traces.
- */
+/** A rule with one of these protocols never applies to the TCP over IPv4 packets that Medic traces. */
 const OTHER_PROTOCOL = /^(?:ip6|udp|udplite|icmp|icmpv6|igmp|sctp|dccp|esp|ah) /;
 
 function readStatement(spec: string): NftStatement {
@@ -93,9 +90,7 @@ const VERDICT = /(?:^| )(?:(accept|drop|return|continue)|(reject)(?: with [\w -]
 const OPAQUE =
   /(?:^| )(?:[sd]nat (?:ip6? )?to|masquerade|redirect|tproxy|notrack|synproxy|fwd|vmap|jump \{|goto \{|xt target|(?:addr|port) set)(?: |$)/;
 
-/**
- * Parses the verdict in the remaining text of a rule. `isWhole` is true if the text contains nothing but the verdict.
- */
+/** `isWhole` is true if the text contains nothing but the verdict. */
 function readVerdict(text: string): { readonly verdict: Verdict; readonly isWhole: boolean } {
   if (OPAQUE.test(text)) return { verdict: { kind: 'opaque' }, isWhole: false };
   if (/(?:^| )queue(?: |$)/.test(text)) return { verdict: { kind: 'queue' }, isWhole: text.startsWith('queue') };

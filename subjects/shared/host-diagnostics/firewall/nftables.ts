@@ -3,7 +3,6 @@ import { type NftStatement, readNftRule } from './nftables-matches.js';
 import { ALWAYS, allOf, UNKNOWN } from './packet.js';
 import { type Chain, type Hook, numberDuplicates, type Removal, type Rule, type Ruleset } from './ruleset.js';
 
-/** The path at which Linux distributions install `nft`. */
 export const NFT = '/usr/sbin/nft';
 export const LIST_NFT = 'nft -a list ruleset';
 
@@ -68,10 +67,7 @@ function parseChain(text: string, location: Location): Chain {
   return { rules: numberDuplicates(rules), ...(base && { base }) };
 }
 
-/**
- * Converts an nftables statement into a rule. Bridge and netdev chains apply only to some interfaces, so Medic can
- * never be sure that one of their rules matches a packet.
- */
+/** Bridge and netdev chains apply only to some interfaces, so their rules never match with certainty. */
 function toRule({ matches, isRandom, verdict }: NftStatement, spec: string, { family, table, chain }: Location) {
   return {
     name: `${table} ${chain} ${spec}`,
@@ -115,10 +111,7 @@ function parseBase(text: string, location: Location): Chain['base'] {
   };
 }
 
-/**
- * Builds the commands that delete and restore a rule, or returns `null` if they cannot be written safely. A restored
- * rule gets a new handle, so its position is given by index.
- */
+/** Returns `null` if no safe command exists. A restored rule gets a new handle, so it is placed by index. */
 function buildRemoval(
   { table, chain }: Location,
   { spec, handle, index }: { readonly spec: string; readonly handle: string; readonly index: number },

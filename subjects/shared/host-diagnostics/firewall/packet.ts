@@ -1,10 +1,7 @@
 /** The result of a test on a packet. `null` means that Medic cannot tell. */
 export type Truth = boolean | null;
 
-/**
- * An inclusive range of addresses or ports. A value that is not known exactly is represented by the range that it must
- * lie in.
- */
+/** An inclusive range of addresses or ports. An inexactly known value is the range that it must lie in. */
 export type Range = readonly [first: number, last: number];
 
 /** One TCP packet over IPv4, as one host's firewall sees it. */
@@ -15,7 +12,6 @@ export interface Packet {
   readonly destination: Range;
   readonly sourcePort: Range;
   readonly destinationPort: Range;
-  /** The interface on which the packet enters or leaves, or `null` if it is unknown. */
   readonly device: string | null;
   /** True once a rule may have set a packet mark. Until then the mark is 0. */
   readonly mayBeMarked: boolean;
@@ -51,10 +47,7 @@ export const allOf =
 
 export const anyOf = (matches: readonly Match[]): Match => not(allOf(matches.map(not)));
 
-/**
- * Matches an address against `10.0.1.4`, `10.0.0.0/8` or `10.0.1.4-10.0.1.9`. For any other form, the result is
- * unknown.
- */
+/** Accepts `10.0.1.4`, `10.0.0.0/8` or `10.0.1.4-10.0.1.9`. For any other form, the result is unknown. */
 export const matchAddress = (field: 'source' | 'destination', text: string): Match =>
   matchRange(field, parseAddressRange(text));
 

@@ -1,6 +1,5 @@
 import type { Match } from './packet.js';
 
-/** The action that a rule takes on a matching packet. */
 export type Verdict =
   | { readonly kind: 'continue' | 'accept' | 'return' | 'mark' | 'drop' | 'reject' }
   /** Hands the packet to a program (`NFQUEUE`), which may delay or drop it. */
@@ -24,12 +23,8 @@ export interface Rule {
   /** True if the rule applies only to a random share of the packets that it matches. */
   readonly isRandom: boolean;
   readonly verdict: Verdict;
-  /** The rule's packet counter, or `null` if it has none. */
   readonly packets: number | null;
-  /**
-   * The commands that delete and restore the rule. `null` for a chain's policy, and for a rule that cannot be written
-   * as a safe command.
-   */
+  /** `null` for a chain's policy, and for a rule that cannot be written as a safe command. */
   readonly removal: Removal | null;
 }
 

@@ -39,7 +39,6 @@ export interface Obstacle {
   readonly node: Target;
   /** For example, `INPUT -s 10.0.1.4/32 -j DROP` or `host0 tbf rate 256Kbit burst 1600b lat 262ms`. */
   readonly name: string;
-  /** The measurement that shows that traffic is disrupted. */
   readonly evidence: string;
   readonly affects: readonly Target[];
   /** `null` if Medic must not delete it, or could not restore it. */

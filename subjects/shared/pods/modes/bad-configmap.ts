@@ -5,9 +5,7 @@ import { describeConfigChange } from '../repair/describe.js';
 import { listChangedConfigMaps } from '../repair/plan.js';
 import type { ConfigChange } from '../state.js';
 
-/**
- * Number of final log lines to search. A program that rejects its configuration logs the error just before it exits.
- */
+/** A program that rejects its configuration logs the error just before it exits. */
 const LAST_LINES = 5;
 const MIN_WORD_LENGTH = 3;
 
@@ -56,9 +54,6 @@ export const badConfigMap: PodMode = {
 const toWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(/\w+(?:[.-]\w+)*/g) ?? []).filter((word) => word.length >= MIN_WORD_LENGTH);
 
-/**
- * Returns the name of a changed ConfigMap key, plus the words in the lines that were added to or removed from its
- * value. Comment lines are ignored.
- */
+/** Returns the key's name and the words in its added or removed lines. Comment lines are ignored. */
 const listChangedWords = ({ key, removed, added }: ConfigChange): readonly string[] =>
   toWords([key, ...[...removed, ...added].filter((line) => !/^\s*(#|;|\/\/)/.test(line))].join(' '));

@@ -2,10 +2,7 @@ import { open, refuted, supported } from '../../verdicts/assessment.js';
 import { describeExit, findRecentEvent, type PodMode, SYMPTOM, waitFor } from '../diagnosis.js';
 import { describePod } from '../lookup.js';
 
-/**
- * Maximum age of a relevant probe event. The kubelet's longest back-off is 5 minutes, so a probe that causes a crash
- * loop fails at least once within this time.
- */
+/** The kubelet's longest back-off is 5 minutes, so a probe that causes a crash loop fails within this time. */
 const PROBE_EVENT_MS = 600_000;
 /** If a liveness probe failed within this time, the kubelet may still be about to restart the container. */
 const LIVENESS_EVENT_MS = 60_000;

@@ -17,7 +17,6 @@ const MAX_LINE_LENGTH = 160;
 /** The kubelet can take this long to update a mounted ConfigMap in an existing pod. */
 const VOLUME_SYNC_MS = 120_000;
 
-/** Lists the ConfigMaps that a pod mounts or takes environment variables from. */
 export function listConfigMapNames({ volumes = [], containers = [], initContainers = [] }: Partial<V1PodSpec> = {}) {
   const references = [
     ...volumes.flatMap(({ configMap, projected }) => [

@@ -15,10 +15,7 @@ export interface PodDirectory {
   listWorkloads(): readonly Workload[];
   /** Returns the pod with this name, DNS name, or current or former IP address. */
   findPodName(host: string): string | undefined;
-  /**
-   * Returns the address at which a node listens now. The result differs from `address` only if the node's pod has a new
-   * IP address.
-   */
+  /** The result differs from `address` only if the node's pod has a new IP address. */
   relocate(address: string): string;
   /**
    * Returns the status of a service node's container. Looks up the pod by `address` first, then by the name in `node`.
@@ -28,7 +25,6 @@ export interface PodDirectory {
 }
 
 export interface PodWatcher extends PodDirectory {
-  /** Reads all workloads. If Kubernetes cannot be read, the reading gives the reason. */
   read(isForTicket: boolean, signal?: AbortSignal): Promise<Reading<readonly Workload[]>>;
 }
 
@@ -98,10 +94,7 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
   };
 }
 
-/**
- * Converts a container's state to a process status. A container in a crash loop counts as exited, even while it briefly
- * runs between crashes.
- */
+/** A container in a crash loop counts as exited, even while it briefly runs between crashes. */
 function toProcessStatus({ health, containers, createdAt }: Pod, port: number): ProcessStatus {
   const container = containers.find(({ ports }) => ports.includes(port)) ?? containers[0];
   const isLooping =

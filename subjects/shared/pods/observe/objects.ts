@@ -3,7 +3,6 @@ import type { SubjectKubernetesConfig } from '../../../../src/config/kubernetes.
 import type { KubernetesClient } from '../../../../src/kubernetes/client.js';
 import type { Owner, UpdateStrategy, Workload } from '../state.js';
 
-/** A Kubernetes client, and the namespace in which the monitored service runs. */
 export interface Namespace {
   readonly client: KubernetesClient;
   readonly namespace: string;
@@ -33,10 +32,7 @@ const API_ROOTS = {
 export const buildPath = (namespace: string, resource: keyof typeof API_ROOTS, name?: string): string =>
   `${API_ROOTS[resource]}/namespaces/${namespace}/${resource}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
 
-/**
- * Lists the StatefulSets and Deployments named in the settings. A `TidbCluster` expands to two StatefulSets, one for PD
- * and one for TiKV.
- */
+/** A `TidbCluster` expands to two StatefulSets, one for PD and one for TiKV. */
 export function listWorkloadRefs({ workloads }: Pick<SubjectKubernetesConfig, 'workloads'>): readonly WorkloadRef[] {
   const names = workloads.flatMap((workload) => {
     const [kind, name] = workload.split('/');
@@ -54,10 +50,7 @@ export function formatSelector({ matchLabels = {} }: V1LabelSelector = {}): stri
   return `labelSelector=${encodeURIComponent(labels.join(','))}`;
 }
 
-/**
- * Names the deployment tool, such as Argo CD, that applied an object, from the labels and annotations that each tool
- * sets.
- */
+/** Names the deployment tool, such as Argo CD, from the labels and annotations that each tool sets. */
 export function findManagingTool({ labels = {}, annotations = {}, managedFields = [] }: V1ObjectMeta = {}) {
   const argo = annotations['argocd.argoproj.io/tracking-id']?.split(':')[0] ?? labels['argocd.argoproj.io/instance'];
   if (argo) return `Argo CD application ${argo}`;

@@ -21,16 +21,10 @@ export const POD_TIMINGS: Readonly<Record<ProfileName, PodTimings>> = {
 
 export type PodClock = PodTimings & { readonly nowMs: number };
 
-/**
- * Converts a timestamp from the API server to milliseconds. Accepts a `Date` as well as a string, because the client
- * library types timestamps as `Date`. Returns 0 if the timestamp is missing.
- */
+/** Also accepts a `Date`, which is the client library's type for timestamps. Returns 0 for a missing time. */
 export const toMs = (time: Date | string | undefined): number => (time ? new Date(time).getTime() : 0);
 
-/**
- * Minimum delay between an exit and the next start that indicates a crash loop. The kubelet's back-off is at least 10
- * s, but can appear shorter because timestamps are rounded to seconds.
- */
+/** The kubelet's back-off is at least 10 s, but can look shorter because timestamps are rounded to seconds. */
 const MIN_BACK_OFF_MS = 8_000;
 /** The kubelet resets a container's restart back-off once the container has run for this long. */
 const BACK_OFF_RESET_MS = 600_000;
@@ -46,7 +40,6 @@ export const listContainerStatuses = ({ status }: V1Pod): readonly V1ContainerSt
   ...(status?.containerStatuses ?? []),
 ];
 
-/** Decides whether a pod is ready, is expected to become ready without intervention, or has a problem. */
 export function getPodHealth(pod: V1Pod, clock: PodClock): PodHealth {
   const { nowMs, startMs, stableMs } = clock;
   const { deletionTimestamp, creationTimestamp, finalizers = [] } = pod.metadata ?? {};

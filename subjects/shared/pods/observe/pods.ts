@@ -64,10 +64,7 @@ export function createMissingPodTracker() {
   };
 }
 
-/**
- * Lists the names of a workload's missing pods. A Deployment's pods have random names, so a single placeholder name
- * represents all of its missing pods.
- */
+/** A Deployment's pods have random names, so a single placeholder represents all of its missing pods. */
 function listMissingNames({ kind, name, replicas, firstOrdinal }: Shape, pods: readonly Pod[]): readonly string[] {
   if (kind === 'deployment') return pods.length < replicas ? [`${name}-missing`] : [];
   const wanted = Array.from({ length: replicas }, (_, at) => `${name}-${firstOrdinal + at}`);

@@ -29,10 +29,7 @@ export async function buildPodReport(
   return { at: instant(deps.now()), pod, events, claims: claims.flat(), workload, unreadable };
 }
 
-/**
- * Reads an object's newest events. The API server sorts events by name rather than by time, so all pages must be read
- * to find the newest.
- */
+/** The API server sorts events by name rather than by time, so all pages must be read to find the newest. */
 async function readEvents({ client, namespace }: Namespace, field: string, signal?: AbortSignal): Promise<PodEvent[]> {
   const path = `${buildPath(namespace, 'events')}?fieldSelector=${encodeURIComponent(`involvedObject.${field}`)}`;
   const getTimeMs = ({ series, lastTimestamp, eventTime, metadata }: CoreV1Event) =>

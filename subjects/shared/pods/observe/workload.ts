@@ -29,10 +29,7 @@ export interface WorkloadDeps extends Namespace {
   readonly now: () => number;
 }
 
-/**
- * Reads a workload. Its ConfigMaps are read every time during an incident (`isForTicket`), but only periodically during
- * routine monitoring.
- */
+/** ConfigMaps are read every time for a ticket, but only periodically during routine monitoring. */
 export type WorkloadReader = (isForTicket: boolean, signal?: AbortSignal) => Promise<Workload>;
 
 /** Creates the reader of one workload. It rejects with a `KubernetesError` if the workload or its pods cannot be read. */
@@ -92,10 +89,7 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
   };
 }
 
-/**
- * Checks whether a pod belongs to the workload. A Deployment's terminating or finished pods are excluded, because the
- * Deployment has already replaced them.
- */
+/** A Deployment's terminating or finished pods are excluded, because it has already replaced them. */
 function isMember({ kind, name }: WorkloadRef, { metadata = {}, status }: V1Pod): boolean {
   const owner = findOwner(metadata);
   if (kind === 'statefulset') return owner?.kind === 'StatefulSet' && owner.name === name;
@@ -103,10 +97,7 @@ function isMember({ kind, name }: WorkloadRef, { metadata = {}, status }: V1Pod)
   return !isEnding && owner?.name === `${name}-${metadata.labels?.['pod-template-hash']}`;
 }
 
-/**
- * Reads a workload's memory limits and the tool that manages it. They come from the object that a repair would change:
- * the workload's `TidbCluster`, or the workload itself if it has none.
- */
+/** Reads from the object that a repair would change: the `TidbCluster`, or else the workload itself. */
 async function readDesiredState(
   { client, namespace }: Namespace,
   { object, owner }: { readonly object: WorkloadObject; readonly owner: Owner | undefined },
@@ -126,10 +117,7 @@ async function readDesiredState(
   };
 }
 
-/**
- * Reads a ConfigMap and compares it with Medic's last known good copy. If the current content is known to work, it is
- * first saved as that copy.
- */
+/** If the current content is known to work, it is saved as the last known good copy before the comparison. */
 async function readConfigMap(
   { client, namespace, memory }: WorkloadDeps,
   { ref, pods }: { readonly ref: WorkloadRef; readonly pods: readonly Pod[] },

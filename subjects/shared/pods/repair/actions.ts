@@ -80,10 +80,6 @@ function getInverse(repair: Repair | undefined): Inverse {
   return { kind: 'restore', describe: `change back from ${repair.to} to ${repair.from}`, call: toRepairCall(reversed) };
 }
 
-/**
- * Builds the repair actions for pods. `getQuorum` returns the service's replica groups and which of their members are
- * alive, taking pod health into account.
- */
 export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): readonly Action<WithPods>[] =>
   POD_ACTIONS.map((name) => {
     const { describe, cures, isDone } = DEFINITIONS[name];

@@ -13,20 +13,14 @@ import type { Pod, WithPods, Workload } from '../state.js';
 import { parseRepairCall, type Repair } from './requests.js';
 import { explainQuorumLoss, explainUnsafeRollout, findUnsafeStart, isPodDown } from './rollout-safety.js';
 
-/**
- * Returns the latest cluster state that Medic read while working on an incident, along with the replica groups and the
- * health of their members. Returns `null` if no state has been read.
- */
+/** Returns the latest state that Medic read for a ticket, or `null` if none has been read. */
 export type LatestFacts = () => { readonly state: WithPods; readonly quorum: QuorumState } | null;
 
 const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason });
 
 const USAGE = `the ${WORKLOADS_API} API only has GET /pods/NAME and the actions ${POD_ACTIONS.join(', ')}`;
 
-/**
- * Builds the rules that classify calls to `workloads`, Medic's internal API for pods, as reads, changes or forbidden. A
- * direct API call gets the same safety checks as the equivalent built-in action.
- */
+/** A direct call to the `workloads` API gets the same safety checks as the equivalent built-in action. */
 export const buildWorkloadClassifiers = (getLatest: LatestFacts): readonly HttpClassifier[] => [
   { api: WORKLOADS_API, method: 'GET', path: /^\/pods\/[^/]+$/, classify: () => READ },
   {
@@ -108,10 +102,7 @@ const SECRETS = /(^|[,/])secrets?([./,?]|$)/i;
 const DATA_RESOURCES = /(^|[,/])(pvc?|persistentvolume(claim)?s?|ns|namespaces?)([./,]|$)/i;
 const MANIFEST_FLAGS = /^(-[fk]|--filename|--kustomize|--raw)/;
 
-/**
- * Forbids running a `kubectl` command on a host if the command would read a Secret or could delete a volume claim.
- * Approval cannot override this.
- */
+/** Forbids `kubectl` commands that read a Secret or could delete a volume claim, even with approval. */
 export const KUBECTL_GUARD: CommandClassifier = {
   program: EVERY_PROGRAM,
   classify({ words }) {

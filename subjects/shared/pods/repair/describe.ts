@@ -4,7 +4,6 @@ import { formatWorkload } from '../lookup.js';
 import type { ConfigChange, ConfigMapUse, TemplateChange, Workload } from '../state.js';
 import type { Repair } from './requests.js';
 
-/** Builds the plan that a person sees for a repair. */
 export function buildRepairPlan(repair: Repair, workload: Workload, target: Target): RepairPlan {
   const { risk, effect, ...rest } = describeRepair(repair, workload);
   const pods = Object.keys(repair.evict).join(', ');
@@ -59,7 +58,6 @@ function describeRepair(repair: Repair, workload: Workload): Omit<RepairPlan, 's
   }
 }
 
-/** Lists the warnings about tools, such as Helm, that may revert a repair. */
 export function listRepairWarnings(repair: Repair, workload: Workload): readonly string[] {
   if (repair.action === 'restart-pod') return [];
   if (repair.action !== 'restore-configmap') return listRevertWarning(describeDefinition(workload), workload.managedBy);

@@ -106,10 +106,7 @@ async function setMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: R
   return patchLimit(repair, context, { path, metadata, field, value: containers[at]?.resources?.limits?.memory });
 }
 
-/**
- * Sets the memory limit in the `TidbCluster` resource, because TiDB Operator would revert a change made directly to the
- * StatefulSet.
- */
+/** Changes the `TidbCluster`, because TiDB Operator would revert a change made directly to the StatefulSet. */
 async function setOperatorMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: RepairContext) {
   const { name, component } = context.workload.owner ?? {};
   if (!component) refuse(`a Kubernetes operator other than TiDB Operator controls ${formatWorkload(context.workload)}`);

@@ -12,7 +12,6 @@ export interface RepairTarget extends PodInWorkload {
   readonly quorum: QuorumState;
 }
 
-/** Builds the repair that an action would make to a pod, or explains why the action does not apply. */
 export function planRepair(action: PodActionName, target: RepairTarget): PlannedRepair {
   const { pod, quorum } = target;
   if (pod.health.kind === 'starting')

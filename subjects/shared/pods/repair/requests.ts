@@ -65,9 +65,6 @@ export function toBytes(quantity = ''): number {
   return (/^[\d.]+([KMGT]i|[kMGT])?$/.test(quantity) ? parseByteSize(quantity, 1000) : null) ?? Number.NaN;
 }
 
-/**
- * Doubles a Kubernetes quantity and keeps its unit. Returns `null` for a format that Medic does not parse, such as
- * `1e9`.
- */
+/** Keeps the unit. Returns `null` for a format that Medic does not parse, such as `1e9`. */
 export const doubleQuantity = (quantity: string): string | null =>
   Quantity.safeParse(quantity).success ? quantity.replace(/^[\d.]+/, (count) => `${2 * Number(count)}`) : null;

@@ -11,10 +11,6 @@ export const isPodDown = (pod: Pod, { members }: QuorumState): boolean =>
 export const findUnsafeStart = (pod: Pod, { members }: QuorumState): string | undefined =>
   members.find(({ id, unsafeStart }) => unsafeStart && listTargets(pod).includes(id))?.unsafeStart;
 
-/**
- * Explains which replica group would lose its majority if the members in `victims` went down. Returns `null` if every
- * group would keep its majority.
- */
 export function explainQuorumLoss(quorum: QuorumState, victims: readonly Target[]): string | null {
   const margin = findTightestMargin(quorum, victims);
   if (!margin || margin.spare >= 0) return null;

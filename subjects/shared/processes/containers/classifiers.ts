@@ -8,10 +8,7 @@ import {
 import { classifyNodeStart, classifyNodeStop } from '../effects.js';
 import type { Service } from '../manager.js';
 
-/**
- * Classifies `docker` and `podman` commands that change a node's container on its host, with or without `sudo -n`.
- * Read-only and other commands fall through to later classifiers.
- */
+/** Covers only changes to a node's container. Other commands fall through to later classifiers. */
 export const buildContainerClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] => {
   const on = (host: string | null) =>
     services().filter((service) => host === null || getEngineHost(service) === findEngineHost(host));

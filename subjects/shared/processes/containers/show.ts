@@ -82,10 +82,7 @@ const isEngineExitCode = (code: number): boolean => code >= 125 && code <= 128;
 
 const MAX_ERROR_CHARS = 400;
 
-/**
- * Returns the status of a container that the engine failed to start. The engine keeps the times of the previous run, and
- * leaves a container that never ran in the `created` state.
- */
+/** After a failed start, the engine keeps the previous run's times, or the `created` state if it never ran. */
 function getFailedStart({ state, restarts }: Container): ProcessStatus | null {
   const { Status, ExitCode, Error: error = '' } = state;
   const startedAt = parseTimestamp(state.StartedAt);

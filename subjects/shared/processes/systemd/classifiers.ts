@@ -8,10 +8,7 @@ import {
 import { classifyNodeStart, classifyNodeStop } from '../effects.js';
 import type { Service } from '../manager.js';
 
-/**
- * Classifies `systemctl` commands that change a node's unit on its host, with or without `sudo -n`. Other `systemctl`
- * commands fall through to later classifiers.
- */
+/** Covers only changes to a node's unit. Other `systemctl` commands fall through to later classifiers. */
 export const buildSystemctlClassifiers = (units: () => readonly Service[]): readonly CommandClassifier[] => {
   const classify = (words: readonly Word[], host: string | null) =>
     classifySystemctl(words, listUnitsOnHost(units(), host));
@@ -51,17 +48,11 @@ function classifySystemctl(words: readonly Word[], units: readonly Service[]): C
 
 const READ_ONLY_SUBCOMMANDS = /^(status|show|cat|is-[a-z]+|list-[a-z-]+)$/;
 
-/**
- * Checks whether a `systemctl` argument may refer to a unit. A pattern may match any unit, and a slice or target may
- * contain any unit.
- */
+/** A pattern may match any unit, and a slice or target may contain any unit. */
 const canMatchUnit = (text: string, unit: string): boolean =>
   text.replace(/\.service$/, '') === unit || /[*?[]|\.(slice|target)$/.test(text);
 
-/**
- * Classifies a `systemctl` command that names several units or has an unknown subcommand. The command affects the given
- * nodes and possibly others.
- */
+/** A command that names several units or has an unknown subcommand affects these nodes and possibly others. */
 function classifyBroadChange(nodes: readonly Target[], subcommand: string): CommandClass {
   const influence = { touches: nodes, takesAway: subcommand === 'start' ? [] : nodes, unknown: true } as const;
   return { ...UNKNOWN_MUTATION, influence };

@@ -3,10 +3,7 @@ import { failure, type Result, success } from '../../../../src/domain/result.js'
 import { getSignalName, parseProcessStates } from '../kernel.js';
 import { NOT_EXITED, type ProcessStatus } from '../status.js';
 
-/**
- * Derives the path of a process's own log file from its unit's command line. Returns `null` if the command line does
- * not reveal it.
- */
+/** Derives the path of a process's own log file from its unit's command line, if that reveals it. */
 export type LogFileResolver = (started: { readonly command: string; readonly folder: string }) => string | null;
 
 /**
@@ -66,20 +63,14 @@ const START_ATTEMPT_PROPERTY = 'InactiveExitTimestamp';
 const READY_PROPERTY = 'ActiveEnterTimestamp';
 export const FAILED_START_PROPERTIES = [START_ATTEMPT_PROPERTY, READY_PROPERTY];
 
-/**
- * Checks whether the unit's start timed out before its process was ready. `Result` alone does not show this, because it
- * is also `timeout` after a stop that timed out.
- */
+/** `Result` alone does not show this, because it is also `timeout` after a stop that timed out. */
 function hasStartTimedOut(properties: Properties, startedAt: Instant): boolean {
   if (properties.get('Result') !== 'timeout' || !properties.has(READY_PROPERTY)) return false;
   const readyAt = parseTimestamp(properties, READY_PROPERTY);
   return readyAt === null || readyAt < startedAt;
 }
 
-/**
- * Returns the status of a unit that failed to start before it had a main process. That happens when `ExecStartPre`
- * fails, or when a forking daemon rejects its configuration.
- */
+/** There is no main process if `ExecStartPre` fails or a forking daemon rejects its configuration. */
 function getFailedStart(properties: Properties): ProcessStatus | null {
   const attemptedAt = parseTimestamp(properties, START_ATTEMPT_PROPERTY);
   const starts = countStarts(properties);
@@ -125,10 +116,7 @@ function getExitStatus(properties: Properties): Pick<ProcessStatus, 'exitCode' |
   return { exitCode: 128 + status, signal: getSignalName(status) };
 }
 
-/**
- * Parses a timestamp such as `Thu 2026-12-17 13:00:00 UTC`. The property is empty or missing if the event never
- * happened.
- */
+/** Parses `Thu 2026-12-17 13:00:00 UTC`. The property is empty or missing if the event never happened. */
 function parseTimestamp(properties: Properties, name: string): Instant | null {
   const [, day, time] = /(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC$/.exec(properties.get(name) ?? '') ?? [];
   return day && time ? instant(Date.parse(`${day}T${time}Z`)) : null;
