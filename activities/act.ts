@@ -137,10 +137,7 @@ async function storeOutput(
   return printed;
 }
 
-/**
- * Rechecks policy and approvals against the current configuration, and returns the facts as they are now. Nothing may
- * run while a configuration file is invalid.
- */
+/** Returns the facts as they are now. Nothing may run while a configuration file is invalid. */
 async function recheckPolicy(
   deps: ActDeps,
   context: SubjectContext,

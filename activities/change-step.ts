@@ -77,10 +77,7 @@ export async function confirmChange(host: Host, input: HostChangeInput, signal?:
   }
 }
 
-/**
- * Checks whether a typed change or its rollback took effect. Returns `null` if the effect cannot be queried. In that
- * case, the only evidence is the response that the step received when it ran.
- */
+/** Returns `null` if the effect cannot be queried. The step's own response is then the only evidence. */
 export async function checkChangeEffect(context: SubjectContext, step: Step): Promise<CheckVerdict | null> {
   const input = step.change && getHostInput(step.change);
   if (!input) return checkSetting(context, step, 'end');

@@ -170,10 +170,7 @@ const getDraftName = (draft: StepDraft): string => (draft.kind === 'action' ? dr
 /** Timeout for an ad hoc call. Predefined actions set their own. */
 const CALL_TIMEOUT_MS = 30_000;
 
-/**
- * Builds the step for an ad hoc call. If the user supplied a rollback, it is shown to approvers, but the step still needs
- * two approvals because that rollback is untested.
- */
+/** A rollback that the user supplied is shown to approvers but is untested, so two approvals are needed. */
 function buildCallStep(
   { describe, call, target, undo }: Extract<StepDraft, { kind: 'call' }>,
   rules: ClassificationRules,

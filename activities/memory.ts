@@ -65,10 +65,7 @@ function rethrowMemoryError(error: unknown): never {
   throw ApplicationFailure.create({ type: code, message, nonRetryable: true });
 }
 
-/**
- * Returns the first fatal error found for the ticket's node. Searches the results of the ticket's `diff` queries, which
- * compare the node with its healthy state.
- */
+/** Searches the results of the ticket's `diff` queries, which compare the node with its healthy state. */
 async function findFatalError(
   ticket: Ticket,
   readBody: (evidence: Evidence) => Promise<string>,

@@ -2,10 +2,6 @@ import type { QueryActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
-/**
- * Creates the activity that lists a service's current member names, which are the valid targets of a maintenance
- * window.
- */
 export function createTargetsActivities(subjectContexts: SubjectContexts): Pick<QueryActivities, 'targets'> {
   return {
     async targets({ subject: name }) {

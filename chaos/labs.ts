@@ -48,12 +48,7 @@ export const allFaults = async (): Promise<readonly Fault[]> => [
   ...new Set((await Promise.all(LAB_TYPES.map((type) => type.lab()))).flatMap(({ faults }) => faults)),
 ];
 
-/**
- * Finds a fault by name, and the type of lab that it belongs to.
- *
- * @param subject - The service type to prefer if several have this fault.
- * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, suggesting the closest name or listing all faults.
- */
+/** Prefers the service type `subject` if several have this fault. Throws `MEDIC_CHAOS_UNKNOWN_FAULT`. */
 export async function findFault(name: string, subject?: string): Promise<{ fault: Fault; type: LabSubjectType }> {
   for (const type of [...LAB_TYPES.filter((one) => one.name === subject), ...LAB_TYPES]) {
     const fault = (await type.lab()).faults.find((one) => one.name === name);

@@ -13,14 +13,12 @@ export interface MatrixRow {
   confirmed: boolean;
   /** The fault was present and the cluster's snapshot changed. For the control case: the cluster was unaffected. */
   effect: boolean;
-  /** The fault was gone after it was healed. */
   gone: boolean;
   /** The cluster recovered, and its snapshot matched the one taken before the fault. */
   identical: boolean;
   seconds: number;
   /** Reason why this lab cannot have the fault, or `null` if it was tested. */
   readonly skipped: string | null;
-  /** Error message of a failed step. Empty if no step failed. */
   note: string;
 }
 
@@ -28,7 +26,6 @@ const HEALTH_TIMEOUT_MS = 60_000;
 const POLLING = { withinMs: 30_000, everyMs: 100 };
 const UNTESTED = { confirmed: false, effect: false, gone: false, identical: false };
 
-/** Returns the pass criteria that were not met. Empty if the fault was skipped. */
 export const listFailedChecks = (row: MatrixRow): readonly string[] =>
   row.skipped === null ? Object.keys(UNTESTED).filter((check) => !row[check as keyof typeof UNTESTED]) : [];
 

@@ -124,7 +124,6 @@ export interface Injector<Detail = unknown, L extends Lab = Lab> {
 
 export type Fault<Detail = unknown, L extends Lab = Lab> = FaultInfo & Injector<Detail, L>;
 
-/** Faults, and the symptoms of their causes. */
 export interface FaultSet {
   readonly faults: readonly Fault[];
   readonly symptoms: Symptoms;

@@ -41,7 +41,6 @@ export async function injectFault({ fault: asked, labDir, target, journal }: Inj
   throw new MedicError('MEDIC_CHAOS_NOT_CONFIRMED', `${id}: ${confirmation.seen}`);
 }
 
-/** Returns the reason why a lab cannot have a fault, or `null` if it can. */
 export async function findObstacle(fault: Fault, lab: Lab): Promise<string | null> {
   if (fault.needsMachines && !lab.hosts) return 'each node needs its own host; start the lab with `--machines`';
   return (await fault.findObstacle?.(lab)) ?? null;

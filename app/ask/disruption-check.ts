@@ -17,10 +17,7 @@ const SEPARATOR = /[,&+/]|\b(?:and|or|plus|then|with)\b/i;
 const NODE_REFERENCE_PATTERN =
   /[a-z][.:-]*\d|^\s*\d+\W*$|\d\.\d+\.\d+\.\d|\b(?:all|every|others?|leader|primary|master|replicas?|sentinels?|pd)\b/i;
 
-/**
- * Finds the nodes that a question names. Every named node counts, so "restart tikv-1 while tikv-2 is down" assumes that
- * both are out of service.
- */
+/** Every named node counts, so "restart tikv-1 while tikv-2 is down" assumes that both are out of service. */
 function findNamedNodes<P>(text: string, subject: ServiceDefinition<P>, state: P) {
   const all = listNodes(subject, state);
   const parts = text.split(SEPARATOR).map((part) => ({ part: part.trim(), found: matchNodes(part, all) }));

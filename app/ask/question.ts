@@ -113,10 +113,7 @@ export async function answerQuestion(inquiry: Inquiry, question: Question): Prom
   }
 }
 
-/**
- * Checks whether there are no violations and every hypothesis is refuted. A ticket would keep monitoring at this point,
- * but the investigation of a question stops.
- */
+/** A ticket would keep monitoring at this point, but the investigation of a question stops. */
 const isCleared = ({ broken, hypotheses }: Pick<Answer, 'broken' | 'hypotheses'>): boolean =>
   broken.length === 0 && hypotheses.length > 0 && hypotheses.every(({ status }) => status === 'refuted');
 

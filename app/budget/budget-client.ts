@@ -133,9 +133,6 @@ function unreachableError({ name, id }: Message, error: unknown): MedicError {
   );
 }
 
-/**
- * Returns the budget workflow's spending ledger, or `null` if no paid model call was ever requested. Propagates
- * Temporal client errors.
- */
+/** Returns `null` if no paid model call was ever requested. Propagates Temporal client errors. */
 export const readLedger = (client: Client): Promise<Ledger | null> =>
   callInTime(client, () => client.workflow.getHandle(BUDGET_ID).query<Ledger>(QUERIES.ledger)).catch(nullIfNotFound);

@@ -64,10 +64,7 @@ export interface InstanceBudgetOptions extends BudgetFiles {
   readonly taskQueue: string;
 }
 
-/**
- * Builds a budget view from the spending journal on disk, for use when the budget workflow is not responding. The
- * latest entries may be missing. Returns `null` if nothing was spent.
- */
+/** For use when the budget workflow is not responding. The latest entries may be missing. */
 export async function readBudgetViewFromJournal({ home, budgetFile, now }: BudgetFiles): Promise<BudgetView | null> {
   const at = instant(now());
   const { carried } = await restoreBudgetFromJournal(createSpendingJournal({ home }), at);

@@ -14,10 +14,7 @@ import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 
-/**
- * Implements `medic ask "why is tikv-2 slow?"`. Investigates with read-only queries, then prints the findings and the
- * queries behind them.
- */
+/** Investigates with read-only queries, then prints the findings and the queries behind them. */
 export async function ask(text: string, options: CliOptions, screen: Screen): Promise<number> {
   const { home, json } = options;
   const { reasoner, claude } = await selectReasoner(options);

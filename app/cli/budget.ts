@@ -11,10 +11,7 @@ import { printJson, type Screen } from './screen.js';
 import { withLiveSession } from './session.js';
 import { printTable } from './table.js';
 
-/**
- * Implements `medic budget`. Shows this month's spending on paid model calls, the remaining budget and the forecast. If
- * the budget workflow is not responding, reads the spending journal in the home directory and prints a notice.
- */
+/** If the budget workflow is not responding, reads the spending journal instead and prints a notice. */
 export async function showBudget({ home, json }: CliOptions, screen: Screen): Promise<number> {
   const { view, why } = await readBudget(home);
   if (json) printJson(screen, 'budget', view);

@@ -45,10 +45,7 @@ export const exportTicket = (
     return EXIT.ok;
   });
 
-/**
- * Implements `medic import FILE`. Adds an exported ticket to the archive in the home directory, where it can be read,
- * replayed and diagnosed again.
- */
+/** Adds an exported ticket to the archive, where it can be read, replayed and diagnosed again. */
 export async function importBundle(file: string, { home }: CliOptions, screen: Screen): Promise<number> {
   const bundle = await readBundle(file);
   const { archived, bodies } = bundle;

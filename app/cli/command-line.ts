@@ -75,10 +75,7 @@ const formatUsageError = ({ message }: CommanderError): string =>
     .replace(/\n\((Did you mean .*\?)\)$/, '. $1')
     .trim();
 
-/**
- * Rewrites the commands in an error's suggested fix to use the same home directory and medic.yaml as the command that
- * failed.
- */
+/** Makes the suggested commands use the same home directory and medic.yaml as the command that failed. */
 function formatNextStep(next: string, program: Command, subcommand: Command): string {
   const given = (option: string, commandText: string) => {
     const value = subcommand.getOptionValue(option);

@@ -39,7 +39,6 @@ export interface DemoSummary {
 export interface DemoFacts extends Pick<DemoSummary, 'fault' | 'faultTruth' | 'profile'> {
   readonly rightEnd: ExpectedOutcome;
   readonly confirmedAt: Instant;
-  /** The ticket's status, or `null` if no ticket was opened. */
   readonly status: TicketStatus | null;
   readonly events: readonly TimelineEvent[];
 }

@@ -14,7 +14,6 @@ import { printJson, type Screen } from './screen.js';
 
 const LIMITS: RenderLimits = { errors: 12, differences: 60, linesPerFile: 20, lineLength: 700 };
 
-/** Implements `medic diff NODE`. Compares a node with its healthy snapshot and its healthy peers. */
 export async function diff(node: string, options: CliOptions, screen: Screen): Promise<number> {
   const inquiryOptions = { home: options.home, configFile: resolveConfigFile(options.config), warn: screen.err };
   const comparison = await withInquiry(inquiryOptions, (inquiry) =>

@@ -25,10 +25,7 @@ export interface DiscoveryTarget {
   readonly flags: DiscoveryFlags;
 }
 
-/**
- * Returns the connection options that a command accepts. `init` accepts all of them, and `observe` and `doctor` a
- * subset.
- */
+/** `init` accepts all of the connection options, and `observe` and `doctor` accept a subset. */
 export const listDiscoveryOptions = (commandName: DiscoveryCommand) =>
   SUBJECT_TYPES.flatMap((type) =>
     (type.discoveryOptions ?? [])
@@ -60,7 +57,6 @@ export function parseDiscoveryTarget(
   };
 }
 
-/** Like {@link parseDiscoveryTarget}, for a command that requires a connection option. */
 export function requireDiscoveryTarget(commandName: DiscoveryCommand, options: DiscoveryCliOptions): DiscoveryTarget {
   const entered = parseDiscoveryTarget(commandName, options);
   if (!entered) throw discoveryUsageError(commandName);

@@ -9,7 +9,6 @@ import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
-/** Implements `medic knowledge search WORDS`. */
 export async function searchKnowledge(searchText: string, options: CliOptions, screen: Screen): Promise<number> {
   const home = resolve(options.home);
   const { folder, found, complaints } = await searchWithSavedIndex(searchText, {

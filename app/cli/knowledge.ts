@@ -23,10 +23,7 @@ export interface OpenKnowledge {
   readonly knowledge: KnowledgeBase;
 }
 
-/**
- * Opens the knowledge folder set in medic.yaml. Defaults to the folder that `medic up` uses, or to the last demo's
- * folder if only that one exists.
- */
+/** Defaults to the folder that `medic up` uses, or to the last demo's folder if only that one exists. */
 export async function openKnowledge({ home, config }: CliOptions): Promise<OpenKnowledge> {
   const file = resolveConfigFile(config);
   const [ofUp, ofDemo] = [join(resolve(home), 'knowledge'), join(resolve(home), 'demo', 'knowledge')];
@@ -35,7 +32,6 @@ export async function openKnowledge({ home, config }: CliOptions): Promise<OpenK
   return { folder, knowledge: createKnowledgeBase(async () => folder) };
 }
 
-/** Implements `medic knowledge add FILE` and `medic knowledge add TICKET`. */
 export async function addKnowledge(what: string, options: CliOptions, screen: Screen): Promise<number> {
   const open = await openKnowledge(options);
   const added = parseTicketId(what)

@@ -89,10 +89,7 @@ function buildWindowEnd(
   });
 }
 
-/**
- * Implements `medic maintenance list`. Lists open maintenance windows, then past windows, then repair freezes (`medic
- * freeze`). Each window is shown with the health checks that failed during it.
- */
+/** Lists open windows, then past ones, with the checks that failed during each, and then repair freezes. */
 export const listMaintenance = ({ home, json }: CliOptions, screen: Screen): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
     const dispatchers = await readDispatchers(client);

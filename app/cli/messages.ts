@@ -18,7 +18,6 @@ import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
 import { withLiveSession } from './session.js';
 
-/** Implements `medic hint T TEXT`. */
 export const hint = (ticket: string, text: string, options: CliOptions, screen: Screen): Promise<number> =>
   send(ticket, options, screen, {
     name: MESSAGES.hint,

@@ -5,7 +5,6 @@ import { escapeControls } from '../../src/domain/text/plain-text.js';
 
 const quote = (text: string | null) => (text === null ? 'absent' : JSON.stringify(text));
 
-/** Says when a playbook can be used and what it does, including any text that it writes. */
 export const describePlaybook = (playbook: PlaybookDefinition): string[] =>
   [...describeProbe(playbook), ...playbook.steps.flatMap((step, at) => describeStep(step, at + 1))].map(escapeControls);
 

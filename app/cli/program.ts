@@ -80,7 +80,6 @@ Exit codes: 0 success, 1 failure, 2 invalid input, 3 findings, 4 unreachable,
 5 denied by policy, 6 not remediated, 8 waiting for a person, 130 interrupted.
 See docs/cli.md for details.`;
 
-/** Creates the command-line parser and registers all commands. */
 export function createProgram({ screen, done }: Omit<CommandDeps, 'run'>): Command {
   const run: CommandDeps['run'] =
     (load) =>

@@ -16,11 +16,7 @@ import type { CliOptions } from './cli-options.js';
 
 export type ReasonerChoice = Pick<WorkerSettings, 'reasoner' | 'claude'>;
 
-/**
- * Selects the model or rules that will diagnose tickets, and validates the settings for that choice.
- *
- * @throws MedicError `MEDIC_MODEL_*`, `MEDIC_SECRET_MISSING`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
- */
+/** Throws `MEDIC_MODEL_*`, `MEDIC_SECRET_MISSING`, `MEDIC_TICKET_UNKNOWN` or `MEDIC_CONFIG_*`. */
 export async function selectReasoner(flags: CliOptions, env: Env = process.env): Promise<ReasonerChoice> {
   const claude = await findClaudeConfig(flags).catch((error: unknown): ClaudeConfig => {
     // Only Claude needs these settings, so ignore an invalid medic.yaml if `--reasoner` selects something else.

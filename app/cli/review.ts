@@ -15,7 +15,6 @@ import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 
-/** Implements `medic review [SUBJECT]`. Lists the failing checks and the risks of one service, or of all services. */
 export async function review(subject: string | undefined, options: CliOptions, screen: Screen): Promise<number> {
   const { home, json } = options;
   const { reasoner, claude } = await selectReasoner(options);

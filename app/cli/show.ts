@@ -23,7 +23,6 @@ import { withSession } from './session.js';
 
 const GAP = '   ';
 
-/** Implements `medic show T`. Shows the key facts about one ticket on a single screen. */
 export const showTicket = (text: string, options: CliOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ repository }) => {
     const id = await repository.resolve(text);

@@ -18,7 +18,6 @@ import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { showTicket } from './show.js';
 
-/** Implements `medic timeline T`. Prints every event of an open or closed ticket, with all details. */
 export const printTimeline = (text: string, options: CliOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ repository }) => {
     const events = await repository.timeline(await repository.resolve(text));

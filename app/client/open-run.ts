@@ -12,7 +12,6 @@ export const callInTime = <T>(client: Client, call: () => Promise<T>, timeoutMs 
 export const getTicketHandle = (client: Client, ticket: TicketId, run?: string): WorkflowHandle =>
   client.workflow.getHandle(ticketWorkflowId(ticket), run);
 
-/** A rejection handler that treats a workflow that Temporal does not have as `null`. */
 export async function nullIfNotFound(error: unknown): Promise<null> {
   if (await isNotFound(error)) return null;
   throw error;
@@ -57,7 +56,6 @@ export async function hasEnded(client: Client, ticket: TicketId): Promise<boolea
   return found !== null && (found.status.name !== 'RUNNING' || (phase !== undefined && isClosed(phase)));
 }
 
-/** Lists the IDs of the running workflows of a type. */
 export async function listRunningIds(client: Client, type: string, taskQueue?: string): Promise<string[]> {
   const query = `WorkflowType = "${type}" AND ExecutionStatus = "Running"${taskQueue ? ` AND TaskQueue = "${taskQueue}"` : ''}`;
   const ids: string[] = [];

@@ -17,14 +17,10 @@ export interface PlaybookSource {
   readonly type: string;
   /** Folder of the team's own playbooks. If omitted, only the built-in ones are used. */
   readonly folder: string | undefined;
-  /** The playbooks that are written inside the service's checks. */
   readonly inline?: readonly LoadedPlaybook[];
 }
 
-/**
- * Returns the playbooks for a service type, with the team's own first. A team playbook replaces a built-in one of the
- * same name.
- */
+/** The team's own playbooks come first, and replace built-in ones of the same name. */
 export async function installedPlaybooks({
   type,
   folder,

@@ -70,11 +70,7 @@ const CampaignFile = z
   .describe('a campaign');
 type CampaignFile = z.output<typeof CampaignFile>;
 
-/**
- * Parses a campaign file, which defines a set of fault-injection trials. Throws `MEDIC_CONFIG_*` with line and column.
- *
- * @param known - The labs, keyed by service type.
- */
+/** `known` holds the labs, keyed by service type. Throws `MEDIC_CONFIG_*` with line and column. */
 export function parseCampaign(text: YamlText, known: ReadonlyMap<string, LabType>): Campaign {
   /** Lists the faults that `all` stands for: those in the campaign's own files if it has any, or else the bundled ones. */
   const listOwn = ({ subject, faultFiles }: CampaignFile) => {

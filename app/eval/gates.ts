@@ -72,16 +72,12 @@ export async function waitForSnapshots(type: LabSubjectType, { home, labDir }: {
   await pollUntil(list, ({ length }) => length >= nodes.length, { withinMs: 60_000, everyMs: POLL_MS });
 }
 
-/**
- * Throws `MEDIC_LAB_UNHEALTHY` if a ticket was opened before the fault, which can happen on a busy machine. Such a
- * ticket is unrelated to the fault and masks it, so the trial is invalid.
- */
+/** A busy machine can cause a ticket before the fault. It masks the fault, so the trial is invalid. */
 export function assertNoTicketBefore(begunAt: Instant, tickets: readonly TicketStatus[]): void {
   const early = tickets.find(({ openedAt }) => openedAt < begunAt);
   if (early) throw new MedicError('MEDIC_LAB_UNHEALTHY', `${early.ticket} was opened before the fault was injected`);
 }
 
-/** Returns the first open ticket, or `null` on timeout. */
 export async function waitForFirstTicket(tickets: LabTickets, options: GateOptions): Promise<TicketId | null> {
   const state = await poll(tickets, (seen) => listOpenTickets(seen).length > 0, options);
   return (state && listOpenTickets(state)[0]?.id) ?? null;

@@ -13,7 +13,6 @@ export type LabTickets = ReturnType<typeof openLabTickets>;
 
 export const isWaiting = (phase: string): boolean => phase === 'escalated' || phase === 'awaiting-approval';
 
-/** Checks whether a ticket's pending plan is the repair that a person is expected to approve for this fault. */
 export function isExpectedPlan({ phase, pending }: TicketStatus, rightEnd: ExpectedOutcome): boolean {
   if (phase !== 'awaiting-approval' || !pending) return false;
   const expected = 'afterApprovalOf' in rightEnd ? rightEnd.afterApprovalOf : undefined;

@@ -81,7 +81,6 @@ const refuse = (status: number, error: string): Response => reply(status, { erro
 
 const unavailable = (): Response => refuse(503, 'the message cannot be accepted right now; retry the request');
 
-/** Requires a signature by `signer` or, without one, the bearer token. */
 function authenticate({ token, signers, log }: IntakeOptions, signer?: Signer): MiddlewareHandler {
   const readSecret = (signer && signers?.[signer]) ?? token;
   const what = signer ? `${signer} secret` : 'token';

@@ -70,7 +70,6 @@ export interface ActivityDeps {
   readonly share: WatchShare;
   /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
   readonly getConfig: () => Promise<MedicConfig>;
-  /** Returns the current folder for runbooks and post-mortems. */
   readonly getKnowledgeFolder: () => Promise<string>;
   readonly settingsTracker: SettingsTracker;
   readonly secrets: readonly string[];
@@ -203,9 +202,7 @@ export const createWatchQueueActivities = (
     warn: (message, fields) => log.warn(fields, message),
   });
 
-/**
- * Collects the deployment-specific parts of the model prompt, so that a ticket can be replayed without its medic.yaml.
- */
+/** Collects the deployment's parts of the prompt, so that a ticket can be replayed without its medic.yaml. */
 export async function capturePromptInputs(
   subject: ServiceDefinition<unknown>,
   hosts: readonly string[],

@@ -1,4 +1,4 @@
-# Faults that the comparison and its rules were developed against. bench/unlisted/faults.ts describes the format.
+# Faults that the comparison and its rules were developed against. docs/faults.md describes the format.
 decoys:
   comment:
     inject: "echo '# Reviewed in the quarterly audit' >> $CONFIG"

@@ -61,7 +61,6 @@ function isPattern(text: string): boolean {
   }
 }
 
-/** Lists the files in `faults/SERVICE`. */
 export function listBundledFiles(service: string): readonly string[] {
   const folder = join(packageRoot(), 'faults', service);
   const names = readdirSync(folder).filter((name) => name.endsWith('.yaml'));

@@ -127,7 +127,6 @@ function getIdentity({ name, pid, processStart }: LabNode): ProcessIdentity {
   throw new MedicError('MEDIC_CHAOS_TARGET', `the lab daemon (labd) reports no process for ${name}`);
 }
 
-/** Reports what became of the process that the fault hit, and whether its node responds. */
 async function observeNode(lab: NodeLab, name: string, process: ProcessIdentity, service: ServiceAdapter) {
   // In a crash loop, the process may exit between systemd's report and the lookup of its start time.
   const hasNone = ({ state, pid, processStart }: LabNode) =>

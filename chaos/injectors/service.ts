@@ -3,7 +3,6 @@ import type { Lab } from '../lab.js';
 import type { TargetSelector } from '../protocol.js';
 import type { LabNode } from './target.js';
 
-/** What the injectors use of a lab of any service. */
 export interface NodeLab extends Lab {
   readonly hosts?: LabHosts;
   ps(): Promise<readonly LabNode[]>;
@@ -27,7 +26,6 @@ export interface ServiceAdapter<L extends NodeLab = NodeLab> {
   readonly roles: Readonly<Record<string, Role<L>>>;
   /** Returns the shell variables and functions that a fault's scripts can use. `peer` is another node, or `node`. */
   getPrelude(lab: L, node: string, peer: string): Promise<string>;
-  /** Lists the nodes from which a script's peer is chosen. */
   listPeers?(lab: L): readonly { readonly name: string }[];
   /** Returns the URL that responds while a node is serving, and a name for its port, such as `status port`. */
   getProbe(node: LabNode): { readonly probeUrl: string; readonly port: string };

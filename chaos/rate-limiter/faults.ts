@@ -38,7 +38,6 @@ runs() { { labctl inspect "$1" || unknown "cannot inspect $1"; } | grep '"state"
   },
 };
 
-/** Chooses the server that the selector names, or else the primary. */
 async function chooseRedis(lab: LimiterLab, selector?: TargetSelector): Promise<[LabNode]> {
   const nodes = await lab.ps();
   if (selector?.pick === 'named') return [await chooseNode(nodes, 'redis', selector)];

@@ -42,7 +42,6 @@ export const TIKV_ADAPTER: ServiceAdapter<Lab> = {
   },
 };
 
-/** Returns a node's IP address, or an empty string if there is no such node. */
 export function getNodeHost(lab: Lab, node: string): string {
   const { pd, stores } = lab.topology();
   const address = stores.find(({ name }) => name === node)?.address ?? pd.find(({ name }) => name === node)?.clientUrl;

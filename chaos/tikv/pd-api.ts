@@ -44,7 +44,6 @@ interface StoreList {
   }[];
 }
 
-/** Lists the lab's stores as PD reports them, each with its node name, such as `tikv-2`. */
 export async function listPdStores(topology: LabTopology) {
   const { stores = [] } = await readPd<StoreList>(topology, '/stores');
   return stores.map(({ store, status }) => ({

@@ -100,7 +100,7 @@ export const isSameValue = (a: string, b: string): boolean =>
 
 function listMeanings(value: string): readonly (string | number)[] {
   const text = value.trim().toLowerCase();
-  // As in Redis, `1k` is 1000 and `1kb` is 1024.
+  // `1k` is 1000 and `1kb` is 1024.
   const bytes = parseByteSize(text, text.endsWith('b') ? 1024 : 1000);
   const parts = /^(\d+(ms|[smhd]))+$/.test(text) ? [...text.matchAll(/(\d+)(ms|[smhd])/g)] : [];
   const durationMs = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (DURATIONS_MS[unit] ?? 0), 0);

@@ -104,7 +104,6 @@ export interface Check {
   readonly explains?: readonly string[];
   /** The checks whose failure this condition can cause. If set, the condition opens no ticket itself. */
   readonly symptom?: readonly string[];
-  /** True if the check has a `repair`, or a playbook lists it under `cures`. */
   readonly hasRepair?: boolean;
   /** The name of the playbook in `repair`. */
   readonly repair?: string;

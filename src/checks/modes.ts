@@ -110,7 +110,6 @@ function canBeCause({ id, severity, risk, scope }: RecordedCheck, investigation:
 
 const MAX_SUSPECTS = 4;
 
-/** Puts true conditions first, then those that have a repair, then the more severe. */
 const rank = <T extends Suspect>(suspects: readonly T[]): readonly T[] =>
   suspects
     .toSorted(

@@ -159,7 +159,6 @@ export type CheckEntry = z.infer<typeof CheckSchema>;
 const SOURCES_DESCRIPTION = 'Named data sources, such as URLs or commands, that checks can read.';
 const CHECKS_DESCRIPTION = 'Checks, and the paths of files or folders that contain more of them.';
 
-/** Builds the schema of a file that lists checks, or that is itself one check. */
 export const buildChecksFileSchema = (protocols: Protocols) =>
   z
     .strictObject({

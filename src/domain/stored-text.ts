@@ -5,7 +5,6 @@ import type { Gap } from './monitor/reading.js';
 
 /* Versions up to 0.2.0 stored some facts only inside messages. This file alone reads them back into fields. */
 
-/** Parses a stored cluster state. */
 export const parseStoredState = (json: string): unknown =>
   // A reviver makes parsing several times slower.
   JSON.parse(json, json.includes(UNAVAILABLE_LABEL) ? restoreGap : undefined);

@@ -24,6 +24,5 @@ export const OWNER_BITS = 0o700;
 export const getRemovedBits = ({ healthy, current }: Pick<Difference, 'healthy' | 'current'>): number =>
   Number.parseInt(healthy ?? '', 8) & ~Number.parseInt(current ?? '', 8);
 
-/** Checks whether a path is a data directory, or is inside one. */
 export const isData = (path: string, { dataDirs }: Pick<Dependencies, 'dataDirs'>): boolean =>
   dataDirs.some((directory) => isWithin(path, directory));

@@ -10,7 +10,6 @@ import type { SubjectNode } from '../subject/members.js';
 import { fillData, getNodeFacts, listPlaceholders, resolveParameters } from './fill.js';
 import type { LoadedPlaybook } from './load.js';
 
-/** A playbook with a probe, which is a query that shows whether the playbook's fault is present. */
 export type ProbedPlaybook = LoadedPlaybook & { readonly probe: PlaybookProbe };
 
 export const isProbed = (playbook: LoadedPlaybook): playbook is ProbedPlaybook => playbook.probe !== undefined;

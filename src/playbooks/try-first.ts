@@ -162,10 +162,7 @@ function wasTried(candidate: FilledPlaybook, { proposals, hypotheses }: Reasoner
   return past.length >= MAX_PROPOSALS || past.some(({ end }) => end !== 'expired');
 }
 
-/**
- * Lowers the confidence in each cause whose playbook has already been tried, so that those causes do not outrank
- * another diagnosis.
- */
+/** Lowers the confidence in causes whose playbook was tried, so that they do not outrank another diagnosis. */
 const demote = (
   candidates: readonly FilledPlaybook[],
   { hypotheses, proposals }: ReasonerInput,

@@ -41,7 +41,6 @@ export interface Action<P> {
    * faults that can be mistaken for a resource shortage must be ruled out.
    */
   readonly capacity?: Capacity;
-  /** Set if the action is a playbook step. */
   readonly playbookStep?: PlaybookStep<P>;
 }
 

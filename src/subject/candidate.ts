@@ -106,7 +106,6 @@ export interface Assessment {
 /** The facts available for assessing a candidate cause. */
 export interface Facts<P> {
   readonly state: P;
-  /** Evidence ID of the cluster state in `state`. */
   readonly stateId: EvidenceId;
   /** Returns the latest full response to a query, or `null` if the query has not been run for this ticket. */
   getResponse(call: Call): QueryResponse | null;

@@ -6,7 +6,6 @@ export interface SubjectSettings {
   readonly source?: SourceSettings;
 }
 
-/** A mistake in a service's settings. */
 export interface SettingsProblem {
   /** The path to the setting within the service's entry in medic.yaml, as keys and list indexes. */
   readonly path: readonly (string | number)[];

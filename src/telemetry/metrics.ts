@@ -206,10 +206,7 @@ export function createMetrics({
   };
 }
 
-/**
- * Registers the gauge for the time since each service's last sample. It is computed at scrape time, so it keeps rising
- * when a monitor is stuck.
- */
+/** The age is computed at scrape time, so it keeps rising when a monitor is stuck. */
 function registerObservationAge(clock: MetricsOptions['clock'], registry: Registry) {
   const lastMs = new Map<string, number>();
   new Gauge({

@@ -31,7 +31,6 @@ export const MEDIC =
 export const withCommandName = (text: string, command = MEDIC): string =>
   text.replace(/(?<![\w./~-])\.\/medic(?= [a-z-]|`)/g, () => command);
 
-/** Applies {@link withCommandName} to each line in a section of a ticket's overview. */
 export const withCommandNameInSection = ([name, lines, role]: Section): Section => [
   name,
   lines.map((line) => withCommandName(line)),

@@ -18,11 +18,7 @@ interface ServeOptions {
   readonly timeouts?: ServerOptions;
 }
 
-/**
- * Serves a Hono app, which gets the client's address as `c.env.address`.
- *
- * @throws MedicError `MEDIC_PORT_TAKEN` if the port is in use.
- */
+/** The app gets the client's address as `c.env.address`. Throws `MEDIC_PORT_TAKEN` if the port is in use. */
 export async function serve(
   app: { fetch(request: Request, env: { address: string }): Response | Promise<Response> },
   { host, port, description, timeouts = {} }: ServeOptions,

@@ -20,13 +20,9 @@ function checkNodeResponds({ name, status }: LimiterNode): Finding {
   return 'silent' in status.value ? broken('high', `${name} is not responding (${status.value.silent})`) : PASSED;
 }
 
-/**
- * Limit for the p95 latency of rate limit decisions. Above this, clients would be better off skipping the rate limiter
- * than waiting for it.
- */
+/** Above this latency, clients would be better off skipping the rate limiter than waiting for it. */
 const MAX_P95_MS = 200;
 
-/** Builds a health check for a symptom that clients report, whichever component causes it. */
 const defineClientCheck = (
   name: string,
   title: string,

@@ -96,10 +96,7 @@ function findMissingReplica(state: RedisState, name: Target | null): Target | un
   return (followers.find(isUnresponsive) ?? (another ? undefined : unlinked))?.name;
 }
 
-/**
- * Checks that each replica is following its primary. If the replica set has no primary, a broken link counts as
- * unknown, because `hasPrimaryCheck` reports that problem.
- */
+/** If the set has no primary, a broken link counts as unknown, because `hasPrimaryCheck` reports that. */
 export const replicationCheck: RedisCheck = {
   name: 'replicates',
   title: 'every replica is replicating from its primary',

@@ -15,7 +15,6 @@ type RedisInquiry = Inquiry<RedisState>;
 export type RedisMode = FailureMode<RedisState>;
 export type RedisCheck = HealthCheck<RedisState>;
 
-/** Builds the proof that a cause is gone: all the given checks pass for the affected server. */
 export const whenPassing =
   (...checks: readonly RedisCheck[]): RedisMode['isGone'] =>
   (state, target) => {
@@ -24,7 +23,6 @@ export const whenPassing =
     return allOf(...checks.map((check) => verifyCheck(check, state, name, exists)));
   };
 
-/** Cites the response to each query that succeeded, and the cluster state. */
 export const cite = ({ getResponse, stateId }: Facts<unknown>, ...calls: readonly Call[]): readonly EvidenceId[] => [
   ...calls.flatMap((call) => {
     const evidence = getResponse(call)?.evidence;
@@ -83,10 +81,7 @@ export const askNode = (
 /** A server sends `BUSY` to all clients once a script has run for 5 s (`busy-reply-threshold`). */
 export const isBusyError = (error: string): boolean => error.startsWith('BUSY ');
 
-/**
- * Lists the setting changes that could have caused the problem. Raising the replica buffer limit is a repair rather
- * than a fault, so that change is left out.
- */
+/** Raising the replica buffer limit is a repair rather than a fault, so that change is left out. */
 export const listSuspectChanges = (server: Server | null, settings: readonly SettingName[]) =>
   (server?.changes ?? []).filter(
     ({ name }) =>

@@ -17,11 +17,7 @@ import { REDIS_SETTINGS, type RedisSettings } from './settings.js';
 import { getLastInfo } from './state/lookup.js';
 import type { RedisState } from './state.js';
 
-/**
- * Drafts the medic.yaml entry for a Redis.
- *
- * @param given - The settings from the command line, which are known to work.
- */
+/** `given` holds the settings from the command line, which are known to work. */
 function draftRedisConfig(state: RedisState, given: FlagSettings): SubjectDraft {
   const { servers, sentinels } = state;
   const { endpoints, password, ...rest } = given;

@@ -2,7 +2,6 @@ import type { Call } from '../../src/domain/diagnosis/query.js';
 import { describeProcessResponse } from '../shared/processes/describe-response.js';
 import type { ProcessManager } from '../shared/processes/manager.js';
 
-/** Summarises the output of a host query or of `SENTINEL MASTERS`. */
 export function describeResponse(manager: ProcessManager, call: Call, body: string): string | null {
   if (call.kind === 'shell') return describeProcessResponse(manager, call, body);
   return call.path === '/SENTINEL/MASTERS' ? describeSentinelMasters(body) : null;

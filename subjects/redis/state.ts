@@ -5,10 +5,7 @@ import { renameKey } from '../../src/domain/text/json.js';
 import type { HostsState } from '../shared/host-diagnostics/view.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
-/**
- * The state of a Redis or Valkey deployment at one moment. It may be a single server, a primary with replicas and
- * optional Sentinels, or a cluster.
- */
+/** Covers a single Redis or Valkey server, a primary with replicas and optional Sentinels, or a cluster. */
 export interface RedisState extends HostsState {
   readonly at: Instant;
   readonly profile: ProfileName;

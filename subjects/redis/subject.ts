@@ -113,11 +113,7 @@ export const DATA: Knowledge<RedisState> = {
   ],
 };
 
-/**
- * Defines Redis or Valkey: a single server, replicas, Sentinels or a cluster.
- *
- * @param listUnits - Returns the units or containers that Medic can control. Omitted for a lab.
- */
+/** `listUnits` returns the units or containers that Medic can control. It is omitted for a lab. */
 export const defineRedis = (name: string, listUnits?: () => readonly Service[]): ServiceDefinition<RedisState> =>
   defineService(name, [
     describeDeployment(listUnits ? createServicesManager(listUnits) : LABCTL),

@@ -19,7 +19,6 @@ import type { ServiceLayout, ServiceState } from './state.js';
 
 const MAX_FILE_COMMANDS = 12;
 
-/** Lists everything that Medic knows about a generic service. `getState` returns the latest cluster state, if any. */
 export function createServiceSubject(
   layout: ServiceLayout,
   getState: () => ServiceState | null = () => null,

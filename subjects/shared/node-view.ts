@@ -5,7 +5,6 @@ import type { ProcessStatus } from './processes/status.js';
 
 /** What a service tells the shared process and host failure modes about its nodes. `P` is its cluster state. */
 export interface NodeView<P> {
-  /** Returns `null` if the service has no such node. */
   find(state: P, node: Target): NodeStatus | null;
   /** Checks that a repaired node works again, by every source that Medic has access to. */
   checkServing(state: P, node: Target): CheckVerdict;

@@ -31,10 +31,7 @@ const mutate = (influence: Influence, more: Partial<Mutation> = {}): Mutation =>
 const touch = (target: string): Influence => ({ touches: [target], takesAway: [] });
 const takeAway = (target: string): Influence => ({ touches: [target], takesAway: [target] });
 
-/**
- * Describes a request that makes PD start or stop moving leaders or replicas. The `capacity` flag requires Medic to rule
- * out other causes before it makes the change.
- */
+/** PD starts or stops moving leaders or replicas, so Medic must rule out other causes before the change. */
 const moveData = (influence: Influence, reversible = true): Mutation =>
   mutate(influence, { reversible, capacity: 'always' });
 

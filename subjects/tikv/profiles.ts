@@ -64,19 +64,12 @@ export const PROFILES: Readonly<Record<ProfileName, Profile>> = {
   fast: { name: 'fast', cluster: FAST_TIMES, watch: DEFAULT_WATCH.fast },
 };
 
-/** Limits beyond which a reading is abnormal, in either profile. */
 export const THRESHOLDS = {
   /** Limit on the 99th percentile of the time that the probe takes to write and read one key. */
   probeP99Ms: 500,
-  /**
-   * Maximum difference between the stores' leader counts. When PD balances by count, it ignores differences of up to
-   * about 10, which is twice its tolerance of 5 leaders.
-   */
+  /** When PD balances by count, it ignores differences of up to about 10, twice its tolerance of 5 leaders. */
   leaderSpread: 10,
-  /**
-   * Minimum ratio of available space to capacity. It corresponds to PD's `low-space-ratio`, which by default treats a
-   * disk as low on space when 80% of it is used.
-   */
+  /** Corresponds to PD's `low-space-ratio`, which by default treats a disk as low on space at 80% used. */
   freeRatio: 0.2,
   /**
    * Minimum `network_slow_score` at which a rise counts as significant. TiKV reports 99 or 100 for a broken link, and
@@ -93,10 +86,7 @@ export const THRESHOLDS = {
    * `slow_score` reaches 80.
    */
   filedScore: 80,
-  /**
-   * Minimum number of leaders that a store must lose for the loss to count as abnormal. PD's normal balancing moves up
-   * to 4 at a time.
-   */
+  /** Losing at least this many leaders counts as abnormal. PD's normal balancing moves up to 4 at a time. */
   leaderLoss: 3,
   /** A store whose median latency is below this value never counts as slow, however fast the other stores are. */
   storeP50Ms: 100,

@@ -4,10 +4,7 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import type { HostsState } from '../shared/host-diagnostics/view.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
-/**
- * Everything known about a TiKV cluster at one moment. It is plain JSON, because it is stored with a ticket as
- * evidence.
- */
+/** This is plain JSON, because it is stored with a ticket as evidence. */
 export interface TikvState extends HostsState {
   /** Start time of the observation. Ages are measured relative to it. */
   readonly at: Instant;

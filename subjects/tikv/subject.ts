@@ -65,7 +65,6 @@ export interface TikvDeployment {
   readonly hostPrompt?: string;
 }
 
-/** Lists everything that Medic knows about a TiKV cluster, including PD. */
 export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition<TikvState> {
   const { name, manager, clientData, units, hostPrompt } = deployment;
   return defineService<TikvState>(name, [

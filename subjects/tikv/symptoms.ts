@@ -141,10 +141,7 @@ function isPermanentlyGone(state: TikvState, store: Store): boolean {
   return isUnavailable(store.witness) && (isRemoved || isAbandonedStore(state, store));
 }
 
-/**
- * Returns the store on which client requests are failing, unless its disk is full. The `full-disk` symptom handles that
- * case, in which requests fail while PD moves regions off the store.
- */
+/** Leaves a full disk to the `full-disk` symptom, in which requests fail while PD moves regions away. */
 function findFailingStoreWithSpace(violations: readonly Violation[]): Target | null {
   const failing = findTarget(violations, 'clients-served');
   return failing === findTarget(violations, 'store-has-space') ? null : failing;

@@ -92,10 +92,7 @@ function findOverLimit(run: TicketRun, { ruling, proposal }: Evaluation): readon
   return why !== null && patched('act-limit-before-approval') ? [why] : [];
 }
 
-/**
- * Gives the proposal a new ID after a Temporal workflow reset, so that earlier approvals no longer match. A reset is
- * detected by a change of workflow run ID.
- */
+/** A Temporal reset changes the run ID. The proposal then gets a new ID, so that no old approval matches. */
 const getProposalForRun = (pending: PendingProposal, { proposal, run }: Evaluation): Proposal =>
   pending.run === undefined || pending.run === run ? proposal : { ...proposal, id: proposalId(uuid4()) };
 

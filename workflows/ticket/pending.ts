@@ -22,7 +22,6 @@ export function updateProposalRecord(run: TicketRun, part: Partial<PastProposal>
   run.updateState({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
 }
 
-/** Records how the pending proposal ended and clears it. */
 export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'note' | 'unrefuted'>): void {
   const { pending } = run.ticket;
   const isCutShort = pending !== null && part.end !== 'ran';

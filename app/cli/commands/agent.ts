@@ -2,7 +2,6 @@ import { Option } from '@commander-js/extra-typings';
 import { getAuthorName } from '../author.js';
 import { byOption, type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
-/** Registers `agent list`, `agent run` and `route`. */
 export function addAgentCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const agent = parent.command('agent').description('List and run agents that analyze failed builds and other files');
   agent

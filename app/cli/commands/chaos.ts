@@ -15,7 +15,6 @@ const INJECTION_COMMAND_HELP = {
   heal: 'Remove the injected fault',
 } as const;
 
-/** Registers `chaos list`, `inject`, `matrix`, `confirm`, `truth` and `heal`. */
 export function addChaosCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const chaos = parent
     .command('chaos')

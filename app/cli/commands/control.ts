@@ -11,10 +11,7 @@ import {
   unsignedOption,
 } from './options.js';
 
-/**
- * Registers `approve`, `deny`, `hint`, `abort`, `close`, `reset`, `freeze` and `unfreeze`, which all need a running
- * instance.
- */
+/** All of these commands need a running instance. */
 export function addControlCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   for (const answer of ['approve', 'deny'] as const)
     parent

@@ -7,7 +7,6 @@ import {
   unsignedOption,
 } from './options.js';
 
-/** Registers `decide`, `amend`, `patch` and `take`, for tickets that are waiting for a person. */
 export function addDecisionCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   parent
     .command('decide <ticket>')

@@ -6,7 +6,6 @@ const fileOption = () =>
     'MEDIC_IDENTITY',
   );
 
-/** Registers `identity create` and `identity show`. */
 export function addIdentityCommands(parent: ParentCommand, { run }: CommandDeps): void {
   const identity = parent.command('identity').description('Create or show the key that signs your approvals');
   identity

@@ -2,7 +2,6 @@ import { Option } from '@commander-js/extra-typings';
 import { getAuthorName } from '../author.js';
 import { byOption, type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
-/** Registers `knowledge search`, `add`, `check`, `forget` and `publish`. */
 export function addKnowledgeCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const knowledge = parent.command('knowledge').description("Search and manage your team's runbooks and post-mortems");
   knowledge

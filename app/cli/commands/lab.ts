@@ -10,7 +10,6 @@ import {
   typeOption,
 } from './options.js';
 
-/** Registers `lab up`, `lab down` and `lab status`. */
 export function addLabCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const lab = parent.command('lab').description('Start, stop and inspect labs (local test clusters for practice)');
   lab

@@ -17,7 +17,6 @@ import {
 } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
-/** Registers `demo`, `up`, `worker`, `status`, `down`, `observe`, `init`, `notify test` and `doctor`. */
 export function addLifecycleCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   parent
     .command('demo')

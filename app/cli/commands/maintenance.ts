@@ -9,7 +9,6 @@ import {
   unsignedOption,
 } from './options.js';
 
-/** Registers `maintenance`, `maintenance list` and `maintenance end`. */
 export function addMaintenanceCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   const maintenance = parent
     .command('maintenance')

@@ -25,7 +25,6 @@ export const homeOption = () => new Option('--home <dir>', 'Medic home directory
 export const configOption = () =>
   new Option('--config <file>', 'Configuration file (default: ./medic.yaml, if it exists)').env('MEDIC_CONFIG');
 
-/** Adds the options that give the address of the user's service, and the PEM files used to connect to it. */
 export function addDiscoveryOptions(command: { addOption(option: Option): unknown }, name: DiscoveryCommand): void {
   for (const { flag, value, what } of listDiscoveryOptions(name))
     command.addOption(new Option(`--${flag} <${value}>`, what));

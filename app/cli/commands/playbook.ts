@@ -1,6 +1,5 @@
 import { type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
-/** Registers `playbook list`, `show`, `check`, `run`, `drafts` and `accept`. */
 export function addPlaybookCommands(parent: ParentCommand, { run }: CommandDeps): void {
   const playbook = parent
     .command('playbook')

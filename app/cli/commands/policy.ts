@@ -8,7 +8,6 @@ import {
   type ParentCommand,
 } from './options.js';
 
-/** Registers `policy explain`, `policy test` and `trust`. The `trust` command suggests actions to pre-approve. */
 export function addPolicyCommands(parent: ParentCommand, { run }: CommandDeps): void {
   const policy = parent.command('policy').description('Show how policy classifies commands, without running them');
   policy

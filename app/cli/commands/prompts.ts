@@ -1,7 +1,6 @@
 import { type CommandDeps, homeOption, jsonOption, type ParentCommand } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
-/** Registers `prompts diff`. */
 export function addPromptCommands(parent: ParentCommand, { run }: CommandDeps): void {
   const prompts = parent.command('prompts').description('Show how a prompt change would have affected past tickets');
   prompts

@@ -9,10 +9,7 @@ import {
 } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
-/**
- * Registers `budget`, `ask`, `review`, `diff` and `mcp`, and the ticket commands `tickets`, `show`, `watch`,
- * `timeline`, `evidence`, `replay`, `export` and `import`. The ticket commands also work on archived tickets.
- */
+/** The ticket commands also work on archived tickets. */
 export function addReadOnlyCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   parent
     .command('tickets')

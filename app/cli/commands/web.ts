@@ -3,7 +3,6 @@ import { type CommandDeps, configOption, homeOption, type ParentCommand, parseDu
 
 const printOption = () => new Option('--print', 'Print the line for medic.yaml instead of adding it');
 
-/** Registers `passkey enrol` and `token create`. */
 export function addWebCommands(parent: ParentCommand, { run }: CommandDeps): void {
   parent
     .command('passkey')

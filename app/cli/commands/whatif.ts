@@ -12,7 +12,6 @@ import {
 } from './options.js';
 import { whatIfReasonerOption } from './reasoner-option.js';
 
-/** Registers `whatif` and `backtest`. */
 export function addWhatIfCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
   parent
     .command('whatif <ticket-or-file>')

@@ -97,10 +97,7 @@ const SignedDecisionSchema = z.object({
   signature: z.string(),
 });
 
-/**
- * Submits a decision that a person signed after reviewing the proposal. The worker validates the signer and the
- * decision in the same way as for any other decision.
- */
+/** The worker validates the signer and the decision in the same way as for any other decision. */
 const submitSignedDecision = (text: string, signed: string, home: string, screen: Screen) =>
   withLiveSession(home, async (session) => {
     const ticket = await session.repository.resolve(text);

@@ -50,7 +50,6 @@ export interface ScoredTrial {
   readonly truth: FaultPresence;
   readonly troubles: readonly string[];
   readonly changes: readonly string[];
-  /** The fault's harmless changes that the operator reverted. Omitted if there are none. */
   readonly revertedDecoys?: readonly string[];
   /**
    * Differences between the service's state and its initial state. They are measured after the operator has finished

@@ -65,10 +65,7 @@ const renderList = (title: string, lines: readonly string[]) =>
 const formatRequestStats = ({ asked, failed, p99Ms }: RequestStats): string =>
   `${asked} requests, ${failed} failed, ${p99Ms === null ? 'none were served' : `p99 ${p99Ms} ms`}`;
 
-/**
- * Renders bars that show the time taken to detect the fault, repair it and verify the repair. Times are measured from
- * when the fault's effect was observed.
- */
+/** Times are measured from when the fault's effect was observed. */
 function renderTimings({ work: { detectMs, repairMs, provenMs } }: ScoredTrial) {
   const all = [
     { name: 'detected', ms: detectMs },

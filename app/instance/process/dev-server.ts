@@ -107,7 +107,6 @@ export function devServerReadiness({
   return { withinMs, isUp: () => isTemporalResponding(endpoint) };
 }
 
-/** Checks whether a Temporal server currently responds for the namespace. Used by `doctor` and by readiness checks. */
 export async function isTemporalResponding({ address, namespace }: TemporalEndpoint): Promise<boolean> {
   try {
     const { connection } = await connectClient({ address, namespace, withinMs: PROBE_TIMEOUT_MS });

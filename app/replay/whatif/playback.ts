@@ -308,10 +308,7 @@ class Playback {
     return this.buildStoppedResult(`the run exceeded ${MAX_TASKS} tasks`);
   }
 
-  /**
-   * Returns the next jobs to deliver to the workflow, such as activity results or a fired timer, or the reason there
-   * are none.
-   */
+  /** Jobs are what is delivered to the workflow, such as activity results or a fired timer. */
   private async nextJobs(): Promise<Result<readonly Job[]>> {
     const { activities, signals, timers } = this.stage;
     this.at += DEFAULT_ACTIVITY_MS;

@@ -226,10 +226,7 @@ class RecordedResponder {
     return { value: judgement, ...(recorded ? { divergence } : {}) };
   }
 
-  /**
-   * Finds a recorded policy decision on the same steps. The actions that ran before that decision must match the
-   * actions taken so far in the what-if run.
-   */
+  /** The steps must be the same, and the actions before the decision must match those of the what-if run. */
   private findRecordedEvaluation(input: PolicyEvaluationInput): PolicyEvaluation | undefined {
     const then = this.listComparable('judge').find(
       (fact) => isSameRequest('judge', input, fact.input) && getActivityResult(fact) !== undefined,

@@ -22,7 +22,6 @@ function renderLine(line: string, links?: EvidenceLinks): Html {
 const renderLines = (lines: readonly string[], links?: EvidenceLinks): Html[] =>
   lines.map((line) => renderLine(line, links));
 
-/** Renders one line of a repair step, such as a command or part of a diff. Added and removed lines are marked. */
 function renderStepLine(line: string, isRemark: boolean): Html {
   if (isRemark) return html`<div class="line remark">${line.trimStart()}</div>`;
   const tone = { '+': 'added', '-': 'removed' }[/^\s*([+-])/.exec(line)?.[1] ?? ''];

@@ -64,10 +64,7 @@ export const LIMITER_LAB: LabType = {
 
 const ERROR_LABELS = { over: 'admitted above its limit', wronglyRefused: 'rejected below its limit' } as const;
 
-/**
- * Reads statistics from the lab's built-in clients. They send requests continuously and know which rate limits should
- * apply.
- */
+/** The lab's built-in clients send requests continuously and know which rate limits should apply. */
 async function listenToClients(lab: LimiterLab, demand: LoadPattern): Promise<LabClients> {
   const [clients] = filterByRole(lab.topology().nodes, 'clients');
   const take = async (next?: LoadPattern): Promise<RequestStats> => {

@@ -63,7 +63,6 @@ export function rejectEntry(entry: Entry, path: YamlPath, message: string, offse
   throw new InvalidEntry([buildMistake(entry, path, message, offset)]);
 }
 
-/** Rejects a name that is not in `known`, and suggests the closest one. */
 export function requireKnown(entry: Entry, path: YamlPath, name: string, what: string, known: readonly string[]): void {
   if (!known.includes(name)) rejectEntry(entry, path, `\`${name}\` is not ${what}. ${suggestName(name, known)}`);
 }

@@ -27,7 +27,6 @@ interface Definition {
   readonly check: Check;
 }
 
-/** Validates and compiles a service's data sources and checks, skipping any invalid definitions. */
 export async function compileCheckSet(allEntries: Entries, fullContext: LoadContext): Promise<CheckSet> {
   const [entries, loadContext] = dropReplacedSources(allEntries, fullContext);
   const mistakes = [...entries.mistakes];

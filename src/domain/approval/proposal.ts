@@ -10,10 +10,7 @@ import type { Patch } from './patch.js';
 /** A plan requested by the model or the rules, made of predefined actions or custom calls. */
 export interface ProposalDraft {
   readonly title: string;
-  /**
-   * The cause that the plan repairs. It must match an existing hypothesis or one that is submitted together with this
-   * plan.
-   */
+  /** Must match an existing hypothesis, or one that is submitted together with this plan. */
   readonly cause: Cause;
   readonly evidence: readonly EvidenceId[];
   /** Required unless the draft has a `probe`, which serves the same purpose. */
@@ -179,8 +176,5 @@ export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
 export const hasCardFact = (approvalFacts: ApprovalFacts): boolean =>
   approvalFacts.some(({ compare }) => compare === 'shown');
 
-/**
- * Returns the name by which the policy refers to an action. For a playbook step such as `name/2`, returns the
- * playbook's name.
- */
+/** For a playbook step such as `name/2`, the policy uses the playbook's name. */
 export const getPolicyActionName = (action: string | null): string | null => action?.replace(/(\/\d+)+$/, '') ?? null;

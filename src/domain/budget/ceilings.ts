@@ -42,7 +42,6 @@ export function formatAccountName(scope: AccountScope): string {
   }
 }
 
-/** Explains a refused call, giving the ceiling and the amounts spent, reserved and requested. */
 export const describeBudgetRefusal = (scope: AccountScope, account: Account, ceiling: Micros, asked: Micros): string =>
   `not enough is left of the ${formatUsd(ceiling)} budget for ${formatAccountName(scope)}: ${formatUsd(account.spent)} spent, ` +
   `${formatUsd(account.reserved)} reserved, ${formatUsd(asked)} requested`;

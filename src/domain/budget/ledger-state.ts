@@ -68,6 +68,5 @@ export const incrementCounter = (ledger: Ledger, name: Exclude<keyof LedgerCount
 export const incrementMonthCounter = (totals: LedgerTotals, at: Instant, name: MonthCounter): LedgerTotals =>
   updateMonth(totals, getMonthKey(at), (month) => ({ ...month, [name]: month[name] + 1 }));
 
-/** Counts a call both in its month and in the lifetime counters. */
 export const countCall = (ledger: Ledger, at: Instant, name: 'lost' | 'found' | 'overruns'): Ledger =>
   incrementCounter({ ...ledger, books: incrementMonthCounter(ledger.books, at, name) }, name);

@@ -44,7 +44,6 @@ export interface QueryFailure {
 
 export const UNAVAILABLE_LABEL = 'not available: ';
 
-/** Describes a query to a source that Medic has no access to. */
 export const notAvailable = (why: string) => ({ failure: `${UNAVAILABLE_LABEL}${why}`, unavailable: true }) as const;
 
 /** Removes the label from a reason, for a message that already says that the source is unavailable. */

@@ -95,7 +95,6 @@ export function confirmCause(
   );
 }
 
-/** Checks whether a hypothesis is open and has no evidence for or against it. */
 export const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
 export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;

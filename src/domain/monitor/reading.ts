@@ -48,7 +48,6 @@ export const gap = (reason: string, { at, source }: ReadingOrigin): Gap => ({
   source,
 });
 
-/** A gap for a source that Medic has no access to, as opposed to one that failed. */
 export const unavailableGap = (why: string, origin: ReadingOrigin): Gap => ({
   ...gap(`${UNAVAILABLE_LABEL}${why}`, origin),
   unavailable: true,

@@ -100,7 +100,6 @@ export const formatCardTitle = (proposal: Omit<Proposal, 'steps'>): string =>
 /** The card section that tells the approver about the automatic rollback, which is approved along with the plan. */
 const ROLLBACK_SECTION: Section = ['if worse', ['completed steps are rolled back automatically, in reverse order']];
 
-/** Lists the cause, all evidence that supports it, and the causes that were ruled out. */
 function formatReasoning({ proposal, hypotheses, evidence }: ProposalRationale): string[] {
   const leading = hypotheses.find(({ id }) => id === proposal.hypothesis);
   const cited = new Set([...(leading?.for ?? []), ...proposal.evidence]);

@@ -188,10 +188,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
   }
 }
 
-/**
- * Names what made the diagnosis, including any model and prompt versions, such as `claude (claude-sonnet-5-5, system@1
- * on-call-triage@2)` or `rules`.
- */
+/** For example, `claude (claude-sonnet-5-5, system@1 on-call-triage@2)` or `rules`. */
 function formatReasoner({ reasoner, model, prompt }: EventOf<'thought'>): string {
   const by = [model, prompt].filter((part) => part !== null && part !== undefined);
   return by.length === 0 ? reasoner : `${reasoner} (${by.join(', ')})`;
@@ -248,20 +245,14 @@ function describeUndo({ proposal, step, command, outcome, journal }: EventOf<'un
   };
 }
 
-/**
- * Formats a verification result. A healthy result shows only the reason and the duration, such as `6 of 6 samples
- * healthy; cause is gone (after 11.4 s)`.
- */
+/** A healthy result looks like `6 of 6 samples healthy; cause is gone (after 11.4 s)`. */
 function describeVerification({ result, reason, overMs }: EventOf<'proof'>): string {
   return result === 'healthy'
     ? `${reason} (after ${formatMsAsSeconds(overMs)})`
     : `${result} after ${formatMsAsSeconds(overMs)}: ${reason}`;
 }
 
-/**
- * Formats a verification sample. The health of the service's clients goes in `lines` if this sample completes the
- * verification, and in `details` otherwise.
- */
+/** The clients' health goes in `lines` if this sample completes the verification, otherwise in `details`. */
 function describeSampleEvent({ sample, inRow, needed }: EventOf<'sampled'>): PartialParagraph {
   const { lines, details = [] } = describeSample(sample, dots(inRow, needed));
   const clients = sample.clients === undefined ? [] : [sample.clients];

@@ -112,10 +112,7 @@ function formatCauseLines({ hypotheses, trail, phase }: Ticket, now?: Instant): 
   ];
 }
 
-/**
- * Lists what a person can do about the worst symptoms and the most likely cause. The list is empty if the ticket is
- * closed. It is also empty if a plan is pending, because the plan is shown instead.
- */
+/** There is no advice for a closed ticket, or while a plan is pending, because the plan is shown instead. */
 function listAdvice({ hypotheses, violations, phase, pending }: Ticket): readonly string[] {
   if (isClosed(phase) || pending) return [];
   const [worst, ...others] = sortBySeverity(violations).map(({ advice }) => advice);
@@ -134,7 +131,6 @@ function selectEvidence(ticket: Ticket): readonly Evidence[] {
   return cited.length > 0 ? cited : queries;
 }
 
-/** Lists the refuted causes in one line, each with the evidence against it. */
 function formatRefutedCauses({ hypotheses }: Ticket): readonly string[] {
   const refuted = hypotheses.filter(({ status }) => status === 'refuted');
   return listCauses(refuted, hypotheses, (h) =>
@@ -142,10 +138,7 @@ function formatRefutedCauses({ hypotheses }: Ticket): readonly string[] {
   );
 }
 
-/**
- * Returns a note to show when the cause `process-dead` was ruled out in favour of `crash-loop`. Without the note, a
- * reader would wrongly conclude that the process did not die.
- */
+/** If `crash-loop` ruled out `process-dead`, a reader would wrongly conclude that the process did not die. */
 function explainRefutedExit({ cause }: Hypothesis, hypotheses: readonly Hypothesis[]): string {
   const isCrashLoop = (h: Hypothesis) =>
     h.status === 'supported' && h.cause.class === 'crash-loop' && h.cause.target === cause.target;

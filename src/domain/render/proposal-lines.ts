@@ -8,13 +8,7 @@ export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly si
 export const formatPlanTitle = ({ title, by, signed }: Omit<Proposal, 'steps'>): string =>
   `${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
 
-/**
- * Describes a proposal's justification, with one line for each of these parts that the proposal has:
- * - the query that tested the cause;
- * - the alternative cause that was considered;
- * - the result of the probe, a query that shows whether the cause is present;
- * - the probe result that verification requires.
- */
+/** Returns one line for each part of the justification that the proposal has. */
 export function describeJustification(
   proposal: Pick<Proposal, 'test' | 'alternative' | 'probe' | 'probeResult'>,
 ): { readonly name: string; readonly text: string }[] {

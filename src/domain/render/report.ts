@@ -78,10 +78,6 @@ export const formatSectionsAsMarkdown = (sections: readonly Section[]): string[]
     ...rest.map((line) => `  - ${escapeMarkdown(line)}`),
   ]);
 
-/**
- * Describes the health of the service's clients when the ticket was opened and when it ended. Returns no section if
- * there is no such data.
- */
 function buildClientSections({ trail }: Ticket): Section[] {
   const clientSummaries = listClientSummaries(trail);
   const [first, last] = [clientSummaries[0], clientSummaries.at(-1)];

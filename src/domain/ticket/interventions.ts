@@ -11,9 +11,7 @@ export interface RetryRequest {
   readonly awaitsVerification: boolean;
 }
 
-/**
- * The latest `medic retry`. The turns (investigation rounds), evidence and proposals from before it are no longer used.
- */
+/** The latest `medic retry`. The turns, evidence and proposals from before it are no longer used. */
 export interface AppliedRetry extends ManualWork {
   readonly count: number;
   /** Number of investigation rounds, evidence items and proposals that the ticket had before the retry. */

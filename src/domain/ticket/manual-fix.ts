@@ -50,10 +50,7 @@ export const findLastHandover = ({ trail }: Ticket) =>
     (event): event is TimelineEvent & { type: 'moved' } => event.type === 'moved' && event.to === 'escalated',
   );
 
-/**
- * Returns the ticket's hypotheses. If a retry restarted the investigation and the evidence supports no new hypothesis
- * yet, returns those from before the retry, if any.
- */
+/** Falls back to the hypotheses from before a retry, until the evidence supports a new one. */
 export const getLastDiagnosis = ({ hypotheses, retry }: Ticket): readonly Hypothesis[] =>
   !retry || getSupportedHypothesis(hypotheses) || retry.discardedHypotheses.length === 0
     ? hypotheses

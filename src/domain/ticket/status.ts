@@ -26,7 +26,6 @@ export function buildCommonStatus(ticket: Ticket) {
   };
 }
 
-/** Returns the leading hypothesis, such as `process-dead/tikv-2` with confidence 0.95, or `null` if there is none. */
 export function getLeadingCause({
   hypotheses,
 }: Pick<Ticket, 'hypotheses'>): { cause: string; confidence: number } | null {

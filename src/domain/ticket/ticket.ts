@@ -266,7 +266,6 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
   };
 }
 
-/** Returns all of a ticket's violations, first the active and then the cleared ones. */
 export const listAllViolations = (ticket: Pick<Ticket, 'violations' | 'cleared'>): readonly Violation[] => [
   ...ticket.violations,
   ...ticket.cleared.map(({ violation }) => violation),
@@ -281,10 +280,7 @@ export const getIncidentStart = ({ violations, cleared, openedAt }: Ticket): Ins
 export const getTicketTarget = (ticket: Ticket): string | null =>
   listAllViolations(ticket).find(({ target }) => target !== null)?.target ?? null;
 
-/**
- * Returns the cause class that past incidents suggest is most likely. Returns `null` if they suggest none, or if
- * anything observed or tried in this ticket contradicts the suggestion.
- */
+/** Returns the cause class that past incidents suggest, unless anything in this ticket contradicts it. */
 export function getExpectedCause({ memory, hypotheses, proposals, refusals }: Ticket): string | null {
   const likely = memory?.likely;
   if (likely === undefined || proposals.length > 0 || refusals.length > 0) return null;

@@ -200,7 +200,6 @@ export interface Timeline {
 
 export const EMPTY_TIMELINE: Timeline = { events: [], nextSeq: 1 };
 
-/** Lists the summaries of the health of the service's clients, oldest first. */
 export const listClientSummaries = ({ events }: Timeline): string[] =>
   events.flatMap((event) => {
     if (event.type === 'picture') return event.clients ?? [];

@@ -71,7 +71,6 @@ export const markUndone = (
 ): Ticket['proposals'] =>
   proposals.map((past) => (plans.includes(past.number) ? { ...past, end: 'undone', note } : past));
 
-/** Returns the reason that a ticket's repair is being rolled back. */
 export const getRollbackReason = ({ trail }: Pick<Ticket, 'trail'>): string =>
   findRollbackStart(trail.events)?.because ?? '';
 

@@ -21,10 +21,7 @@ export interface WaitSchedule {
   readonly chain: readonly EscalationLevel[];
 }
 
-/**
- * Returns the next reminder, the remaining escalation levels and the expiry, earliest first. Events after the expiry
- * are dropped.
- */
+/** Lists the next reminder, the remaining escalations and the expiry in order, dropping any after expiry. */
 export function listUpcomingWaitEvents(schedule: WaitSchedule): readonly ScheduledWaitEvent[] {
   const { since, remindAt, expiresAt, chain } = schedule;
   const moments: readonly ScheduledWaitEvent[] = [

@@ -61,10 +61,7 @@ export async function addConfigCheck(
   return { ...comparison, errors: [...errors, { source: 'configuration check', text, isFatal: true }] };
 }
 
-/**
- * Builds the command that runs the service's configuration check. Returns `null` unless the program is the one that ran
- * when the node was healthy, and can run as the same user.
- */
+/** Returns `null` unless the program is the one that ran on the healthy node and can run as the same user. */
 function buildCommand(file: string, { node, healthy, current }: CheckedNode): string | null {
   const { configCheck, runner, sudo } = node;
   const { startFiles, dataDirs, workingDirectory } = healthy.dependencies;

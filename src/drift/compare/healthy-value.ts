@@ -13,7 +13,6 @@ import {
 } from '../snapshot/snapshot.js';
 import type { Baseline } from '../snapshot/store.js';
 
-/** A node's current snapshot, the healthy ones to compare it with, and observations that snapshots do not store. */
 export interface CompareContext {
   readonly current: Snapshot;
   readonly baseline: Baseline | null;
@@ -44,7 +43,6 @@ export const appliesAtStart = ({ kind, name }: FactId): boolean =>
     ? !HOST_FILES.includes(name)
     : kind === 'account' || (kind === 'unit' && !LIVE_PROPERTY.test(name));
 
-/** Finds the expected value of a node's property, such as a file's mode. Returns `null` if none is known. */
 export function findHealthyValue(fact: FactId, value: string | null, input: CompareContext): HealthyValue | null {
   const own = input.baseline && findOwnValue(fact, value, input.baseline, input);
   if (own && !isSameValue(fact, own.value, value)) return isSharedByPeers(fact, value, input) ? { ...own, value } : own;

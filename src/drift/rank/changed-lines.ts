@@ -171,10 +171,7 @@ const IGNORES_FAILURE = /^\s*[A-Z]\w+=-\//;
 const MAX_SETTING_LINE = 120;
 const SETS_VARIABLES = /^\s*([A-Z]\w+=|export )/;
 
-/**
- * Looks for a fatal error that refers to one of the values set by an edit. An error from a parser or a library often
- * describes a value without naming the setting that it came from.
- */
+/** An error from a parser or a library often describes a value without naming the setting it came from. */
 function listValueSignals(assignments: readonly Assignment[], clues: readonly Clue[]): readonly Signal[] {
   return findStrongest(clues, (clue) => {
     if (!clue.isFatal || DATA_DAMAGE.test(clue.text)) return null;
@@ -187,10 +184,7 @@ function listValueSignals(assignments: readonly Assignment[], clues: readonly Cl
   });
 }
 
-/**
- * Checks whether an error refers indirectly to the path that a setting specifies, for example by naming a parent
- * directory or describing the path's purpose.
- */
+/** An error may refer to a path indirectly, by naming a parent directory or describing the path's purpose. */
 function isAboutPath(clue: Clue, { name, value }: Assignment): boolean {
   const { text, paths } = clue;
   // The error may name a parent of the configured path, because creating nested directories fails at the first one that

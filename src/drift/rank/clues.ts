@@ -67,7 +67,6 @@ export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Sign
 export const findClassCausedBy = ({ classes }: Clue, kind: FactKind): ErrorClass | undefined =>
   classes.find(({ kinds }) => kinds.includes(kind));
 
-/** Checks whether an error says that a path could not be opened. */
 export const isAboutAccess = (clue: Clue): boolean =>
   (findClassCausedBy(clue, 'owner') ?? findClassCausedBy(clue, 'entry')) !== undefined;
 

@@ -45,7 +45,6 @@ export const parseNetworkTables = (records: Records): readonly (readonly [Networ
       ),
     ]);
 
-/** Returns the MTU and the administrative state of each interface. */
 export const parseInterfaces = (records: Records): readonly Fact[] =>
   records.outputLines('interface').flatMap((line): Fact[] => {
     const [, device, flags = '', mtu = ''] = /^\d+: ([^\s@]+?)(?:@\S+)?: <(\S*)> mtu (\d+)/.exec(line) ?? [];

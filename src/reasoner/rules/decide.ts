@@ -21,7 +21,6 @@ export const MIN_CONFIDENCE_GAP = 0.15;
 /** Number of times that a plan may fail to run or to be accepted before the ticket is escalated. */
 const MAX_ATTEMPTS = 3;
 
-/** Decides the next step from the hypotheses, once all queries have been run. */
 export function decideNextStep<P>({ reasonerInput, hypotheses, target, playbooks }: DecisionInput<P>): NextStep {
   const supportedHypotheses = sortByConfidence(
     hypotheses.filter(({ assessment }) => assessment.status === 'supported'),

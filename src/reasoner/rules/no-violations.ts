@@ -11,7 +11,6 @@ export interface RecoveryInput<P> {
   readonly reasonerInput: ReasonerInput;
   readonly checks: readonly HealthCheck<P>[];
   readonly clusterState: P;
-  /** The candidate causes, assessed against `clusterState`. */
   readonly hypotheses: Hypotheses<P>;
 }
 
@@ -81,10 +80,7 @@ const RECHECK_MS = 10_000;
 /** Counted from the investigation's start. Without a limit, a flapping symptom could prevent escalation. */
 const MAX_RECEDING_TURNS = 6;
 
-/**
- * Checks whether some symptoms have cleared. Symptoms clear one by one, because scores and metrics measured over a time
- * window take several seconds to reflect a recovery.
- */
+/** Symptoms clear one by one, because metrics over a time window take several seconds to show a recovery. */
 function isReceding<P>({ reasonerInput, checks, clusterState }: Omit<RecoveryInput<P>, 'hypotheses'>): boolean {
   const about = new Set(reasonerInput.violations.map(({ invariant }) => invariant));
   const found = checks.filter(({ name }) => about.has(name)).map((healthCheck) => healthCheck.check(clusterState));

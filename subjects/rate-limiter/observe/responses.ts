@@ -37,7 +37,6 @@ export interface NodeRequestOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Returns a node's self-reported status, or the reason it is not responding. */
 export async function observeNode(options: NodeRequestOptions): Promise<Reading<NodeStatus | NoResponse>> {
   const sentAt = options.clock();
   const seen = { at: instant(sentAt), source: options.name };

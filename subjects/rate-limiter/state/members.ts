@@ -7,10 +7,7 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { LimiterNode, LimiterState } from '../state.js';
 import { describeLimitChanges, findNode, getChangedLimits, getNodeStatus } from './lookup.js';
 
-/**
- * Describes how many nodes a repair must leave running: one rate limiter node, plus those that the Redis deployment
- * behind it needs.
- */
+/** A repair must leave one rate limiter node running, plus the nodes that the Redis behind it needs. */
 export function buildQuorumState({ nodes, redis }: LimiterState): QuorumState {
   const ofRedis = REDIS.quorum(redis);
   const own = nodes.filter(({ isSpare }) => !isSpare);
@@ -29,11 +26,7 @@ function toQuorumMember(node: LimiterNode): Member {
   return { id: name, alive: doesAnswer ? 'yes' : 'unknown', impaired: doesAnswer ? null : `${name} is not responding` };
 }
 
-/**
- * Returns the facts about a target that must stay the same for an approval to remain valid. For a node, these are its
- * name and its process's state and start time. For the whole service, they are the rate limits that were changed since
- * the deploy.
- */
+/** An approval remains valid only while these facts about its target stay the same. */
 export function getIdentityFacts(state: LimiterState, target: Target): readonly ApprovalFact[] {
   const node = findNode(state, target);
   if (node) {

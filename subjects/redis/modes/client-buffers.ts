@@ -21,10 +21,7 @@ export const disconnectClient = defineAction<RedisState>({
   needsNoRollback: 'only the client can open its connection again',
 });
 
-/**
- * Detects when client buffers are using up memory that is meant for data, usually because a client has stopped reading
- * its replies.
- */
+/** Client buffers can use up memory meant for data, usually because a client stopped reading its replies. */
 export const clientBuffers = defineRedisMode({
   id: 'client-buffers',
   title: 'client buffers are using up the memory',

@@ -45,10 +45,7 @@ export const clusterSplit = defineRedisMode({
   },
 });
 
-/**
- * Returns a string for comparing views of the cluster. Two nodes get the same string if they agree on the slot owners
- * and on whether the cluster is up.
- */
+/** Two nodes get the same string if they agree on the slot owners and on whether the cluster is up. */
 const getViewSignature = ({ isOk, slotMap }: ClusterView): string => `${isOk} ${slotMap}`;
 
 /** In a tie, prefers a view in which the cluster is up, and then the view with more members. */

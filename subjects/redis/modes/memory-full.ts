@@ -7,10 +7,7 @@ import { getWriteRefusal } from '../state/refusals.js';
 import type { Server } from '../state.js';
 import { findBufferProblems } from './client-buffers.js';
 
-/**
- * Checks for unintended evictions. A cache evicts keys by design, so its evictions count as a failure only if
- * `maxmemory` has been changed.
- */
+/** A cache evicts keys by design, so its evictions count as a failure only if `maxmemory` has been changed. */
 export const evictionCheck: RedisCheck = {
   name: 'keeps-keys',
   title: 'no keys are evicted unintentionally',

@@ -9,7 +9,6 @@ const IDLE_SAMPLES = 6;
 /** Allows a migration that is moving keys 30 minutes in the `real` profile, enough for a very large slot. */
 const BUSY_SAMPLES = 360;
 
-/** Detects a slot migration that was started and never finished. */
 export const openSlots = defineRedisMode({
   id: 'migration-stuck',
   title: 'a slot migration was started and not finished',

@@ -23,10 +23,7 @@ import { explainUnsafeStart } from '../state/persistence.js';
 import { listFollowers } from '../state/replication.js';
 import type { RedisState, Server } from '../state.js';
 
-/**
- * Checks that each replica set has a primary to accept writes. A failure is reported against the lost primary if it is
- * known, and otherwise against the replica set.
- */
+/** A failure is reported against the lost primary if it is known, and otherwise against the replica set. */
 export const hasPrimaryCheck: RedisCheck = {
   name: 'has-primary',
   title: 'a primary accepts writes',
@@ -39,10 +36,7 @@ export const hasPrimaryCheck: RedisCheck = {
     ),
 };
 
-/**
- * Forces a failover when the primary is down and the Sentinels have not failed over in time. The target is the lost
- * primary.
- */
+/** Forces a failover if the Sentinels have not failed over in time. The target is the lost primary. */
 const failOver = defineAction<RedisState>({
   name: 'fail-over',
   describe: (target) => `fail over from ${target} to a replica`,

@@ -91,7 +91,6 @@ function assessCutOff(replica: Server, state: RedisState) {
 
 const MAX_MESSAGE_CHARS = 200;
 
-/** Adds the last error in the replica's log to a hypothesis's explanation. */
 export function quoteReplicaLog(
   { state, target }: Inquiry<RedisState>,
   candidate: ModeCandidate<RedisState>,

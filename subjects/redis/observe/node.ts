@@ -102,7 +102,6 @@ export interface NodePoller {
   poll(tier: ObservationTier, signal?: AbortSignal): Promise<NodeObservation>;
 }
 
-/** Creates a poller for one address. */
 export function createNodePoller(
   kept: StoredNode,
   connection: Connection,

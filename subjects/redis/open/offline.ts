@@ -5,7 +5,6 @@ import type { RedisState } from '../state.js';
 import { defineRedis } from '../subject.js';
 import { buildEndpointMap, createNodeNamer, getStoredNodes, listNodeAddresses, mapNodesToUnits } from './names.js';
 
-/** Builds the command classifiers for a Redis deployment from the servers that were discovered earlier. */
 export async function loadOfflineRules(settings: RedisSettings, memory: SubjectStateStore): Promise<SubjectRules> {
   const { name, redis, hosts } = settings;
   const kept = getStoredNodes(await memory.read());

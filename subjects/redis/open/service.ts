@@ -74,8 +74,5 @@ export async function openRedis(
   };
 }
 
-/**
- * The message that explains why routine samples include no process status. Logging in for every sample would flood the
- * hosts' logs, and none of the checks that open tickets needs host access.
- */
+/** Logging in for every sample would flood the hosts' logs, and no check that opens tickets needs a host. */
 const HOSTS_NOT_SAMPLED_REASON = 'Medic queries hosts only while working on a ticket';

@@ -48,7 +48,6 @@ export const listAllSentinelViews = ({ sentinels }: RedisState): readonly Sentin
     (sentinel.watched.known ? sentinel.watched.value : []).map((view) => ({ ...view, sentinel })),
   );
 
-/** Returns the Sentinels' views of a set. The list is empty if no Sentinel monitors it. */
 export const listSentinelViews = (state: RedisState, set: Target): readonly SentinelView[] =>
   listAllSentinelViews(state).filter((view) => view.set === set);
 
@@ -64,7 +63,6 @@ export const getAgeMs = ({ at }: RedisState, then: Instant): number => Date.pars
 /** Takes the place of a node name for a problem that belongs to no single node. */
 export const CLUSTER: Target = 'cluster';
 
-/** Lists the distinct versions that the servers run, such as `redis 7.4.7`. */
 export const listVersions = ({ servers }: RedisState): readonly string[] => [
   ...new Set(servers.flatMap((server) => getLastInfo(server) ?? []).map((info) => `${info.software} ${info.version}`)),
 ];

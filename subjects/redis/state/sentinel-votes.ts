@@ -2,7 +2,6 @@ import { groupBy } from '../../../src/util/group-by.js';
 import type { MonitoredSet, RedisState } from '../state.js';
 import { listAllSentinelViews, type SentinelView } from './lookup.js';
 
-/** Groups the Sentinels' views by the name under which they monitor a primary. */
 export const groupViewsByName = (state: RedisState) =>
   [...groupBy(listAllSentinelViews(state), ({ name }) => name).values()] as [SentinelView, ...SentinelView[]][];
 

@@ -42,7 +42,6 @@ export function summarizeRedisState(state: RedisState): readonly string[] {
   return all.length <= MAX_LINES ? all : [...all.slice(0, MAX_LINES - 1), `and ${all.length - MAX_LINES + 1} more`];
 }
 
-/** Builds the first summary line, for example `2 of 3 servers responding, 3 of 3 Sentinels; redis 7.4.7`. */
 function formatHeadline(state: RedisState): string {
   const { servers, sentinels } = state;
   const unchecked = (nodes: readonly (Server | Sentinel)[]) => {

@@ -4,10 +4,7 @@ import { readIptablesMatches } from './firewall/iptables-matches.js';
 import { SAFE_NFT_RULE } from './firewall/nftables.js';
 import { getHoldingPath, isStrayFile } from './volume.js';
 
-/**
- * Classifiers for the commands that repair host faults, and for the commands that roll those repairs back. Other uses
- * of the same programs fall through to later classifiers.
- */
+/** Covers only repairs and their rollbacks. Other uses of these programs fall through to later classifiers. */
 export const buildHostFaultClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   Object.entries(EFFECTS).flatMap(([tool, getEffect]) =>
     ['sudo', tool].map((program) => ({

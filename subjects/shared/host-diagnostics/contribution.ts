@@ -81,7 +81,6 @@ function findSuspect<P extends HostsState>(view: HostView<P>, state: P, victim: 
   return unit ? { victim, node, hostQuery: buildHostStateQuery(unit, view.programs) } : null;
 }
 
-/** Lists the firewall rules and traffic shapers on a node's host that disrupt traffic between members. */
 export const listObstacles = (state: HostsState, node: Target): readonly Obstacle[] =>
   KINDS.flatMap((kind) => searchHost(kind, state, node).obstacles);
 

@@ -27,10 +27,7 @@ const STAYS_NEEDED_MS = 5 * 60_000;
  */
 const MIN_WAITING_SHARE = 0.25;
 
-/**
- * Extends an observer so that a ticket's cluster state includes what was found on the hosts. Routine samples run no
- * command on a host because of it.
- */
+/** Adds what was found on the hosts to a ticket's cluster state. Routine samples do not inspect hosts. */
 export function inspectHosts<P extends HostsState>(
   observe: Observe<P>,
   view: HostView<P>,

@@ -67,7 +67,6 @@ export const buildStrayFilesQuery = (host: string, volume: Volume): ShellCall =>
   command: buildFindStraysCommand(volume),
 });
 
-/** Returns a data volume of which less than `minFreeRatio` is free. */
 export const findFullVolume = (host: HostState | null, minFreeRatio: number): Volume | undefined =>
   host?.volumes.find(({ data, size, free }) => data.length > 0 && free < minFreeRatio * size);
 

@@ -7,7 +7,6 @@ import type { NodeView } from '../node-view.js';
 import type { Service } from '../processes/manager.js';
 import type { HostState } from './state.js';
 
-/** The part of a cluster state that the host failure modes read. */
 export interface HostsState {
   /** The systemd units or containers that run the nodes, on hosts that Medic can access. Omitted for a lab. */
   readonly units?: readonly Service[];
@@ -52,7 +51,6 @@ export interface NetworkMode extends Pick<FailureMode<HostsState>, 'id' | 'title
 
 /** Where to look for the cause of a node's network trouble. */
 export interface Suspect {
-  /** The node that the ticket is about. */
   readonly victim: Target;
   /** A node on the suspected host, which may be the victim itself. */
   readonly node: Target;
@@ -67,7 +65,6 @@ export const getMinFreeRatio = <P>({ disk }: HostView<P>): number => disk.minFre
 export const findUnit = ({ units }: HostsState, node: Target): Service | undefined =>
   units?.find((unit) => unit.node === node);
 
-/** Returns `null` if the node's host was not inspected, or could not be. */
 export function getHostState(state: HostsState, node: Target): HostState | null {
   const unit = findUnit(state, node);
   const reading = unit && state.hosts?.[unit.host];

@@ -111,10 +111,7 @@ function checkReady(state: WithPods, target: Target): CheckVerdict {
   return yes(own ? describePod(own) : `${target} was replaced, and all ${pods.length} pods are ready`);
 }
 
-/**
- * Confidence given to a diagnosis that only restates the pod's status, such as a crash loop. A diagnosis that explains
- * the status, such as a bad rollout, ranks higher.
- */
+/** Confidence in a diagnosis that only restates the pod's status. One that explains the status ranks higher. */
 export const SYMPTOM = 0.75;
 
 export function describeExit({ pod, log }: PodFacts): string {

@@ -39,7 +39,6 @@ export const describePod = ({ name, health }: Pick<Pod, 'name' | 'health'>): str
 
 export const getOrdinal = ({ name }: Pick<Pod, 'name'>): number => Number(name.slice(name.lastIndexOf('-') + 1));
 
-/** Returns a line such as `statefulset/web 2 of 3 ready`. */
 export const describeReadiness = (workloads: readonly Workload[]): string =>
   workloads
     .map(

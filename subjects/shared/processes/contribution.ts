@@ -17,7 +17,6 @@ import { stopped } from './modes/stopped.js';
 import { gatherNodeFacts, type ProcessRole, type Sampled } from './role.js';
 import { checkStatus, hasDied, isRunning, type ProcessStatus } from './status.js';
 
-/** Contributes the ways in which a process fails, and the actions that start and resume it, for each kind of node. */
 export function contributeProcesses<P extends Sampled>(...roles: readonly ProcessRole<P>[]): Contribution<P> {
   const resumes = [...new Set(roles.map(({ resume }) => resume.action))].map((name) =>
     buildResumeAction(

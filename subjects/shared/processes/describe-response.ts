@@ -5,7 +5,6 @@ import type { Result } from '../../../src/domain/result.js';
 import type { ProcessManager } from './manager.js';
 import { describeProcessStatus, type ProcessStatus } from './status.js';
 
-/** Summarises the response to a status or log query in one line. Returns `null` for any other query. */
 export function describeProcessResponse(
   manager: ProcessManager,
   call: ShellCall,

@@ -10,7 +10,6 @@ export interface ReportedFact<T> {
   readonly value: T | null;
   readonly id: EvidenceId | null;
   readonly why: string;
-  /** True if Medic has no access to the host. */
   readonly isUnavailable?: boolean;
 }
 

@@ -51,7 +51,6 @@ export const isRunning = ({ state }: ProcessStatus): boolean => state === 'runni
 /** Checks whether a process exited without being asked to. A node that an operator stopped must stay down. */
 export const hasDied = ({ state, stoppedByRequest }: ProcessStatus): boolean => state === 'exited' && !stoppedByRequest;
 
-/** Tests the process status that a node's host reports. The verdict is unknown if there is no status. */
 export function checkStatus(node: Target, status: Reading<ProcessStatus>, isExpected = isRunning): CheckVerdict {
   if (!status.known) return unknown(`no process status for ${node}: ${status.reason}`);
   const description = `${node} ${describeProcessStatus(status.value)}`;

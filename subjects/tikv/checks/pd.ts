@@ -50,10 +50,7 @@ export const pdQuorumCheck = defineCheck(
   },
 );
 
-/**
- * Checks that PD has a leader and that the same member is the etcd leader. PD needs both to serve requests, even when
- * it has a quorum.
- */
+/** Even with a quorum, PD serves requests only if it has a leader that is also the etcd leader. */
 export const pdLeaderCheck = defineCheck(
   { name: 'pd-leader', title: 'PD has one leader', use: 'files', target: 'pd' },
   (state) => {

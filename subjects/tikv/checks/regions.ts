@@ -25,7 +25,6 @@ import type { TikvCheck } from './define.js';
  * Until it does, a count of zero affected regions is treated as unknown, but a nonzero count is reliable.
  */
 
-/** Fails if there are regions whose leader PD does not know. */
 export const regionsHaveLeaderCheck: TikvCheck = {
   name: 'regions-have-leader',
   title: 'every region has a leader',
@@ -68,9 +67,7 @@ function ignoreBriefPendingPeers(state: TikvState, result: CheckResult): CheckRe
   return { ...result, known: onLostStores.length > 0, broken: onLostStores };
 }
 
-/**
- * Fails if a region has a down peer. Region leaders report a peer as down only after it has been silent for minutes.
- */
+/** Region leaders report a peer as down only after it has been silent for minutes. */
 export const noDownPeerCheck: TikvCheck = {
   name: 'regions-no-down-peer',
   title: 'no region has a down peer',
@@ -82,10 +79,7 @@ export const noDownPeerCheck: TikvCheck = {
   },
 };
 
-/**
- * Detects regions with fewer peers than the placement rules require. The check opens no tickets and serves only as
- * evidence, because PD adds the missing peers itself.
- */
+/** Opens no tickets, because PD itself adds the peers that the placement rules require. */
 export const noMissingPeerCheck: TikvCheck = {
   name: 'regions-no-missing-peer',
   title: 'no region is missing a peer',

@@ -50,10 +50,7 @@ export const defaultSchedulingCheck: TikvCheck = {
   },
 };
 
-/**
- * Checks that leader counts are balanced across the stores. It opens no tickets and serves only as evidence, because PD
- * can harmlessly leave the counts uneven after a repair.
- */
+/** Opens no tickets, because PD can harmlessly leave the leader counts uneven after a repair. */
 export const leadersBalancedCheck = defineCheck(
   { name: 'leaders-balanced', title: 'leaders are balanced across the stores', use: 'evidence' },
   (state) => {

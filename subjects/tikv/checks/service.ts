@@ -3,10 +3,7 @@ import { THRESHOLDS } from '../profiles.js';
 import { describeClientProblem, isFailing } from '../state/clients.js';
 import { defineCheck, gapToFinding, type TikvCheck } from './define.js';
 
-/**
- * Checks that a key in every region can be written and read. This shows what a client experiences, which PD's status
- * cannot.
- */
+/** Writing and reading a key in every region shows what a client experiences, which PD's status cannot. */
 export const probeOkCheck = defineCheck(
   { name: 'probe-ok', title: 'a key in every region can be written and read', use: 'files', optional: true },
   (state) => {
@@ -22,10 +19,7 @@ export const probeOkCheck = defineCheck(
   },
 );
 
-/**
- * Checks the latency of Medic's test reads and writes. It opens no tickets and serves only as evidence, because on a
- * loaded machine latency says little about the cluster.
- */
+/** Opens no tickets, because on a loaded machine the probe's latency says little about the cluster. */
 export const probeLatencyCheck = defineCheck(
   { name: 'probe-fast', title: "Medic's test reads and writes have low latency", use: 'evidence' },
   ({ health: { probe } }) => {

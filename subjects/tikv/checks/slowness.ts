@@ -42,10 +42,7 @@ export const peerNetworkCheck: TikvCheck = {
   },
 };
 
-/**
- * Checks that no store responds much more slowly than usual. The check is needed because TiKV's slow scores miss
- * network delays of under one second if no packets are lost.
- */
+/** Needed because TiKV's slow scores miss network delays of under one second if no packets are lost. */
 export const responseLatencyCheck = defineStoreCheck(
   {
     name: 'answers-quick',

@@ -17,10 +17,7 @@ import { findStoreBeingRestarted } from '../state/scheduler-config.js';
 import type { Store, TikvState } from '../state.js';
 import { defineStoreCheck, gapToFinding, LOST_STORE_EFFECTS } from './define.js';
 
-/**
- * Checks each store's status port. A dead process refuses the connection at once and a frozen one does not respond, so
- * this detects both long before PD does.
- */
+/** The status port reveals a dead process (refused) or a frozen one (no response) long before PD does. */
 export const storeReachableCheck = defineStoreCheck(
   {
     name: 'store-reachable',
@@ -50,10 +47,7 @@ export const storeReachableCheck = defineStoreCheck(
   },
 );
 
-/**
- * Checks the port that clients and other stores use, which is separate from the status port. PD keeps reporting a store
- * as Up while this port is closed.
- */
+/** PD keeps reporting a store as Up while the port that clients and other stores use is closed. */
 export const storeServesCheck = defineStoreCheck(
   {
     name: 'store-serves',
@@ -73,7 +67,6 @@ export const storeServesCheck = defineStoreCheck(
   },
 );
 
-/** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
 export const storeUpCheck = defineStoreCheck(
   {
     name: 'store-up',
@@ -149,10 +142,7 @@ export function resolveAlertTarget({ invariant, target }: Violation, state: Tikv
 /** TiKV reserves 5% of a disk by default, and refuses writes when no more than that is free. */
 const RESERVED_RATIO = 0.05;
 
-/**
- * Checks each store's free space. Below the threshold PD moves no more regions to the store, and TiKV stops writing
- * well before the disk is full.
- */
+/** Below the threshold PD moves no regions to a store, and TiKV stops writing well before the disk is full. */
 export const storeHasSpaceCheck = defineStoreCheck(
   {
     name: 'store-has-space',

@@ -31,13 +31,11 @@ export function getEvidenceId(facts: TikvFacts, call: Call): EvidenceId | null {
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
 }
 
-/** Returns the evidence IDs of the cluster state and of the responses to `calls`. */
 export const citeResponses = (facts: TikvFacts, ...calls: readonly Call[]) => [
   facts.stateId,
   ...calls.map((call) => getEvidenceId(facts, call)),
 ];
 
-/** Asks a store's host, its status port and PD about it. */
 export const listStoreQueries = (state: TikvState, store: Target): readonly Call[] => [
   getProcessCommands(state, store).status,
   buildStatusPortQuery(store),

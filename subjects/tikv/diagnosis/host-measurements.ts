@@ -11,7 +11,6 @@ import { findStore, getProcessState } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 import type { TikvFacts } from './facts.js';
 
-/** Causes that are possible only while the node's process is listening on its ports. */
 export const CAUSES_WHILE_LISTENING: readonly string[] = [
   'process-frozen',
   'link-loss',
@@ -126,7 +125,6 @@ interface CpuPressure {
 
 const STARVED_PERCENT = 60;
 
-/** Returns a node's CPU wait, or `null` if its host does not measure it. */
 function getCpuPressure(state: TikvState, node: Target): CpuPressure | null {
   const shares = (state.units ?? []).flatMap((unit) => {
     const waiting = getHostState(state, unit.node)?.waiting;
@@ -139,7 +137,6 @@ function getCpuPressure(state: TikvState, node: Target): CpuPressure | null {
   return { percent: own.percent, othersPercent, isStarved };
 }
 
-/** Describes a node's CPU wait next to that of the other nodes. */
 const describeCpuPressure = (node: Target, { percent, othersPercent }: CpuPressure): string =>
   `${node} waits for CPU ${Math.round(percent)}% of the time, other nodes ${Math.round(othersPercent)}%`;
 

@@ -48,7 +48,6 @@ export const checkPdHealthy = (state: TikvState): CheckVerdict =>
 export const checkHostReportsRunning = (state: TikvState, node: Target): CheckVerdict =>
   checkStatus(node, getProcessStatus(state, node));
 
-/** Checks that the node's port responds to Medic's own client. */
 function checkPortResponds(state: TikvState, node: Target): CheckVerdict {
   const reach = getReachability(state, node);
   if (!reach.known) return unknown(`Medic did not check ${node}: ${reach.reason}`);
@@ -82,7 +81,6 @@ export function checkPdServing(state: TikvState): CheckVerdict {
   return count >= need && leadership.value.leader !== null ? yes(message) : no(message);
 }
 
-/** Checks that the hosts report enough running PD processes for a quorum. */
 function checkPdMajorityRunning(state: TikvState): CheckVerdict {
   const { voters, need } = getPdMajority(state);
   const verdicts = voters.map((voter) => checkHostReportsRunning(state, voter).verdict);
@@ -114,7 +112,6 @@ export function checkNetworkHealthy(state: TikvState, store: Target): CheckVerdi
     : no(`network slow scores between ${store} and ${others} are elevated`);
 }
 
-/** Checks that this store's `slow_score` in PD is not elevated. */
 function checkSlowScoreNormal(state: TikvState, store: Target): CheckVerdict {
   const scoreRise = getSlowScoreRise(state, store);
   if (!scoreRise.known) return unknown(`the slow_score of ${store} is unavailable: ${scoreRise.reason}`);

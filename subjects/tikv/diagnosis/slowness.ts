@@ -22,7 +22,6 @@ import { getHostReport, getStatusPortReport, listStoreQueries, type TikvFacts } 
 /** Commands that distinguish between kinds of network problem. */
 export const HOST_NETWORK_HINT = 'on the host: `ss -ti` (rtt, retransmits, Send-Q), `iptables -S`, `tc -s qdisc`';
 
-/** Inputs for assessing why a store is slow. */
 export interface SlownessFacts {
   readonly facts: TikvFacts;
   readonly store: Target;
@@ -89,10 +88,7 @@ function describeSlowness(state: TikvState, store: Target): string | null {
 /** Number of heartbeat intervals after which every peer has reported its network slow score for a store. */
 const HEARTBEATS_UNTIL_SCORES = 3;
 
-/**
- * Checks whether the latest rise in a network slow score is so recent that other stores may not have reported their own
- * rises yet.
- */
+/** Just after one network slow score rises, other stores may not have reported their own rises yet. */
 export function isRiseRecent({ facts, network }: SlownessFacts): boolean {
   const ages = [...network.about, ...network.by].map(({ since }) => getAgeMs(facts.state, since));
   return Math.min(...ages) <= 1.5 * getTimings(facts.state).storeHeartbeatMs;

@@ -78,10 +78,6 @@ function planRepair(state: TikvState): RepairPlan | undefined {
   };
 }
 
-/**
- * Splits an evict-leader or grant-leader target into the scheduler name and store ID. Returns `null` for any other
- * scheduler.
- */
 function parseStoreScheduler(target: string): { readonly scheduler: string; readonly id: string } | null {
   const [, scheduler, id] = /^((?:evict|grant)-leader-scheduler)-(\d+)$/.exec(target) ?? [];
   return scheduler !== undefined && id !== undefined ? { scheduler, id } : null;

@@ -70,7 +70,6 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
   });
 }
 
-/** Checks that the port for clients and peers accepts connections. */
 function checkClientPortOpen(state: TikvState, name: Target): CheckVerdict {
   const endpoint = findStore(state, name)?.clientPort;
   if (!endpoint?.known)

@@ -9,10 +9,7 @@ import { buildPdMembersQuery } from '../services.js';
 import { describeClusterIdChange } from '../state/pd-quorum.js';
 import type { TikvState } from '../state.js';
 
-/**
- * Checks that PD's cluster ID has not changed. A PD that restarts on empty data directories has a quorum and a leader,
- * but no store can join it.
- */
+/** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
 export const pdClusterIdCheck = defineCheck(
   {
     name: 'pd-cluster-id',

@@ -146,7 +146,6 @@ function assessStoreFrozen(
   );
 }
 
-/** Checks that the store's last heartbeat in PD is newer than the start of its current process. */
 function checkHeartbeatSinceStart(state: TikvState, name: Target): CheckVerdict {
   const store = findStore(state, name);
   if (!store?.pd.known || !store.witness.known)

@@ -88,7 +88,6 @@ const describeAbandonedStore = (
   'its host was probably removed without updating PD. ' +
   `If the store is no longer needed, remove it from PD (${formatStoreDeleteCommand(id)})`;
 
-/** Repair for a store whose removal has started but not finished. */
 const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
   title: `cancel the removal of ${store}`,
   wouldHaveRefuted: `evidence that PD considers ${store} Up, or that its process is not running`,

@@ -1,9 +1,6 @@
 import { z } from 'zod';
 
-/**
- * A 64-bit ID. It arrives as a number if it is a safe integer and otherwise as a string (see `parseLossless`), and is
- * always converted to a string.
- */
+/** A 64-bit ID arrives as a number if it is a safe integer, and otherwise as a string (`parseLossless`). */
 export const idSchema = z.union([z.number(), z.string()]).transform(String);
 /** Go sometimes encodes an empty list as `null`. */
 const listOf = <T>(item: z.ZodType<T>) =>

@@ -39,7 +39,6 @@ function trackScore(before: ScoreMemory | null, { score, at, isFirstLook }: Scor
   return { floor: Math.min(score, floor), now: score, rise };
 }
 
-/** Identifies a slow score by its kind, the store that reports it and the store that it describes. */
 type ScoreName = Pick<ScoreRise, 'kind' | 'reporter' | 'about'>;
 
 interface NamedScore {
@@ -47,7 +46,6 @@ interface NamedScore {
   readonly score: number;
 }
 
-/** Lists every slow score that PD shows for one store. */
 function listStoreScores(store: string, { slowScore, networkSlowScores }: PdStore): readonly NamedScore[] {
   const network = Object.entries(networkSlowScores).map(([about, score]) => ({
     name: { kind: 'network' as const, reporter: store, about },

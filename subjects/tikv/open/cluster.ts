@@ -167,10 +167,7 @@ interface ObserverDeps {
   readonly clients: ClientsWatch | null;
 }
 
-/**
- * The reason given for missing host data during routine monitoring. An SSH login in every sample would flood the hosts'
- * logs, and no check that opens a ticket needs host data.
- */
+/** An SSH login in every sample would flood the hosts' logs, and no check that opens a ticket needs a host. */
 const HOSTS_NOT_SAMPLED_REASON = 'Medic only queries hosts while it works on a ticket';
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */

@@ -15,7 +15,6 @@ export function findStore({ health: { stores } }: TikvState, name: Target): Stor
   return index.get(name) ?? null;
 }
 
-/** Returns PD's entry for a store, or `null` if PD does not list it or could not be read. */
 export function findPdStore(state: TikvState, name: Target): PdStore | null {
   const store = findStore(state, name);
   return store && getValueOrNull(store.pd);

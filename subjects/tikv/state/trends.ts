@@ -103,10 +103,7 @@ type StoreLinks = ReturnType<typeof getStoreLinks>;
 const compareBySlowLinks = (a: StoreLinks, b: StoreLinks): number =>
   b.to.length - a.to.length || Number(a.blamedAt > b.blamedAt) - Number(a.blamedAt < b.blamedAt);
 
-/**
- * Returns the store that the largest number of its peers report as slow. At least two peers must report it, because a
- * faulty store also reports its healthy peers as slow.
- */
+/** At least two peers must report a store as slow, because a faulty store also blames its healthy peers. */
 export const findMostBlamedStore = (state: TikvState): Target | null =>
   findStoreWithMost(state, 2, (name) => {
     const problems = getValueOrNull(getNetworkProblems(state, name));
@@ -130,7 +127,6 @@ export interface LeaderLoss {
   readonly isLoss: boolean;
 }
 
-/** Returns `null` if the store's leader count or its history is unknown. */
 export function getLeaderLoss(state: TikvState, name: Target): LeaderLoss | null {
   const [now, counts] = [findPdStore(state, name)?.leaders, getValueOrNull(state.health.trends.mostLeaders)];
   if (now === undefined || !counts) return null;

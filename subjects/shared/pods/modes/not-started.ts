@@ -53,10 +53,7 @@ export const podStarting: PodMode = {
       : refuted(describePod(facts.pod), { against: [facts.reportId] }),
 };
 
-/**
- * Builds an assessment from the pod's problem and its newest warning event. The event explains why an image pull, a
- * volume mount or the creation of a pod or container failed.
- */
+/** The newest warning event explains why an image pull, a mount or creating a pod or container failed. */
 function assessStatus({ pod, events, reportId }: PodFacts): Assessment {
   const isDetailed = ({ type, message }: PodEvent) => type === 'Warning' && !/^(Error: \w+$|Back-off )/.test(message);
   const warning = events.find(isDetailed);

@@ -41,10 +41,7 @@ export const badRollout: PodMode = {
     workload.owner
       ? `Revert the last change to ${definition}`
       : `Roll back with ${kubectl(`rollout undo ${definition}`)}, or deploy a corrected revision`,
-  /**
-   * Blames the latest revision if no pod has stayed healthy on that revision and the revision changed a field that can
-   * cause the problem.
-   */
+  /** Blames the latest revision if no pod stayed healthy on it and it changed a field that can be the cause. */
   assess(facts) {
     const { pod, workload, reportId } = facts;
     const { revision, goodRevision, templateChanges } = workload;

@@ -22,10 +22,7 @@ export interface PodMemory {
 
 const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps: {}, addresses: {} };
 
-/**
- * Opens the data that Medic keeps about a service's pods, such as their last healthy revisions. If `store` is
- * undefined, nothing is saved, and the data is lost when Medic exits.
- */
+/** Keeps data such as the pods' last healthy revisions. Without `store`, it is lost when Medic exits. */
 export function openPodMemory(store: SubjectStateStore | undefined) {
   const inOrder = pLimit(1);
   let memory = EMPTY;

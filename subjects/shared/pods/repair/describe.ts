@@ -69,10 +69,6 @@ export function listRepairWarnings(repair: Repair, workload: Workload): readonly
 export const describeDefinition = (workload: Workload): string =>
   workload.owner ? `${workload.owner.kind.toLowerCase()}/${workload.owner.name}` : formatWorkload(workload);
 
-/**
- * Warns that a tool such as Helm may revert a change to a Kubernetes object. Returns an empty list if no tool manages
- * the object.
- */
 const listRevertWarning = (object: string, managedBy: string | undefined): readonly string[] =>
   managedBy
     ? [`${managedBy} manages ${object}, so this change may be reverted unless you also make it in ${managedBy}`]

@@ -14,7 +14,6 @@ import {
   type Sampled,
 } from '../role.js';
 
-/** A way in which any service's process can fail. */
 export interface ProcessMode {
   readonly key: ProcessFailure;
   readonly id: string;

@@ -24,7 +24,6 @@ export const stopped: ProcessMode = {
   }),
 };
 
-/** Marks a node's downtime as expected if its host reports that it was stopped on purpose. */
 export const listPlannedStop = (node: Target, status: Reading<ProcessStatus>): readonly Expectation[] =>
   status.known && status.value.state === 'exited' && status.value.stoppedByRequest
     ? [{ kind: 'planned-stop', target: node, reason: `${node} ${describeProcessStatus(status.value)}` }]

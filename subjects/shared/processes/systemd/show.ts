@@ -25,10 +25,7 @@ const toPropertyEntry = ([, name = '', value = '']: RegExpExecArray): [string, s
 
 type Properties = ReadonlyMap<string, string>;
 
-/**
- * Builds a status from unit properties. If a unit is not enabled, systemd forgets its exit status once it has been
- * stopped, so the unit looks as if it had never run.
- */
+/** systemd forgets the exit status of a stopped unit that is not enabled, so it seems never to have run. */
 function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, string>): Result<ProcessStatus> {
   const load = properties.get('LoadState');
   if (load !== 'loaded') return failure(`the load state of the node's systemd unit is ${load ?? 'unknown'}`);
