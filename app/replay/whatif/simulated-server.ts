@@ -1,5 +1,6 @@
 import { defaultPayloadConverter } from '@temporalio/common';
 import type { coresdk, temporal } from '@temporalio/proto';
+import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { type AcceptedUpdate, decodePayload, type HistoryEvent, type Payload, protoTimeToMs } from './recorded-run.js';
 import type { ActivationInfo, Command, Job, Sandbox } from './sandbox.js';
@@ -157,14 +158,11 @@ function matchesEvent(command: Command, event: HistoryEvent): boolean {
     const name = command.scheduleActivity.activityType;
     if (name !== scheduled?.activityType?.name) return false;
     const [mine, recorded] = [command.scheduleActivity.arguments?.[0], scheduled?.input?.payloads?.[0]];
-    return name !== 'look' || payloadToText(mine) === payloadToText(recorded);
+    return name !== 'look' || toCanonicalJson(decodePayload(mine)) === toCanonicalJson(decodePayload(recorded));
   }
   if (command.startTimer) return Boolean(event.timerStartedEventAttributes);
   return Boolean(event.signalExternalWorkflowExecutionInitiatedEventAttributes);
 }
-
-const payloadToText = (payload: Payload | null | undefined): string =>
-  Buffer.from(payload?.data ?? []).toString('utf8');
 
 /** The value of `WAIT_CANCELLATION_COMPLETED` in coresdk. */
 const WAIT_CANCELLATION_COMPLETED = 1;

@@ -160,7 +160,7 @@ describe('a playbook without a probe', () => {
   async function install(steps: string, getHash = (sha256: string) => sha256) {
     writeFileSync(join(top, 'tidy.yaml'), buildPlaybookYaml(steps));
     const playbook = await loadPlaybook(join(top, 'tidy.yaml'));
-    const service = { name: 'db', actions: [], getParameters: () => ({ host: 'h' }) };
+    const service = { name: 'db', actions: [], modes: [], getParameters: () => ({ host: 'h' }) };
     const { actions, playbooks } = contributePlaybooks([{ playbook }], service);
     const runner = createRunner({ actions, playbooks }, { preApproved: [allow('tidy', getHash(playbook.sha256))] });
     return { runner, plan: await runner.judgeDrafts([draft('tidy', 'db-1')]) };

@@ -114,7 +114,7 @@ describe('a playbook step', () => {
   const loadStep = (text: string, getParameters: () => Record<string, string>) =>
     withFiles({ 'tidy.yaml': text }, async (folder) => {
       const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
-      const subject = { actions: [], getParameters } as unknown as ServiceDefinition<null>;
+      const subject = { actions: [], modes: [], getParameters } as unknown as ServiceDefinition<null>;
       return contributePlaybooks([{ playbook, plays: new Map() }], subject).actions[0]!;
     });
 
