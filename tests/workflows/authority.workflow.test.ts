@@ -502,7 +502,7 @@ describe('an answer at the wrong time', () => {
   });
 
   it(
-    'is accepted after 1,000 invalid ones, which do not push other events out of the timeline',
+    'is accepted after 3,000 invalid ones, which do not push other events out of the timeline',
     () =>
       withTicket(
         async (ticket) => {
@@ -510,8 +510,8 @@ describe('an answer at the wrong time', () => {
           const noise = (i: number) => (i % 50 === 0 ? unsigned(question) : unsigned(question, { basisHash: `${i}` }));
           // Send in batches, because the server buffers only 100 signals while a workflow task runs. The status query
           // waits until each batch has been processed.
-          for (let sent = 0; sent < 1_000; sent += 50) {
-            await Promise.all(Array.from({ length: 50 }, (_, i) => ticket.signal(MESSAGES.decide, noise(sent + i))));
+          for (let sent = 0; sent < 3_000; sent += 75) {
+            await Promise.all(Array.from({ length: 75 }, (_, i) => ticket.signal(MESSAGES.decide, noise(sent + i))));
             expect((await queryStatus(ticket)).phase).toBe('awaiting-approval');
           }
           expect(await decide(ticket, signedBy(ANA, question))).toBe('#1 approve: accepted');

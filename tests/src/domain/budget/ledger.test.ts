@@ -339,31 +339,31 @@ describe('the size of a ledger', () => {
     warnAt: 0.8,
   };
 
-  it('stays below 100 KiB over 2,000 reservations that are never settled', () => {
+  it('stays below 100 KiB over 10,000 reservations that are never settled', () => {
     const harness = createTestLedger();
     let maxSeen = 0;
-    for (let n = 0; n < 1_000; n += 1) {
-      harness.at(later(n * 36_000_000));
+    for (let n = 0; n < 5_000; n += 1) {
+      harness.at(later(n * 7_200_000));
       harness.reserve(worst(n), broad);
       harness.reserve(
         call(name('x', n, 64), 900_000_000_000, { ticket: worst(n).ticket, agent: worst(n).agent }),
         broad,
       );
-      if (n % 13 === 0) maxSeen = Math.max(maxSeen, bytes(harness.ledger));
+      if (n % 61 === 0) maxSeen = Math.max(maxSeen, bytes(harness.ledger));
     }
     expect(maxSeen).toBeLessThan(100 * 1024);
   });
 
-  it('stays below 100 KiB over 2,000 reservations within a minute, some settled, some lost, some refused', () => {
+  it('stays below 100 KiB over 10,000 reservations within a minute, some settled, some lost, some refused', () => {
     const harness = createTestLedger();
     let maxSeen = 0;
-    for (let n = 0; n < 1_000; n += 1) {
-      harness.at(later(n * 60));
+    for (let n = 0; n < 5_000; n += 1) {
+      harness.at(later(n * 12));
       harness.reserve(worst(n), broad);
       harness.reserve(call(name('x', n, 64), 2_000_000, { ticket: worst(n).ticket, agent: worst(n).agent }), broad);
       if (n % 3 === 0) harness.settle(used(worst(n).id, 1_049_999));
       if (n % 3 === 1) harness.settle(unknown(worst(n).id));
-      if (n % 13 === 0) maxSeen = Math.max(maxSeen, bytes(harness.ledger));
+      if (n % 61 === 0) maxSeen = Math.max(maxSeen, bytes(harness.ledger));
     }
     expect(Object.keys(harness.ledger.books.tickets)).toHaveLength(100);
     expect(harness.ledger.done).toHaveLength(240);

@@ -250,7 +250,7 @@ describe('redaction of any text', () => {
         const once = redact(parts.concat(known).join(''), { known }).text;
         expect(redact(once, { known })).toEqual({ text: once, redactions: 0 });
       }),
-      { seed: 7, numRuns: 500 },
+      { seed: 7, numRuns: 2000 },
     );
   });
 
@@ -261,7 +261,7 @@ describe('redaction of any text', () => {
         expect(text.includes(secret)).toBe(false);
         expect(redactions).toBeGreaterThan(0);
       }),
-      { seed: 7, numRuns: 500 },
+      { seed: 7, numRuns: 2000 },
     );
   });
 
@@ -279,7 +279,7 @@ describe('redaction of any text', () => {
         const text = pieces.join('').replace(/[«»]/g, '').replaceAll('§', 'swordfish');
         expect(redact(text, { known: [] }).text.split('\n')).toHaveLength(text.split('\n').length);
       }),
-      { seed: 7, numRuns: 500 },
+      { seed: 7, numRuns: 2000 },
     );
   });
 
