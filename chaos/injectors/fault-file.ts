@@ -107,3 +107,10 @@ function toExpectedOutcome({ expect, cause = '', approve }: FaultSpec): Expected
   const afterApprovalOf = approve ?? (named.patterns && ANY_PLAN);
   return { kind: expect === 'leave' ? 'escalated' : 'repaired', ...named, ...(afterApprovalOf && { afterApprovalOf }) };
 }
+
+/** A campaign's seeded plan depends on the order of its faults, so released faults keep theirs and new ones follow. */
+export function inReleasedOrder(faults: FaultSet['faults'], released: string): FaultSet['faults'] {
+  const names = released.split(/\s+/);
+  const getPlace = ({ name }: { readonly name: string }) => (names.includes(name) ? names.indexOf(name) : names.length);
+  return faults.toSorted((a, b) => getPlace(a) - getPlace(b));
+}

@@ -5,7 +5,7 @@ import { fetchLimiterStatus } from '../../lab/limiter/requests.js';
 import { deploy, resolveCommit } from '../../lab/limiter/source.js';
 import { filterByRole, getNodePort } from '../../lab/limiter/topology.js';
 import { DEFAULT_WATCH } from '../../src/domain/profile.js';
-import { listBundledFiles, readFaultFiles } from '../injectors/fault-file.js';
+import { inReleasedOrder, listBundledFiles, readFaultFiles } from '../injectors/fault-file.js';
 import type { ServiceAdapter } from '../injectors/service.js';
 import { chooseNode, type LabNode } from '../injectors/target.js';
 import { CONTROL, type Fault, type FaultSet, type TargetSelector } from '../protocol.js';
@@ -134,4 +134,10 @@ async function post(address: string, path: string): Promise<void> {
 export const readLimiterFaults = (files: readonly string[]): FaultSet => readFaultFiles(files, ADAPTER);
 
 const { faults, symptoms } = readLimiterFaults(listBundledFiles('rate-limiter'));
-export const LIMITER_FAULTS: FaultSet = { faults: [...faults, CACHE_BROKEN, BAD_DEPLOY, CONTROL], symptoms };
+const RELEASED = `limiter_kill limiter_pause redis_kill redis_pause redis_readonly redis_maxmemory cache_broken
+wrong_limit bad_deploy clock_off slow_script keys_without_expiry client_flood none`;
+
+export const LIMITER_FAULTS: FaultSet = {
+  faults: inReleasedOrder([...faults, CACHE_BROKEN, BAD_DEPLOY, CONTROL], RELEASED),
+  symptoms,
+};

@@ -1,6 +1,6 @@
 import type { Lab } from '../../lab/labd/client.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { listBundledFiles, readFaultFiles } from '../injectors/fault-file.js';
+import { inReleasedOrder, listBundledFiles, readFaultFiles } from '../injectors/fault-file.js';
 import type { ScriptDetail } from '../injectors/script.js';
 import { pickBySeed } from '../injectors/target.js';
 import { CONTROL, type Fault, type FaultPlan, type FaultSet, type Observation } from '../protocol.js';
@@ -51,4 +51,13 @@ const TWO_AT_ONCE: Fault<TwoPlans, Lab> = {
   undo: async (lab, plans) => (await forBoth(plans, async (fault, plan) => fault.undo?.(lab, plan))).includes(true),
 };
 
-export const TIKV_FAULTS: FaultSet = { faults: [...faults, ...PD_FAULTS, TWO_AT_ONCE, CONTROL], symptoms };
+const RELEASED = `node_kill process_pause node_restart pd_leader_kill two_pds_down crash_loop bad_option
+pd_quorum_beyond_restart scheduler_paused scheduling_halted store_offline_by_mistake store_limit_strangled
+leader_concentration leader_concentration_grant leader_concentration_weight transient_pause asymmetric_partition
+network_partition packet_loss disk_pressure bandwidth_cap latency latency_high cpu_throttle rule_put_back
+setting_changed two_at_once link_flap none`;
+
+export const TIKV_FAULTS: FaultSet = {
+  faults: inReleasedOrder([...faults, ...PD_FAULTS, TWO_AT_ONCE, CONTROL], RELEASED),
+  symptoms,
+};
