@@ -41,9 +41,14 @@ export async function removeLabCgroups(tag: string): Promise<void> {
 
 /** Removes a cgroup and its children. The control files inside cannot be deleted and do not need to be. */
 async function removeCgroup(group: string): Promise<void> {
-  for (const entry of readdirSync(group, { withFileTypes: true }))
-    if (entry.isDirectory()) await removeCgroup(join(group, entry.name));
-  await removeOnceEmpty(group);
+  try {
+    for (const entry of readdirSync(group, { withFileTypes: true }))
+      if (entry.isDirectory()) await removeCgroup(join(group, entry.name));
+    await removeOnceEmpty(group);
+  } catch (error) {
+    // The lab's own process may be removing the same cgroups as it exits.
+    if (!['ENOENT', 'ENODEV'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  }
 }
 
 const REMOVAL_TIMEOUT_MS = 10_000;
