@@ -1,5 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
+import { failure, success } from '../../../src/domain/result.js';
 import { parseNodeStatuses } from './labctl.js';
 import type { ProcessStatusLookup } from './observe.js';
 
@@ -17,13 +18,14 @@ export interface LabHostQuery {
 
 export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<ProcessStatusLookup> {
   const answer = await nodes().then(
-    (listed) => parseNodeStatuses(listed) ?? 'the lab host returned an invalid node list',
-    (error: Error) => error.message,
+    (listed) => success(parseNodeStatuses(listed)),
+    (error: Error) => failure(error.message),
   );
   const seen = { at: instant(clock()), source };
-  if (typeof answer === 'string') return () => gap(answer, seen);
   return (name) => {
-    const status = answer.get(name);
+    if (!answer.ok) return gap(answer.why, seen);
+    if (!answer.value) return gap('the lab host returned an invalid node list', seen);
+    const status = answer.value.get(name);
     return status ? known(status, seen) : gap(`the host has no node named ${name}`, seen);
   };
 }
