@@ -28,7 +28,7 @@ export interface WithDiffApi {
 }
 
 /** Version of the rules that blame and revert a difference. Change it whenever their result can change. */
-const RULES_VERSION = 'drift-1';
+const RULES_VERSION = 'drift-2';
 
 const NODE_PATH = /^\/nodes\/[^/?]+$/;
 

@@ -116,7 +116,9 @@ export function waitForNextExit<P>(
   if (comparison.differences.length === 0) return null;
   if (comparison.startup === 'pending' || comparison.startup === 'starting')
     return { kind: 'wait', why: `waiting to see whether ${node} starts`, forMs: STARTUP_MS };
-  if (!isSilentExit(comparison)) return null;
+  // A container engine forgets why a container exited as soon as it starts it again.
+  const isBetweenExits = comparison.isCrashLooping === true && comparison.errors.length === 0;
+  if (!isBetweenExits && !isSilentExit(comparison)) return null;
   return {
     kind: 'wait',
     why: `${node} exited without logging an error; waiting to see whether it logs an error the next time it exits`,

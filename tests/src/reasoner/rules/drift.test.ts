@@ -32,9 +32,9 @@ describe('a process that exits without a message', () => {
    */
   async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code', rest = {}) {
     const comparison = comparisonWith({
-      ...rest,
       node: 'lamp-1',
       errors: [fatal(exit)],
+      ...rest,
       differences: [edited(CONFIG, [], lines)],
     });
     const evidence = Array.from({ length: count }, (_, at) =>
@@ -63,6 +63,12 @@ describe('a process that exits without a message', () => {
     const decideWith = (rest) => decide(1, ['pool-size = 0'], 'bad pool-size', rest);
     expect(await decideWith({ startup: 'pending' })).toMatchObject({ kind: 'wait' });
     expect(await decideWith({})).toMatchObject({ kind: 'propose' });
+  });
+
+  it('is compared again if it was read between two crashes, but not for ever', async () => {
+    const betweenCrashes = { isCrashLooping: true, errors: [] };
+    expect(await decide(1, ['fast = true'], '', betweenCrashes)).toMatchObject({ kind: 'wait' });
+    expect(await decide(3, ['fast = true'], '', betweenCrashes)).toMatchObject({ kind: 'escalate' });
   });
 
   it('has no edit reverted if it was killed', async () => {
