@@ -204,7 +204,7 @@ describe("the demo's preflight check", () => {
       'unknown fault node_kil. Did you mean node_kill?',
     );
     await expect(checkDemo({ fault: 'flood', stores: 4 })).rejects.toThrow(
-      'unknown fault flood; available faults: asymmetric_partition, network_partition',
+      'unknown fault flood; available faults: node_kill, process_pause',
     );
   });
 
