@@ -3,7 +3,7 @@ import { formatCause } from '../domain/diagnosis/cause.js';
 import type { Hypothesis, HypothesisUpdate } from '../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../domain/diagnosis/next-step.js';
 import { showsFault } from '../domain/diagnosis/probe-verdict.js';
-import { type Call, serializeCall } from '../domain/diagnosis/query.js';
+import { type Call, listDistinctCalls, serializeCall } from '../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
 import { buildDiffCall } from '../domain/drift/comparison.js';
 import type { EvidenceId } from '../domain/ids.js';
@@ -102,8 +102,9 @@ async function decide(
       : showsFault(candidate.probe.faultWhen, response) === 'yes';
     if (isMatch) return propose(candidate, evidence.id);
   }
-  const queries = new Map(candidates.map(getQuery).map((call) => [serializeCall(call), call]));
-  const calls = [...queries.values()].slice(0, MAX_QUERIES).filter((call) => !findResult(call));
+  const calls = listDistinctCalls(candidates.map(getQuery))
+    .slice(0, MAX_QUERIES)
+    .filter((call) => !findResult(call));
   // Stop requesting queries once any has been refused. A refused query produces no evidence, so it would look as if it
   // still had to run and be requested again.
   if (calls.length === 0 || input.refusals.length > 0 || input.left.looks < 2 * MAX_QUERIES) return null;

@@ -1,4 +1,4 @@
-import { type Call, serializeCall } from '../domain/diagnosis/query.js';
+import { type Call, listDistinctCalls } from '../domain/diagnosis/query.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import { parseStoredState } from '../domain/stored-text.js';
 import type { NamedAction } from './action.js';
@@ -152,5 +152,5 @@ function listInitialQueries<P>(service: ServiceDefinition<P>, violations: readon
     ],
     [],
   );
-  return [...new Map(calls.map((call) => [serializeCall(call), call])).values()];
+  return listDistinctCalls(calls);
 }

@@ -1,5 +1,5 @@
 import type { Call } from '../domain/diagnosis/query.js';
-import type { Target } from '../domain/ids.js';
+import { CLUSTER, type Target } from '../domain/ids.js';
 import { isUnavailable, type Reading } from '../domain/monitor/reading.js';
 import type { CheckResult, Severity } from '../domain/monitor/violation.js';
 import type { Assessment, Facts, RepairPlan } from './candidate.js';
@@ -53,7 +53,7 @@ export function defineDetectedMode<P>(
     check,
     diagnose: (inquiry) => diagnose(definition, inquiry),
     isGone: (state, target) =>
-      verifyCheck(check, state, target, target === 'cluster' || Object.hasOwn(reads(state), target)),
+      verifyCheck(check, state, target, target === CLUSTER || Object.hasOwn(reads(state), target)),
   };
 }
 
@@ -61,7 +61,7 @@ function runCheck<P>(mode: DetectedMode<P>, state: P): CheckResult {
   const problems = mode.find(state);
   const readings = new Map(Object.entries(mode.reads(state)));
   const hasData = readings.size === 0 || [...readings.values()].some(({ known }) => known);
-  const targets = new Set([...(hasData ? ['cluster'] : []), ...readings.keys(), ...problems.map((one) => one.target)]);
+  const targets = new Set([...(hasData ? [CLUSTER] : []), ...readings.keys(), ...problems.map((one) => one.target)]);
   const broken = [];
   const gaps = [];
   for (const target of targets) {

@@ -1,9 +1,10 @@
+import { CLUSTER } from '../../src/domain/ids.js';
 import type { Contribution } from '../../src/subject/contribution.js';
 import { defineService, defineSymptom } from '../../src/subject/definition.js';
 import { listSymptomQueries } from '../../src/subject/diagnosis.js';
 import type { Symptom } from '../../src/subject/failure-mode.js';
 import { liftContribution } from '../../src/subject/lift.js';
-import { CLUSTER, isUnresponsive, listPrimaries, listReplicaSets } from '../redis/state/lookup.js';
+import { isUnresponsive, listPrimaries, listReplicaSets } from '../redis/state/lookup.js';
 import { listMissingRedisSources } from '../redis/state/summary.js';
 import { STORAGE } from '../redis/state.js';
 import { AVAILABILITY, DATA, DETECTED_MODES, REDIS, SERVERS } from '../redis/subject.js';

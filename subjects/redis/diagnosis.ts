@@ -1,5 +1,6 @@
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../src/domain/ids.js';
+import { CLUSTER } from '../../src/domain/ids.js';
 import { getTargetNode } from '../../src/subject/action.js';
 import type { Assessment, Facts } from '../../src/subject/candidate.js';
 import type { FailureMode, Inquiry, ModeCandidate } from '../../src/subject/failure-mode.js';
@@ -8,7 +9,7 @@ import { open, refuted, supported } from '../shared/verdicts/assessment.js';
 import { allOf } from '../shared/verdicts/verdict.js';
 import { buildRedisCall } from './commands.js';
 import { wasBufferLimitRaised } from './state/buffer-limit.js';
-import { CLUSTER, findNode, findServer } from './state/lookup.js';
+import { findNode, findServer } from './state/lookup.js';
 import type { Reachability, RedisState, Server, SettingName } from './state.js';
 
 type RedisInquiry = Inquiry<RedisState>;

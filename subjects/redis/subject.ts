@@ -1,3 +1,4 @@
+import { CLUSTER } from '../../src/domain/ids.js';
 import type { Contribution } from '../../src/subject/contribution.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { defineService, defineSymptom } from '../../src/subject/definition.js';
@@ -35,7 +36,7 @@ import { splitBrain } from './modes/split-brain.js';
 import { createServicesManager, getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { describeResponse, maskResponse } from './responses.js';
-import { CLUSTER, getProcessStatus } from './state/lookup.js';
+import { getProcessStatus } from './state/lookup.js';
 import { describeRedisNodes, getIdentityFacts, listRedisNodes } from './state/members.js';
 import { buildQuorumState } from './state/quorum-state.js';
 import { listMissingRedisSources, summarizeRedisState } from './state/summary.js';

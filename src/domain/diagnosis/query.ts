@@ -31,6 +31,10 @@ export function serializeCall(call: Call): string {
   return bytes;
 }
 
+export const listDistinctCalls = (calls: readonly Call[]): Call[] => [
+  ...new Map(calls.map((call) => [serializeCall(call), call])).values(),
+];
+
 /**
  * Formats a call as one line, such as `lab$ labctl inspect tikv-2`, `pd GET /pd/api/v1/stores` or `pd POST
  * /pd/api/v1/config {"max-replicas":5}`. Nothing is omitted, because users approve this text and may have to run it by

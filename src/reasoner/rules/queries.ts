@@ -1,5 +1,5 @@
 import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
-import { type Call, serializeCall } from '../../domain/diagnosis/query.js';
+import { type Call, listDistinctCalls } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import type { CandidateCause } from '../../subject/candidate.js';
 import { listFreshEvidence } from './facts.js';
@@ -7,7 +7,7 @@ import { hasActed } from './has-acted.js';
 import type { Hypotheses } from './hypotheses.js';
 
 export function listCandidateQueries<P>(candidates: readonly CandidateCause<P>[]): readonly Call[] {
-  return [...new Map(candidates.flatMap(({ queries }) => queries).map((call) => [serializeCall(call), call])).values()];
+  return listDistinctCalls(candidates.flatMap(({ queries }) => queries));
 }
 
 /** Attempts per shell query. A host that fails to run a command may just be busy, so one failure is not final. */

@@ -1,9 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { defineAction } from '../../../src/subject/action.js';
 import type { RepairPlan } from '../../../src/subject/candidate.js';
 import { type CheckVerdict, verifyCheck } from '../../../src/subject/health-check.js';
 import { cite } from '../../redis/diagnosis.js';
-import { CLUSTER } from '../../redis/state/lookup.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { decisionLatencyCheck } from '../checks.js';

@@ -1,5 +1,5 @@
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { cite } from '../../redis/diagnosis.js';
-import { CLUSTER } from '../../redis/state/lookup.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { type LimiterMode, listStatusQueries } from '../diagnosis.js';

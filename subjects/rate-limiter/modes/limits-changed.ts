@@ -1,11 +1,11 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import { defineAction } from '../../../src/subject/action.js';
 import type { Assessment } from '../../../src/subject/candidate.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { cite } from '../../redis/diagnosis.js';
-import { CLUSTER } from '../../redis/state/lookup.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import type { LimiterMode } from '../diagnosis.js';

@@ -1,9 +1,9 @@
 import type { EvidenceId } from '../../../src/domain/ids.js';
+import { CLUSTER } from '../../../src/domain/ids.js';
 import type { Action } from '../../../src/subject/action.js';
 import type { Assessment } from '../../../src/subject/candidate.js';
 import { verifyCheck } from '../../../src/subject/health-check.js';
 import { cite } from '../../redis/diagnosis.js';
-import { CLUSTER } from '../../redis/state/lookup.js';
 import { LABCTL } from '../../shared/processes/labctl.js';
 import { getCommands } from '../../shared/processes/manager.js';
 import { checkStatus } from '../../shared/processes/status.js';

@@ -1,8 +1,8 @@
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { groupBy } from '../../../src/util/group-by.js';
 import { buildRedisCall } from '../commands.js';
 import { defineRedisMode } from '../detection.js';
 import { formatList } from '../state/format.js';
-import { CLUSTER } from '../state/lookup.js';
 import type { ClusterView } from '../state.js';
 
 /**

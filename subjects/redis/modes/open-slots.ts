@@ -1,7 +1,8 @@
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { buildRedisCall } from '../commands.js';
 import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { formatList } from '../state/format.js';
-import { CLUSTER, getLastInfo } from '../state/lookup.js';
+import { getLastInfo } from '../state/lookup.js';
 import type { OpenSlot, RedisState, Server } from '../state.js';
 
 /** A migration that moves no keys for this long (30 s in the `real` profile) counts as abandoned. */

@@ -1,8 +1,9 @@
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { buildRedisCall } from '../commands.js';
 import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { listEvents } from '../state/durations.js';
 import { formatList } from '../state/format.js';
-import { CLUSTER, findServer, listReplicaSets, listSentinelViews } from '../state/lookup.js';
+import { findServer, listReplicaSets, listSentinelViews } from '../state/lookup.js';
 
 const WINDOW_MINUTES = 15;
 /** Planned maintenance takes two failovers: one away from the primary and one back. */

@@ -1,8 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { buildRedisCall } from '../commands.js';
 import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { formatList } from '../state/format.js';
-import { CLUSTER, findServer, isResponding, listAllSentinelViews, type SentinelView } from '../state/lookup.js';
+import { findServer, isResponding, listAllSentinelViews, type SentinelView } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 
 /** A Sentinel normally notices within seconds that a server is back. */

@@ -1,4 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { defineAction, getTargetItem, getTargetNode } from '../../../src/subject/action.js';
 import type { RepairPlan } from '../../../src/subject/candidate.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
@@ -7,7 +8,6 @@ import { buildRedisCall } from '../commands.js';
 import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { formatList } from '../state/format.js';
 import {
-  CLUSTER,
   findNode,
   isUnresponsive,
   listAllSentinelViews,

@@ -1,16 +1,10 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { CLUSTER } from '../../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { buildRedisCall } from '../commands.js';
 import { defineRedisMode, type RedisProblem } from '../detection.js';
 import { formatList } from '../state/format.js';
-import {
-  CLUSTER,
-  findServer,
-  getLastInfo,
-  listPrimaries,
-  listReplicaSets,
-  listSentinelViews,
-} from '../state/lookup.js';
+import { findServer, getLastInfo, listPrimaries, listReplicaSets, listSentinelViews } from '../state/lookup.js';
 import { groupViewsByName } from '../state/sentinel-votes.js';
 import type { RedisState } from '../state.js';
 

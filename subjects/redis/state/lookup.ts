@@ -60,9 +60,6 @@ export const listWithoutHostAccess = ({ units }: RedisState, names: readonly Tar
 
 export const getAgeMs = ({ at }: RedisState, then: Instant): number => Date.parse(at) - Date.parse(then);
 
-/** Takes the place of a node name for a problem that belongs to no single node. */
-export const CLUSTER: Target = 'cluster';
-
 export const listVersions = ({ servers }: RedisState): readonly string[] => [
   ...new Set(servers.flatMap((server) => getLastInfo(server) ?? []).map((info) => `${info.software} ${info.version}`)),
 ];
