@@ -114,7 +114,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: medic
-          image: "medic:0.2.0"
+          image: "medic:0.3.0"
           imagePullPolicy: IfNotPresent
           args: [up, --metrics-port, "9464"]
           env:
