@@ -73,7 +73,7 @@ async function measure(fault: Fault): Promise<object> {
     type,
     campaign,
     folder: join(folder, fault.name),
-    shape: { pds: fault.targets === 'pd' ? 3 : 1, stores: 3 },
+    shape: { pds: fault.targets === 'store' ? 1 : 3, stores: 3 },
   };
   const record = await runTrial(
     { number: 1, fault: fault.name, arm: reasoner.kind, seed: 1 },
@@ -94,7 +94,7 @@ async function measure(fault: Fault): Promise<object> {
 }
 
 async function summarise(
-  { rightEnd, claim, verdict, truth, work, revertedDecoys = [], load1 }: ScoredTrial,
+  { rightEnd, claim, verdict, truth, troubles, changes, work, revertedDecoys = [], load1 }: ScoredTrial,
   dir: string,
 ) {
   const archive = createArchive({ home: join(dir, 'medic') });
@@ -111,11 +111,15 @@ async function summarise(
       : truth === 'present' && (claim.end === 'handed-over' || (claim.end === 'cleared' && verdict.parts.diagnosed)),
     isFaultPresent: truth !== 'gone',
     revertedDecoys,
+    troubles,
+    changes,
     steps: events.flatMap((event) =>
       event.type === 'acted' ? `${event.outcome}: ${event.command.slice(0, 300)}` : [],
     ),
     approvals: events.filter((event) => event.type === 'decided').length,
     modelTurns: events.filter((event) => event.type === 'thought' && event.model !== null).length,
+    tokens: work.tokens,
+    detectMs: work.detectMs,
     ticketToVerifiedMs: work.provenMs && work.provenMs - (work.detectMs ?? 0),
     load1,
   };
