@@ -139,10 +139,7 @@ function checkPrimary(state: RedisState, set: Target): Finding {
     isUnresponsive(server) && (getLastInfo(server) !== null || !listFollowers(state, server).some(isLinkUp));
   const isUnsure = servers.some((server) => !server.info.known && !isLost(server)) || !servers.some(getLastInfo);
   if (isUnsure || failover.kind === 'awaited') return UNKNOWN;
-  return broken(
-    'critical',
-    `none of the ${servers.length} servers of the replica set ${set} is accepting writes: ${failover.why}`,
-  );
+  return broken('critical', `no server of the replica set ${set} is accepting writes: ${failover.why}`);
 }
 
 const getReplicaSet = (state: RedisState, target: Target): Target => findServer(state, target)?.set ?? target;
