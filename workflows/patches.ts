@@ -1,8 +1,8 @@
 import { patched } from '@temporalio/workflow';
 
 /**
- * The patches that `ticket-baseline-1` implies. Once that baseline is released, this list must not grow: its runs were
- * recorded without any later change. Guard a later change with Temporal's own `patched()`, or with a second baseline.
+ * The patches that `ticket-baseline-1` implies. Version 0.3.0 records that baseline, so this list must not grow: its runs
+ * were recorded without any later change. Guard a later change with Temporal's own `patched()`, or with a second baseline.
  */
 type BaselinePatch =
   | 'a-row-of-a-proof-ends'
