@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { open, unlink } from 'node:fs/promises';
+import { closeSync, openSync, unlinkSync, writeFile } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
 import { withDiskFullError } from '../../src/evidence/write-atomically.js';
 
@@ -22,12 +23,13 @@ export async function findFullDisk(home: string): Promise<MedicError | null> {
 }
 
 async function writeProbe(path: string): Promise<void> {
-  const file = await open(path, 'wx', 0o600);
+  // Opening and unlinking are one synchronous step, so that a command that exits meanwhile leaves no file behind.
+  const file = openSync(path, 'wx', 0o600);
   try {
-    await unlink(path);
+    unlinkSync(path);
     // Random bytes take up space even on a file system that compresses.
-    await file.writeFile(randomBytes(PROBE_BYTES));
+    await promisify(writeFile)(file, randomBytes(PROBE_BYTES));
   } finally {
-    await file.close();
+    closeSync(file);
   }
 }
