@@ -6,6 +6,7 @@ import { findFatalError, quoteContext, type RecordedComparison, shortenLine } fr
 import { getFileName } from '../../domain/text/plain-text.js';
 import { isInert } from '../compare/hunks.js';
 import type { RankedDifference } from '../rank/rank.js';
+import { parseLogTime } from '../snapshot/log-messages.js';
 import type { SharedChange } from './causes.js';
 import { describeSyntaxError, hasRedactedChange } from './describe.js';
 import type { Suspect } from './explain.js';
@@ -127,13 +128,21 @@ function quoteFailure({ message, difference }: RankedDifference, comparison: Com
   const { node, errors, isCrashLooping } = comparison;
   // Ranking trims some messages and extends others.
   const linked = errors.find(({ text }) => message !== null && (text.startsWith(message) || message.startsWith(text)));
-  const error = linked ?? findFatalError(comparison);
+  const latest = findFatalError(comparison);
+  const error = linked ?? latest;
   if (!error) return [];
   const quote = pickQuote(error.text);
   if (!error.isFatal) return [{ text: `${node} logs`, quote }];
   if (error.source === CONFIG_CHECK) return [{ text: 'the configuration check fails with', quote }];
   const atStart = isCrashLooping ? 'every start fails with' : 'the last start failed with';
   const text = isFailingAtStart(difference.kind, comparison) ? atStart : `${node} last failed with`;
+  // A message without a time may be from any start, so a later one in the same log is the last start's.
+  const isFollowed = latest !== undefined && latest !== error && latest.source === error.source;
+  if (isFollowed && parseLogTime(error.text, 'Z') === null && parseLogTime(latest.text, 'Z') !== null)
+    return [
+      { text, quote: pickQuote(latest.text) },
+      { text: `before that, ${node} logged`, quote },
+    ];
   return [{ text, quote }, ...quoteContext(error)];
 }
 

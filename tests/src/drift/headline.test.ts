@@ -23,6 +23,15 @@ describe('the summary of a cause that was found by comparison', () => {
     expect(found?.title).toBe('revert cache-capacity in app.toml, then start app-1');
   });
 
+  it("does not give an earlier start's error as the last one", () => {
+    const errors = [fatal('invalid value for cache_capacity'), fatal('2026-03-01 11:59:00 UTC PANIC: short read')];
+    const found = diagnose({ errors, differences: [edited(CONFIG, [], ['cache-capacity = x'])] });
+    expect(found?.facts?.slice(1)).toMatchObject([
+      { text: 'the last start failed with', quote: expect.stringContaining('short read') },
+      { text: 'before that, app-1 logged', quote: 'invalid value for cache_capacity' },
+    ]);
+  });
+
   it('does not say that a running node fails to start', () => {
     const rule = '-t filter -A INPUT -s 10.0.1.5/32 -j DROP';
     expect(diagnose({ ...RUNNING, differences: [added('iptables', rule)] })).toMatchObject({
