@@ -216,16 +216,17 @@ function getReasonNotToPropose<P>(
 
 /** A proposal that was left unanswered or was amended may be repeated. */
 function getReasonNotToRepeat({ number, by, end, note, isKept }: PastProposal): string | null {
-  const noteSuffix = note === '' ? '' : ` (${note})`;
+  // The note comes last, because screens cut a long one.
+  const state = (what: string) => `plan #${number} ${what}${note === '' ? '' : `: ${note}`}`;
   switch (end) {
     case 'ran':
-      return `proposal #${number} ran${noteSuffix}, but ${isKept ? 'the service has not recovered' : 'did not help'}`;
+      return state(`ran, but ${isKept ? 'the service has not recovered' : 'did not help'}`);
     case 'undone':
-      return `proposal #${number} ran and was rolled back${noteSuffix}`;
+      return state('ran and was rolled back');
     case 'refused':
-      return by === undefined ? `proposal #${number} was refused${noteSuffix}` : null;
+      return by === undefined ? state('was refused') : null;
     case 'denied':
-      return `proposal #${number} was denied${noteSuffix}`;
+      return state('was denied');
     // A plan that was sent back for lack of information may be proposed again, because that information may be
     // available now.
     case 'returned':

@@ -127,7 +127,7 @@ describe('a recording of a killed store', () => {
     const { last } = await investigate({ moments, filed: filed!, proposals: [ran] });
     expect(last.nextStep).toMatchObject({
       kind: 'escalate',
-      why: 'process-dead/tikv0: proposal #1 ran, but did not help',
+      why: 'process-dead/tikv0: plan #1 ran, but did not help',
     });
   });
 });

@@ -21,10 +21,10 @@ describe('the rules engine after earlier proposals', () => {
     ({ number, title: '', cause: { class: 'burnt', target: 'lamp-1' }, ruling: null, end, note: 'because' }) as const;
 
   it.each([
-    ['ran', 'proposal #1 ran (because), but did not help'],
-    ['refused', 'proposal #1 was refused (because)'],
-    ['denied', 'proposal #1 was denied (because)'],
-    ['undone', 'proposal #1 ran and was rolled back (because)'],
+    ['ran', 'plan #1 ran, but did not help: because'],
+    ['refused', 'plan #1 was refused: because'],
+    ['denied', 'plan #1 was denied: because'],
+    ['undone', 'plan #1 ran and was rolled back: because'],
   ] as const)('escalates, stating only the outcome, when its proposal ended as %s', async (end, expectedText) => {
     const step = await getNextStep(burnt, buildInput({ proposals: [past(end)] }));
     expect(step).toEqual({ kind: 'escalate', why: `burnt/lamp-1: ${expectedText}`, summary: expectedText });
