@@ -29,6 +29,7 @@ type BaselinePatch =
   | 'manual-fixes-are-verified'
   | 'next-approver-is-told'
   | 'one-repair-is-one-act'
+  | 'plan-outlasts-symptoms'
   | 'proof-waits-out-an-outage'
   | 'recovery-is-verified'
   | 'remembers'

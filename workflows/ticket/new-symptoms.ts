@@ -3,8 +3,15 @@ import { isLeftToPerson } from '../../src/domain/lasting/reopen.js';
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import type { Limits } from '../../src/domain/ticket/limits.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
-import { discardDiagnosis, getNewSymptoms, hasNewSymptoms, markHandled } from '../../src/domain/ticket/reopening.js';
+import {
+  discardDiagnosis,
+  getNewSymptoms,
+  hasNewSymptoms,
+  isPlanStillCurrent,
+  markHandled,
+} from '../../src/domain/ticket/reopening.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { hasPatch } from '../patches.js';
 import { ATTRIBUTES } from '../ticket-start.js';
 import { notify } from './notify.js';
 import { dropProposal } from './pending.js';
@@ -31,6 +38,9 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
     run.updateState({ brief: refreshHandoffSummary(run.ticket) });
     return run.publishStatus(change);
   }
+  // The approvers are then asked again, at the new severity, and an answer that is on its way still counts.
+  if (run.ticket.phase === 'awaiting-approval' && isPlanStillCurrent(run.ticket) && hasPatch('plan-outlasts-symptoms'))
+    return run.updateState({ symptomLog: markHandled(run.ticket, []) });
   if (pending) dropProposal(run, { end: 'expired', note: 'the proposal was withdrawn because of a new symptom' });
   run.updateState(discardDiagnosis(run.ticket, run.now(), allowance));
   upsertSearchAttributes([{ key: ATTRIBUTES.cause, value: null }]);

@@ -27,6 +27,18 @@ export const getNewSymptoms = (ticket: Ticket): readonly Violation[] => getLog(t
 
 export const hasNewSymptoms = (ticket: Ticket): boolean => getNewSymptoms(ticket).length > 0;
 
+/**
+ * Checks whether the new symptoms leave the pending plan as it is: each is on the node that the plan repairs, and ranks
+ * below a symptom of that node, as failing queries do on a node that is down.
+ */
+export function isPlanStillCurrent(ticket: Ticket): boolean {
+  const node = ticket.pending?.proposal.cause.target;
+  const known = ticket.violations.filter(({ target }) => target === node);
+  return getNewSymptoms(ticket).every(
+    (symptom) => symptom.target === node && known.some((one) => takesPriority(one, [symptom])),
+  );
+}
+
 export interface SymptomChange {
   readonly at: Instant;
   /** New symptoms, and known ones whose severity rose. */

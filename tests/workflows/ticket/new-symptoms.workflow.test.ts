@@ -97,6 +97,20 @@ describe('a worse symptom on a waiting ticket', () => {
     });
   });
 
+  it('keeps a plan whose node fails a lower-ranked check too, asks again, and accepts the first answer', async () => {
+    const test = slowStore({ escalates: false, filing: { violations: [DEAD] } });
+    await withTicket(temporal, test, async (ticket) => {
+      const { proposal, basisHash } = await waitForApprovalRequest(ticket);
+      const turns = test.digests.length;
+      await signalViolations(ticket, [{ ...SLOW, severity: 'critical' }]);
+      await test.notified('needs-you', 'critical');
+      expect(test.digests).toHaveLength(turns);
+      const answer = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: '' };
+      await ticket.executeUpdate(MESSAGES.decide, { args: [answer] });
+      await until('the step', () => test.counts.acts === 1);
+    });
+  });
+
   it('only raises the severity and notifies when an operator has taken the ticket', async () => {
     const test = slowStore({ escalates: true });
     await withTicket(temporal, test, async (ticket) => {
