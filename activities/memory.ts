@@ -31,7 +31,7 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
       const subject = getTicketSubject(ticket);
       const { modes } = getSubjectContext(subjectContexts, subject).subject;
       const causes = modes.map(({ id, title }) => ({ class: id, title }));
-      const question = { subject, violations, causes, now: instant(now()) };
+      const question = { subject, ticket, violations, causes, now: instant(now()) };
       const [found, odd] = await Promise.all([knowledge.recall(question), settings(subject)]);
       const named = odd.map(async (one): Promise<NonDefaultSetting> => {
         const name = await knowledge.findDocumentMentioning(one.name);

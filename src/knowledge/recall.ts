@@ -16,6 +16,8 @@ import type { KnowledgeSearch } from './search.js';
 
 export interface RecallQuery {
   readonly subject: string;
+  /** The ticket that asks. If it was reopened, its own post-mortem is no earlier incident. */
+  readonly ticket?: string;
   readonly violations: readonly Violation[];
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   readonly now: Instant;
@@ -79,7 +81,7 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
   const nodes = new Set(violations.flatMap(({ target }) => target ?? []));
   const classes = causes.map((cause) => cause.class);
   return documents.flatMap((document) => {
-    if (isAboutOtherSubject(document, question)) return [];
+    if (isLeftOut(document, question)) return [];
     const match = {
       document,
       cause: getDocumentCause(document, classes),
@@ -103,16 +105,16 @@ function findMatchesByCause(
   const classes = question.causes.map((cause) => cause.class);
   const found = new Set(alike.map(({ document }) => document));
   return documents.flatMap((document) => {
-    const cause =
-      found.has(document) || isAboutOtherSubject(document, question) ? null : getDocumentCause(document, classes);
+    const cause = found.has(document) || isLeftOut(document, question) ? null : getDocumentCause(document, classes);
     const isSame = cause?.class === likely;
     return isSame ? [{ document, cause, isSameSymptom: false, isSameNode: false, textSimilarity: 0, words: [] }] : [];
   });
 }
 
-/** Checks whether a document is about a ticket of another cluster. */
-const isAboutOtherSubject = (document: KnowledgeDocument, { subject }: RecallQuery): boolean =>
-  document.facts.ticket !== undefined && getMetadataText(document, 'subject') !== subject;
+/** Checks whether a document is about the asking ticket itself, or about a ticket of another cluster. */
+const isLeftOut = (document: KnowledgeDocument, { subject, ticket }: RecallQuery): boolean =>
+  document.facts.ticket !== undefined &&
+  (getMetadataText(document, 'subject') !== subject || getMetadataText(document, 'ticket') === ticket);
 
 /** If the incident is not on any particular node, only documents that name no node match. */
 const isAboutNodes = (written: readonly Target[], nodes: ReadonlySet<Target>): boolean =>

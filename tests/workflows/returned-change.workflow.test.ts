@@ -3,6 +3,7 @@ import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { ReturnedChange } from '../../src/domain/lasting/origin.js';
 import { canReopen } from '../../src/domain/lasting/reopen.js';
 import { fromStoredTicket, type StoredTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
+import { summariseTicket } from '../../src/domain/summary/summary.js';
 import { openTicket } from '../../src/domain/ticket/ticket.js';
 import { MESSAGES, QUERIES } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
@@ -48,6 +49,7 @@ it.each([
     });
 
     expect(ticket).toMatchObject({ phase: 'escalated', turn: 0, returned, brief: expect.stringContaining('Ansible') });
+    expect(summariseTicket(ticket).history).toEqual(isFirst ? [expect.stringMatching(/reopened at .*Ansible/)] : []);
     expect(canReopen({ ...ticket, phase: 'resolved' })).toBe(false);
     expect(calls).toMatchObject({ notices: ['escalated'], acts: 0 });
     expect(await dispatcher.state()).toMatchObject({ nextNumber: number + 1, tickets: [{ id }] });

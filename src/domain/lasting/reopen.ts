@@ -17,7 +17,7 @@ export const isLeftToPerson = ({ returned, retry, hints }: Ticket): boolean =>
  * Opens a resolved ticket again, with its diagnosis and history. Its steps no longer count as applied, because their
  * rollbacks describe files that have been rewritten since.
  *
- * @param returned - Omitted if only the fault is known to be back. It is then diagnosed afresh.
+ * @param returned - Omitted if only the symptoms are known to be back. They are then diagnosed afresh.
  */
 export function reopenResolved(
   ticket: Ticket,
@@ -25,11 +25,12 @@ export function reopenResolved(
   returned: ReturnedChange | undefined,
   allowance: Limits,
 ): Ticket {
-  const because = returned ? describeReturn(returned) : 'the fault came back soon after the repair';
+  const because = returned ? describeReturn(returned) : 'checks failed again soon after the repair';
   const events: readonly TimelineEventData[] = [
     { type: 'moved', from: ticket.phase, to: 'filed', why: 'reopened', because },
     { type: 'sighted', violations },
   ];
+  const note = returned ? 'the repair did not last' : 'checks failed again soon afterwards';
   const { message = ticket.symptom, severity = ticket.severity } = findWorst(violations) ?? {};
   return {
     ...ticket,
@@ -40,7 +41,7 @@ export function reopenResolved(
     violations,
     cleared: [],
     symptomLog: { handled: {}, unhandled: [], reopenCount: (ticket.symptomLog?.reopenCount ?? 0) + 1, reopenedAt: at },
-    proposals: ticket.proposals.map((plan) => (plan.end === 'ran' ? { ...plan, note: 'and did not last' } : plan)),
+    proposals: ticket.proposals.map((plan) => (plan.end === 'ran' ? { ...plan, note } : plan)),
     progress: INITIAL_PROGRESS,
     limits: { ...renewLimits(ticket, at, allowance), acts: ticket.spent.acts + allowance.acts },
     brokenBefore: [],

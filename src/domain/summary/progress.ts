@@ -68,7 +68,7 @@ function listPastPlans({ proposals }: Ticket, outcome: Outcome | null): readonly
     .filter((plan) => plan.end !== null && plan !== fix)
     .map(
       ({ number, title, cause, end, note }) =>
-        `#${number} ${title} (${formatCause(cause)}): ${end}${note && end !== 'denied' ? `, ${note}` : ''}`,
+        `#${number} ${title} (${formatCause(cause)}): ${end === 'expired' ? 'not run' : end}${note && end !== 'denied' ? `, ${note}` : ''}`,
     );
 }
 

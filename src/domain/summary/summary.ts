@@ -1,6 +1,7 @@
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import type { Instant } from '../ids.js';
 import type { ObservedImpact } from '../monitor/health.js';
+import { formatUtcTime } from '../render/format-time.js';
 import { toSentence } from '../render/format-values.js';
 import { isClosed } from '../ticket/phases.js';
 import type { Ticket } from '../ticket/ticket.js';
@@ -27,7 +28,7 @@ export interface TicketSummary extends Diagnosis, Progress {
   readonly advice: readonly string[];
   /** The steps of the plan that the first line of `advice` names, if the policy refused one. */
   readonly refusedPlan: RefusedPlan | null;
-  /** Related tickets of other services, past incidents and runbooks, and settings that differ from their defaults. */
+  /** A reopening, related tickets of other services, past incidents and runbooks, and settings that differ from their defaults. */
   readonly history: readonly string[];
   /** The plan that is being evaluated, awaiting approval or running. */
   readonly repair: Repair | null;
@@ -56,7 +57,11 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     ...summariseDiagnosis(ticket),
     advice: listAdvice(ticket),
     refusedPlan: findRefusedPlan(ticket),
-    history: [...describeRelation(ticket), ...(ticket.memory ? formatRecalledKnowledge(ticket.memory) : [])],
+    history: [
+      ...describeReopening(ticket, now),
+      ...describeRelation(ticket),
+      ...(ticket.memory ? formatRecalledKnowledge(ticket.memory) : []),
+    ],
     repair: ticket.pending && summariseRepair(ticket.pending),
     origins: listOrigins(ticket),
     notes: listNotes(ticket),
@@ -64,6 +69,13 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     ...summariseProgress(ticket, outcome, now),
     outcome,
   };
+}
+
+function describeReopening({ trail }: Ticket, now?: Instant): readonly string[] {
+  const last = trail.events.findLast((event) => event.type === 'moved' && event.from === 'resolved');
+  return last?.type === 'moved'
+    ? [`resolved once, and reopened at ${formatUtcTime(last.at, now)}: ${last.because}`]
+    : [];
 }
 
 function describeRelation({ trail }: Ticket): readonly string[] {

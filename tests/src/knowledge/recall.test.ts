@@ -66,6 +66,12 @@ describe('knowledge recall for a ticket', () => {
     ]);
   });
 
+  it("leaves out a reopened ticket's own post-mortem", async () => {
+    const files = { 'a.md': buildPostMortemText(1), 'b.md': buildPostMortemText(2) };
+    const { hits } = await withKnowledge(files, (knowledge) => knowledge.recall({ ...question, ticket: 'tikv/2' }));
+    expect(hits.map(({ name }) => name)).toEqual(['a']);
+  });
+
   it('shows the error, claim and repair of an unlisted cause, and does not expect that cause again', async () => {
     const cause = 'mode-changed/tikv-2';
     const details = { claim: 'its program was not executable', error: 'exit status 203', cure: 'set the mode' };
