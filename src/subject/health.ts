@@ -28,14 +28,8 @@ export function listGauges<P>(sample: Sample<P>): readonly Gauge[] {
   const up = known.length > 0 ? known.filter(({ condition }) => condition === 'up').length : null;
   return [
     ...reports.flatMap((report) => report.listClientGauges?.(state) ?? []),
-    ...toGauge(
-      {
-        title: nodes.some(({ role }) => role !== nodes[0]?.role) ? 'Nodes up, all roles' : 'Nodes up',
-        unit: '',
-        checks: 'any',
-      },
-      up,
-    ),
+    // The title identifies the series, so it must not depend on the sample.
+    ...toGauge({ title: 'Total nodes up', unit: '', checks: 'any' }, up),
     ...reports.flatMap((report) => report.listGauges?.(state) ?? []),
   ];
 }

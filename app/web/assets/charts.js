@@ -77,11 +77,11 @@ function draw(element, { unit, times, series, marks, isDaily }) {
     ],
     series: [
       { label: 'UTC', class: 'time', value: (_, at) => (at === null ? '' : formatTime(at)) },
-      ...series.map(({ name }, index) => ({
+      ...series.map(({ name, values }, index) => ({
         label: name,
         stroke: getColour(LINE_COLOURS[index] ?? ''),
         width: index === 0 ? 2 : 1.25,
-        points: { show: times.length < 4 },
+        points: { show: false, filter: () => findLonePoints(values) },
         value: (/** @type {Plot} */ _, /** @type {number | null} */ value) =>
           value === null ? '' : `${formatValue(value)} ${unit}`,
         ...(isDaily && { fill: getColour('--line-1'), width: 0, paths: Plot.paths.bars?.({ size: [0.7] }) }),
@@ -91,6 +91,16 @@ function draw(element, { unit, times, series, marks, isDaily }) {
   };
   element.classList.toggle('single', series.length === 1);
   return new Plot(options, [times, ...series.map(({ values }) => values)], element);
+}
+
+/**
+ * A line needs two values in a row, so a value between two gaps is drawn as a point.
+ *
+ * @param {Line['values']} values
+ */
+function findLonePoints(values) {
+  const isKnown = (/** @type {number} */ index) => typeof values[index] === 'number';
+  return [...values.keys()].filter((index) => isKnown(index) && !isKnown(index - 1) && !isKnown(index + 1));
 }
 
 /**

@@ -114,13 +114,13 @@ describe("TiKV's gauges", () => {
     expect(readHealth(LAB, justKilled()).gauges.slice(0, 3)).toMatchObject([
       { title: 'Regions failing requests', value: 0 },
       { title: 'Client latency, p99', value: 9 },
-      { title: 'Nodes up, all roles', value: 6 },
+      { title: 'Total nodes up', value: 6 },
     ]);
   });
 
   it('leave out values that are unknown or out of date', () => {
     const { gauges } = readHealth(FLEET, disconnect(fromOutside(), 2));
-    expect(gauges[0]?.title).toBe('Nodes up, all roles');
+    expect(gauges[0]?.title).toBe('Total nodes up');
     const disks = gauges.filter(({ checks }) => checks.includes('store-has-space'));
     expect(disks.map(({ target }) => target)).toEqual(['tikv-0', 'tikv-1', 'tikv-3']);
   });
