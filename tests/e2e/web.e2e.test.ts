@@ -76,9 +76,11 @@ describeWithBrowser('the web page in Chromium', () => {
     const { screen, out } = createMockScreen();
     const enrolling = enrolPasskey('ana', { home: medic.home, config: getConfigFile(), for: 120_000 }, screen);
     await page.goto(await until('the enrolment link', () => out()[0]));
+    await page.getByRole('heading', { name: 'Enrol a passkey for ana' }).waitFor();
     await expectAccessible(page, 'enrol');
     await getButton('Create a passkey').tap();
     await page.getByText('Passkey created for ana').waitFor();
+    expect(await page.locator('.alert-success code').textContent()).toBe('medic auth enrol-passkey');
     expect(await enrolling).toBe(0);
     expect(readFileSync(getConfigFile(), 'utf8')).toContain('# on call this week');
   }

@@ -35,6 +35,42 @@ async function logIn() {
   return post('/login', { challenge: options.challenge, assertion: await getAssertion(options) });
 }
 
+/**
+ * Shows text in backticks as code. Everything stays text.
+ *
+ * @param {string} text
+ */
+const toProse = (text) =>
+  text
+    .split(/`([^`\n]+)`/)
+    .map((part, index) =>
+      index % 2 === 1 ? Object.assign(document.createElement('code'), { textContent: part }) : part,
+    );
+
+/**
+ * @param {'status' | 'alert'} role
+ * @param {string} className
+ * @param {string} text
+ */
+function createNotice(role, className, text) {
+  const notice = Object.assign(document.createElement('p'), { role, className });
+  notice.append(...toProse(text));
+  return notice;
+}
+
+/** The link's code is in the URL's fragment, which the server does not see when it renders the page. */
+async function showInvitedPerson() {
+  const form = /** @type {HTMLFormElement | null} */ (document.querySelector('[data-flow="enrol"]'));
+  if (!form) return;
+  addEventListener('hashchange', () => location.reload());
+  try {
+    const { name } = await post('/enrolment/challenge', { code: location.hash.slice(1) });
+    document.getElementById('invited')?.append(` for ${name}`);
+  } catch (error) {
+    showError(form, /** @type {Error} */ (error));
+  }
+}
+
 /** @param {HTMLFormElement} form */
 async function enrol(form) {
   const code = location.hash.slice(1);
@@ -44,13 +80,7 @@ async function enrol(form) {
     response: await webauthn.startRegistration({ optionsJSON: options }),
   });
   localStorage.setItem('signer', name);
-  form.replaceWith(
-    Object.assign(document.createElement('p'), {
-      className: 'alert alert-success',
-      role: 'status',
-      textContent: message,
-    }),
-  );
+  form.replaceWith(createNotice('status', 'alert alert-success', message));
   document.getElementById('enrolled')?.removeAttribute('hidden');
   return { message: '' };
 }
@@ -104,7 +134,7 @@ async function showResult(form, message) {
   action?.querySelector('summary')?.focus();
   // The ticket's status, which shows what happens next, is at the top.
   if (form.closest('#card')) scrollTo(0, 0);
-  toast.textContent = message;
+  toast.replaceChildren(...toProse(message));
   clearTimeout(toastTimer);
   toastTimer = setTimeout(() => toast.replaceChildren(), TOAST_MS);
   // If this fails, the next poll says so.
@@ -116,12 +146,8 @@ async function showResult(form, message) {
  * @param {Error} error
  */
 function showError(form, { name, message }) {
-  const textContent = name === 'NotAllowedError' ? 'No passkey was used, so nothing was sent.' : message;
-  const notice = Object.assign(document.createElement('p'), {
-    className: 'alert alert-danger sentence mt-2',
-    role: 'alert',
-    textContent,
-  });
+  const text = name === 'NotAllowedError' ? 'No passkey was used, so nothing was sent.' : message;
+  const notice = createNotice('alert', 'alert alert-danger sentence mt-2', text);
   form.append(notice);
   notice.scrollIntoView({ block: 'nearest' });
 }
@@ -146,6 +172,7 @@ document.addEventListener('keydown', (event) => {
 
 addEventListener('hashchange', () => document.querySelector('details:target')?.setAttribute('open', ''));
 document.querySelector('[data-start]')?.scrollIntoView({ block: 'center' });
+void showInvitedPerson();
 selectUsualSigner();
 new MutationObserver(selectUsualSigner).observe(document.body, { childList: true, subtree: true });
 /** @type {HTMLFormElement | null} */ (document.querySelector('form[data-automatic]'))?.requestSubmit();

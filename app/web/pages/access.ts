@@ -21,7 +21,7 @@ export const renderEnrolmentPage = (): Html =>
   renderPage(
     { title: 'Enrol a passkey' },
     html`<div class="narrow">
-<h1>Enrol a passkey</h1>
+<h1>Enrol a passkey<span id="invited"></span></h1>
 <p>A passkey signs your approvals. Create it on the device that you will use to approve plans. This link works once.</p>
 <form data-flow="enrol"><button class="btn btn-primary mb-3">Create a passkey</button></form>
 <p id="enrolled" hidden><a href="/">Go to the tickets</a></p>
