@@ -54,8 +54,12 @@ export const TICKET_ROUTES: readonly Route[] = [
       const { answer, note, basisHash } = input;
       const proposal = proposalId(input.proposal);
       const decision = { answer, note, proposal, basisHash, ...getAuthorship(input, caller) };
-      await getPendingProposal(deps, id, { proposal: { id: proposal }, basisHash });
-      return { message: await sendDecision(deps, id, decision) };
+      const pending = await getPendingProposal(deps, id, { proposal: { id: proposal }, basisHash });
+      const reply = await sendDecision(deps, id, decision);
+      const approvers = new Set([...(pending.approvals ?? []), decision].map(({ by }) => by));
+      // The ticket's own reply says how many approvals are missing.
+      if (answer === 'approve' && approvers.size < (pending.need?.people ?? 1)) return { message: reply };
+      return { message: `You ${answer === 'approve' ? 'approved' : 'denied'} plan #${pending.proposal.number}.` };
     },
   ),
   defineRoute(

@@ -92,7 +92,7 @@ it('refuses forged, stale and unauthorised approvals, then runs the plan once fo
     expect((await web.post(`${path}/challenge`, { ...fields, by: 'ana', basisHash: 'earlier' })).status).toBe(409);
     expect(lamp.commandCount()).toBe(0);
 
-    expect((await web.post(path, valid)).json).toEqual({ message: '#1 approve: accepted' });
+    expect((await web.post(path, valid)).json).toEqual({ message: 'You approved plan #1.' });
     expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     expect((await web.post(path, valid)).code).toBe('MEDIC_TICKET_CLOSED');
     expect(lamp.commandCount()).toBe(1);
