@@ -11,13 +11,16 @@ const GAP = ' | ';
 
 /** Prints the result of `replay` or `whatif`: the outcome, where it went wrong, and then each turn. */
 export function printReplaySummary(screen: Screen, summary: ReplaySummary): void {
-  const { warning, headline, recorded, now, setback, turns, caveats } = summary;
+  const { warning, headline, recorded, now, setback, missingTurns, turns, caveats } = summary;
   if (warning) printLine(screen, warning, screen.paint.red);
   printLine(screen, headline, screen.paint.bold);
   printSection(screen, 'Recorded', [recorded.text]);
   printSection(screen, 'Now', [now.text]);
   if (setback) printSection(screen, 'Problem', [`It went wrong in turn ${setback.turn}. ${setback.text}`]);
+  const errors = setback?.errors.flatMap(({ source, text }) => markLineBreaks(`${source}: ${text}`)) ?? [];
+  if (errors.length > 0) printSection(screen, 'Error', errors);
   if (turns.length > 0) screen.out('');
+  if (missingTurns) printLine(screen, missingTurns, screen.paint.dim);
   const hasColumns = screen.isTty && screen.columns >= MIN_COLUMNS && turns.some(hasTwoSides);
   if (hasColumns) printColumns(screen, turns);
   else for (const turn of turns) printSection(screen, `Turn ${turn.turn}`, listStackedLines(turn));
@@ -28,10 +31,10 @@ const hasTwoSides = ({ change }: TurnComparison): boolean => change === 'differe
 
 function listLines(turn: TurnSummary | null): string[] {
   if (!turn) return ['no such turn'];
-  const { by, cause, decision, results } = turn;
+  const { by, cause, brief, results } = turn;
   return [
     ...(cause ? [`cause: ${cause.claim}`] : []),
-    by ? `${decision} (${by})` : decision,
+    by ? `${brief} (${by})` : brief,
     ...results.map((result) => `-> ${result}`),
   ].flatMap(markLineBreaks);
 }

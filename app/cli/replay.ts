@@ -57,6 +57,16 @@ async function replayRecord(record: TicketRecord): Promise<TimelineEvent[]> {
 
 function suggestCommands(ticket: string, { turn }: Setback, { home }: CliOptions, screen: Screen): void {
   const from = `${ticket} --turn ${turn} --hint TEXT`;
-  screen.err(`try a hint:    ${formatCliCommand(`history whatif ${from} --reasoner claude`, home)}`);
-  screen.err(`redo it live:  ${formatCliCommand(`ticket reset ${from}`, home)}`);
+  const suggestions = [
+    ['read every query and step', `ticket timeline ${ticket}`],
+    ['redo it on the live service (needs a running Medic)', `ticket reset ${from}`],
+    [
+      'try a hint on the recording (needs a running Medic, and ANTHROPIC_API_KEY or other access to Claude)',
+      `history whatif ${from} --reasoner claude`,
+    ],
+  ] as const;
+  for (const [purpose, command] of suggestions) {
+    screen.err(`${purpose}:`);
+    screen.err(`  ${formatCliCommand(command, home)}`);
+  }
 }

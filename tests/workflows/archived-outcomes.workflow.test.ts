@@ -184,6 +184,7 @@ describe('the archive without a server', () => {
       expect([code, err]).toEqual([0, expect.stringContaining(`replayed ${id()} (archive): `)]);
       expect(out).toContain('needs-approval: policy lab does not pre-approve start-store');
       expect(/^Problem +It went wrong in turn 2\. .* was denied by ana/m.test(out)).toBe(phase === 'escalated');
+      expect(/ANTHROPIC_API_KEY.*\n.* history whatif /.test(err)).toBe(phase === 'escalated');
     });
 
     it('can be exported, then imported, shown and replayed elsewhere', async () => {
@@ -200,7 +201,9 @@ describe('the archive without a server', () => {
       // The expected end of each archived ticket. For the ticket that is still waiting for an operator, the record
       // stops where the wait began.
       const ending = { escalated: 'A person has to take over', aborted: 'The ticket ends as aborted' }[phase];
-      expect([code, ...out.split('\n', 2)]).toEqual([0, 'No decision would change.', expect.stringContaining(ending)]);
+      const headline =
+        phase === 'escalated' ? 'Turn 2 went wrong, and no decision would change.' : 'No decision would change.';
+      expect([code, ...out.split('\n', 2)]).toEqual([0, headline, expect.stringContaining(ending)]);
     });
 
     it('diverges in a what-if in which it is approved', async () => {

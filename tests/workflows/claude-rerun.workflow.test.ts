@@ -136,7 +136,10 @@ describe("a model's turns", () => {
     const same = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude');
     const expectedLines = [expect.stringContaining('no commands were run')];
     expect(same).toEqual({ code: 0, asked: [], out: expect.any(Array), err: expectedLines });
-    expect(same.out.slice(0, 2)).toEqual(['No decision would change.', expect.stringContaining('ends as aborted')]);
+    expect(same.out.slice(0, 2)).toEqual([
+      'Turn 2 went wrong, and no decision would change.',
+      expect.stringContaining('ends as aborted'),
+    ]);
 
     const other = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude:claude-opus-5');
     expect(other).toMatchObject({ code: 3, asked: ['claude-opus-5'] });

@@ -22,6 +22,7 @@ const Decision = named(
     by: z.string().nullable().describe("`rules` or a model's name. Null if the turn ended without a decision."),
     cause: z.object({ name: z.string(), claim: z.string() }).nullable(),
     decision: z.string(),
+    brief: z.string().describe('The decision, without a long list of possible causes.'),
     results: Lines,
   }),
 );
@@ -37,9 +38,15 @@ const Replay = named(
     recorded: Ending,
     now: Ending,
     setback: z
-      .object({ turn: z.number().int(), kind: z.enum(SETBACK_KINDS), text: z.string() })
+      .object({
+        turn: z.number().int(),
+        kind: z.enum(SETBACK_KINDS),
+        text: z.string(),
+        errors: listOf(z.object({ source: z.string(), text: z.string() })),
+      })
       .nullable()
       .describe('Where the recorded investigation first went wrong.'),
+    missingTurns: z.string().nullable().describe('Why `turns` does not start at turn 1.'),
     turns: listOf(
       z.object({
         turn: z.number().int(),

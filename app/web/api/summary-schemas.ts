@@ -49,7 +49,7 @@ export const StructuredSummary = named(
           number: z.number(),
           title: z.string(),
           steps: listOf(Step),
-          risks: listOf(Statement),
+          risks: listOf(z.object({ tone: z.enum([...Statement.shape.tone.options, 'neutral']), text: z.string() })),
           changes: Lines,
         })
         .nullable(),

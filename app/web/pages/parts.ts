@@ -1,6 +1,7 @@
 import { html } from 'hono/html';
-import type { Impact, NodeStatus, Statement, Tone } from '../../../src/domain/monitor/health.js';
+import type { Impact, NodeStatus, Tone } from '../../../src/domain/monitor/health.js';
 import { startSentence } from '../../../src/domain/render/format-values.js';
+import type { Risk } from '../../../src/domain/summary/repair.js';
 import { formatAge } from '../../../src/domain/text/age.js';
 import type { Html } from './layout.js';
 
@@ -60,13 +61,13 @@ export const renderHeadline = (text: string): Html =>
 export const renderList = (lines: readonly string[]): Html =>
   html`<ul class="plain">${lines.map((line) => html`<li>${renderSentence(line)}</li>`)}</ul>`;
 
-const SIGNS: Readonly<Record<Tone, string>> = { ok: '✓', warning: '!', bad: '✕', unknown: '?' };
+const SIGNS: Readonly<Record<Risk['tone'], string>> = { neutral: '•', ok: '✓', warning: '!', bad: '✕', unknown: '?' };
 
 /** The sign repeats the colour, for readers who cannot tell colours apart. */
-export const renderSign = (tone: Tone): Html =>
+export const renderSign = (tone: Risk['tone']): Html =>
   html`<span class="sign ${tone}" aria-hidden="true">${SIGNS[tone]}</span>`;
 
-export const renderStatements = (statements: readonly Statement[]): Html =>
+export const renderStatements = (statements: readonly Risk[]): Html =>
   html`<ul class="signed">${statements.map(({ tone, text }) => html`<li>${renderSign(tone)}<span>${renderProse(text)}</span></li>`)}</ul>`;
 
 export const renderImpact = ({ clients, quorum }: Impact): Html =>

@@ -1,5 +1,4 @@
 import { html } from 'hono/html';
-import { capitalise } from '../../../src/domain/render/format-values.js';
 import type { Setback } from '../../../src/domain/replay/setback.js';
 import type { Ending, TurnComparison } from '../../../src/domain/replay/summary.js';
 import type { TurnSummary } from '../../../src/domain/replay/turns.js';
@@ -11,7 +10,7 @@ import { renderBadge, renderCard, renderFold, renderList, renderProse } from './
 import { renderBackLink } from './turn.js';
 
 export function renderReplayPage(view: ReplayView, viewer: Viewer): Html {
-  const { ticket, headline, recorded, now, setback, turns, caveats } = view;
+  const { ticket, headline, recorded, now, setback, missingTurns, turns, caveats } = view;
   const path = getTicketPath(ticket);
   return renderPage(
     { title: `Replay of ${ticket}`, viewer, section: 'Tickets' },
@@ -21,7 +20,7 @@ export function renderReplayPage(view: ReplayView, viewer: Viewer): Html {
 <div class="stack">
 <div class="row g-3">${renderEnding('What happened', recorded)}${renderEnding('What would happen now', now)}</div>
 ${setback && renderSetback(path, setback)}
-${turns.length > 0 && renderCard('Turn by turn', html`${renderTurnChoice(view)}${turns.map((turn) => renderTurn(path, turn, setback))}`)}
+${turns.length > 0 && renderCard('Turn by turn', html`${missingTurns && html`<p class="dim">${missingTurns}</p>`}${renderTurnChoice(view)}${turns.map((turn) => renderTurn(path, turn, setback))}`)}
 ${caveats.length > 0 && renderFold('caveats', `What the recording lacks (${caveats.length})`, renderList(caveats))}
 </div>`,
   );
@@ -30,10 +29,11 @@ ${caveats.length > 0 && renderFold('caveats', `What the recording lacks (${cavea
 const renderEnding = (title: string, { text }: Ending): Html =>
   html`<div class="col-md-6">${renderCard(title, html`<p class="mb-0">${renderProse(text)}</p>`, 'h-100')}</div>`;
 
-const renderSetback = (path: string, { turn, text }: Setback): Html =>
+const renderSetback = (path: string, { turn, text, errors }: Setback): Html =>
   renderCard(
     'Where it went wrong',
     html`<p><b>Turn ${turn}.</b> ${renderProse(text)}</p>
+${errors.map((error) => html`<div class="dim">${error.source}</div><div class="code"><div>${error.text}</div></div>`)}
 <a class="btn btn-primary" href="${path}/turns/${turn}#restart">Restart from turn ${turn}…</a>`,
     'border-warning',
   );
@@ -62,9 +62,9 @@ function renderTurn(path: string, { turn, change, recorded, now }: TurnCompariso
 
 function renderDecision(side: string, turn: TurnSummary | null): Html {
   if (!turn) return html`<div class="dim">${side}</div>There is no such turn.`;
-  const { by, cause, decision, results } = turn;
+  const { by, cause, brief, results } = turn;
   return html`<div class="dim">${side}${by && `, by ${by === 'rules' ? 'the rules' : by}`}</div>
-${cause && html`<div>Cause: ${renderProse(cause.claim)}</div>`}
-<div class="fw-semibold">${renderProse(capitalise(decision))}</div>
+${cause && html`<div><b>Cause:</b> ${renderProse(cause.claim)}</div>`}
+<div><b>Decision:</b> ${renderProse(brief)}</div>
 ${results.length > 0 && html`<ul class="mb-0 ps-3">${results.map((result) => html`<li class="sentence">${renderProse(result)}</li>`)}</ul>`}`;
 }

@@ -1,4 +1,5 @@
 import { formatCause } from '../diagnosis/cause.js';
+import type { EvidenceId } from '../ids.js';
 import { toSentence } from '../render/format-values.js';
 import type { TimelineEvent } from '../ticket/timeline.js';
 import { describeStepResult, findTurnCause, type Turn, withNote } from './turns.js';
@@ -19,18 +20,47 @@ export interface Setback {
   readonly turn: number;
   readonly kind: (typeof SETBACK_KINDS)[number];
   readonly text: string;
+  /** What the record shows about why a repair that ran did not work. */
+  readonly errors: readonly { readonly source: string; readonly text: string }[];
 }
 
-type Finding = Omit<Setback, 'turn'>;
+type Finding = Pick<Setback, 'kind' | 'text'>;
 
 /** Returns the first setback, or `null` if the record shows none. */
 export function findSetback(turns: readonly Turn[]): Setback | null {
   for (const [index, turn] of turns.entries()) {
     const later = turns.slice(index).flatMap(({ events }) => events);
     const found = findFailedPlan(turn) ?? findWrongCause(turn, later) ?? findHandover(turn);
-    if (found) return { turn: turn.number, kind: found.kind, text: toSentence(found.text) };
+    if (!found) continue;
+    const errors = FAILED_REPAIRS.includes(found.kind)
+      ? [...listNewErrors(turn, turns[index + 1]), ...listStepErrors(turn)]
+      : [];
+    return { turn: turn.number, kind: found.kind, text: toSentence(found.text), errors };
   }
   return null;
+}
+
+const FAILED_REPAIRS: readonly Setback['kind'][] = ['step-failed', 'rolled-back', 'not-verified'];
+
+/** A failed start often prints only that it failed. The reason is in the log, which the next turn reads. */
+function listNewErrors(failed: Turn, next: Turn | undefined): Setback['errors'] {
+  const before = listQuotes(failed);
+  return [...listQuotes(next)]
+    .filter(([quote]) => !before.has(quote))
+    .map(([text, evidence]) => ({ source: `Found afterwards, in ${evidence}`, text }));
+}
+
+function listQuotes(turn: Turn | undefined): ReadonlyMap<string, EvidenceId> {
+  const hypotheses = turn?.events.findLast((event) => event.type === 'thought')?.board ?? [];
+  const facts = hypotheses.flatMap(({ status, facts = [] }) => (status === 'refuted' ? [] : facts));
+  return new Map(facts.flatMap(({ quote, evidence }) => (quote ? [[quote, evidence] as const] : [])));
+}
+
+/** The end of a failed step's output is recorded with the change of phase that follows it. */
+function listStepErrors({ events }: Turn): Setback['errors'] {
+  const failedAt = events.findIndex((event) => event.type === 'acted' && event.outcome === 'failed');
+  const move = failedAt === -1 ? undefined : events.slice(failedAt).find((event) => event.type === 'moved');
+  return move?.why === 'interrupted' || move?.why === 'notRun' ? [{ source: 'From the step', text: move.because }] : [];
 }
 
 function findFailedPlan({ events }: Turn): Finding | null {

@@ -15,6 +15,8 @@ export interface ReplaySummary {
   readonly recorded: Ending;
   readonly now: Ending;
   readonly setback: Setback | null;
+  /** Says why `turns` does not start at turn 1. */
+  readonly missingTurns: string | null;
   readonly turns: readonly TurnComparison[];
   /** How the rerun got results that the recording lacks. */
   readonly caveats: readonly string[];
@@ -56,22 +58,34 @@ export function summariseReplay(recorded: readonly TimelineEvent[], rerun: Rerun
   const changed = turns.find(({ change }) => change === 'different');
   const verdict = changed ? 'different' : rerun.stopped === null ? 'same' : 'unknown';
   const ending = describeEnding(recorded);
+  const setback = findSetback(recordedTurns);
   return {
     warning: isHintUnread(rerun) ? toSentence(UNREAD_HINT_WARNING) : null,
     verdict,
-    headline: changed ? describeChange(changed, rerun) : HEADLINES[verdict === 'same' ? 'same' : 'unknown'],
+    headline: changed ? describeChange(changed, rerun) : describeNoChange(rerun, setback),
     recorded: ending,
     now: describeNewEnding(rerun, verdict === 'same' ? ending : null),
-    setback: findSetback(recordedTurns),
+    setback,
+    missingTurns: describeMissingTurns(recorded),
     turns,
     caveats: rerun.caveats,
   };
 }
 
-const HEADLINES = {
-  same: 'No decision would change.',
-  unknown: 'The replay could not tell whether a decision would change.',
-};
+function describeNoChange({ stopped }: Rerun, setback: Setback | null): string {
+  if (stopped !== null) return 'The replay could not tell whether a decision would change.';
+  return setback ? `Turn ${setback.turn} went wrong, and no decision would change.` : 'No decision would change.';
+}
+
+/** A reopened ticket is a new workflow, which starts from `filed` again but keeps counting its turns. */
+function describeMissingTurns(recorded: readonly TimelineEvent[]): string | null {
+  const first = recorded.find((event) => event.type === 'turn');
+  if (!first || first.turn === 1) return null;
+  const before = recorded.slice(0, recorded.indexOf(first));
+  const isReopened = before.some((event) => event.type === 'moved' && event.from === 'filed');
+  const why = isReopened ? 'the ticket was reopened' : 'the recording starts';
+  return `The replay starts at turn ${first.turn}, where ${why}. Earlier turns are in the ticket's timeline.`;
+}
 
 const describeChange = ({ turn }: TurnComparison, { divergence }: Rerun): string =>
   `Turn ${turn} would go differently: ${divergence?.turn === turn ? divergence.what : 'the diagnosis'} changes.`;
@@ -104,7 +118,9 @@ function classifyChange(
   if (turn === divergence?.turn) return 'different';
   if (stopped !== null && !now?.by) return 'unknown';
   const hasDiverged = divergence !== null && turn > divergence.turn;
-  const [was, is] = [recorded, now].map((one) => (hasDiverged ? toCanonicalJson(one) : (one?.cause?.name ?? null)));
+  const [was, is] = [recorded, now].map((one) =>
+    hasDiverged ? toCanonicalJson(one && { ...one, brief: '' }) : (one?.cause?.name ?? null),
+  );
   return was === is ? 'same' : 'different';
 }
 

@@ -1,6 +1,7 @@
 import { formatCause } from '../diagnosis/cause.js';
 import { getSupportedHypothesis } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import { formatCountWithNoun } from '../render/format-values.js';
 import { DRY_RUN_JOURNAL, type Response, type TimelineEvent } from '../ticket/timeline.js';
 
 /** A turn's events last until the next turn starts, so they include what became of its plan. */
@@ -15,6 +16,8 @@ export interface TurnSummary {
   /** The cause that the turn's plan repairs, or else the best supported one. */
   readonly cause: { readonly name: string; readonly claim: string } | null;
   readonly decision: string;
+  /** The decision as screens show it, without a long list of possible causes. */
+  readonly brief: string;
   /** What followed from the decision, in order. */
   readonly results: readonly string[];
 }
@@ -42,8 +45,23 @@ export function summariseTurn(turn: Turn, isSimulated: boolean): TurnSummary {
     by: thought ? (thought.model ?? thought.reasoner) : null,
     cause: cause && { name: formatCause(cause.cause), claim: cause.claim },
     decision,
+    brief: (decision.length > MAX_QUERY_DECISION_LENGTH && summariseQueries(turn)) || decision,
     results: turn.events.flatMap((event) => describeResult(event, { decision, isSimulated }) ?? []),
   };
+}
+
+const MAX_QUERY_DECISION_LENGTH = 160;
+
+/** The rules give every possible cause as their reason for a query. Returns `null` for any other decision. */
+function summariseQueries({ events }: Turn): string | null {
+  const decidedAt = events.findLastIndex(({ type }) => type === 'thought');
+  const [thought, ...after] = events.slice(decidedAt);
+  const looked = after.find((event) => event.type === 'looked');
+  if (thought?.type !== 'thought' || thought.reasoner !== 'rules' || !looked || !thought.next.endsWith(looked.why))
+    return null;
+  const ruledOut = thought.board.filter(({ status }) => status === 'refuted').length;
+  const causes = formatCountWithNoun(thought.board.length, 'possible cause');
+  return `run ${formatCountWithNoun(looked.evidence.length, 'query')}, with ${ruledOut} of ${causes} ruled out so far`;
 }
 
 export const withNote = (text: string, note: string): string => (note === '' ? text : `${text}: ${note}`);

@@ -12,10 +12,13 @@ export interface Repair {
   readonly title: string;
   readonly steps: readonly RepairStep[];
   /** What the plan puts at risk and what protects against it, the worst first. */
-  readonly risks: readonly Statement[];
+  readonly risks: readonly Risk[];
   /** What has changed since a person last saw this plan. */
   readonly changes: readonly string[];
 }
+
+/** A plan's own words about its risk may warn or reassure, so they are `neutral`. */
+export type Risk = Statement | { readonly tone: 'neutral'; readonly text: string };
 
 export interface RepairStep {
   /** Written by Medic's code, never by a model, so it cannot misdescribe the step. */
@@ -62,12 +65,12 @@ export function summariseStep(step: Step): RepairStep {
 
 const isFreeForm = ({ action, change }: Step): boolean => action === null && !change;
 
-const TONE_ORDER = ['bad', 'warning', 'unknown', 'ok'];
+const TONE_ORDER = ['bad', 'warning', 'neutral', 'unknown', 'ok'];
 
-const listRisks = (pending: PendingProposal): Statement[] =>
+const listRisks = (pending: PendingProposal): Risk[] =>
   [
     ...(pending.ruling?.kind === 'unproven' ? [{ tone: 'bad', text: toSentence(pending.ruling.reason) } as const] : []),
-    ...(pending.proposal.risk === '' ? [] : [{ tone: 'warning', text: toSentence(pending.proposal.risk) } as const]),
+    ...(pending.proposal.risk === '' ? [] : [{ tone: 'neutral', text: toSentence(pending.proposal.risk) } as const]),
     ...describeDisruption(pending),
     ...describeRollback(pending.proposal.steps),
   ].sort((a, b) => TONE_ORDER.indexOf(a.tone) - TONE_ORDER.indexOf(b.tone));

@@ -107,6 +107,13 @@ describe('a ticket', () => {
 });
 
 describe("a ticket's page", () => {
+  it("does not mark a plan's own words about its risk as a warning", async () => {
+    const web = await createWeb();
+    const { pending, phase } = buildWaitingTicket('labctl start tikv-0');
+    await web.archive.save(buildRecord({ pending, phase }));
+    expect((await web.get(PATH)).text).toMatch(/class="sign neutral"[^>]*>.<\/span><span>None for the others/);
+  });
+
   it('never folds a free-form command, and keeps the exact commands one tap away', async () => {
     const web = await createWeb();
     const { pending, phase } = buildWaitingTicket('rm /data/LOCK', { action: null });

@@ -64,6 +64,54 @@ describe('the first setback of a recorded investigation', () => {
   ])('is not %s', (_, events) => expect(summarise(events).setback).toBeNull());
 });
 
+describe('the replay of a failed repair', () => {
+  const quoting = (...quotes: string[]) => ({
+    ...hypothesis('disk'),
+    facts: quotes.map((quote) => ({ quote, evidence: 'e9' })),
+  });
+  const failed = [
+    ...turn(1, quoting('Permission denied')),
+    ...plan('disk'),
+    acted('failed'),
+    { type: 'moved', from: 'remediating', to: 'investigating', why: 'notRun', because: 'exit 1 Job failed' },
+    ...turn(2, quoting('Permission denied', 'PANIC'), quoting('PANIC')),
+  ];
+
+  it('does not present the same decisions as good news', () =>
+    expect(summarise(failed)).toMatchObject({
+      verdict: 'same',
+      headline: expect.stringMatching(/^Turn 1 went wrong/),
+    }));
+
+  it("quotes the errors that are new since the repair, and then the step's own", () =>
+    expect(summarise(failed).setback?.errors).toEqual([
+      { source: expect.stringContaining('e9'), text: 'PANIC' },
+      { source: expect.any(String), text: 'exit 1 Job failed' },
+    ]));
+});
+
+describe('the turns of a replay', () => {
+  it("count the rules' possible causes instead of listing them, but keep a model's reason", () => {
+    const why = 'a possible cause | '.repeat(10);
+    const board = [hypothesis('disk'), hypothesis('dns', 'refuted')];
+    const getBrief = (reasoner: string) =>
+      summarise([
+        { type: 'turn', turn: 1 },
+        { type: 'thought', reasoner, model: null, board, next: `1 query: ${why}` },
+        { type: 'looked', why, evidence: [{}] },
+      ]).turns[0]?.recorded?.brief;
+    expect(getBrief('rules')).toMatch(/^run 1 query, with 1 of 2 possible causes/);
+    expect(getBrief('claude')).toContain(why);
+  });
+
+  it('say why they do not start at turn 1', () => {
+    const dispatched = { type: 'moved', from: 'filed', to: 'investigating', why: 'dispatched', because: '' };
+    expect(summarise([dispatched, ...turn(1)]).missingTurns).toBeNull();
+    expect(summarise([dispatched, ...turn(5)]).missingTurns).toMatch(/turn 5.*reopened/);
+    expect(summarise(turn(5)).missingTurns).toMatch(/turn 5.*recording starts/);
+  });
+});
+
 describe('the comparison of a rerun', () => {
   const recorded = [...turn(1), ...turn(2, hypothesis('disk')), ...turn(3)];
   const compare = (rerun: Parameters<typeof summarise>[1]) => {
