@@ -39,6 +39,8 @@ export interface InitOptions {
   readonly compose?: string;
   /** The host whose systemd services to draft: `local`, or `[USER@]HOST[:PORT]`. */
   readonly host?: string;
+  /** An SSH configuration file to reach `host` with, instead of the user's own. */
+  readonly sshConfig?: string;
 }
 
 type Options = InitOptions & DiscoveryCliOptions;
@@ -53,6 +55,8 @@ export async function init(options: Options, screen: Screen): Promise<number> {
     throw new MedicError('MEDIC_USAGE', `--service must be a short name like \`prod-east\`, not \`${subject}\``);
   if (options.kube === undefined && (options.kubeconfig ?? options.context) !== undefined)
     throw new MedicError('MEDIC_USAGE', '--kubeconfig and --context need --kube');
+  if (options.sshConfig !== undefined && (options.host ?? 'local').toLowerCase() === 'local')
+    throw new MedicError('MEDIC_USAGE', '--ssh-config needs --host with a host to reach over SSH');
   const isGiven = hasSource(options);
   if (!options.append) refuseExisting(options.out);
   if (isGiven) return initFromSource(options, screen);
@@ -90,8 +94,9 @@ async function initFromSource(options: Options, screen: Screen): Promise<number>
 }
 
 async function draftServices(options: Options, screen: Screen): Promise<readonly DraftedSubject[]> {
-  const { host, compose, subject } = options;
-  if (host !== undefined) return (await import('./init-host/draft.js')).draftFromHost(host, subject, screen);
+  const { host, sshConfig, compose, subject } = options;
+  if (host !== undefined)
+    return (await import('./init-host/draft.js')).draftFromHost({ host, sshConfig }, subject, screen);
   if (compose !== undefined) {
     const { draftComposeSubjects } = await import('./init-compose.js');
     return draftComposeSubjects({ compose, subject }, screen);

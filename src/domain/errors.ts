@@ -208,7 +208,7 @@ export const ERRORS = {
   },
   MEDIC_INIT_HOST: {
     what: 'The host cannot be inspected, or has no systemd service that listens on a TCP port.',
-    next: 'Pass a --host that `ssh` reaches without a prompt, or another source from `./medic init --help`.',
+    next: 'Pass a --host that `ssh` reaches without a prompt, with --ssh-config FILE if you use `ssh -F FILE`. `./medic init --help` lists other sources.',
   },
   MEDIC_INIT_EXISTS: {
     what: 'The file already exists, and `init` never overwrites files.',

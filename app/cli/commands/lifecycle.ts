@@ -54,6 +54,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
       'Write a starter medic.yaml. Without options, ask where the service is, or in a script inspect this machine',
     )
     .option('--host <host>', 'Draft the systemd services of a host: `local`, or [USER@]HOST[:PORT] over SSH')
+    .option('--ssh-config <file>', 'SSH configuration file for --host (default: as for ssh)')
     .option('--template <name>', 'Write an entry that uses a pack: etcd, nginx, patroni or postgresql')
     .option('--kube <namespace[/name]>', 'Discover a StatefulSet or a TiDB Operator cluster in Kubernetes')
     .option('--kubeconfig <file>', 'Kubeconfig for --kube (default: as for kubectl)')

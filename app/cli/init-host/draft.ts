@@ -8,7 +8,7 @@ import type { HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js
 import { TYPED_PROGRAMS, type TypedProgram } from '../../../subjects/shared/host-programs.js';
 import { getConnectionDeps, loadOnboarding } from '../discovery-options.js';
 import type { Screen } from '../screen.js';
-import { type InspectedHost, inspectHost } from './connect.js';
+import { type HostTarget, type InspectedHost, inspectHost } from './connect.js';
 import { addPack } from './pack.js';
 import type { ListeningUnit } from './survey.js';
 
@@ -25,7 +25,7 @@ interface ProbedUnit extends ListeningUnit {
 
 /** Drafts a service for each running systemd unit that listens on TCP. Changes nothing on the host. */
 export async function draftFromHost(
-  target: string,
+  target: HostTarget,
   name: string | undefined,
   screen: Screen,
 ): Promise<DraftedSubject[]> {

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { runCommandLine } from '../../../app/cli/command-line.js';
 import { parseSurvey } from '../../../app/cli/init-host/survey.js';
@@ -21,6 +21,10 @@ async function init(folder: string, units: readonly MockUnit[] | null, ...argv: 
   const print = (format: (unit: MockUnit) => string) => `cat <<'END'\n${units?.map(format).join('\n')}\nEND`;
   const programs = {
     sudo: 'exit 1',
+    // Knows a host only with `-F`, and then runs the command here.
+    ssh: `case " $* " in *" -F "*) ;; *) echo 'Host key verification failed.' >&2; exit 255;; esac
+[ "$1" = -G ] && exec echo hostname 127.0.0.1
+while [ "$1" != -- ]; do shift; done; shift 2; exec sh -c "$*"`,
     systemctl: units
       ? `[ "$1" = show ] && exec echo MainPID=0\n${print(({ unit }) => `${unit}.service loaded`)}`
       : 'exit 1',
@@ -82,6 +86,20 @@ describe('medic init without a terminal or a source', () => {
       writeFileSync(join(folder, 'medic.yaml'), 'mine');
       expect((await init(folder, [])).err).toContain('MEDIC_INIT_EXISTS');
       expect(readFileSync(join(folder, 'medic.yaml'), 'utf8')).toBe('mine');
+    }));
+
+  it('logs in with --ssh-config, and writes the file into the host', () =>
+    withHome(async (folder) => {
+      const config = join(folder, 'ssh_config');
+      writeFileSync(config, '');
+      const units = [{ unit: 'shop', program: 'node', address: '127.0.0.1:1' }];
+      const refused = await init(folder, units, '--host', 'db');
+      expect(refused).toEqual({ code: 1, err: expect.stringMatching(/host key.*--ssh-config/s) });
+      expect((await init(folder, units, '--host', 'db', '--ssh-config', `${config}.missing`)).code).toBe(2);
+      expect((await init(folder, units, '--ssh-config', config)).code).toBe(2);
+      expect((await init(folder, units, '--host', 'db', '--ssh-config', relative('.', config))).code).toBe(0);
+      const { subjects } = await loadMedicConfig(join(folder, 'medic.yaml'));
+      expect(subjects[0]?.hosts).toMatchObject([{ address: '127.0.0.1', ssh: { address: 'db', config } }]);
     }));
 
   it.each(['two words', 'db:70000', 'ssh://db', ''])('rejects `--host %s`', (host) =>
