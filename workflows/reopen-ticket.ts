@@ -1,10 +1,10 @@
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import { ParentClosePolicy, sleep, startChild, workflowInfo } from '@temporalio/workflow';
+import { ParentClosePolicy, proxySinks, sleep, startChild, workflowInfo } from '@temporalio/workflow';
 import { ticketWorkflowId } from '../src/domain/ids.js';
 import type { ReturnedChange } from '../src/domain/lasting/origin.js';
 import { reopenResolved } from '../src/domain/lasting/reopen.js';
 import { fromStoredTicket, type StoredTicket, toStoredTicket } from '../src/domain/stored-keys.js';
-import { TASK_PRIORITIES, type TicketInput } from './contract.js';
+import { type NarrativeSinks, TASK_PRIORITIES, type TicketInput } from './contract.js';
 import { buildTicketStartOptions } from './ticket-start.js';
 
 export const startTicket = (ticket: TicketInput) =>
@@ -31,10 +31,14 @@ export async function restartResolved(
   input: TicketInput,
 ): Promise<boolean> {
   const filing = { ...input.filing, id: resolved.id, recurrenceOf: null };
-  const ticket = toStoredTicket(reopenResolved(fromStoredTicket(resolved), filing, returned, input.admission.limits));
+  const reopened = reopenResolved(fromStoredTicket(resolved), filing, returned, input.admission.limits);
+  const ticket = toStoredTicket(reopened);
   for (let attempt = 1; ; attempt += 1) {
     try {
       await startTicket({ ...input, filing, carried: { v: 1, ticket } });
+      // The new run starts with this event in its timeline, so it does not report it to the worker.
+      const move = reopened.trail.events.findLast(({ type }) => type === 'moved');
+      if (move) proxySinks<NarrativeSinks>().story.event(resolved.id, move, filing.at);
       return true;
     } catch (error) {
       if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;

@@ -14,10 +14,10 @@ import { describeChildEvent } from './child-events.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
 import { getConnectionDeps } from './discovery-options.js';
 import { formatCliCommand } from './format-command.js';
-import { printOpenedTickets } from './opened-tickets.js';
 import { describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
+import { printTicketLog } from './ticket-log.js';
 
 export interface FleetUpOptions
   extends Pick<InstanceOptions, 'home' | 'profile' | 'reasoner' | 'claude' | 'configFile' | 'intake'> {
@@ -76,7 +76,7 @@ export async function runInForeground<Running extends RunningFleet>(
   if (webUrl) printLine('web', webUrl);
   printOwnProblems(running, printLine);
   printLine('next', `${formatCliCommand('tickets', options.home)} · ${next}`);
-  printOpenedTickets(options.home, screen);
+  printTicketLog(options.home, screen);
   return new Promise<never>(() => {});
 }
 

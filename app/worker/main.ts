@@ -56,7 +56,6 @@ import { createWatchLoadBalancer } from './load-balancer.js';
 import { checkRemovedServices, createMonitorReconciler, startMonitors } from './monitors.js';
 import { createNarrativeSink } from './narrative-sink.js';
 import { assertHistoriesReplay } from './open-histories.js';
-import { recordOpenedTicket } from './opened-tickets.js';
 import { createFailureRedactor } from './redact-failures.js';
 import { announceWarnings, reportReturnedChanges } from './restart-notices.js';
 import { enforceRetention } from './retention.js';
@@ -87,6 +86,7 @@ import { saveAndThrowStartError } from './start-error.js';
 import { createStoreWatch } from './store-watch.js';
 import { openSubjectContexts } from './subject-contexts.js';
 import { createTaskDelays } from './task-delays.js';
+import { logTicketEvent } from './ticket-log.js';
 import { createEventCounter, createTicketCounter } from './ticket-metrics.js';
 import { startTracing } from './tracing.js';
 import { readWorkflowBundle, workflowBundlePath } from './workflow-bundle.js';
@@ -315,7 +315,7 @@ const mainWorker = await guardWorker(readHistoriesFrom(client)).create({
     countEvent(ticket, event, began);
     tracer?.onTicketEvent(ticket, event, began, run);
     slack?.onTicketEvent(ticket, event);
-    void recordOpenedTicket(settings.stateDir, event);
+    logTicketEvent(settings.stateDir, ticket, event);
   }, 'live'),
   maxConcurrentWorkflowTaskExecutions: getWorkflowTaskSlots(subjects.length),
   maxCachedWorkflows: getWorkflowCacheSize(subjectContexts.size),

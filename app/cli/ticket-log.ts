@@ -1,32 +1,28 @@
 import { closeSync, fstatSync, openSync, readSync, watch } from 'node:fs';
 import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
-import { toOneLine } from '../../src/domain/text/plain-text.js';
-import { getOpenedTicketsFile, type OpenedTicket } from '../worker/opened-tickets.js';
+import { getTicketLogFile, type TicketLogEntry } from '../worker/ticket-log.js';
 import { formatCliCommand } from './format-command.js';
 import { printParagraph } from './paragraph.js';
 import type { Screen } from './screen.js';
 
-const MAX_SYMPTOM_CHARACTERS = 200;
-
-/** Includes tickets opened while this process was starting. Returns a function that stops the printing. */
-export function printOpenedTickets(home: string, screen: Screen): () => void {
+/** Includes what happened while this process was starting. Returns a function that stops the printing. */
+export function printTicketLog(home: string, screen: Screen): () => void {
   const printed = new Set<string>();
-  function print({ at, ticket, symptom, severity }: OpenedTicket): void {
-    // Skip tickets that were opened before this process started. Also skip duplicates, which occur when Temporal runs a
-    // workflow task twice.
-    if (Date.parse(at) < performance.timeOrigin || printed.has(ticket)) return;
-    printed.add(ticket);
-    const what = symptom ? ` (${severity}): ${toOneLine(symptom, MAX_SYMPTOM_CHARACTERS)}` : '';
-    const lines = [`${ticket} opened${what}`, formatCliCommand(`ticket watch ${ticket}`, home)];
+  function print({ at, seq, ticket, text, next }: TicketLogEntry): void {
+    // Duplicates occur when Temporal runs a workflow task twice.
+    const key = `${ticket} ${seq}`;
+    if (Date.parse(at) < performance.timeOrigin || printed.has(key)) return;
+    printed.add(key);
+    const lines = [`${ticket} ${text}`, ...(next ? [formatCliCommand(`${next} ${ticket}`, home)] : [])];
     printParagraph(screen, { tag: 'ticket', lines, at });
   }
   try {
-    return followLines(getOpenedTicketsFile(home), (line) => {
-      const opened = parseJsonOrUndefined(line) as OpenedTicket | undefined;
-      if (opened) print(opened);
+    return followLines(getTicketLogFile(home), (line) => {
+      const entry = parseJsonOrUndefined(line) as TicketLogEntry | undefined;
+      if (entry) print(entry);
     });
   } catch (error) {
-    screen.err(`new tickets will not be printed here: ${(error as Error).message}`);
+    screen.err(`tickets will not be printed here: ${(error as Error).message}`);
     return () => {};
   }
 }
