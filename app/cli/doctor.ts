@@ -8,7 +8,7 @@ import { type Finding, formatFindingError, ok, runDoctorCheck, unreachable } fro
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
 import { loadOrListMistakes } from '../config/all-mistakes.js';
-import { getBudgetFile } from '../config/claude.js';
+import { getBudgetFile, hasModelAccess } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
@@ -47,6 +47,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   const read = await checkMedicConfig(options);
   // Reload the names that configuration files may refer to, because medic.yaml may have added service types.
   const known = await knownNames();
+  const usesClaude = hasModelAccess(read.config.claude, process.env);
   const findings: Finding[] = [
     await runDoctorCheck('node', () => process.versions.node),
     await runDoctorCheck('build', () => workflowBundlePath()),
@@ -71,20 +72,23 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
     ...(model === undefined
       ? []
       : [await runModelCheck({ home, configFile: read.path, claude: read.config.claude }, model)]),
-    ...(await subjectFindings(read.config.subjects, reach, read.path)),
+    ...(await subjectFindings(read.config.subjects, reach, { configFile: read.path, usesClaude })),
     ...(reach === 'files' ? [] : await checkRunningInstance(home)),
   ];
   if (json) printJson(screen, 'doctor', findings);
   else
     printTable(screen, {
       heads: ['CHECK', 'STATE', 'DETAILS'],
-      rows: findings.map((f) => [f.check, f.state, f.seen]),
+      rows: findings.map((f) => [f.check, formatState(f), f.seen]),
     });
   for (const script of new Set(json ? [] : findings.flatMap((f) => f.script ?? [])))
     for (const line of ['', ...script.split('\n')]) screen.out(line);
   if (findings.some((f) => f.state === 'unreachable')) return EXIT.connection;
   return findings.some((f) => f.state === 'fix') ? EXIT.findings : EXIT.ok;
 }
+
+/** `absent` reads like a failure, but marks something optional. JSON keeps the released word. */
+const formatState = ({ state }: Finding): string => (state === 'absent' ? 'note' : state);
 
 /** Runs the model check. Imports it lazily, because the Anthropic SDK takes half a second to load. */
 async function runModelCheck(scope: ModelCheckScope, model: string | true): Promise<Finding> {

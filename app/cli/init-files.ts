@@ -17,7 +17,7 @@ export async function readTemplate(name: string, service: string | undefined): P
     throw new MedicError('MEDIC_USAGE', `there is no template named \`${name}\``, `Use one of ${names.join(', ')}.`);
   const path = join(packageRoot(), 'templates', name.toLowerCase(), 'medic.yaml');
   const text = await readFile(path, 'utf8');
-  const access = parseMedicConfig({ path, text }).subjects.flatMap(describePackAccess);
+  const access = parseMedicConfig({ path, text }).subjects.flatMap((subject) => describePackAccess(subject));
   const named = service === undefined ? text : text.replace(/^( {2}- name: ).*$/m, `$1${service}`);
   return `${named}${access.map((line) => `    # ${line}\n`).join('')}`;
 }

@@ -1,4 +1,4 @@
-import { FreeSql } from '../../../src/checks/queries/free-sql.js';
+import { FreeSql, type RoleVerdict } from '../../../src/checks/queries/free-sql.js';
 import type { SqlSettings } from '../../../src/checks/queries/schema.js';
 import type { ReadDeps } from '../../../src/checks/sources/read.js';
 import { type Finding, ok } from '../../../src/domain/finding.js';
@@ -6,7 +6,12 @@ import { type Finding, ok } from '../../../src/domain/finding.js';
 const MAX_CHECKED_NODES = 3;
 
 /** Says whether Claude may run its own SQL, and otherwise how to allow that. */
-export async function checkFreeSql(sql: SqlSettings | undefined, state: unknown, deps: ReadDeps): Promise<Finding[]> {
+export async function checkFreeSql(
+  sql: SqlSettings | undefined,
+  state: unknown,
+  deps: ReadDeps,
+  usesClaude: boolean,
+): Promise<Finding[]> {
   const { subject } = deps.open;
   const nodes = subject.nodes?.(state).slice(0, MAX_CHECKED_NODES) ?? [];
   if (!sql?.free || nodes.length === 0) return [];
@@ -16,6 +21,19 @@ export async function checkFreeSql(sql: SqlSettings | undefined, state: unknown,
   const problems = verdicts.filter((one) => one.kind !== 'read-only');
   const problem = problems.find(({ kind }) => kind === 'can-write') ?? (free.isOffered ? undefined : problems[0]);
   if (!problem) return [ok(check, 'its role cannot write, so Claude may run its own statements')];
-  const seen = `off on ${problem.node}, because ${problem.reason}. Declared queries do not need it. Give the role exactly the grants below`;
-  return [{ check, state: problem.kind === 'can-write' ? 'fix' : 'absent', seen, script: sql.free.setup }];
+  return [{ check, ...explainWhyOff(problem, sql.free.setup, usesClaude) }];
+}
+
+/** The setup needs a superuser, so it is shown only to someone who can use it, or whose role can write. */
+export function explainWhyOff(
+  problem: Exclude<RoleVerdict, { kind: 'read-only' }> & { readonly node: string },
+  script: string | undefined,
+  usesClaude: boolean,
+): Omit<Finding, 'check'> {
+  const off = `off on ${problem.node}, because ${problem.reason}`;
+  if (problem.kind === 'can-write')
+    return { state: 'fix', seen: `${off}. Give the role exactly the grants below`, script };
+  const optional = 'optional, and only for Claude, which can then write its own read-only statements';
+  if (!usesClaude) return { state: 'absent', seen: `${optional}. Its setup is shown here once Claude is configured` };
+  return { state: 'absent', seen: `${optional}. It is ${off}. To turn it on, run the SQL below`, script };
 }

@@ -1,5 +1,6 @@
 import type { CheckSet } from '../../../src/checks/definition.js';
 import { openChecks } from '../../../src/checks/open.js';
+import { getChecksState } from '../../../src/checks/outcome.js';
 import type { Finding } from '../../../src/domain/finding.js';
 import { fix, ok, unreachable } from '../../../src/domain/finding.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
@@ -16,6 +17,7 @@ import { createHostTransport, openHosts, type TransportDeps } from '../../config
 import type { FleetSubject } from '../../config/subject.js';
 import { getConnectionDeps } from '../discovery-options.js';
 import { checkFreeSql } from './free-sql.js';
+import { listAllowedCommands, packFindings } from './pack.js';
 import { type CheckScope, checkSecret } from './secrets.js';
 import { sourceFindings } from './source.js';
 
@@ -62,15 +64,22 @@ async function hostFinding(check: string, host: HostSettings, deps: TransportDep
   return advice === null ? ok(check, summary) : fix(check, `${summary}: ${advice}`);
 }
 
+interface SubjectScope {
+  readonly configFile?: string | null;
+  readonly usesClaude: boolean;
+}
+
 /** Checks each service and its hosts. Offline mode checks only the credentials. */
 export async function subjectFindings(
   subjects: readonly FleetSubject[],
   reach: CheckScope,
-  configFile: string | null = null,
+  scope: SubjectScope,
 ): Promise<Finding[]> {
   const each = await Promise.all(
     subjects.map(async (subject) => [
-      ...(reach === 'files' ? [await credentialsFinding(subject)] : await checkSubject(subject, configFile)),
+      ...(reach === 'files'
+        ? [await credentialsFinding(subject), ...packFindings(subject)]
+        : await checkSubject(subject, scope)),
       ...(await sourceFindings(subject, reach)),
       ...(reach === 'files' ? [] : await toolFindings(subject)),
     ]),
@@ -97,27 +106,30 @@ async function podFindings({ name, autonomy, kubernetes }: FleetSubject): Promis
   return examineKubernetes({ name, autonomy, kubernetes }, process.env);
 }
 
-async function checkSubject(subject: FleetSubject, configFile: string | null): Promise<readonly Finding[]> {
+async function checkSubject(
+  subject: FleetSubject,
+  { configFile = null, usesClaude }: SubjectScope,
+): Promise<readonly Finding[]> {
   const { env } = process;
   const onboarding = await getSubjectType(subject.type).onboarding?.();
   const hosts = onboarding?.listHosts?.(subject) ?? subject.hosts;
   const opened = openHosts(hosts, env);
-  const [service, ofPods, ofHosts, ofNodes = []] = await Promise.all([
+  const [service, ofPods, ofHosts, ofNodes = [], sudoCommands] = await Promise.all([
     onboarding?.diagnose(subject, getConnectionDeps()) ?? [],
     podFindings(subject),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
     onboarding?.examineHosts?.(subject, opened),
+    listAllowedCommands(subject, opened),
   ]);
   // If the service cannot be read, the findings above already say so. Trying to read it again would only wait for the
   // same timeouts.
   const isReadable = !onboarding || service.some(({ state }) => state === 'ok');
-  return [
-    ...service,
-    ...ofPods,
-    ...(isReadable ? await withSample(subject, configFile, describeSample) : []),
-    ...ofHosts,
-    ...ofNodes,
-  ];
+  const { findings: ofSample, readsService } = isReadable
+    ? await withSample(subject, configFile, (open, state, checks) => describeSample(open, state, checks, usesClaude))
+    : { findings: [], readsService: false };
+  const readsLogs = [...ofHosts, ...ofNodes].every(({ state }) => state === 'ok');
+  const ofPack = packFindings(subject, { readsLogs, readsService, sudoCommands });
+  return [...service, ...ofPods, ...ofSample, ...ofHosts, ...ofNodes, ...ofPack];
 }
 
 /** Takes one sample as the worker would. The service stays open while `use` runs. */
@@ -145,10 +157,25 @@ export async function withSample<T>(
   }
 }
 
-const describeSample = async (open: OpenSubject, state: unknown, { sql }: CheckSet): Promise<Finding[]> => [
-  describeCoverage(open, state),
-  ...(await checkFreeSql(sql, state, { open, env: process.env, now: Date.now, self: OFFLINE_SELF })),
-];
+async function describeSample(
+  open: OpenSubject,
+  state: unknown,
+  { sql }: CheckSet,
+  usesClaude: boolean,
+): Promise<{ findings: readonly Finding[]; readsService: boolean }> {
+  const coverage = describeCoverage(open, state);
+  const deps = { open, env: process.env, now: Date.now, self: OFFLINE_SELF };
+  return {
+    findings: [coverage, ...(await checkFreeSql(sql, state, deps, usesClaude))],
+    readsService: coverage.state === 'ok' && findCriticalFailure(state) === null,
+  };
+}
+
+/** On a service that runs, this usually means that Medic has no access yet. It would page someone at once. */
+export function findCriticalFailure(state: unknown): string | null {
+  const critical = getChecksState(state)?.results.filter(({ severity }) => severity === 'critical') ?? [];
+  return critical.flatMap(({ failing = [] }) => failing)[0]?.message ?? null;
+}
 
 function describeCoverage(open: OpenSubject, state: unknown): Finding {
   const check = `${open.subject.name} coverage`;

@@ -1,11 +1,9 @@
 import { stringify } from 'yaml';
-import { getChecksState } from '../../../src/checks/outcome.js';
 import { type DraftedSubject, renderMedicConfig } from '../../../src/config/render-config.js';
 import { quote } from '../../../src/host/quote.js';
 import { parseMedicConfig } from '../../config/medic.js';
 import { detectPack, resolvePack } from '../../config/packs.js';
-import type { FleetSubject } from '../../config/subject.js';
-import { withSample } from '../doctor/subjects.js';
+import { findCriticalFailure, withSample } from '../doctor/subjects.js';
 import { describePackAccess } from '../pack-access.js';
 import type { InspectedHost } from './connect.js';
 
@@ -41,7 +39,7 @@ export async function addPack(plain: DraftedSubject, unit: string, host: Inspect
     },
   });
   const [subject] = parseMedicConfig({ path: 'medic.yaml', text: renderMedicConfig(withLines(...lines)) }).subjects;
-  const problem = subject ? await findCriticalFailure(subject) : null;
+  const problem = subject ? await withSample(subject, null, (_, state) => findCriticalFailure(state)) : null;
   if (!subject || problem === null) return { subject: withLines(...lines), problem };
   const comment = [...describePackAccess(subject), 'Uncomment the rest once that is in place.', ...lines];
   return { subject: withLines(...comment.map((line) => `# ${line}`)), problem };
@@ -61,10 +59,3 @@ async function dropMissingPaths(host: InspectedHost, defaults: Defaults): Promis
   const incomplete = PATH_KEYS.filter((key) => !(defaults[key] ?? []).every(isFound));
   return Object.fromEntries(incomplete.map((key) => [key, defaults[key]?.filter(isFound)]));
 }
-
-/** On a service that runs, this usually means that Medic has no access yet. It would page someone at once. */
-const findCriticalFailure = (subject: FleetSubject): Promise<string | null> =>
-  withSample(subject, null, async (_, state) => {
-    const critical = getChecksState(state)?.results.filter(({ severity }) => severity === 'critical') ?? [];
-    return critical.flatMap(({ failing = [] }) => failing)[0]?.message ?? null;
-  });

@@ -56,6 +56,13 @@ describe('an approval that can never be given', () => {
     }),
   );
 
+  it('is a note in the table if it concerns only some kinds of plan', () =>
+    withHome(async (home) => {
+      await runDoctor(home, EAST + buildTeamYaml(1, 'reversible'));
+      const { out } = await run('doctor', '--offline', '--home', home, '--config', join(home, 'medic.yaml'));
+      expect(out).toContainEqual(expect.stringMatching(/^east approvals\tnote\t/));
+    }));
+
   it.each([
     ['two people may approve everything', EAST + buildTeamYaml(2, 'reversible, irreversible, unproven'), ['ok']],
     ['one person may approve reversible steps', EAST + buildTeamYaml(1, 'reversible'), ['absent']],
