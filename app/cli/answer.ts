@@ -56,7 +56,7 @@ export async function signUserMessage<S extends object>(
   { purpose, run, fields }: UserMessage<S>,
 ) {
   const identity = unsigned ? null : await loadSigningIdentity(file);
-  if (!identity) return { ...fields, by: getAuthorName(by) };
+  if (!identity) return { ...fields, by: getAuthorName(by, file) };
   if (by !== undefined && by !== identity.name) throw identityMismatchError(by, identity.name);
   return signMessage({ purpose, run, answer: { ...fields, by: identity.name }, key: identity.key });
 }

@@ -1,10 +1,12 @@
 import { userInfo } from 'node:os';
+import { getDefaultIdentityFile, getUserHome, readIdentityName } from '../../src/config/identity.js';
 
-/** Returns the author's name for an unsigned message. */
-export const getAuthorName = (by: string | undefined): string => by ?? loginName();
+/** Returns the author's name for an unsigned message: `--by`, the name in the user's identity, or the login name. */
+export const getAuthorName = (by: string | undefined, identityFile = process.env.MEDIC_IDENTITY): string =>
+  by ?? readIdentityName(identityFile || getDefaultIdentityFile(process.env, getUserHome())) ?? getLoginName();
 
-/** Returns the login name. A user in a container may not have one. */
-function loginName(): string {
+/** A user in a container may not have a login name. */
+export function getLoginName(): string {
   try {
     return userInfo().username;
   } catch {

@@ -10,7 +10,7 @@ import {
 import { PERSON_NAME } from '../../src/config/people.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { loadMedicConfig } from '../config/medic.js';
-import { getAuthorName } from './author.js';
+import { getLoginName } from './author.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
@@ -29,7 +29,7 @@ export async function newIdentity(
   { name: asked, ...options }: IdentityOptions & { readonly name?: string },
   screen: Screen,
 ): Promise<number> {
-  const name = asked ?? getAuthorName(undefined).toLowerCase();
+  const name = asked ?? getLoginName().toLowerCase();
   if (!PERSON_NAME.test(name))
     throw new MedicError('MEDIC_USAGE', `\`${name}\` is not a valid name; expected one like \`ana\``, 'Pass --name.');
   const path = identityPath(options.file);

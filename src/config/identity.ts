@@ -1,4 +1,5 @@
 import { createPrivateKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { mkdir, open, readFile, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -85,6 +86,15 @@ export async function readIdentity(path: string): Promise<Identity | null> {
   if (!key || formatPublicKey(key) !== publicKey)
     return throwUnreadable(path, 'the public and private keys in the file do not match');
   return { name, publicKey, key };
+}
+
+/** Returns `null` if the file is missing or invalid, which must not stop a command that signs nothing. */
+export function readIdentityName(path: string): string | null {
+  try {
+    return IdentityFile.parse(JSON.parse(readFileSync(path, 'utf8'))).name;
+  } catch {
+    return null;
+  }
 }
 
 async function readPrivateFile(path: string): Promise<string | null> {

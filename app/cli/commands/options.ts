@@ -77,7 +77,10 @@ export const labTypeOption = () =>
 export const jsonOption = () => new Option('--json', 'Print machine-readable output');
 
 export const byOption = () =>
-  new Option('--by <name>', 'Name to record as the author (not verified; default: your login name)');
+  new Option(
+    '--by <name>',
+    "Name to record as the author (not verified; default: your identity's name, or your login name)",
+  );
 
 export const profileOption = () =>
   new Option('--profile <name>', 'Timing profile of the lab: `fast` shortens timeouts, `real` does not')

@@ -1,8 +1,9 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { type AnswerOptions, buildSignedDecision } from '../../../app/cli/answer.js';
+import { getAuthorName, getLoginName } from '../../../app/cli/author.js';
 import { newIdentity, showIdentity } from '../../../app/cli/identity.js';
 import { isSignedBy } from '../../../src/policy/signature.js';
 import { PROPOSAL } from '../../support/killed-store.js';
@@ -64,6 +65,27 @@ describe('medic identity', () => {
     const { screen, err } = createMockScreen();
     await newIdentity({ name: 'ana', file: join(folder, 'deep', 'key.json') }, screen);
     expect(err().at(-1)).toBe(`The private key is inside the repository ${folder}. Never commit the key file.`);
+  });
+});
+
+describe('the author of an unsigned command', () => {
+  it("is --by, or else the identity's name, or else the login name", async () => {
+    expect(getAuthorName(undefined)).toBe(getLoginName());
+    await create();
+    expect([getAuthorName(undefined), getAuthorName('ben')]).toEqual(['ana', 'ben']);
+  });
+
+  it('comes from MEDIC_IDENTITY, unless that file is invalid', async () => {
+    const file = join(createTemporaryFolder(), 'key.json');
+    await create(file);
+    process.env.MEDIC_IDENTITY = file;
+    try {
+      expect(getAuthorName(undefined)).toBe('ana');
+      writeFileSync(file, '{');
+      expect(getAuthorName(undefined)).toBe(getLoginName());
+    } finally {
+      delete process.env.MEDIC_IDENTITY;
+    }
   });
 });
 
