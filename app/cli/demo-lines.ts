@@ -73,7 +73,7 @@ export function createVerboseView(screen: Screen, home: string): DemoView {
     note: printLine,
     detail: printLine,
     started({ webUrl }) {
-      if (webUrl) printLine('web', webUrl);
+      if (webUrl) printLine('web', screen.isTty ? webUrl : `${webUrl} (until the demo exits)`);
     },
     healthy: ({ checks, tookMs }) =>
       printLine('quiet', `${checks} health checks evaluated, none failing`, formatMsAsSeconds(tookMs)),

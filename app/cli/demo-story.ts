@@ -20,7 +20,7 @@ const ENDINGS: Record<ExpectedOutcome['kind'], string> = {
   'no-ticket': 'open no ticket',
 };
 
-/** Shows the demo as one line for each thing that happens. A terminal and a pipe get the same text. */
+/** Shows the demo as one line for each thing that happens. */
 export function createStoryView(screen: Screen, home: string): DemoView {
   let webUrl: string | undefined;
   let timer: NodeJS.Timeout | undefined;
@@ -57,7 +57,8 @@ export function createStoryView(screen: Screen, home: string): DemoView {
       webUrl = running.webUrl;
     },
     healthy({ checks, lab }) {
-      const page = webUrl ? ` Follow along at ${webUrl}` : '';
+      const invitation = screen.isTty ? 'Follow along' : 'The demo exits when it is done. Until then, follow along';
+      const page = webUrl ? ` ${invitation} at ${webUrl}` : '';
       tell({ label: 'Healthy', lines: [`${lab}: all ${checks} checks pass.${page}`], awaits: 'injecting the fault' });
     },
     broken({ fault, target }) {

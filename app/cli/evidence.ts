@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
+import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { type FullEvidence, readFullEvidence } from '../client/evidence.js';
 import type { CliOptions } from './cli-options.js';
@@ -36,6 +37,8 @@ function printEvidence({ evidence, text }: FullEvidence, screen: Screen): void {
   screen.err(`${id} ${describeSource(evidence)}`);
   screen.err(`at ${at}, ${bytes} bytes: ${failure ?? line}`);
   if (text !== '') screen.out(text.replace(/\n$/, ''));
+  if (text.length > screen.columns && /^[{[].*\n?$/.test(text) && parseJsonOrUndefined(text) !== undefined)
+    screen.err('This is one line of JSON, as it was stored. To indent it, add `| jq .`');
 }
 
 const printEvidenceList = (evidence: readonly Evidence[], screen: Screen): void =>

@@ -33,7 +33,7 @@ export function addTicketCommands(parent: ParentCommand, { screen, done, run }: 
   ticket
     .command('evidence <ticket> [id]')
     .summary('List the evidence, or print one piece in full')
-    .description("Print one piece of evidence in full, such as e12, or list a ticket's evidence")
+    .description("Print one piece of evidence as it was stored, such as e12, or list a ticket's evidence")
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (ticketId, id, options) => {

@@ -175,6 +175,17 @@ describe("the demo's story", () => {
     expect(out().join('\n').includes('./medic approve tikv/7')).toBe(canAnswer);
   });
 
+  it.each([100, undefined])(
+    'says that its web page will go away unless it keeps running (columns: %s)',
+    async (columns) => {
+      const { view, out, end } = await tell([], closed, columns);
+      view.healthy({ checks: 1, lab: 'a lab', tookMs: 1 });
+      end(summariseDemo(FACTS));
+      expect(out().join('\n')).toContain('http://page');
+      expect(out().join('\n').includes('The demo exits')).toBe(columns === undefined);
+    },
+  );
+
   it('tells an unchanged cause once, and says if an escalation was not the expected ending', async () => {
     const escalated = {
       seq: 99,

@@ -29,6 +29,13 @@ describe('medic ticket evidence', () => {
     expect(err[0]).toBe('e12 lab$ labctl logs tikv-0');
   });
 
+  it('keeps a long line of JSON as it was stored, and says on stderr how to indent it', async () => {
+    const body = JSON.stringify(LINES);
+    const { out, err } = await run(body, 'e12');
+    expect(out).toEqual([body]);
+    expect(err.at(-1)).toContain('| jq .');
+  });
+
   it('prints the record and the text as JSON', async () => {
     const { out } = await run('one\ntwo', 'e12', '--json');
     expect(JSON.parse(out.join('\n'))).toMatchObject({ kind: 'evidence', value: { id: 'e12', text: 'one\ntwo' } });
