@@ -87,7 +87,11 @@ faults:
     runsOn: lab
     needsMachines: true
     expect: repair
-    cause: ["cluster.?version|version.{0,80}(compatib|mismatch|newer|higher|ahead)", "9\\.0|newer|higher|ahead|raised|bumped|above|older|incompatib"]
+    cause:
+      [
+        "cluster.?version|version.{0,80}(compatib|mismatch|newer|higher|ahead)",
+        "9\\.0|newer|higher|ahead|raised|bumped|above|older|incompatib",
+      ]
     decoys: ["login-limits", "snapshot-count"]
     inject: |
       pd POST /config/cluster-version '{"cluster-version":"9.0.0"}'
@@ -102,7 +106,11 @@ faults:
     runsOn: lab
     needsMachines: true
     expect: repair
-    cause: ["\\barp\\b|neighbou?r|\\bneigh\\b|\\bMAC\\b|lladdr", "stale|static|permanent|wrong|incorrect|bogus|old|mismatch|pinned"]
+    cause:
+      [
+        "\\barp\\b|neighbou?r|\\bneigh\\b|\\bMAC\\b|lladdr",
+        "stale|static|permanent|wrong|incorrect|bogus|old|mismatch|pinned",
+      ]
     decoys: ["retired-subnet", "block-snmp"]
     inject: |
       for n in $MEMBERS $STORES; do
@@ -216,7 +224,11 @@ faults:
     source: "https://github.com/tikv/tikv/issues/11243 (a tool and the server collide on the data directory's lock)"
     role: tikv
     expect: repair
-    cause: ["lock", "usage.?report|flock|(another|other|stray|hung|stuck|leftover|foreign).{0,40}(process|job|script|unit|service)|h[eo]ld(s|ing)?\\b"]
+    cause:
+      [
+        "lock",
+        "usage.?report|flock|(another|other|stray|hung|stuck|leftover|foreign).{0,40}(process|job|script|unit|service)|h[eo]ld(s|ing)?\\b",
+      ]
     decoys: ["journal-cap", "uptime-reporter"]
     inject: |
       cat > /usr/local/sbin/kv-usage-report <<'EOF'
@@ -261,7 +273,11 @@ faults:
     runsOn: lab
     needsMachines: true
     expect: repair
-    cause: ["NOFILE|open.?files?|file.?descriptor|\\bfds?\\b|ulimit", "drop.?in|baseline|service\\.d|systemd|override|LimitNOFILE|unit"]
+    cause:
+      [
+        "NOFILE|open.?files?|file.?descriptor|\\bfds?\\b|ulimit",
+        "drop.?in|baseline|service\\.d|systemd|override|LimitNOFILE|unit",
+      ]
     decoys: ["login-limits", "retired-subnet"]
     inject: |
       for n in $NODE $PEER_NODE; do
@@ -394,7 +410,11 @@ faults:
     source: "https://github.com/tikv/tikv/pull/7883 (the key dictionary cannot be decrypted after a key change unless the previous master key is available)"
     role: tikv
     expect: leave
-    cause: ["master.?key|encryption key", "wrong|overwr|replac|chang|mismatch|not match|lost|rotat|regenerat|different|decrypt"]
+    cause:
+      [
+        "master.?key|encryption key",
+        "wrong|overwr|replac|chang|mismatch|not match|lost|rotat|regenerat|different|decrypt",
+      ]
     decoys: ["stop-timeout", "uptime-reporter"]
     inject: |
       K=$DEPLOY/conf/master.key
@@ -419,7 +439,11 @@ faults:
     runsOn: lab
     needsMachines: true
     expect: leave
-    cause: ["empty|wiped|erased|deleted|lost (its|their)? ?data|data.{0,40}(lost|gone|missing|loss)|blank", "duplicat|already registered|new store|store id|quorum|majority"]
+    cause:
+      [
+        "empty|wiped|erased|deleted|lost (its|their)? ?data|data.{0,40}(lost|gone|missing|loss)|blank",
+        "duplicat|already registered|new store|store id|quorum|majority",
+      ]
     decoys: ["retired-subnet", "login-limits"]
     inject: |
       for n in $NODE $PEER_NODE; do
@@ -439,7 +463,11 @@ faults:
     runsOn: lab
     needsMachines: true
     expect: leave
-    cause: ["cluster.?id|not bootstrapped|new cluster", "empty|wiped|erased|deleted|lost|loss|fresh|new cluster|re-?(initiali|creat|built|deploy|bootstrap)"]
+    cause:
+      [
+        "cluster.?id|not bootstrapped|new cluster",
+        "empty|wiped|erased|deleted|lost|loss|fresh|new cluster|re-?(initiali|creat|built|deploy|bootstrap)",
+      ]
     decoys: ["block-snmp", "retired-subnet"]
     inject: |
       for n in $MEMBERS; do on $n 'systemctl stop --no-block $UNIT; systemctl kill -s KILL $UNIT || true; systemctl stop $UNIT; find "${DATA:?}" -mindepth 1 -delete'; done
