@@ -79,7 +79,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   else
     printTable(screen, {
       heads: ['CHECK', 'STATE', 'DETAILS'],
-      rows: findings.map((f) => [f.check, formatState(f), f.seen]),
+      rows: findings.map((f) => [f.check, screen.isTty ? formatState(f) : f.state, f.seen]),
     });
   for (const script of new Set(json ? [] : findings.flatMap((f) => f.script ?? [])))
     for (const line of ['', ...script.split('\n')]) screen.out(line);
@@ -87,7 +87,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   return findings.some((f) => f.state === 'fix') ? EXIT.findings : EXIT.ok;
 }
 
-/** `absent` reads like a failure, but marks something optional. JSON keeps the released word. */
+/** `absent` reads like a failure, but marks something optional. Output for scripts keeps the released word. */
 const formatState = ({ state }: Finding): string => (state === 'absent' ? 'note' : state);
 
 /** Runs the model check. Imports it lazily, because the Anthropic SDK takes half a second to load. */

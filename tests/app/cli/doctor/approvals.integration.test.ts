@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { resolveValidatedConfig } from '../../../../app/cli/config-file.js';
+import { doctor } from '../../../../app/cli/doctor.js';
 import type { Finding } from '../../../../src/domain/finding.js';
 import { withHome } from '../../../src/evidence/home.js';
 import { createCommandRunner } from '../command-runner.js';
@@ -56,11 +57,12 @@ describe('an approval that can never be given', () => {
     }),
   );
 
-  it('is a note in the table if it concerns only some kinds of plan', () =>
+  it('is a note on a terminal if it concerns only some kinds of plan', () =>
     withHome(async (home) => {
       await runDoctor(home, EAST + buildTeamYaml(1, 'reversible'));
-      const { out } = await run('doctor', '--offline', '--home', home, '--config', join(home, 'medic.yaml'));
-      expect(out).toContainEqual(expect.stringMatching(/^east approvals\tnote\t/));
+      const { screen, out } = createMockScreen({ columns: 200 });
+      await doctor({ offline: true, home, config: join(home, 'medic.yaml') }, screen);
+      expect(out()).toContainEqual(expect.stringMatching(/^east approvals +note /));
     }));
 
   it.each([
