@@ -18,9 +18,9 @@ import { createArchive } from '../src/evidence/archive.js';
 /*
  * Runs one trial of each fault in the given files, and writes the figures that docs/results.md reports for unlisted
  * faults. Each gets a new, small cluster on test hosts (local Linux containers), so this needs root. Without
- * `--pd-server` and `--tikv-server`, PD and TiKV are simulated. bench/unlisted.yaml runs the same faults as a campaign.
+ * `--pd-server` and `--tikv-server`, PD and TiKV are simulated. bench/unlisted.yaml runs the regression sets as a campaign.
  *
- *     node dist/bench/unlisted.js bench/unlisted/held-out-1.yaml --pd-server FILE --tikv-server FILE
+ *     node dist/bench/unlisted.js bench/unlisted/first-attempt.yaml --pd-server FILE --tikv-server FILE
  *         [--reasoner rules|claude] [--only NAME,NAME] [--parallel 1] [--out FILE]
  */
 

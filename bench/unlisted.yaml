@@ -1,4 +1,4 @@
-# The 80 faults that a model wrote without seeing Medic's code, on the PD and TiKV binaries that TiUP installed. It needs root.
+# The 80 unlisted faults that Medic was developed on, on the PD and TiKV binaries that TiUP installed. It needs root.
 version: 1
 name: unlisted
 subject: tikv
