@@ -21,14 +21,24 @@ export function createTrialActivities({
   reportStep,
 }: Pick<TrialAttempt, 'home' | 'reportStep'>): TrialActivities {
   const cap = createSpendingCap();
+  // On an overloaded machine, Temporal misses heartbeats and retries a trial that is still running. The retry must wait
+  // for that run, because a second one would delete its lab and its tickets.
+  const running = new Map<string, Promise<TrialRecord>>();
+  function runOrJoin(trial: Trial, files: Assignment['files']): Promise<TrialRecord> {
+    const folder = files.getTrialFolder(trial);
+    const reportTrialStep = (step: string) => reportStep(`${trial.number} ${trial.fault}: ${step}`);
+    const run =
+      running.get(folder) ??
+      runWithRetries(trial, { home, files, cap, reportStep: reportTrialStep }).finally(() => running.delete(folder));
+    running.set(folder, run);
+    return run;
+  }
   return {
     async runTrial({ campaign: name, number }) {
       const files = openCampaign(home, name);
       const trial = files.trials[number - 1];
       if (!trial) throw new Error(`${name} has no trial ${number}`);
-      const reportTrialStep = (step: string) => reportStep(`${number} ${trial.fault}: ${step}`);
-      const record =
-        files.getTrialRecord(trial) ?? (await runWithRetries(trial, { home, files, cap, reportStep: reportTrialStep }));
+      const record = files.getTrialRecord(trial) ?? (await runOrJoin(trial, files));
       files.save(record);
       if (record.kind === 'void') return 'void';
       return hasTrialPassed(record.verdict) ? 'won' : 'lost';
