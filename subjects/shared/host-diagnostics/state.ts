@@ -17,7 +17,7 @@ const CPU_PRESSURE_COMMAND = `grep -s some ${PRESSURE_FILES.join(' ')}`;
 
 const PRESSURE_LINE = /\/([^/]+)\.service\/cpu\.pressure:some avg10=([\d.]+)/g;
 /** Minimum CPU pressure worth reporting, in percent. Lower values are normal. */
-const MIN_PRESSURE_PERCENT = 20;
+export const MIN_PRESSURE_PERCENT = 20;
 
 /**
  * Host conditions that may disrupt its services or their traffic. Plain data, because it is stored in the cluster

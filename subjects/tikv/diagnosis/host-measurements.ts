@@ -5,6 +5,7 @@ import type { Assessment, CandidateCause } from '../../../src/subject/candidate.
 import type { TicketFacts } from '../../../src/subject/failure-mode.js';
 import { lowerMedian } from '../../../src/util/statistics.js';
 import { describeNetworkQuality, getNetworkQuality } from '../../shared/host-diagnostics/network-quality.js';
+import { MIN_PRESSURE_PERCENT } from '../../shared/host-diagnostics/state.js';
 import { getHostState } from '../../shared/host-diagnostics/view.js';
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import { findStore, getProcessState } from '../state/lookup.js';
@@ -138,7 +139,11 @@ function getCpuPressure(state: TikvState, node: Target): CpuPressure | null {
 }
 
 const describeCpuPressure = (node: Target, { percent, othersPercent }: CpuPressure): string =>
-  `${node} waits for CPU ${Math.round(percent)}% of the time, other nodes ${Math.round(othersPercent)}%`;
+  `${node} waits for CPU ${formatPressure(percent)} of the time, other nodes ${formatPressure(othersPercent)}`;
+
+/** A host's state omits low values, so only their upper bound is known. */
+const formatPressure = (percent: number): string =>
+  percent < MIN_PRESSURE_PERCENT ? `under ${MIN_PRESSURE_PERCENT}%` : `${Math.round(percent)}%`;
 
 /** Lists every node with the address that other nodes use for its host. */
 const listMembers = ({ health }: TikvState): readonly { readonly name: Target; readonly address: string }[] => [

@@ -56,7 +56,7 @@ describe('host kernel measurements', () => {
     const starved = assessCandidates(withHostStates({ 'tikv-2': { waiting: { 'tikv-20160': 88 } } }), []);
     expect(starved['cpu-starved/tikv-2']).toMatchObject({
       status: 'supported',
-      because: 'tikv-2 waits for CPU 88% of the time, other nodes 0%',
+      because: 'tikv-2 waits for CPU 88% of the time, other nodes under 20%',
     });
     expect(starved['link-slow/tikv-2']).toMatchObject({ status: 'refuted' });
     const late = assessCandidates(
