@@ -25,8 +25,8 @@ async function runCi(npmCases: string, programs = PROGRAMS) {
 }
 
 describe('.ci/run', () => {
-  it('ends with the total of npm test, the four parts of the e2e lane and the lab lane', async () => {
-    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '12 passed, 0 failed, 6 skipped' });
+  it('ends with the total of npm test, two parts of the e2e lane, the lab lane and the solitary tests', async () => {
+    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '10 passed, 0 failed, 5 skipped' });
   });
 
   it('reports a failed preparation without failing the run', async () => {
@@ -34,27 +34,27 @@ describe('.ci/run', () => {
   });
 
   it('runs the remaining lanes after a lane fails', async () => {
-    const result = await runCi("*Ignore*) echo '1 passed, 3 failed, 0 skipped'; exit 1;;");
-    expect(result).toMatchObject({ exitCode: 1, lastLine: '11 passed, 3 failed, 5 skipped' });
+    const result = await runCi("*e2e*Ignore*) echo '1 passed, 3 failed, 0 skipped'; exit 1;;");
+    expect(result).toMatchObject({ exitCode: 1, lastLine: '9 passed, 3 failed, 4 skipped' });
   });
 
   it('repeats every failure just before the total', async () => {
     const { stdout } = await runCi(
-      "*check) exit 7;;\n*Ignore*) echo 'FAILED a.test.ts: adds: 100% wrong'; echo '1 passed, 1 failed, 0 skipped'; exit 1;;",
+      "*check) exit 7;;\n*e2e*Ignore*) echo 'FAILED a.test.ts: adds: 100% wrong'; echo '1 passed, 1 failed, 0 skipped'; exit 1;;",
     );
     expect(stdout.split('\n').slice(-3)).toEqual([
       'FAILED a.test.ts: adds: 100% wrong',
       'FAILED npm run check: exit code 7',
-      '11 passed, 2 failed, 5 skipped',
+      '9 passed, 2 failed, 4 skipped',
     ]);
   });
 
   it.each([
     ['setup', '0 passed, 1 failed, 0 skipped'],
-    ['check', '12 passed, 1 failed, 6 skipped'],
-    ['test:lab', '10 passed, 1 failed, 5 skipped'],
+    ['check', '10 passed, 1 failed, 5 skipped'],
+    ['test:lab', '8 passed, 1 failed, 4 skipped'],
   ])('counts one failure if %s fails without printing counts', async (script, lastLine) => {
-    expect(await runCi(`*${script}) exit 7;;`)).toMatchObject({ exitCode: 1, lastLine });
+    expect(await runCi(`*${script}*) exit 7;;`)).toMatchObject({ exitCode: 1, lastLine });
   });
 
   it('fails if a required program is missing', async () => {
