@@ -39,7 +39,12 @@ export interface AlternativeCause {
   readonly why: string;
 }
 
-export type StepDraft =
+export type StepDraft = StepRequest & {
+  /** The service that `target` belongs to. Omitted for the ticket's own. */
+  readonly service?: string;
+};
+
+type StepRequest =
   | { readonly kind: 'action'; readonly action: string; readonly target: Target }
   | {
       readonly kind: 'call';
@@ -60,6 +65,8 @@ export type Inverse =
   | { readonly kind: 'irreversible'; readonly why: string };
 
 export interface Step {
+  /** The service in whose context the step is decided and run. Omitted for the ticket's own. */
+  readonly service?: string;
   readonly describe: string;
   readonly action: string | null;
   readonly target: Target;
