@@ -10,6 +10,10 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;
   readonly watch: WatchTimings;
   readonly times: TicketTimes;
+  /** Tickets can query the other services of the same environment. A lab has none. */
+  readonly environment?: string;
+  /** Set if the tickets of other services may query neither this service nor its hosts. */
+  readonly isPrivate?: boolean;
   /** The names and addresses of the service's hosts in medic.yaml, including those that Medic cannot log in to. */
   readonly configuredHosts?: readonly string[];
   /** The address of each host in medic.yaml, by name. Services share a host if they give the same address. */

@@ -138,6 +138,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       ...open,
       reasoner: isLive ? tryPlaybooksFirst(chosen, { subject, load, warn }) : chosen,
       watch,
+      environment: config?.environment,
       learning: { type: type.name, folder },
       configuredHosts: config?.hosts.flatMap(({ name, address }) => [name, address]),
       machines: new Map(config?.hosts.map((host) => [host.name, getMachineAddress(host)])),

@@ -2,6 +2,8 @@ import { toCanonicalJson } from '../canonical.js';
 
 export interface ShellCall {
   readonly kind: 'shell';
+  /** The service that is asked. If omitted, it is the ticket's own, or for a query whichever has the host. */
+  readonly service?: string;
   readonly host: string;
   readonly command: string;
 }
@@ -9,6 +11,8 @@ export interface ShellCall {
 /** The address comes from the service's known endpoints, so neither the model nor a rule can supply one. */
 export interface HttpCall {
   readonly kind: 'http';
+  /** The service that is asked. If omitted, it is the ticket's own. */
+  readonly service?: string;
   /** An API in the service's inventory, such as `pd` or `tikv-status`. */
   readonly api: string;
   /** The member to call. If omitted, any responding member of the API is used. */

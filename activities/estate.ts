@@ -1,0 +1,17 @@
+import type { SubjectContext, SubjectContexts } from './subject-context.js';
+
+/** A service without an environment, such as a lab, sees only itself. */
+const canSee = (from: SubjectContext, other: SubjectContext): boolean =>
+  from === other || (from.environment !== undefined && from.environment === other.environment && !other.isPrivate);
+
+/** Lists the other services that a ticket of the service `from` may query. */
+export function listVisibleServices(contexts: SubjectContexts, from: string): SubjectContext[] {
+  const own = contexts.get(from);
+  return own ? [...contexts.values()].filter((other) => other !== own && canSee(own, other)) : [];
+}
+
+/** Returns the service `name` if a ticket of the service `from` may query it. A service always sees itself. */
+export function findVisibleService(contexts: SubjectContexts, from: string, name: string): SubjectContext | undefined {
+  const [own, other] = [contexts.get(from), contexts.get(name)];
+  return own && other && canSee(own, other) ? other : undefined;
+}
