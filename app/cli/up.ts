@@ -30,8 +30,9 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const printLine = createLinePrinter(screen);
   const options = { ...flags, ...(await selectReasoner(flags)) };
   const configFile = await resolveValidatedConfig(options.config, screen);
-  const { subjects, intake } = await loadMedicConfig(configFile);
-  if (subjects.length > 0) return runFleet(subjects, { ...options, profile: 'real', configFile, intake }, screen);
+  const { subjects, hosts, intake } = await loadMedicConfig(configFile);
+  if (subjects.length > 0)
+    return runFleet(subjects, { ...options, profile: 'real', configFile, hosts, intake }, screen);
   const standalone = await findLabToMonitor(options);
   const { profile, why } = chooseTimingProfile(standalone ?? options);
   printHeading({ ...options, profile, reasoner: describeReasoner(options, process.env) }, screen);

@@ -19,11 +19,11 @@ export interface WorkerOptions
 /** Implements `medic server worker`. Runs one of several workers for the services in medic.yaml, until Ctrl-C. */
 export async function worker({ store, config, ...options }: WorkerOptions, screen: Screen): Promise<number> {
   const configFile = await resolveValidatedConfig(config, screen);
-  const { subjects, intake } = await loadMedicConfig(configFile);
+  const { subjects, hosts, intake } = await loadMedicConfig(configFile);
   assertMultiWorkerSetup(subjects);
   await configureSharedStore(options.home, store);
   const choice = await selectReasoner({ ...options, config });
-  return runFleet(subjects, { ...options, ...choice, profile: 'real', configFile, intake }, screen);
+  return runFleet(subjects, { ...options, ...choice, profile: 'real', configFile, hosts, intake }, screen);
 }
 
 /** Rejects configurations that only work with a single worker. */

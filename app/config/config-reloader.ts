@@ -26,7 +26,13 @@ export interface ConfigReloaderOptions {
 
 /** If medic.yaml is unreadable, as during an edit, the last valid one is used so that no ticket is blocked. */
 export function createConfigReloader({ file, warn }: ConfigReloaderOptions): () => Promise<MedicConfig> {
-  let kept: MedicConfig = { notify: [], authority: EMPTY_AUTHORITY, waits: { escalation: [] }, subjects: [] };
+  let kept: MedicConfig = {
+    notify: [],
+    authority: EMPTY_AUTHORITY,
+    waits: { escalation: [] },
+    subjects: [],
+    hosts: [],
+  };
   return async () => {
     try {
       kept = await reloadMedicConfig(file);

@@ -26,8 +26,10 @@ import { parseYamlSource, type YamlText } from '../../src/config/yaml-source.js'
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
 import type { FleetLimits } from '../../src/domain/fleet/state.js';
 import { NOTIFICATION_KINDS, type NotificationKind } from '../../src/domain/ticket/notification.js';
+import type { KnownHost } from '../../src/host/settings.js';
 import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { findKnownType } from '../../subjects/registry.js';
+import { listKnownHosts } from './known-hosts.js';
 import { listConfigReferences } from './medic-names.js';
 import { applyPacks } from './packs.js';
 import { buildSubjectsSchema, type FleetSubject } from './subject.js';
@@ -99,6 +101,8 @@ export interface MedicConfig {
   readonly claude?: ClaudeConfig;
   /** The monitored clusters. If empty, Medic monitors its local practice cluster (the lab). */
   readonly subjects: readonly FleetSubject[];
+  /** Every known host, including those without a service. */
+  readonly hosts: readonly KnownHost[];
   /** Settings of the HTTP endpoint that receives alerts. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
   /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of services. */
@@ -126,7 +130,7 @@ export interface MedicConfig {
  */
 export async function loadMedicConfig(path: string | null, known: KnownNames = {}): Promise<MedicConfig> {
   if (path === null || !existsSync(path))
-    return { notify: [], authority: EMPTY_AUTHORITY, waits: toWaitsConfig(undefined), subjects: [] };
+    return { notify: [], authority: EMPTY_AUTHORITY, waits: toWaitsConfig(undefined), subjects: [], hosts: [] };
   const text = { path, text: (await readConfigText(path)).text };
   await loadConfigModules(text);
   return parseMedicConfig(text, known);
@@ -149,6 +153,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     ...(value.slack && { slack: value.slack }),
     waits: toWaitsConfig(waits),
     subjects,
+    hosts: listKnownHosts([], subjects),
     ...(value.repairs && { repairs: value.repairs }),
     ...(value.claude && { claude: value.claude }),
     ...(intake ? { intake } : {}),

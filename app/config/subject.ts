@@ -1,4 +1,3 @@
-import { isIPv6 } from 'node:net';
 import * as z from 'zod';
 import { QUERY_FIELDS } from '../../src/checks/queries/schema.js';
 import { CHECK_FIELDS } from '../../src/checks/schema.js';
@@ -13,114 +12,19 @@ import { ConfigSource, Source } from '../../src/config/source.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { formatYamlPath } from '../../src/config/yaml-source.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { HostSettings } from '../../src/host/settings.js';
 import { AUTONOMY, type Autonomy } from '../../src/policy/policy-file.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 import type { SubjectType } from '../../src/subject-type/type.js';
 import { registerSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
+import { Environment, Host } from './host-schema.js';
 import { buildPackFields } from './packs.js';
-
-const ADDRESS_ERROR = 'must be a host name or an IP address';
-/** Schema of a host name or IP address. An IPv6 address may be in brackets, as it is written before a port. */
-const Address = z
-  .string()
-  .transform((text) => text.replace(/^\[(.*)\]$/, '$1'))
-  .refine((text) => /^[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(text) || isIPv6(text), { error: ADDRESS_ERROR });
-
-const Ssh = z
-  .strictObject({
-    address: Address.optional().describe('The SSH address, if it differs from the one that the nodes use.'),
-    port: z.int().min(1).max(65_535).optional().describe('The SSH port.'),
-    user: z
-      .string()
-      .regex(/^[A-Za-z0-9_][^\s]*$/, { error: 'must be a user name' })
-      .optional()
-      .describe('The login user.'),
-    identity: z
-      .string()
-      .min(1)
-      .optional()
-      .describe('A private key file, in addition to those that `ssh` tries by default.'),
-    config: z.string().min(1).optional().describe("An SSH config file to use instead of the user's, as with `ssh -F`."),
-  })
-  .describe('the SSH configuration');
-
-const forbid = (key: keyof HostSettings, isWrong: (host: HostSettings) => unknown, message: string) =>
-  crossCheck<HostSettings>((host, context) => {
-    if (isWrong(host)) addIssue(context, [key], message, {});
-  });
-
-const Host = z
-  .strictObject({
-    name: shortNameSchema('kv-1').describe('The name that tickets show.'),
-    address: Address.describe('The address that the nodes use, without a port. `ssh` also connects to it.'),
-    transport: z
-      .enum(['none', 'local', 'ssh'])
-      .default('none')
-      .describe('How Medic runs commands on the host. With `none`, it runs none.'),
-    ssh: Ssh.optional().describe("Settings that the user's own SSH config does not provide."),
-    services: z
-      .array(
-        z
-          .string()
-          .regex(/^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/, { error: 'must be a systemd unit name or a container name' }),
-      )
-      .default([])
-      .describe("The host's units or containers, such as `tikv-20160`. Not for `type: service`."),
-    sudo: z.boolean().default(false).describe('Whether Medic may use `sudo -n`.'),
-    systemd: z
-      .enum(['system', 'user'])
-      .optional()
-      .describe("Set to `user` if the units belong to the login user's systemd instance."),
-    containers: z
-      .enum(['docker', 'podman'])
-      .optional()
-      .describe('The container engine, if the nodes run as containers.'),
-    container: z
-      .string()
-      .regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/, { error: 'must be a container name, such as `shop-tikv1-1`' })
-      .optional()
-      .describe(
-        'The name of the container, if this host is a container. `transport` then connects to the machine that runs the container.',
-      ),
-  })
-  .check(
-    forbid(
-      'container',
-      ({ container, systemd, services }) => container && (systemd || services.some((name) => name !== container)),
-      'cannot be combined with `services` or `systemd`: the container is the only service of this host',
-    ),
-    forbid(
-      'container',
-      ({ container, transport, ssh }) => container && transport === 'ssh' && ssh?.address === undefined,
-      'needs `ssh.address`, the address of the machine that runs the container',
-    ),
-    forbid(
-      'containers',
-      ({ systemd, containers }) => systemd && containers,
-      'cannot be combined with `systemd`: a host runs its services with one or the other',
-    ),
-    forbid(
-      'sudo',
-      ({ sudo, systemd }) => sudo && systemd === 'user',
-      'cannot be combined with `systemd: user`: user units start without sudo',
-    ),
-  )
-  .describe('a host')
-  .transform((host) =>
-    host.container ? { ...host, services: [host.container], containers: host.containers ?? 'docker' } : host,
-  );
 
 const MIN_SNAPSHOT_INTERVAL_MS = 5_000;
 const INTERVAL_ERROR = 'must be `off` or a duration of at least `5s`';
 
 const COMMON_FIELDS = {
   name: shortNameSchema('prod-east').describe('The name of the service, which starts the IDs of its tickets.'),
-  environment: shortNameSchema('production')
-    .refine((text) => text !== 'lab', {
-      error: 'is reserved for labs that Medic creates',
-    })
-    .describe('A name such as `production`. `lab` is reserved.'),
+  environment: Environment.describe('A name such as `production`. `lab` is reserved.'),
   module: z
     .string()
     .min(1)
@@ -144,6 +48,7 @@ const COMMON_FIELDS = {
     .check(crossCheck(checkUniqueNames))
     .describe('The machines or containers that run the nodes.'),
   dependsOn: DependsOn,
+  private: z.boolean().optional().describe("Hides the service and its hosts from other services' tickets."),
   snapshotInterval: wordOr(['off'], (text) => (parseDuration(text) ?? 0) >= MIN_SNAPSHOT_INTERVAL_MS, INTERVAL_ERROR)
     .optional()
     .describe('How often Medic records the files and settings of a healthy node, such as `10m`, or `off`.'),
@@ -166,6 +71,7 @@ export interface FleetSubject extends SubjectSettings, PodSettings {
   readonly policy?: string;
   readonly playbooks?: string;
   readonly dependsOn?: readonly string[];
+  readonly private?: boolean;
   readonly snapshotInterval?: string;
   readonly configSource?: z.infer<typeof ConfigSource>;
   readonly tools?: ToolsConfig;

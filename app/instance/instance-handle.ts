@@ -26,6 +26,8 @@ export interface InstanceOptions {
   /** Replacements for the configuration files bundled with Medic, such as the policy or system prompt. */
   readonly content?: Partial<ContentFiles>;
   readonly configFile?: string | null;
+  /** The hosts in medic.yaml and its inventory. The services' own hosts are known even if this is omitted. */
+  readonly hosts?: Readonly<WorkerSettings['hosts']>;
   /** Configuration of the HTTP endpoint that receives alerts. If omitted, no alerts are received. */
   readonly intake?: IntakeConfig;
   /** Configuration of the web page. If omitted, there is no page. */

@@ -4,6 +4,7 @@ import { compiledFile } from '../../src/util/package-root.js';
 import type { TemporalEndpoint } from '../client/temporal-env.js';
 import { getBudgetFile, listClaudeFiles } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
+import { listKnownHosts } from '../config/known-hosts.js';
 import { DEFAULT_WAITS, type WorkerSettings } from '../worker/settings.js';
 import { clearStartError, readStartError } from '../worker/start-error.js';
 import { fetchWorkerHealth } from '../worker/worker-client.js';
@@ -44,7 +45,7 @@ const WORKER_START_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 export function buildWorkerSettings(
   options: Pick<
     InstanceOptions,
-    'profile' | 'reasoner' | 'claude' | 'content' | 'configFile' | 'intake' | 'waits' | 'knowledgeDir'
+    'profile' | 'reasoner' | 'claude' | 'content' | 'configFile' | 'hosts' | 'intake' | 'waits' | 'knowledgeDir'
   >,
   where: {
     readonly home: string;
@@ -64,6 +65,7 @@ export function buildWorkerSettings(
     taskQueue: TASK_QUEUE,
     labDir,
     subjects,
+    hosts: listKnownHosts(options.hosts ?? [], subjects),
     profile: options.profile,
     reasoner: options.reasoner,
     claude: options.claude,

@@ -4,6 +4,8 @@ import { ClaudeSection } from '../../src/config/claude.js';
 import { IntakeConfigSchema } from '../../src/config/intake.js';
 import { WebSettingsSchema } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
+import type { KnownHost } from '../../src/host/settings.js';
+import { SharedHost } from '../config/host-schema.js';
 import { buildSubjectsSchema } from '../config/subject.js';
 import { loadSubjectModules } from '../config/subject-modules.js';
 
@@ -27,6 +29,8 @@ const buildSettingsSchema = () =>
     labDir: z.string().nullable(),
     /** Clusters that Medic did not create. Includes the locations of their secrets, never the secrets themselves. */
     subjects: buildSubjectsSchema(),
+    /** Every known host, including those without a service. */
+    hosts: z.array(SharedHost as z.ZodType<KnownHost>).default([]),
     /** `null` disables intake. Read at startup, so that a later error in medic.yaml does not stop a worker. */
     intake: IntakeConfigSchema.nullable(),
     web: WebSettingsSchema.optional(),

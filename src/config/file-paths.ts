@@ -8,6 +8,7 @@ const FILE_SETTINGS: readonly string[] = [
   'policy',
   'playbooks',
   'identity',
+  'jumpIdentity',
   'config',
   'folder',
   'repository',

@@ -10,6 +10,9 @@ export const shortNameSchema = (example: string) =>
 
 export function checkUniqueNames(entries: readonly { readonly name: string }[], context: z.RefinementCtx): void {
   const names = [...entries.keys()].map((index) => unlessInvalid(() => entries[index]?.name));
-  for (const [index, name] of names.entries())
-    if (name !== undefined && names.indexOf(name) < index) addIssue(context, [index, 'name'], 'must be unique', name);
+  const seen = new Set<string | undefined>();
+  for (const [index, name] of names.entries()) {
+    if (name !== undefined && seen.has(name)) addIssue(context, [index, 'name'], 'must be unique', name);
+    seen.add(name);
+  }
 }

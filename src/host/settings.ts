@@ -25,6 +25,14 @@ export interface HostSettings {
   readonly container?: string;
 }
 
+/** A host of the estate, whether or not a service runs on it. */
+export interface KnownHost extends HostSettings {
+  readonly environment: string;
+  readonly groups: readonly string[];
+  /** The host's name in the inventory, if that is not a valid `name`. */
+  readonly alias?: string;
+}
+
 /** SSH connection settings for a host that supplement the user's SSH configuration. */
 export interface SshSettings {
   /** The SSH address, if it differs from the address that members use. */
@@ -35,4 +43,8 @@ export interface SshSettings {
   readonly identity?: string;
   /** Path of an SSH configuration file to use instead of the user's own. */
   readonly config?: string;
+  /** Jump hosts, as `[user@]host[:port]` separated by commas. */
+  readonly jump?: string;
+  /** Path of a private key file for the jump hosts. */
+  readonly jumpIdentity?: string;
 }

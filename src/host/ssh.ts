@@ -1,18 +1,14 @@
 import { quote } from '../util/quote.js';
 import type { Host } from './host.js';
+import type { SshSettings } from './settings.js';
 import { getConnections } from './ssh-connections.js';
+import { formatJumpOption } from './ssh-jump.js';
 import { createSupervisedHost, type HostShell, LOGIN_SHELL } from './supervised.js';
 
-export interface SshHostOptions {
+export interface SshHostOptions extends SshSettings {
   readonly name: string;
   /** Destination for `ssh`: a host name, an address, or an alias from the user's SSH configuration. */
   readonly address: string;
-  readonly port?: number;
-  readonly user?: string;
-  /** Path of a private key file. */
-  readonly identity?: string;
-  /** SSH configuration file to use instead of the user's. */
-  readonly config?: string;
   /** The local host that runs `ssh`, with the HOME and SSH agent of the user who started Medic. */
   readonly from: Host;
   /** @default The login user's bash. */
@@ -66,17 +62,13 @@ export function createSshHost({
   };
 }
 
-const formatLoginOptions = ({
-  port,
-  user,
-  identity,
-  config,
-}: Omit<SshHostOptions, 'name' | 'address' | 'from'>): string =>
+const formatLoginOptions = ({ port, user, identity, config, jump, jumpIdentity }: SshSettings): string =>
   [
     config === undefined ? '' : ` -F ${quote(config)}`,
     port === undefined ? '' : ` -p ${port}`,
     user === undefined ? '' : ` -l ${quote(user)}`,
     identity === undefined ? '' : ` -i ${quote(identity)}`,
+    formatJumpOption({ jump, jumpIdentity, config }, OPTIONS),
   ].join('');
 
 /** Known errors from `ssh` or the remote shell, with advice for each. Other errors are shown unchanged. */

@@ -37,7 +37,7 @@ describe('medic.yaml', () => {
     }));
 
   it('is optional, and defaults to no notification targets and no people', async () => {
-    const nothing = { notify: [], authority: EMPTY_AUTHORITY, waits: { escalation: [] }, subjects: [] };
+    const nothing = { notify: [], authority: EMPTY_AUTHORITY, waits: { escalation: [] }, subjects: [], hosts: [] };
     expect(await loadMedicConfig(null)).toEqual(nothing);
     expect(await loadMedicConfig('nowhere/medic.yaml')).toEqual(nothing);
   });
