@@ -145,6 +145,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       physicalMachines: mapPhysicalMachines(config?.hosts ?? []),
       kind: `${type.name} ${config?.use ?? 'none'}`,
       dependsOn: config?.dependsOn,
+      listDependencies: async () => (config?.dependsOn ?? []).map((service) => ({ service, isObserved: false })),
       times: getTimings(watch, settings.waits),
     };
   }
