@@ -97,8 +97,15 @@ const keptEvidence = objectOf<Evidence>({
   host: text,
   call: nullable(
     byKind({
-      shell: objectOf({ host: text, command: text }),
-      http: objectOf({ api: text, method: text, path: text, node: optional(text), body: optional(text) }),
+      shell: objectOf({ service: optional(text), host: text, command: text }),
+      http: objectOf({
+        service: optional(text),
+        api: text,
+        method: text,
+        path: text,
+        node: optional(text),
+        body: optional(text),
+      }),
     }),
   ),
   line: text,

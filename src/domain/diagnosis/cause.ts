@@ -8,6 +8,8 @@ import type { Target } from '../ids.js';
 export interface Cause {
   readonly class: string;
   readonly target: Target;
+  /** The service that the target belongs to, if it is not the ticket's own. */
+  readonly service?: string;
 }
 
 export const MAX_CAUSE_CLASS_LENGTH = 48;
@@ -18,5 +20,6 @@ export const isCauseClassName = (name: string): boolean =>
 /** Cause class for a deployed revision that does not work. Its target is the revision. */
 export const BAD_DEPLOY = 'bad-deploy';
 
-/** Formats a cause for output, search attributes and metrics, such as `process-dead/tikv-2`. */
-export const formatCause = (cause: Cause): string => `${cause.class}/${cause.target}`;
+/** Formats a cause for output, search attributes and metrics, such as `process-dead/tikv-2` or `leak/links/web-1`. */
+export const formatCause = (cause: Cause): string =>
+  `${cause.class}/${cause.service ? `${cause.service}/` : ''}${cause.target}`;
