@@ -42,11 +42,11 @@ const PackSchema = z
     /** The parameters that name a file with a secret on the hosts. */
     secretFiles: z.array(ParamName).default([]),
     /**
-     * What Medic's login user needs on each host: commands to run with `sudo`, and anything else as sentences. `checks`
-     * has the IDs of the checks that test the setup.
+     * What `medic access` grants on each host. `read` and `sudo` list commands to run as root, from the levels `read` and
+     * `restart`. `script` runs as root, `setup` is for a person, and `checks` has the IDs of the checks that test them.
      */
     access: z
-      .strictObject({ sudo: Lines, setup: Lines, checks: Lines })
+      .strictObject({ read: Lines, sudo: Lines, script: z.string().max(8_000).optional(), setup: Lines, checks: Lines })
       .describe('the access that a pack needs')
       .optional(),
   })
@@ -57,7 +57,7 @@ type Pack = z.output<typeof PackSchema>;
 export interface ResolvedPack extends PackFiles {
   readonly name: string;
   readonly defaults: Settings;
-  readonly access: Readonly<Record<'sudo' | 'setup' | 'checks', readonly string[]>>;
+  readonly access: Readonly<Record<'read' | 'sudo' | 'scripts' | 'setup' | 'checks', readonly string[]>>;
 }
 
 const packsFolder = (): string => join(packageRoot(), 'packs');
@@ -174,6 +174,8 @@ export function resolvePack(service: object, base = '.'): ResolvedPack | null {
     defaults: layers.reduce((all: Settings, { access: _, ...own }) => overlay(all, own), {}),
     access: {
       sudo: layers.findLast(({ access }) => access?.sudo.length)?.access?.sudo ?? [],
+      read: layers.flatMap(({ access }) => access?.read ?? []),
+      scripts: layers.flatMap(({ access }) => access?.script ?? []),
       setup: layers.flatMap(({ access }) => access?.setup ?? []),
       checks: layers.flatMap(({ access }) => access?.checks ?? []),
     },
