@@ -8,6 +8,7 @@ import { openQueries } from '../../src/checks/queries/open.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
 import { DEFAULT_WATCH, type WatchTimings } from '../../src/domain/profile.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { createLoginPool } from '../../src/host/logins.js';
 import type { Pacer } from '../../src/host/pacer.js';
 import { openDrift } from '../../src/lasting/open-drift.js';
 import { openFileRepairs } from '../../src/lasting/repairs.js';
@@ -57,6 +58,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   const { stateDir, profile, labDir, subjects } = settings;
   const { env, warn, snapshotDir = stateDir } = deps;
   const watched = subjects.length;
+  const shareReads = createLoginPool();
   const openMemory = (name: string) => openJsonStore(stateDir, `${name}.json`);
 
   async function openLab(dir: string): Promise<SubjectContext> {
@@ -69,6 +71,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     const memory = openMemory(`subjects/${config.name}`);
     const podMemory = openMemory(`subjects/${config.name}.pods`);
     const hosts = openHosts(config.hosts, env);
+    shareReads(config.hosts, hosts);
     return buildContext(type, await type.open(config, { ...deps, profile, memory, podMemory, watched, hosts }), config);
   }
 

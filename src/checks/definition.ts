@@ -109,7 +109,13 @@ export interface CodedReaderDeps {
 
 /** @param nodes - The service's nodes on accessible hosts. */
 export type CodedReader = (
-  request: { readonly node: SubjectNode | null; readonly timeoutMs: number; readonly signal: AbortSignal },
+  request: {
+    readonly node: SubjectNode | null;
+    readonly timeoutMs: number;
+    readonly signal: AbortSignal;
+    /** Set for a scheduled read. It may be answered with what was read for another service within this time. */
+    readonly intervalMs?: number;
+  },
   nodes: readonly NodeDescription[],
 ) => Promise<SourceResult>;
 

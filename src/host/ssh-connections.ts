@@ -8,7 +8,9 @@ import type { CommandOutcome, ShellRequest } from './host.js';
 import { LOGIN_SHELL } from './supervised.js';
 
 /** How long a connection accepts new commands. This also limits how long a revoked key keeps working. */
-const LIFETIME_MS = 60_000;
+const LIFETIME_MS = 5 * 60_000;
+/** How long commands log in by themselves after a connection has failed to open. */
+const RETRY_MS = 60_000;
 /**
  * By default, sshd drops connections while 10 are logging in (`MaxStartups`). These two add up to less, because ssh turns
  * a session that the host refuses into a login.
@@ -45,6 +47,8 @@ class Master {
   readonly socket: string;
   readonly #endMark: string;
   sessions = 0;
+  /** Set if the connection worked until it expired, so that the next one needs no trial login. */
+  isRenewable = false;
   #wasOpen = false;
   #isExpired = false;
 
@@ -64,10 +68,15 @@ class Master {
       stdio: ['pipe', 'ignore', 'ignore'],
     });
     child.on('error', () => undefined).unref();
-    setTimeout(() => {
+    const expire = () => {
+      this.isRenewable = this.getState() === 'open';
       this.#isExpired = true;
       child.stdin?.destroy();
-    }, LIFETIME_MS).unref();
+    };
+    setTimeout(() => {
+      if (this.getState() === 'open') setTimeout(expire, LIFETIME_MS - RETRY_MS).unref();
+      else expire();
+    }, RETRY_MS).unref();
   }
 
   /** A `closed` connection may be replaced. An `unused` one never opened, and is not tried again until it expires. */
@@ -99,6 +108,7 @@ class Connections {
   async run(command: Command): Promise<CommandOutcome> {
     const { canShareConnection, entry, signal, timeoutMs } = command;
     const earlier = this.#refusal;
+    if (canShareConnection && this.#master?.isRenewable) this.#openMaster();
     for (let waitedMs = 0; waitedMs < timeoutMs && !signal?.aborted; waitedMs += POLL_MS) {
       const master = canShareConnection ? this.#master : null;
       if (master?.getState() === 'open' && master.sessions < MAX_SESSIONS) return runInSession(master, command);

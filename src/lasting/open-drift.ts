@@ -73,7 +73,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const keeper = new SnapshotKeeper({
     ...deps,
     ...shared,
-    takeSnapshot: (node) => restarts.takeHealthySnapshot(node),
+    takeSnapshot: (...args) => restarts.takeHealthySnapshot(...args),
     getIntervalMs: (nodes) =>
       typeof interval === 'number' ? interval : Math.max(DEFAULT_INTERVAL_MS, nodes * MIN_SPACING_MS),
   });

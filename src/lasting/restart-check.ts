@@ -4,7 +4,7 @@ import type { RestartReview, RestartWarning } from '../domain/lasting/restart-wa
 import { buildHunks } from '../drift/compare/hunks.js';
 import { listChangedLines } from '../drift/compare/render.js';
 import { type CollectDeps, takeSnapshot } from '../drift/snapshot/collect.js';
-import type { RunOptions } from '../drift/snapshot/run-script.js';
+import type { SharingOptions } from '../drift/snapshot/host-wide.js';
 import { getFact, isChangedSinceStart, type Snapshot } from '../drift/snapshot/snapshot.js';
 import type { BaselineStore } from '../drift/snapshot/store.js';
 import { alignMasks } from '../drift/snapshot/stored-masks.js';
@@ -24,7 +24,7 @@ export interface Inspection {
   readonly validation: Validation;
 }
 
-export interface InspectOptions extends Pick<RunOptions, 'signal' | 'patience'> {
+export interface InspectOptions extends Pick<SharingOptions, 'signal' | 'patience' | 'hostFactsAfterMs'> {
   readonly validator: Validator | null;
   /** Returns true if exactly these files have already passed. */
   readonly hasPassed?: (snapshot: Snapshot) => boolean;
@@ -37,7 +37,7 @@ const MAX_LINE_CHARS = 160;
 /** Returns `null` if the node is not running or cannot be read. */
 export async function inspectStartFiles(
   node: NodeDescription,
-  { validator, hasPassed, signal, patience }: InspectOptions,
+  { validator, hasPassed, signal, ...options }: InspectOptions,
   deps: RestartCheckDeps,
 ): Promise<Inspection | null> {
   const secrets = [...deps.secrets];
@@ -45,7 +45,7 @@ export async function inspectStartFiles(
     secrets.push(...values);
     deps.onSecrets?.(one, values);
   };
-  const snapshot = await takeSnapshot(node, { ...deps, onSecrets }, { signal, patience });
+  const snapshot = await takeSnapshot(node, { ...deps, onSecrets }, { ...options, signal });
   const host = deps.hosts.get(node.host);
   if (!snapshot || !host) return null;
   const baseline = await deps.store.read(node);

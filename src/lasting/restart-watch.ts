@@ -31,7 +31,7 @@ export interface RestartWatchDeps extends RestartCheckDeps {
 }
 
 const MAX_CONCURRENT_NODES = 6;
-const STAT_LIMITS = { timeoutMs: 8_000, maxBytes: 32 * 1024 };
+const STAT_LIMITS = { timeoutMs: 8_000, maxBytes: 32 * 1024, canShareConnection: true };
 
 /** Notices when a startup file changes under a running node, and asks the service's validator about it. */
 export class RestartWatch {
@@ -72,8 +72,8 @@ export class RestartWatch {
   }
 
   /** Returns `null` if the node cannot be read, or if its files would not survive a restart. */
-  async takeHealthySnapshot(node: NodeDescription): Promise<Snapshot | null> {
-    const inspection = await this.#inspect(node);
+  async takeHealthySnapshot(node: NodeDescription, hostFactsAfterMs?: number): Promise<Snapshot | null> {
+    const inspection = await this.#inspect(node, hostFactsAfterMs);
     return inspection && selectHealthyPart(inspection);
   }
 
@@ -122,11 +122,11 @@ export class RestartWatch {
     });
   }
 
-  async #inspect(node: NodeDescription) {
+  async #inspect(node: NodeDescription, hostFactsAfterMs?: number) {
     const { findValidator, signal } = this.#deps;
     const hasPassed = (snapshot: Snapshot) => this.#passed.get(node.name) === describeStartFiles(snapshot);
     const validator = findValidator(node);
-    const inspection = await inspectStartFiles(node, { validator, hasPassed, signal }, this.#deps);
+    const inspection = await inspectStartFiles(node, { validator, hasPassed, signal, hostFactsAfterMs }, this.#deps);
     if (!inspection) return null;
     const { snapshot, validation, changed } = inspection;
     const hasRun = validator !== null && changed.length > 0 && !hasPassed(snapshot);

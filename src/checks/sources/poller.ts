@@ -10,7 +10,7 @@ import type { SourceFailure, SourceReading, SourceResult } from './reading.js';
 
 export interface PollerOptions {
   readonly plan: readonly PlannedSource[];
-  readonly read: (request: ReadRequest) => Promise<SourceResult>;
+  readonly read: (request: ReadRequest & Pick<SlotRead, 'intervalMs'>) => Promise<SourceResult>;
   readonly sampleMs: number;
   /** The number of monitored services, which share the limits on bandwidth and reads per second. @default 1 */
   readonly watched?: number;
@@ -91,7 +91,8 @@ export function createPoller(options: PollerOptions): Poller {
 
   function requestRead(polled: PolledSource, slot: Slot, read: SlotRead, isUrgent: boolean): void {
     const start = () => {
-      slot.inProgress ??= polled.queue(() => readIntoSlot(polled, slot, read, options));
+      const intervalMs = isUrgent || !slot.reading ? undefined : slot.dueAtMs - slot.reading.atMs;
+      slot.inProgress ??= polled.queue(() => readIntoSlot(polled, slot, { ...read, intervalMs }, options));
     };
     if (isUrgent || !pacer) start();
     else if (!slot.isQueued && !slot.inProgress) {
@@ -165,17 +166,20 @@ function forgetOtherNodes({ slots }: PolledSource, targets: readonly (SubjectNod
 interface SlotRead extends Pick<ReadRequest, 'variant' | 'node' | 'signal'> {
   /** The fraction of the polling interval by which this node's reads are staggered. It is above 0 and at most 1. */
   readonly phase: number;
+  /** For a scheduled read, the time since the previous one. */
+  readonly intervalMs?: number;
 }
 
 async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, options: PollerOptions): Promise<void> {
   if (read.signal.aborted) return;
   const { planned } = polled;
-  const atMs = options.now();
+  const askedAtMs = options.now();
   const result = await options.read({
     needs: planned,
     timeoutMs: planned.source.timeoutMs ?? DEFAULT_TIMEOUT_MS,
     ...read,
   });
+  const atMs = (result.kind === 'response' ? result.atMs : undefined) ?? askedAtMs;
   if (result.kind === 'response') slot.bytes = result.bytes ?? 0;
   const isUrgent = result.kind === 'response' && result.isUrgent === true;
   const intervalMs = getIntervalMs(polled, { variant: read.variant, bytes: slot.bytes }, options);
@@ -188,8 +192,8 @@ async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, op
     isTooLarge ? MAX_DEFAULT_INTERVAL_MS : Math.min(waitMs, retryMs);
   slot.dueAtMs = atMs + (result.kind === 'response' ? waitMs : getRetryMs(result));
   const hasResponded = result.kind !== 'response' && (slot.reading?.kind === 'response' || slot.reading?.hasResponded);
-  slot.reading = { atMs, intervalMs, ...result, ...(hasResponded && { hasResponded }) };
-  slot.tookMs = options.now() - atMs;
+  slot.reading = { ...result, atMs, intervalMs, ...(hasResponded && { hasResponded }) };
+  slot.tookMs = options.now() - askedAtMs;
   slot.inProgress = null;
 }
 

@@ -26,6 +26,8 @@ export interface SourceResponse extends Attempt {
   readonly bytes?: number;
   /** When the values were measured, if that was before the read. It is set for metrics that come from Prometheus. */
   readonly measuredAtMs?: number;
+  /** When the read started, if it was shared with another service. The next one is scheduled from then. */
+  readonly atMs?: number;
   /** Set if a value is near its limit, so that the source is read more often. */
   readonly isUrgent?: boolean;
   /** The file systems that were measured, and why there may be others. */

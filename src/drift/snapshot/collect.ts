@@ -7,6 +7,7 @@ import { parseAddress } from '../../subject/address.js';
 import type { NodeDescription, RuntimeSettings } from '../../subject/members.js';
 import type { HttpResult, SubjectObserver } from '../../subject/observer.js';
 import { describeClock, type Fact, parseListeners, parseLocks, parseMounts, parseSysctls } from './host-facts.js';
+import { readNodeAndHost, type SharingOptions } from './host-wide.js';
 import { parseInterfaces, parseNetworkTables } from './network-facts.js';
 import { listConfiguredSecrets } from './node-secrets.js';
 import { parseContents, parseDataFiles, parseMetadata } from './path-facts.js';
@@ -19,7 +20,7 @@ import {
 } from './process-facts.js';
 import { listOwnProcesses } from './process-table.js';
 import type { Records } from './records.js';
-import { type RunOptions, runScript, type ScriptResult } from './run-script.js';
+import type { ScriptResult } from './run-script.js';
 import { redactValue } from './secrets.js';
 import type { Snapshot } from './snapshot.js';
 
@@ -60,7 +61,7 @@ export interface CollectDeps {
   readonly now: () => number;
 }
 
-export interface CollectOptions extends RunOptions {
+export interface CollectOptions extends SharingOptions {
   /** @default true */
   readonly readsSettings?: boolean;
 }
@@ -77,7 +78,7 @@ export interface Collection extends ScriptResult {
 export async function collect(node: NodeDescription, options: CollectOptions, deps: CollectDeps): Promise<Collection> {
   const { readsSettings = true, signal } = options;
   const [{ records, clock, failure, needsMoreTime }, response, more] = await Promise.all([
-    runScript(node, options, deps),
+    readNodeAndHost(node, options, deps),
     node.settings && readsSettings ? deps.http(node.settings.call, signal) : null,
     node.settings?.more && readsSettings ? deps.http(node.settings.more.call, signal) : null,
   ]);
@@ -100,7 +101,7 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
 export async function takeSnapshot(
   node: NodeDescription,
   deps: CollectDeps,
-  options: Pick<RunOptions, 'signal' | 'patience'> = {},
+  options: Pick<SharingOptions, 'signal' | 'patience' | 'hostFactsAfterMs'> = {},
 ): Promise<Snapshot | null> {
   const { snapshot, failure, needsMoreTime } = await collect(node, { ...options, readsErrors: false }, deps);
   const isUnidentified = snapshot.process.state === 'unknown' && node.runner.kind !== 'unknown';

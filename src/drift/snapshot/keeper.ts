@@ -9,7 +9,7 @@ import { advanceBaseline, type BaselineStore } from './store.js';
 export interface KeeperDeps {
   readonly store: BaselineStore;
   /** Returns `null` if the host could not be read or the process is not running. */
-  readonly takeSnapshot: (node: NodeDescription) => Promise<Snapshot | null>;
+  readonly takeSnapshot: (node: NodeDescription, hostFactsAfterMs: number) => Promise<Snapshot | null>;
   /** Limits the number of snapshots being taken at the same time, across all services. */
   readonly limit: (task: () => Promise<void>) => Promise<void>;
   /** While this is true, snapshots wait, except a node's first after a start. */
@@ -34,6 +34,8 @@ class NodeProgress {
    */
   recovery: LogMark | null = null;
   recoveredGeneration = 0;
+  /** The node's latest recovery, restart or snapshot. What a neighbour read of the host before that may hold the fault. */
+  hostFactsAfterMs = 0;
   dueAtMs = 0;
   failedAttempts = 0;
   isBusy = false;
@@ -98,6 +100,8 @@ export class SnapshotKeeper {
       const progress = this.#nodes.get(node.name) as NodeProgress;
       const hasRestarted = hasSwitchedOver || (node.runId !== undefined && node.runId !== progress.node.runId);
       progress.node = { ...node, runId: node.runId ?? progress.node.runId };
+      if (hasRestarted || failing.size > 0 || (!progress.isHealthy && progress.generation > 0))
+        progress.hostFactsAfterMs = nowMs;
       progress.isHealthy = node.isUp && !failing.has(node.name);
       if (hasNewSharedFailure || heldRoles.includes(node.role ?? '')) progress.candidate = null;
       if (!progress.isHealthy || hasRestarted) {
@@ -173,7 +177,8 @@ export class SnapshotKeeper {
       progress.dueAtMs = Math.min(Date.parse(stored.latest.at), now()) + intervalMs;
       if (progress.dueAtMs > now()) return;
     }
-    const snapshot = await takeSnapshot(node);
+    const snapshot = await takeSnapshot(node, Math.max(progress.hostFactsAfterMs, now() - settleMs));
+    progress.hostFactsAfterMs = now();
     progress.failedAttempts = snapshot ? 0 : progress.failedAttempts + 1;
     const retryMs = getBackoffMs(progress.failedAttempts - 1, { firstMs: FIRST_RETRY_MS, maxMs: intervalMs });
     if (generation !== progress.generation) return;

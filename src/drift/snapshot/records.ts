@@ -8,8 +8,18 @@ export class Records {
       const [type = '', name = '', value = ''] = fields.slice(at, at + 3);
       // Skip names that are not valid UTF-8, because Medic could not use them in a later command on the host.
       if (name.includes('\uFFFD')) continue;
-      this.#byType.set(type, (this.#byType.get(type) ?? new Map<string, string>()).set(name, value));
+      this.#set(type, name, value);
     }
+  }
+
+  #set(type: string, name: string, value: string): void {
+    this.#byType.set(type, (this.#byType.get(type) ?? new Map<string, string>()).set(name, value));
+  }
+
+  /** Copies the outputs of some commands, or the reasons why there are none. */
+  copyOutputs(from: Records, names: readonly string[]): void {
+    for (const type of ['out', 'skip'])
+      for (const [name, value] of from.all(type)) if (names.includes(name)) this.#set(type, name, value);
   }
 
   all(type: string): ReadonlyMap<string, string> {

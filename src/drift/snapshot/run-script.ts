@@ -41,15 +41,14 @@ export async function runScript(
   options: RunOptions,
   deps: { readonly hosts: ReadonlyMap<string, Host>; readonly now: () => number },
 ): Promise<ScriptResult> {
-  const { patience, known, signal } = options;
+  const { patience, signal } = options;
   const [host, fromMs] = [deps.hosts.get(node.host), deps.now()];
   const factor = host && patience !== 'none' ? getTimeFactor(host, fromMs) : 1;
   const request = {
     command: buildCollectCommand(node, options, factor),
     timeoutMs: (SCRIPT_SECONDS + 1) * factor * 1000,
     maxBytes: MAX_OUTPUT_BYTES,
-    // A routine snapshot is too rare to be worth a connection that stays open.
-    canShareConnection: known !== undefined,
+    canShareConnection: true,
   };
   const result = host && (await runAndCollect(host, request, signal));
   const [records, toMs] = [new Records(result?.output ?? ''), deps.now()];

@@ -14,7 +14,7 @@ import type { Connection, NodeLayout, ServiceLayout, ServiceNode, ServiceState }
 import { probeConnection } from './port.js';
 
 /**
- * `hostPollMs` is the interval between status queries, each an SSH login, on a host whose nodes look healthy. `stableMs`
+ * `hostPollMs` is the interval between status queries on a host whose nodes look healthy. `stableMs`
  * is how long a process must run before it no longer counts as restarting.
  */
 const TIMINGS = { real: { hostPollMs: 15_000, stableMs: 60_000 }, fast: { hostPollMs: 5_000, stableMs: 12_000 } };
@@ -59,20 +59,24 @@ export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserv
   const latest = new Map<Target, ServiceNode>();
   const restarts = new Map<Target, RestartHistory>();
 
-  function needsPoll({ name }: NodeLayout, connection: Reading<Connection>): boolean {
+  function choosePoll({ name }: NodeLayout, connection: Reading<Connection>): 'urgent' | 'routine' | 'none' {
     const before = latest.get(name);
-    if (!before?.process.known || before.recentRestarts > 0 || describeOutage({ ...before, connection }) !== null)
-      return true;
-    return Math.abs(now() - Date.parse(before.process.observedAt)) >= hostPollMs;
+    if (!before) return 'routine';
+    if (!before.process.known || before.recentRestarts > 0 || describeOutage({ ...before, connection }) !== null)
+      return 'urgent';
+    return Math.abs(now() - Date.parse(before.process.observedAt)) >= hostPollMs ? 'routine' : 'none';
   }
 
   async function observeHost(nodes: readonly NodeLayout[], isForTicket: boolean, signal?: AbortSignal) {
     const probed = await Promise.all(nodes.map(async (node) => ({ ...node, connection: await probeNode(node, deps) })));
-    const isDue = isForTicket || probed.some((node) => node.service && needsPoll(node, node.connection));
+    const polls = probed.flatMap((node) => (node.service ? choosePoll(node, node.connection) : []));
+    const isUrgent = isForTicket || polls.includes('urgent');
+    const isDue = isUrgent || polls.includes('routine');
     const getStatus = await observeProcesses({
       manager: createProcessManager({ nodes: isDue ? nodes : [] }),
       hosts,
       clock: now,
+      intervalMs: isUrgent ? undefined : hostPollMs,
       timeoutMs: HOST_QUERY_TIMEOUT_MS,
       signal,
       otherwise: nodes[0]?.hasHostAccess

@@ -89,16 +89,29 @@ measure_mount() {
   counts=$(timeout 1 stat -f -c '%S %b %f %a %c %d' -- "$path") && echo "statfs $counts $1"
 }
 
+measure_with_rights() { measure_mount "$1" || [ $? = 124 ] || as_root measure_mount "$1"; }
+
+measure_dirs() {
+  timeout 3 df -PTk -- "$@" | sed 's/^/space /'
+  timeout 3 df -PTi -- "$@" | sed 's/^/inodes /'
+}
+
+# Gives the nodes that ask for the same measurement the same answer.
+declare -A answers
+once() {
+  local key="$use_sudo $*"
+  [ -n "#{answers[$key]+set}" ] || answers[$key]=$("$@")
+  echo "#{answers[$key]}"
+}
+
 read_disks() {
   local directory point visible=()
   local -A measured=()
   for point in "#{mounts[@]}"; do
-    [ -n "#{measured[$point]}" ] || measure_mount "$point" || [ $? = 124 ] || as_root measure_mount "$point"
+    [ -n "#{measured[$point]}" ] || once measure_with_rights "$point"
     measured[$point]=1
   done
   for directory in "#{dirs[@]}"; do ! find_visible || visible+=("$directory"); done
-  [ #{#visible[@]} != 0 ] || return
-  timeout 3 df -PTk -- "#{visible[@]}" | sed 's/^/space /'
-  timeout 3 df -PTi -- "#{visible[@]}" | sed 's/^/inodes /'
+  [ #{#visible[@]} = 0 ] || once measure_dirs "#{visible[@]}"
 }
 `;

@@ -1,11 +1,12 @@
 import type { CodedReader, CodedReaderDeps } from '../../../src/checks/definition.js';
 import { failed, inconclusive, type SourceResult, unavailable } from '../../../src/checks/sources/reading.js';
 import type { Target } from '../../../src/domain/ids.js';
-import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
+import { explainMissingExitCode } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
+import { createPollGroup, type PollRequest } from '../../../src/host/polls.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
 import { HOST_QUERY_TIMEOUT_MS } from '../processes/observe.js';
-import { buildResourceScript } from './script.js';
+import { buildResourceCalls, RESOURCE_FUNCTIONS } from './script.js';
 import {
   addPoint,
   addRestarts,
@@ -40,47 +41,65 @@ const NEAR_LIMIT_PERCENT = 85;
 const FULL_PERCENT = 90;
 const SOON_HOURS = 4;
 
-/** Reads the disks, memory, open files and restarts of all the nodes on a host with one command. */
+const pollResources = createPollGroup(RESOURCE_FUNCTIONS);
+
+interface HostRead {
+  readonly askedAtMs: number;
+  readonly results: Promise<ReadonlyMap<Target, SourceResult>>;
+  readonly takenBy: Set<Target>;
+  isDone: boolean;
+}
+
+/** Reads the disks, memory, open files and restarts of all the nodes on a host, of every service, with one command. */
 export function createResourceReader({ open, now }: CodedReaderDeps, listChecked: ListChecked = () => []): CodedReader {
   const histories = new Map<Target, History>();
-  const inProgress = new Map<string, Promise<ReadonlyMap<Target, SourceResult>>>();
+  const reads = new Map<string, HostRead>();
 
-  async function readHost(host: Host, nodes: readonly NodeDescription[], timeoutMs: number, signal: AbortSignal) {
-    const atMs = now();
-    const asked = nodes.map((node) => {
-      const { dirs = [], mounts = [], searchAtMs = 0 } = histories.get(node.name) ?? {};
-      return { node, dirs, mounts, searches: atMs >= searchAtMs };
-    });
-    const request = { command: buildResourceScript(asked), timeoutMs, maxBytes: 1024 ** 2, canShareConnection: true };
-    const { outcome, output } = await runAndCollect(host, request, signal);
+  async function readHost(host: Host, nodes: readonly NodeDescription[], request: PollRequest) {
+    const ask = (atMs: number) =>
+      nodes.map((node) => {
+        const { dirs = [], mounts = [], searchAtMs = 0 } = histories.get(node.name) ?? {};
+        return { node, dirs, mounts, searches: atMs >= searchAtMs };
+      });
+    const { outcome, output, atMs } = await pollResources(host, (atMs) => buildResourceCalls(ask(atMs)), request);
     if (outcome.failure !== null) {
       const hasWorked = nodes.some(({ name }) => histories.has(name));
       const result = describeLoginFailure(host, outcome.failure, hasWorked);
       return new Map(nodes.map(({ name }) => [name, result]));
     }
     const sections = output.split(/^end$/m).slice(0, -1);
-    const read = asked.slice(0, sections.length).map(({ node, searches }, at) => {
-      const usage = parseUsage(sections[at] ?? '');
-      const history = advance(histories.get(node.name), usage, { atMs, hasSearched: searches });
-      histories.set(node.name, history);
-      return { name: node.name, usage, history, checked: listChecked(node, nodes) };
-    });
+    const read = ask(atMs)
+      .slice(0, sections.length)
+      .map(({ node, searches }, at) => {
+        const usage = parseUsage(sections[at] ?? '');
+        const history = advance(histories.get(node.name), usage, { atMs, hasSearched: searches });
+        histories.set(node.name, history);
+        return { name: node.name, usage, history, checked: listChecked(node, nodes) };
+      });
     const failure = failed(explainMissingExitCode(outcome) ?? `the host's resources could not be read`);
-    return new Map([...nodes.map(({ name }) => [name, failure] as const), ...describeHost(read)]);
+    return new Map([...nodes.map(({ name }) => [name, failure] as const), ...describeHost(read, atMs)]);
   }
 
-  return async ({ node: wanted, timeoutMs, signal }, nodes) => {
+  return async ({ node: wanted, timeoutMs, intervalMs, signal }, nodes) => {
     const node = nodes.find(({ name }) => name === wanted?.name);
     const host = node && open.hosts.get(node.host);
     if (!node || !host) return NO_ACCESS;
     const onHost = nodes.filter((one) => one.host === node.host);
-    const reading =
-      inProgress.get(node.host) ??
-      readHost(host, onHost, Math.max(timeoutMs, HOST_QUERY_TIMEOUT_MS), signal).finally(() =>
-        inProgress.delete(node.host),
-      );
-    inProgress.set(node.host, reading);
-    return (await reading).get(node.name) ?? NO_ACCESS;
+    const request = { nowMs: now(), timeoutMs: Math.max(timeoutMs, HOST_QUERY_TIMEOUT_MS), intervalMs, signal };
+    const last = reads.get(node.host);
+    // A read that another service has made ends at once, before the host's other nodes have asked.
+    const isNew = last && !last.takenBy.has(node.name) && request.nowMs - last.askedAtMs < (intervalMs ?? 0) / 3;
+    const read: HostRead =
+      last && (isNew || !last.isDone)
+        ? last
+        : { askedAtMs: request.nowMs, results: readHost(host, onHost, request), takenBy: new Set(), isDone: false };
+    reads.set(node.host, read);
+    read.takenBy.add(node.name);
+    try {
+      return (await read.results).get(node.name) ?? NO_ACCESS;
+    } finally {
+      read.isDone = true;
+    }
   };
 }
 
@@ -99,7 +118,7 @@ interface NodeReading {
   readonly checked: ReturnType<ListChecked>;
 }
 
-function describeHost(nodes: readonly NodeReading[]): readonly (readonly [Target, SourceResult])[] {
+function describeHost(nodes: readonly NodeReading[], atMs: number): readonly (readonly [Target, SourceResult])[] {
   const dataMounts = nodes.flatMap(({ checked, history }) => (checked.includes('dataDisk') ? [history.dataMount] : []));
   const results = nodes.map(({ name, usage, history, checked }) => {
     const space = usage.space.filter(({ mount }) => !dataMounts.includes(mount));
@@ -118,7 +137,7 @@ function describeHost(nodes: readonly NodeReading[]): readonly (readonly [Target
   );
   return results.map(({ name, value, fileSystems }) => [
     name,
-    { kind: 'response', value: { ...value, loginError: '' }, isUrgent, fileSystems },
+    { kind: 'response', value: { ...value, loginError: '' }, atMs, isUrgent, fileSystems },
   ]);
 }
 

@@ -112,15 +112,17 @@ read_node() {
 }
 `;
 
-/** Builds one command for all the nodes of a host. Its output has a section for each, which ends with the line `end`. */
-export function buildResourceScript(nodes: readonly ScriptNode[]): string {
+export const RESOURCE_FUNCTIONS = [FIND_PROCESS, READ_DISKS, READ_RESOURCES].join('\n');
+
+/** Builds the calls of `RESOURCE_FUNCTIONS`. Their output has a section for each node, which ends with the line `end`. */
+export function buildResourceCalls(nodes: readonly ScriptNode[]): string {
   const calls = nodes.map(({ node, dirs, mounts, searches }) => {
     const { dataDirs = [], logFiles = [] } = node;
     const known = [...dataDirs, ...logFiles.map((file) => file.replace(/(?<=.)\/[^/]*$/, '')), ...dirs];
     const flags = `searches=${searches ? 1 : ''} mounts=(${mounts.map(quote).join(' ')})`;
     return `${describeToScript(node)} ${flags} dirs=(${known.map(quote).join(' ')})\nread_node; echo end`;
   });
-  return [FIND_PROCESS, READ_DISKS, READ_RESOURCES, ...calls].join('\n');
+  return calls.join('\n');
 }
 
 /** Builds a command that succeeds if a node's command line or configuration files name a certificate. It prints nothing. */

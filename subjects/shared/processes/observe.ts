@@ -4,6 +4,7 @@ import { gap, known, type Reading, unavailableGap } from '../../../src/domain/mo
 import { type Result, success } from '../../../src/domain/result.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
+import { pollStatus } from '../../../src/host/polls.js';
 import type { ProcessManager, ProcessQueryResult } from './manager.js';
 import { checkStoppedAlone } from './observe-stops.js';
 import type { ProcessStatus } from './status.js';
@@ -17,6 +18,8 @@ export interface ProcessQuery {
   readonly otherwise: string;
   readonly clock: () => number;
   readonly timeoutMs: number;
+  /** Set for a routine poll, which shares one command with those of the other services on the host. */
+  readonly intervalMs?: number;
   readonly signal?: AbortSignal;
 }
 
@@ -44,12 +47,18 @@ export async function observeProcesses(processQuery: ProcessQuery): Promise<Proc
  * they do not know a requested property, but still print the other properties.
  */
 async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promise<ProcessStatusLookup> {
-  const { manager, hosts, timeoutMs, signal, clock } = processQuery;
+  const { manager, hosts, timeoutMs, intervalMs, signal, clock } = processQuery;
   const host = hosts.get(question.host) as Host;
   const run = (command: string) =>
     runAndCollect(host, { command, timeoutMs, maxBytes: MAX_BYTES, canShareConnection: true }, signal);
-  const { outcome, output } = await run(question.command);
-  const seen = { at: instant(clock()), source: question.host };
+  const nowMs = clock();
+  const { outcome, output, atMs } = await pollStatus(host, () => question.command, {
+    intervalMs,
+    timeoutMs,
+    nowMs,
+    signal,
+  });
+  const seen = { at: instant(intervalMs === undefined ? clock() : atMs), source: question.host };
   const failure = explainMissingExitCode(outcome);
   if (failure !== null) return () => gap(failure, seen);
   const statuses = extractStatuses(manager.parseOutput(question, output));

@@ -1,0 +1,92 @@
+import { randomUUID } from 'node:crypto';
+import { quote } from '../util/quote.js';
+import { type CollectedOutput, explainMissingExitCode, runAndCollect } from './collect.js';
+import { EMPTY_OUTCOME, type Host } from './host.js';
+import { keepPerLogin } from './logins.js';
+
+export interface PollRequest {
+  /** The time between two routine reads. If omitted, the host is read now, and for this caller alone. */
+  readonly intervalMs?: number;
+  readonly timeoutMs: number;
+  readonly nowMs: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface PollResult extends CollectedOutput {
+  /** When the read started. For a routine read, that can be up to one interval before the request. */
+  readonly atMs: number;
+}
+
+/** Builds the command for a read at the given time. */
+type BuildCommand = (atMs: number) => string;
+
+interface Poll {
+  readonly build: BuildCommand;
+  readonly intervalMs: number;
+  readonly askedAtMs: number;
+  readAtMs: number;
+  /** What another poll's command has read for this one. There is no result if that command did not get this far. */
+  ahead?: { readonly command: string; readonly result: Promise<PollResult | undefined> };
+}
+
+const MAX_BYTES = 1024 ** 2;
+/** The commands of a batch share one timeout, and one argument, which Linux limits to 128 KiB. */
+const BATCH_LIMITS = { commands: 12, charsEach: 4_000 };
+
+/**
+ * Creates a group of periodic reads that go to a host as one command. The first that is due also reads for the others
+ * with the same login, which then fall into step with it. Reads that can hang belong in a group of their own.
+ *
+ * @param preamble - Defines the shell functions that the commands use. The commands then run in one shell.
+ */
+export function createPollGroup(preamble?: string) {
+  const getPolls = keepPerLogin(() => new Map<object, Poll>());
+
+  async function run(host: Host, commands: readonly string[], { timeoutMs, nowMs: atMs, signal }: PollRequest) {
+    const mark = randomUUID();
+    const frame = (one: string) => `${preamble ? one : `(eval ${quote(one)})`}\nprintf '\\n${mark} %s\\n' $?`;
+    const command = [preamble ?? [], commands.length > 1 ? commands.map(frame) : commands].flat().join('\n');
+    const request = { command, timeoutMs, maxBytes: MAX_BYTES * commands.length, canShareConnection: true };
+    const whole = await runAndCollect(host, request, signal);
+    const parts = whole.output.split(new RegExp(`\n${mark} (\\d+)\n`));
+    const [own = { ...whole, atMs }, ...others] = Array.from({ length: (parts.length - 1) / 2 }, (_, at) => ({
+      outcome: { ...EMPTY_OUTCOME, exitCode: Number(parts[2 * at + 1]) },
+      output: parts[2 * at] ?? '',
+      atMs,
+    }));
+    return { own, others };
+  }
+
+  /** @param owner - Identifies the caller's poll from one read to the next. */
+  return async (host: Host, build: BuildCommand, request: PollRequest, owner: object = host): Promise<PollResult> => {
+    const { intervalMs, nowMs } = request;
+    const [polls, command] = [getPolls(host), build(nowMs)];
+    const before = polls.get(owner);
+    polls.delete(owner);
+    if (intervalMs === undefined) return (await run(host, [command], request)).own;
+    const isRecent = before && Math.abs(nowMs - before.readAtMs) < intervalMs;
+    let result = isRecent && before.ahead?.command === build(before.readAtMs) ? await before.ahead.result : undefined;
+    if (!result) {
+      const joining = [...polls.values()]
+        .filter((other) => isDueSoon(other, nowMs, intervalMs))
+        .slice(0, BATCH_LIMITS.commands - 1);
+      const batch = run(host, [command, ...joining.map((other) => other.build(nowMs))], request);
+      for (const [at, other] of joining.entries()) {
+        other.readAtMs = nowMs;
+        other.ahead = { command: other.build(nowMs), result: batch.then(({ others }) => others[at]) };
+      }
+      result = (await batch).own;
+    }
+    // A command that hangs stays out of the others' batches until it has finished in its own.
+    if (explainMissingExitCode(result.outcome) === null && command.length <= BATCH_LIMITS.charsEach)
+      polls.set(owner, { build, intervalMs, askedAtMs: nowMs, readAtMs: result.atMs });
+    return result;
+  };
+}
+
+/** A poll that its owner no longer asks for is never due, as when another worker has taken over the service. */
+const isDueSoon = ({ intervalMs, askedAtMs, readAtMs }: Poll, nowMs: number, withinMs: number): boolean =>
+  nowMs - askedAtMs < 2 * intervalMs && nowMs - readAtMs >= Math.max(intervalMs / 3, intervalMs - withinMs);
+
+/** The group for process states and sockets, which no file system can block. */
+export const pollStatus = createPollGroup();
