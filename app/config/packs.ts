@@ -36,6 +36,8 @@ const PackSchema = z
     extends: z.string().min(1).optional(),
     /** A pattern for the unit's name. Its named groups set parameters. */
     detects: z.string().max(500).optional(),
+    /** Keeps the repairs from an entry that does not name the pack, so that a new pack gives it no new right. */
+    repairsNeedUse: z.boolean().optional(),
     params: Params.default({}),
     /** Shell text that several commands share. It is used like a parameter, but an entry cannot set it. */
     snippets: z.record(ParamName, z.string().trim().max(4_000)).default({}),
@@ -162,7 +164,7 @@ export function resolvePack(service: object, base = '.'): ResolvedPack | null {
   for (const param of chain.flatMap(({ pack }) => pack.secretFiles)) checkSecretFile(param, values[param]);
   const params = addSnippets(values, Object.assign({}, ...chain.map(({ pack }) => pack.snippets)));
   const layers = chain.map(({ folder, pack }) => {
-    const { description: _, extends: _base, detects: _unit, params: _own, ...content } = pack;
+    const { description: _, extends: _base, detects: _unit, repairsNeedUse: _use, params: _own, ...content } = pack;
     const { snippets: _text, secretFiles: _files, sources: _sources, checks: _checks, ...rest } = content;
     return resolveFilePaths(fillPackParams(rest, params), join(folder, PACK_FILE)).value;
   });
@@ -171,6 +173,7 @@ export function resolvePack(service: object, base = '.'): ResolvedPack | null {
     folders: chain.map(({ folder }) => folder),
     params,
     isDetected: typeof use !== 'string',
+    omitsRepairs: typeof use !== 'string' && chain.some(({ pack }) => pack.repairsNeedUse),
     defaults: layers.reduce((all: Settings, { access: _, ...own }) => overlay(all, own), {}),
     access: {
       sudo: layers.findLast(({ access }) => access?.sudo.length)?.access?.sudo ?? [],

@@ -12,7 +12,7 @@ import { suggestName } from '../expression/translation.js';
 import { isMapping } from '../expression/value.js';
 import { CHECK_FIELDS } from '../schema.js';
 import { buildMistake, type Entry, selectEntry, toMistake, withValue } from './entry.js';
-import { fillPackParams, overlayEntries, type PackFiles } from './packs.js';
+import { fillPackFile, overlayEntries, type PackFiles } from './packs.js';
 
 /** The source and check definitions from all of a service's check files, before they are validated. */
 export interface Entries {
@@ -140,7 +140,7 @@ async function addFile(
     const yaml = shippedFiles.get(file) ?? readYaml(file);
     if (origin === 'shipped' && (!pack || file.startsWith(join(packageRoot(), 'packs')))) shippedFiles.set(file, yaml);
     const document: Entry = { file, origin, yaml: await yaml, pack: pack && (pack.isDetected ? 'detected' : 'used') };
-    await add(entries, pack ? withValue(document, fillPackParams(document.yaml.value, pack.params)) : document);
+    await add(entries, pack ? withValue(document, fillPackFile(document.yaml.value, pack)) : document);
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
     entries.mistakes.push(...toMistakes(error, file));

@@ -10,6 +10,7 @@ export interface PackFiles {
   readonly params: PackParams;
   /** Set if the service did not ask for the pack, which recognised its unit. */
   readonly isDetected: boolean;
+  readonly omitsRepairs: boolean;
 }
 
 const PARAM = /\{\{\s*pack\.(\w+)\s*\}\}/g;
@@ -34,6 +35,12 @@ export function fillPackParams<T>(data: T, params: PackParams): T {
   const [first] = data.matchAll(PARAM);
   if (first?.[0] === data) return find(data, first[1]) as T;
   return data.replace(PARAM, (whole, name: string) => String(find(whole, name) ?? '')) as T;
+}
+
+/** Fills in one of a pack's files, and drops its check's repair if the service may not have it. */
+export function fillPackFile(data: unknown, { params, omitsRepairs }: PackFiles): unknown {
+  const dropsRepair = omitsRepairs && isMapping(data) && 'repair' in data;
+  return fillPackParams(dropsRepair ? { ...data, repair: undefined } : data, params);
 }
 
 interface Layer {

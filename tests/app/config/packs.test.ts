@@ -173,6 +173,18 @@ describe('an entry whose unit a pack detects', () => {
     expect([subject.role, subject.operations, subject.unsafeStart]).toEqual([undefined, undefined, undefined]);
   });
 
+  it.each([
+    ['mariadb', 'mariadb', 'binlogs-kept'],
+    ['mysqld', 'mysql', 'binlogs-kept'],
+    ['haproxy', 'haproxy', 'left-in-maintenance'],
+  ])('gets the checks for the unit %s, but its repairs only with `use`', async (unit, use, id) => {
+    const { subject, set, find } = await load(`type: service, unit: ${unit}`);
+    expect([set.mistakes, find(id).id, set.checks.filter(({ repair }) => repair)]).toEqual([[], id, []]);
+    expect([subject.operations, subject.console, subject.dataDirs]).toEqual([undefined, undefined, undefined]);
+    const used = await load(`use: ${use}, unit: ${unit}`);
+    expect([used.find(id).repair, used.subject.port]).toEqual([id, undefined]);
+  });
+
   it('gets nothing with `use: none`', async () => {
     const { set, find } = await load(`${ENTRY}, use: none`);
     expect([find('lock-queue'), set.queries.size]).toEqual([undefined, 0]);

@@ -1,0 +1,151 @@
+description: MySQL 8.0.22 or later, alone or with replicas
+detects: "^(?<unit>mysqld?)$"
+repairsNeedUse: true
+params:
+  unit: mysql
+  client: mysql # add --socket=PATH for another instance
+  dataDir: /var/lib/mysql
+# Only MariaDB runs /*M! ... */, and only MySQL runs /*!80000 ... */.
+snippets:
+  # Prints the result of $sql, and exits. Only an administrator gets the one connection beyond `max_connections`, and clients race for it.
+  ask: |
+    out=$(echo "$sql" | {{pack.client}} -Bn --connect-timeout=3 2>&1); code=$?
+    for try in 1 2 3; do
+      case "$out" in ERROR*'Too many connections'*) ;; *) break ;; esac
+      root=$(echo "$sql" | sudo -n bash -c '{{pack.client}} -Bn --connect-timeout=3' 2>&1); code=$?
+      case "$root" in ''|sudo:*|Sorry*|ERROR*'Access denied'*) break ;; ERROR*) sleep 0.3 ;; esac
+      out=$root
+    done
+    printf '%s\n' "$out"; exit $code
+  replicaStatus: show /*M! all slaves */ /*!80000 replica */ status
+access:
+  # Nothing is written to the binary log, because a replica without the plug-in would stop on it. The view hides password hashes.
+  script: |
+    sql() { {{pack.client}} -BNe "set sql_log_bin = 0; $1"; }
+    version=$(sql 'select version()')
+    if [[ $version = *MariaDB* ]]; then
+      plugin=unix_socket rights='binlog monitor, slave monitor'
+      accounts="json_value(priv, '$.account_locked') in ('1', 'true') locked, json_value(priv, '$.password_last_changed') changed,
+        nullif(json_value(priv, '$.password_lifetime'), -1) days from mysql.global_priv"
+    else
+      plugin=auth_socket rights='replication client'
+      accounts="account_locked = 'Y' locked, if(password_expired = 'Y', 0, unix_timestamp(password_last_changed)) changed,
+        password_lifetime days from mysql.user"
+      if [ "$(sql 'select @@super_read_only')" = 1 ]; then
+        trap "sql 'set global super_read_only = 1'" EXIT
+        sql 'set global super_read_only = 0'
+      fi
+      [[ $(sql 'show plugins') = *auth_socket* ]] || sql "install plugin auth_socket soname 'auth_socket.so'"
+    fi
+    me="'{{user}}'@localhost"
+    sql "create user if not exists $me identified with $plugin with max_user_connections 10; grant process, $rights on *.* to $me;
+      create database if not exists medic; create or replace view medic.login_expiry as select user, host, $accounts;
+      grant select on medic.login_expiry to $me; grant select on performance_schema.* to $me"
+
+# There is no `port`: the server logs each bare TCP probe, and blocks its address after `max_connect_errors` of them.
+unit: "{{pack.unit}}"
+dataDirs: ["{{pack.dataDir}}"]
+role: "mysqld.clustered == 1 ? 'member' : mysqld.channels > 0 ? 'replica' : 'primary'"
+lag: mysqld.lag_s > 300
+unsafeStart:
+  - { roles: [primary], check: maybe-promoted }
+operations:
+  validate:
+    run: >-
+      export PATH="$PATH:/usr/sbin:/usr/libexec"; if command -v mariadbd > /dev/null;
+      then mariadbd --help --verbose > /dev/null; else mysqld --validate-config; fi
+  start-replication:
+    description: start the replication threads, without skipping anything
+    roles: [replica]
+    stops: false
+    run: sudo -n bash -c "{{pack.client}} -e 'start /*M! all slaves */ /*!80000 replica */'"
+  unblock-hosts:
+    description: empty the host cache, which unblocks clients
+    stops: false
+    run: sudo -n bash -c "{{pack.client}} -e 'set global host_cache_size = @@host_cache_size'"
+
+sources:
+  # The replica's fields are those of a broken channel, if there is one. `needs_log` is the number of the oldest binary log
+  # that this node has not fully applied, or 0 if that is uncertain.
+  mysqld:
+    readOnly: true
+    format: info
+    timeout: 10s
+    command: |
+      sql="set lock_wait_timeout = 3;
+      with p as (select * from information_schema.processlist), t as (select * from information_schema.innodb_trx),
+      w as (select time from p where state like 'Waiting for%lock' or state = 'Waiting for table flush'
+        or id in (select trx_mysql_thread_id from t where trx_state = 'LOCK WAIT'))
+      select 1 head, concat(@@read_only) not in ('0', 'OFF') read_only, @@max_connections max_connections,
+        /*M! @@wsrep_on */ /*!80000 exists(select 1 from information_schema.plugins where plugin_name in ('group_replication', 'wsrep')) */ clustered,
+        (select count(*) from p where command like 'Binlog Dump%') readers,
+        (select concat(count(*), ' belong to ', user, ' from ', client, ', ', sum(command = 'Sleep'), ' of them idle')
+          from (select user, command, regexp_replace(host, ':[0-9]+$', '') client from p) c group by user, client order by count(*) desc limit 1) top_client,
+        (select count(*) from w) waiting, (select coalesce(max(time), 0) from w) wait_s,
+        coalesce((select concat('session ', id, ' of ', user, ', idle for ', time, ' s') from p join t on id = trx_mysql_thread_id
+          where command = 'Sleep' order by time desc limit 1), 'none') idle;
+      show global status where variable_name in ('Threads_connected', 'Aborted_connects');
+      {{pack.replicaStatus}}"
+      all=$({{pack.ask}}) || { code=$?; echo "$all" | tail -n 1; exit $code; }
+      printf '%s\n' "$all" | awk -F '\t' 'BEGIN { need = 1e9 } NF < 2 { next } NF == 2 { print tolower($1) ":" $2; next }
+        $1 ~ /^(head|Connection_name|Replica_IO_State)$/ { $0 = tolower($0); gsub(/master/, "source"); gsub(/slave_|replica_/, ""); split($0, h); next }
+        h[1] == "head" { for (i = 2; i <= NF; i++) print h[i] ":" $i; next }
+        { for (i = 1; i <= NF; i++) r[h[i]] = $i
+          if (r["channel_name"] ~ /^group_replication/) next
+          n++; s = r["seconds_behind_source"] - r["sql_delay"]; if (s > lag) lag = s
+          f = r["relay_source_log_file"]; sub(/.*\./, "", f); if (r["io_running"] != "Yes") f = 0; if (f + 0 < need) need = f + 0
+          if (r["io_running"] r["sql_running"] != "YesYes" && !(e + 0)) {
+            state = "receiver " r["io_running"] ", applier " r["sql_running"]
+            k = r["last_sql_errno"] + 0 ? "last_sql_" : "last_io_"; e = r[k "errno"]; why = r[k "error"] } }
+        END { printf "channels:%d\nlag_s:%d\nneeds_log:%d\nbroken:%s\nerrno:%d\nerror:%s\n", n, lag, need, state, e, substr(why, 1, 500) }'
+  # A value that cannot be read is left out. `logs` begins with the newest, and listing them hangs on a full disk.
+  upkeep:
+    readOnly: true
+    format: info
+    every: 30s
+    timeout: 10s
+    command: |
+      base=$({{pack.client}} -BNe 'select @@log_bin_basename') || exit
+      echo "log_base:$base"
+      {{pack.client}} -BNe "select concat('expired:', coalesce(group_concat(user, '@', host), '')) from medic.login_expiry where locked is not true
+          and unix_timestamp() - 86400e0 * nullif(coalesce(days, @@default_password_lifetime), 0) - changed between 0 and 604800;
+        select concat('blocked:', coalesce(min(ip), '')) from performance_schema.host_cache
+          where sum_connect_errors >= @@max_connect_errors and last_error_seen > now() - interval 1 hour having @@performance_schema" 2>/dev/null
+      case "$base" in /*) ;; *) echo log_disk_percent:0; exit 0 ;; esac
+      df -Pk "${base%/*}" 2>/dev/null | awk 'NR == 2 { print "log_disk_kib:" $3; print "log_disk_percent:" $5 + 0; exit $5 + 0 < 50 }' || exit 0
+      timeout 3 {{pack.client}} -BNe 'show binary logs' 2>/dev/null |
+        awk '{ all = $1 " " all; sum += $2 } END { if (NR) printf "logs:%s\nlog_kib:%.0f\n", all, sum / 1024 }'
+
+queries:
+  sessions:
+    description: Sessions by user, client and state, with the longest time in that state
+    command: |
+      sql="select user, regexp_replace(host, ':[0-9]+$', '') client, db, command, state, count(*) sessions, max(time) seconds,
+        left(max(info), 200) example from information_schema.processlist group by 1, 2, 3, 4, 5 order by 6 desc limit 40"
+      {{pack.ask}}
+  transactions:
+    description: Open transactions, oldest first, with their session and locked rows
+    command: |
+      sql="select id, user, host, command, time, state, trx_started, trx_state, trx_rows_locked, trx_rows_modified, left(info, 200) query
+        from information_schema.innodb_trx left join information_schema.processlist on id = trx_mysql_thread_id order by trx_started limit 40"
+      {{pack.ask}}
+  replication:
+    description: This replica's threads, positions, lag and last errors
+    command: "{{pack.client}} -Ee '{{pack.replicaStatus}}'"
+  binlogs:
+    description: The binary logs with their sizes, path and expiry
+    command: "{{pack.client}} -Be \"show global variables where variable_name rlike 'expire_logs|log_bin_basename'; show binary logs\""
+  accounts:
+    description: Each account, whether it is locked, and when its password expires or expired (1970 if by hand)
+    command: |
+      {{pack.client}} -Be "select user, host, locked, from_unixtime(if(changed = 0, 1,
+        changed + 86400 * nullif(coalesce(days, @@default_password_lifetime), 0))) expires, now() from medic.login_expiry limit 200"
+  innodb:
+    description: InnoDB's status, with the latest deadlock, lock waits and the purge backlog
+    command: "{{pack.client}} -Ee 'show engine innodb status'"
+  setting:
+    description: The settings and status counters whose names contain a word
+    parameters: { name: name }
+    command: |
+      sql="show global variables like '%{{name}}%'; show global status like '%{{name}}%'"
+      {{pack.ask}}
