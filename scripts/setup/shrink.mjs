@@ -1,33 +1,19 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { transformSync } from '@swc/core';
+import { minifySync } from '@swc/core';
 import ts from 'typescript';
 import { listFilesRecursively } from './stamp.mjs';
 
-const INDENT = /^[ \t]+/gm;
-/** Matches indentation, and spaces next to punctuation. Removing these cannot merge two JavaScript tokens. */
-const INDENT_AND_PADDING = /^[ \t]+|(?<=[{}()[\],;:=?&|]|=>) | (?=[{}()[\],;:=?&|]|!==)/gm;
-/** Matches the line breaks inside a list, and those next to a brace. None of them separates two statements. */
-const INNER_BREAKS = /(?<=[{([,])\n|\n(?=[})\]])/g;
-/** Matches `sourceMappingURL` comments, which are removed because the package has no source map files. */
-const MAP_REFERENCE = /^\/\/# sourceMappingURL=[\w.-]+\.map$/m;
-
-/** Shorten the names of variables that a module does not export. Function and class names are kept for stack traces. */
-const MANGLE = { toplevel: true, keepFnNames: true, keepClassNames: true };
-
 /**
- * Makes the compiled files about 30% smaller for the package. Variables get short names and needless spaces are
- * removed, but each statement keeps a line of its own, so that a stack trace still points to one statement.
+ * Makes the compiled files about 40% smaller for the package. Names that a module does not export are shortened, and
+ * needless spaces are removed. A stack trace still names the file, and its line points to one statement.
  */
 export function shrinkBuild(dist) {
   removeUnreachableTypes(join(dist, 'types'));
   const isShipped = (name) => /\.(js|d\.ts)$/.test(name) && !name.endsWith('workflow-bundle.js');
   for (const file of listFilesRecursively(dist, isShipped)) {
     const code = readFileSync(file, 'utf8');
-    const isScript = file.endsWith('.js');
-    const compact = (isScript ? [INDENT_AND_PADDING, INNER_BREAKS] : [INDENT])
-      .reduce((text, pattern) => removeOutsideLiterals(file, text, pattern), isScript ? renameVariables(code) : code)
-      .replace(MAP_REFERENCE, '');
+    const compact = file.endsWith('.js') ? shrinkScript(file, code) : code.replace(/^ +/gm, '');
     if (compact === code) continue;
     // Replace the file atomically, because a running Medic instance may load it at any moment.
     writeFileSync(`${file}.${process.pid}`, compact);
@@ -45,23 +31,28 @@ function removeUnreachableTypes(types) {
     if (!reached.has(file)) rmSync(file);
 }
 
-const renameVariables = (code) =>
-  transformSync(code, { swcrc: false, jsc: { target: 'esnext', minify: { compress: false, mangle: MANGLE } } }).code;
-
-function removeOutsideLiterals(file, code, pattern) {
-  const isLiteral = markLiterals(file, code);
-  return code.replace(pattern, (needless, at) => (isLiteral[at] ? needless : ''));
-}
-
-/** Marks which characters of `code` are inside a string, a template or a regular expression. */
-function markLiterals(file, code) {
+/** The minifier's `compress` stays off, so that the package runs the same statements that the tests ran. */
+function shrinkScript(file, original) {
+  const mangle = { toplevel: true, keep_classnames: true };
+  const { code } = minifySync(original, { module: true, compress: false, mangle });
   const source = ts.createSourceFile(file, code, ts.ScriptTarget.Latest);
-  const isLiteral = new Uint8Array(code.length);
+  const characters = code.split('');
   const visit = (node) => {
-    if (ts.isTemplateLiteralToken(node) || ts.isLiteralExpression(node))
-      isLiteral.fill(1, node.getStart(source), node.end);
+    // The compiler has already checked that no constant is assigned to.
+    if (ts.isVariableDeclarationList(node) && code.startsWith('const', node.getStart(source)))
+      characters.splice(node.getStart(source), 5, 'let', '', '', '', '');
+    // Before a word, a line break ends these statements just as a semicolon does.
+    if (isSimpleStatement(node) && /^;[a-z]/i.test(code.slice(node.end - 1, node.end + 1)))
+      characters[node.end - 1] = '\n';
     ts.forEachChild(node, visit);
   };
   visit(source);
-  return isLiteral;
+  return characters.join('');
 }
+
+const isSimpleStatement = (node) =>
+  ts.isImportDeclaration(node) ||
+  ts.isVariableStatement(node) ||
+  ts.isExpressionStatement(node) ||
+  ts.isReturnStatement(node) ||
+  ts.isThrowStatement(node);

@@ -23,7 +23,7 @@ for (const file of files) {
 process.stdout.write(JSON.stringify({ count: files.length, failures }), () => process.exit(0));
 
 function getImportedFiles(file) {
-  const imports = readFileSync(file, 'utf8').matchAll(/(?:from |import\()['"](\.[^'"]+)['"]/g);
+  const imports = readFileSync(file, 'utf8').matchAll(/(?:from ?|import\()['"](\.[^'"]+)['"]/g);
   return [...imports].map(([, path]) => join(dirname(file), path));
 }
 
