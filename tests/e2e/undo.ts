@@ -7,6 +7,8 @@ export function defineRollbackTests(medic: TestMedic): void {
   describe('an abort with rollback', () => {
     it("restores each of PD's previous limits once, and ends the ticket", async () => {
       await medic.waitUntilIdle();
+      // Loading the command's modules can take longer than the verification that the abort has to interrupt.
+      await medic.runCli('abort', 'tikv/999', '--reason', 'there is no such ticket');
       const before = medic.journal();
       const injection = await medic.inject('store_limit_strangled', { pick: 'named', name: 'tikv-1' });
       const truth = async () => checkPresence(injection);

@@ -105,15 +105,22 @@ describe('a successful deploy', () => {
       };
       const working = <T>(work: () => Promise<T>) => temporal.withWorker(activities, work, { queue: 'medic' });
 
-      let at = 0;
+      // The ticket waits until five minutes after the deploy, which is about now. However long the first ticket takes
+      // to start, it is left five seconds to wait.
+      const at = slowSince;
+      const { yardstick } = activities;
+      const ends: { planned?: string; postponed?: string } = {};
+      activities.yardstick = async (input) => {
+        const criteria = await yardstick(input);
+        if (ends.planned) return criteria;
+        Object.assign(ends, { planned: criteria.until, postponed: new Date(Date.now() + 5_000).toISOString() });
+        return { ...criteria, until: ends.postponed };
+      };
       const slower = await working(async () => {
-        // The ticket waits until five minutes after the deploy. Backdate the deploy so that only 12 s remain.
-        at = Date.now() - 5 * MINUTE_MS + 12_000;
         const ticket = await start(buildDeployEvent('acme/shop', at));
         const waits = async () => (await queryTimeline(ticket)).find(({ type }) => type === 'waited');
-        expect(await until('it waits', waits, { deadlineMs: 12_000 })).toMatchObject({
-          until: new Date(at + 5 * MINUTE_MS).toISOString(),
-        });
+        const waited = await until('it waits', waits, { deadlineMs: 60_000 });
+        expect(ends).toEqual({ planned: new Date(at + 5 * MINUTE_MS).toISOString(), postponed: waited.until });
         return ticket;
       });
       // The first worker stopped while the ticket was waiting for post-deploy metrics. A second worker takes over.

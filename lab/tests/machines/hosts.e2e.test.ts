@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { hostFindings } from '../../../app/cli/doctor/subjects.js';
 import { createHostTransport } from '../../../app/config/hosts.js';
 import { runFilteredRead } from '../../../src/host/filtered-read.js';
@@ -20,6 +20,7 @@ import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
 import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 import { describeEnforcedReads } from './enforced-reads.js';
+import { definePlayTests } from './plays.js';
 
 /** Login banner of the host. */
 const LOGIN_BANNER = '\nWelcome\n\nstate=none\n\nNo trespassing\n\n';
@@ -403,6 +404,11 @@ describeMachines('a host transport', () => {
   }, 60_000);
 
   describeEnforcedReads({ root, settings });
+  describe('an Ansible play', () => {
+    // Switch off the login banner.
+    beforeAll(() => void root(': > /home/medic/.bashrc'));
+    definePlayTests(dir, address);
+  });
 });
 
 /** Waits until `command` exits with status 1, which means that the condition it tests is no longer true. */

@@ -95,24 +95,31 @@ describe('a ticket that waits a very long time for an operator', () => {
 
   it('requests approval for a pending proposal again in each run, and accepts an answer to the new request', async () => {
     const activities = createMockActivities(createActivityCalls(), { ruling: 'needs-approval' });
-    const { judge } = activities;
+    const { judge, notify } = activities;
     activities.judge = async (input) => ({
       ...(await judge(input)),
       run: Context.current().info.workflowExecution?.runId ?? '',
     });
+    // Reminders fill the history, so holding them back keeps the ticket in one run for as long as the test needs.
+    let mayRemind = (_run?: string) => false;
+    activities.notify = async (notice) => {
+      const run = Context.current().info.workflowExecution?.runId;
+      if (notice.kind === 'reminder')
+        await until('the test', () => mayRemind(run) || undefined, { deadlineMs: 60_000 });
+      return notify(notice);
+    };
     await withLongWaitTicket({ activities, times: { expireMs: 600_000 } }, async (ticket) => {
       const first = await waitForApprovalRequest(ticket);
-      await waitForContinueAsNew(ticket, 1);
-      const answer = async () => {
-        const { proposal, basisHash } = await waitForApprovalRequest(ticket);
-        expect(proposal.id).not.toBe(first.proposal.id);
-        expect(proposal.number).toBe(first.proposal.number);
-        const decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'go', answer: 'approve' };
-        // Retry the answer, because it fails while the ticket is moving to a new workflow run and has not yet reissued
-        // its approval request.
-        return ticket.executeUpdate<string, [object]>(MESSAGES.decide, { args: [decision] }).catch(() => undefined);
-      };
-      await until('an answer that counts', answer);
+      const firstRun = await getRunId(ticket);
+      mayRemind = (run) => run === firstRun;
+      await until('a new run', async () => (await getRunId(ticket)) !== firstRun || undefined, { deadlineMs: 40_000 });
+      const { proposal, basisHash } = await waitForApprovalRequest(ticket);
+      expect(proposal.id).not.toBe(first.proposal.id);
+      expect(proposal.number).toBe(first.proposal.number);
+      const decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'go', answer: 'approve' };
+      const answer = await ticket.startUpdate(MESSAGES.decide, { args: [decision], waitForStage: 'ACCEPTED' });
+      mayRemind = () => true;
+      await answer.result();
       await until('the end', async () => ((await queryStatus(ticket)).phase === 'resolved' ? true : undefined));
     });
   });

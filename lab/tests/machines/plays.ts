@@ -1,8 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { ansibleSearch, createAnsibleHost } from '../../../app/config/playbooks.js';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
@@ -13,9 +12,7 @@ import { readProject } from '../../../src/playbooks/ansible/project.js';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { until } from '../../../tests/support/until.js';
 import { getSshConfigPath } from '../../machines/access.js';
-import { startMachines } from '../../machines/machines.js';
-import { planNetwork } from '../../machines/network.js';
-import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
+import { START_TIMEOUT_MS } from './describe-machines.js';
 
 /**
  * An Ansible play that needs root. It succeeds only if the `sudo` setting in medic.yaml or in an inventory takes
@@ -41,13 +38,11 @@ const { ansible, dir, once } = JSON.parse(given);
 await createJournal({ host: createAnsibleHost(ansible, process.env), dir }).runOnce(once);
 `;
 
-describeMachines('an Ansible play over SSH', () => {
-  const dir = mkdtempSync(join(tmpdir(), 'medic-plays-'));
-  const network = planNetwork(dir);
+/** @param dir - The folder of a running lab that has the host `kv`. */
+export function definePlayTests(dir: string, address: string): void {
   const journal = () => createJournal({ host: here, dir: join(dir, 'journal') });
   let ansible: Ansible;
   let here: Host;
-  let end: () => Promise<void>;
 
   /** Returns the command that runs the play, in a directory that also contains `files`. */
   async function buildPlayCommand(
@@ -72,14 +67,8 @@ describeMachines('an Ansible play over SSH', () => {
   beforeAll(async () => {
     ansible = await ensureAnsible(ansibleSearch(process.env), () => {});
     here = createAnsibleHost(ansible, process.env);
-    const machines = [{ name: 'kv', address: `${network.prefix}.10` }];
-    end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   }, START_TIMEOUT_MS);
   beforeEach(() => void onHost('rm -f /root/ran /etc/motto'));
-  afterAll(async () => {
-    await end?.();
-    rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
 
   it('changes nothing in a dry run, and then runs against the hosts in medic.yaml', async () => {
     const command = await buildPlayCommand('ours', {}, 'as in medic.yaml');
@@ -90,7 +79,7 @@ describeMachines('an Ansible play over SSH', () => {
   }, 300_000);
 
   it('uses the connection settings of an inventory in its directory', async () => {
-    const inventory = `kv ansible_host=${network.prefix}.10 ansible_become=true ansible_ssh_common_args="-F ${getSshConfigPath(dir)}"\n`;
+    const inventory = `kv ansible_host=${address} ansible_become=true ansible_ssh_common_args="-F ${getSshConfigPath(dir)}"\n`;
     const command = await buildPlayCommand('theirs', { 'inventory.ini': inventory }, 'as in theirs');
     expect(command).toContain('--inventory inventory.ini');
     expect((await run(command)).outcome).toMatchObject({ exitCode: 0 });
@@ -125,4 +114,4 @@ describeMachines('an Ansible play over SSH', () => {
     expect(entry.outcome).toMatchObject({ exitCode: 0 });
     expect(ran()).toBe('began\nended\n');
   }, 300_000);
-});
+}
