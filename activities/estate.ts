@@ -1,3 +1,5 @@
+import { ESTATE_API } from '../src/domain/diagnosis/query.js';
+import { findClosestMatch } from '../src/util/closest.js';
 import type { SubjectContext, SubjectContexts } from './subject-context.js';
 
 /** A service without an environment, such as a lab, sees only itself. */
@@ -14,4 +16,15 @@ export function listVisibleServices(contexts: SubjectContexts, from: string): Su
 export function findVisibleService(contexts: SubjectContexts, from: string, name: string): SubjectContext | undefined {
   const [own, other] = [contexts.get(from), contexts.get(name)];
   return own && other && canSee(own, other) ? other : undefined;
+}
+
+export const SEARCH_ADVICE = `${ESTATE_API} /services?match=TEXT searches by name, host or address`;
+
+/** Does not reveal whether the service exists out of sight. */
+export function explainUnknownService(contexts: SubjectContexts, from: string, name: string): string {
+  const closest = findClosestMatch(
+    name,
+    listVisibleServices(contexts, from).map(({ subject }) => subject.name),
+  );
+  return `${from} sees no service named ${name}, only those of its environment that are not private. ${closest ? `Did you mean ${closest}?` : SEARCH_ADVICE}`;
 }

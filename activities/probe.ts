@@ -1,3 +1,4 @@
+import { ApplicationFailure } from '@temporalio/activity';
 import { getNodeValues, swapNodeInCall, swapNodeValues } from '../src/domain/diagnosis/node-values.js';
 import type { Probe } from '../src/domain/diagnosis/probe.js';
 import type { PeerCheck, ProbeRun } from '../src/domain/diagnosis/probe-check.js';
@@ -19,6 +20,7 @@ import { reuseRecentResponses } from '../src/subject/attach.js';
 import type { SubjectNode } from '../src/subject/members.js';
 import type { ProbeActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
+import { explainUnknownService, findVisibleService } from './estate.js';
 import { listViolations } from './health.js';
 import { createQueryActivities, type QueryDeps } from './query.js';
 import { getSubjectContext, type SubjectContext } from './subject-context.js';
@@ -40,12 +42,16 @@ export function createProbeActivities(deps: QueryDeps): ProbeActivities {
   const runProbe = createProbeRunner(deps);
   const runOnPeer = createProbeRunner(deps, { isPeerCheck: true });
   return {
-    async checkProbe({ ticket, probe, target, ids: [ownId, peerId] }) {
-      const context = reuseRecentResponses(getSubjectContext(deps.subjectContexts, getTicketSubject(ticket)));
+    async checkProbe({ ticket, probe, target, service, ids: [ownId, peerId] }) {
+      const [contexts, from] = [deps.subjectContexts, getTicketSubject(ticket)];
+      if (service && !findVisibleService(contexts, from, service))
+        throw ApplicationFailure.nonRetryable(explainUnknownService(contexts, from, service));
+      const context = reuseRecentResponses(getSubjectContext(contexts, service ?? from));
       const probing = runProbe(ticket, ownId, probe);
       const isShown = async () => (await probing).showsFault === 'yes';
       const run = (peerProbe: Probe) => runOnPeer(ticket, peerId, peerProbe);
-      const [own, peer] = await Promise.all([probing, checkPeers(context, { probe, target, run, isShown }, deps.now)]);
+      const test = { probe, target, service, run, isShown };
+      const [own, peer] = await Promise.all([probing, checkPeers(context, test, deps.now)]);
       return { own, peer: own.showsFault === 'yes' ? peer : notCompared('the probe does not show the fault') };
     },
   };
@@ -54,6 +60,7 @@ export function createProbeActivities(deps: QueryDeps): ProbeActivities {
 interface PeerTest {
   readonly probe: Probe;
   readonly target: Target;
+  readonly service?: string;
   readonly run: (probe: Probe) => Promise<ProbeRun>;
   /** Waits for the probe on the target, and says whether it showed the fault. */
   readonly isShown: () => Promise<boolean>;
@@ -63,7 +70,7 @@ interface PeerTest {
 async function checkPeers(context: SubjectContext, test: PeerTest, now: () => number): Promise<PeerCheck> {
   const { probe, target, run, isShown } = test;
   const state = await context.observer.observe('vitals', getCancellationSignal());
-  const peers = listPeerProbes(context, state, { probe, target, nowMs: now() });
+  const peers = listPeerProbes(context, state, { ...test, nowMs: now() });
   if ('kind' in peers) return peers;
   const hasSameChange = createChangeTest(context, target, probe);
   const check = async (peer: (typeof peers)[number]): Promise<PeerCheck | ProbeRun> => {
@@ -94,7 +101,7 @@ const compare = (name: string, run: ProbeRun): PeerCheck =>
 function listPeerProbes(
   { subject }: SubjectContext,
   state: unknown,
-  { probe, target, nowMs }: { readonly probe: Probe; readonly target: Target; readonly nowMs: number },
+  { probe, target, service, nowMs }: PeerTest & { readonly nowMs: number },
 ): readonly { readonly name: string; readonly probe: Probe }[] | PeerCheck {
   const nodes = subject.nodes?.(state) ?? [];
   const own = nodes.find(({ name }) => name === target);
@@ -106,6 +113,8 @@ function listPeerProbes(
     ...(subject.describeNodes?.(state) ?? []).flatMap(({ name, isUp }) => (isUp ? [] : name)),
     ...subject.quorum(state).members.flatMap(({ id, alive, isDown }) => (isDown || alive === 'no' ? id : [])),
   ]);
+  if (service && !unhealthy.has(target))
+    return notCompared(`the checks of ${service} do not show this fault, so a peer that passes them may have it too`);
   if (probe.peerCall) {
     const call = probe.peerCall;
     const named = nodes.filter((node) => node !== own && isAbout(call, node));
@@ -114,6 +123,7 @@ function listPeerProbes(
       ? notCompared(`${peer.name}, the peer named in the proposal, is not healthy`)
       : [{ name: peer?.name ?? 'the peer named in the proposal', probe: { ...probe, call } }];
   }
+  if (probe.call.service && probe.call.service !== service) return notCompared('the probe queries another service');
   if (!own) return notCompared(`${target} is not a node`);
   const peers = nodes.filter((node) => node !== own && node.role === own.role && !unhealthy.has(node.name));
   if (peers.length === 0) return notCompared(`no other node with the role ${own.role} is healthy`);

@@ -1,9 +1,8 @@
 import { assessWatched, summariseWatched } from '../src/checks/watched.js';
-import type { Evidence } from '../src/domain/diagnosis/evidence.js';
-import { notAvailable, type QueryFailure } from '../src/domain/diagnosis/evidence.js';
+import type { Evidence, QueryFailure } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
-import type { Call, HttpCall, ShellCall } from '../src/domain/diagnosis/query.js';
+import { type Call, ESTATE_API, type HttpCall, type ShellCall } from '../src/domain/diagnosis/query.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { redact } from '../src/domain/text/redact.js';
@@ -12,22 +11,22 @@ import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
 import { runFilteredRead } from '../src/host/filtered-read.js';
+import type { Host } from '../src/host/host.js';
 import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
 import { serializeState } from '../src/subject/definition.js';
 import { findOutage, listNodeKinds } from '../src/subject/health.js';
 import type { QueryActivities, StateObservation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listUnknownChecks, listViolations, observeImpact } from './health.js';
+import { answerEstateQuery, hasNeighbours, listNeighbours, type NeighbourDeps } from './neighbours.js';
+import { type Route, type RouteDeps, routeQuery } from './query-route.js';
 import { getCurrentRunId } from './run-id.js';
 import { withStorageErrors } from './storage-errors.js';
-import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
+import { getSubjectContext, type SubjectContext } from './subject-context.js';
 
-export interface QueryDeps {
-  readonly subjectContexts: SubjectContexts;
+export interface QueryDeps extends RouteDeps, NeighbourDeps {
   readonly evidence: EvidenceStore;
   readonly secrets: readonly string[];
-  readonly now: () => number;
-  readonly getRefusalReason: (context: SubjectContext, call: Call) => string | null;
   readonly onQuery: (call: Call) => void;
 }
 
@@ -35,27 +34,27 @@ const QUERY_TIMEOUT_MS = 10_000;
 
 /** A non-zero exit, a refusal or an unresponsive port is recorded as evidence and fails no activity. */
 export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'look' | 'lookAtPicture'> {
-  const listSecrets = async (context: SubjectContext, call: Call | null) => [
-    ...deps.secrets,
-    ...((await context.readSecrets?.(call?.kind === 'shell' ? call.host : undefined)) ?? []),
-  ];
+  const listSecrets = async (route: Route, call: Call | null) => [...deps.secrets, ...(await readSecrets(route, call))];
   // The secrets are listed again after a query, because a comparison that ran meanwhile may have found a new one.
-  const describe = async (context: SubjectContext, seen: Parameters<typeof describeEvidence>[0]) =>
-    withStorageErrors(describeEvidence(seen, { store: deps.evidence, known: await listSecrets(context, seen.call) }));
+  const describe = async (route: Route, seen: Parameters<typeof describeEvidence>[0]) =>
+    withStorageErrors(describeEvidence(seen, { store: deps.evidence, known: await listSecrets(route, seen.call) }));
 
   return {
     async look({ ticket, id, call }): Promise<Evidence> {
-      const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
-      const secrets = await listSecrets(context, call);
+      const own = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
+      const route = routeQuery(deps, getTicketSubject(ticket), call);
+      const context = route.owner;
+      const secrets = await listSecrets(route, call);
       const began = deps.now();
-      const answer = redactResponse(context, call, await runQuery({ ...deps, secrets }, context, call));
+      const answer = finishResponse(route, call, await runQuery({ ...deps, secrets }, { ...route, own }, call));
       deps.onQuery(call);
       const isAnswer = isSuccessful(call, answer);
       const responseSummary = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
       const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;
       const seenAt = context.getViewLink?.(call);
-      return describe(context, {
+      return describe(route, {
         id,
+        ...(context.subject !== own.subject && { service: context.subject.name }),
         at: instant(began),
         call,
         durationMs: deps.now() - began,
@@ -77,13 +76,17 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     }): Promise<StateObservation> {
       const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const began = deps.now();
-      const clusterState = await context.observer.observe('placement', getCancellationSignal());
+      const [clusterState, neighbours] = await Promise.all([
+        context.observer.observe('placement', getCancellationSignal()),
+        hasNeighbours(context) && context.reasoner.name !== 'rules' && listNeighbours(deps, context),
+      ]);
       const lines = context.subject.summary(clusterState);
       const clients = context.subject.clients?.(clusterState);
       const broken = listViolations(context.subject, clusterState, instant(began)).filter((one) =>
         isInTicketScope({ targets: about, checks, onlyChecks }, one),
       );
-      const evidence = await describe(context, {
+      const route = { owner: context, residents: [] };
+      const evidence = await describe(route, {
         id,
         at: instant(began),
         host: 'picture',
@@ -106,6 +109,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         outage: findOutage(context.subject, clusterState)?.reason,
         watched: summariseWatched(assessWatched(context.subject.checks, clusterState)),
         absent: about.filter((target) => !nodes.has(target)),
+        ...(neighbours && { neighbours }),
         firstLooks: initialQueries.slice(0, MAX_CALLS_PER_QUERY),
       };
     },
@@ -133,31 +137,59 @@ function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {
   return call.kind === 'shell' ? exit === 0 : exit >= 200 && exit < 300;
 }
 
-const redactResponse = ({ subject }: SubjectContext, call: Call, answer: QueryResponse): QueryResponse => ({
-  ...answer,
-  body: subject.maskResponse?.(call, answer.body) ?? answer.body,
-});
+/**
+ * Lists the secrets of every service on the host. A neighbour's password may be a word such as `postgres`. If the
+ * owner's prompt has that word anyway, masking it would only hide the owner's paths and names.
+ */
+async function readSecrets({ owner, residents }: Route, call: Call | null): Promise<string[]> {
+  const isShell = call?.kind === 'shell';
+  const [own = [], ...others] = await Promise.all([
+    owner.readSecrets?.(isShell ? call.host : undefined),
+    ...residents.map(({ context, host }) => context.readSecrets?.(isShell ? host : undefined)),
+  ]);
+  const { promptContext } = owner.subject;
+  return [...new Set([...own, ...others.flatMap((one) => one ?? []).filter((one) => !promptContext.includes(one))])];
+}
+
+/** Hides customer data, which in a command's output may be that of any service on the host, and adds the advice. */
+function finishResponse({ owner, residents, advice }: Route, call: Call, answer: QueryResponse): QueryResponse {
+  const contexts = [owner, ...(call.kind === 'shell' ? residents.map(({ context }) => context) : [])];
+  // Masking twice is not harmless, and services of one type mask alike.
+  const byType = new Map(contexts.map(({ learning, subject }) => [learning?.type ?? subject.name, subject]));
+  return {
+    ...answer,
+    body: [...byType.values()].reduce((body, subject) => subject.maskResponse?.(call, body) ?? body, answer.body),
+    ...(answer.failure && advice && { failure: `${answer.failure}. ${advice}` }),
+  };
+}
 
 type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | keyof QueryFailure>;
 
-const runQuery = (deps: QueryDeps, context: SubjectContext, call: Call): Promise<QueryResponse> =>
-  call.kind === 'shell' ? runShellQuery(deps, context, call) : runHttpQuery(deps, context, call);
+type TicketRoute = Route & { readonly own: SubjectContext };
 
-async function runHttpQuery(deps: QueryDeps, context: SubjectContext, call: HttpCall): Promise<QueryResponse> {
-  const refused = deps.getRefusalReason(context, call);
+async function runQuery(deps: QueryDeps, route: TicketRoute, call: Call): Promise<QueryResponse> {
+  if (route.refusal)
+    return {
+      host: call.kind === 'shell' ? call.host : (call.node ?? call.api),
+      exit: null,
+      body: '',
+      ...route.refusal,
+    };
+  return call.kind === 'shell' ? runShellQuery(deps, route.owner, call) : runHttpQuery(deps, route, call);
+}
+
+async function runHttpQuery(deps: QueryDeps, route: TicketRoute, call: HttpCall): Promise<QueryResponse> {
+  const refused = deps.getRefusalReason(route.owner, call);
   if (refused) return failedResponse(call.node ?? call.api, refused);
-  const { node, status, body, failure, unavailable, connection } = await context.observer.http(
-    call,
-    getCancellationSignal(),
-  );
+  const { node, status, body, failure, unavailable, connection } =
+    call.api === ESTATE_API
+      ? await answerEstateQuery(deps, route, call)
+      : await route.owner.observer.http(call, getCancellationSignal());
   return { host: node ?? call.node ?? call.api, exit: status, body, failure, unavailable, connection };
 }
 
 async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: ShellCall): Promise<QueryResponse> {
-  const host = context.hosts.get(call.host);
-  if (!host && context.noHostReason)
-    return { host: call.host, exit: null, body: '', ...notAvailable(context.noHostReason) };
-  if (!host) return failedResponse(call.host, `no host named ${call.host}`);
+  const host = context.hosts.get(call.host) as Host;
   const refused = deps.getRefusalReason(context, call);
   if (refused) {
     const allowed = dropRefusedCommands(call, (part) => deps.getRefusalReason(context, part) === null);

@@ -1,3 +1,4 @@
+import { formatTarget } from '../src/domain/diagnosis/cause.js';
 import { describeProbeSample, type ProbeRun } from '../src/domain/diagnosis/probe-check.js';
 import { buildLoneDiffCall, type Comparison, parseComparisonBody } from '../src/domain/drift/comparison.js';
 import { hasDifferentError } from '../src/domain/drift/recorded.js';
@@ -47,7 +48,7 @@ export function createSampleActivities({
     async sample({
       ticket,
       subject,
-      cause,
+      cause: diagnosed,
       since,
       concern = ALL_TARGETS,
       symptoms = [],
@@ -59,6 +60,9 @@ export function createSampleActivities({
       awaits,
     }) {
       const context = getSubjectContext(subjectContexts, getActionSubject({ ticket, subject }));
+      const owner = diagnosed.service ? getSubjectContext(subjectContexts, diagnosed.service) : context;
+      // To the ticket's service, a neighbour's cause is none of its failure modes, and on none of its nodes.
+      const cause = owner === context ? diagnosed : { class: 'other', target: formatTarget(diagnosed) };
       const verified = { ...cause, since, targets: concern.targets };
       const observe = async () => {
         if (awaits) await awaitRecovery(context, awaits, now);
@@ -66,6 +70,9 @@ export function createSampleActivities({
         return { at, state: await context.observer.observe('placement', getCancellationSignal(), verified) };
       };
       const [{ at, state }, probed] = await Promise.all([observe(), probe && runProbe?.(ticket, probe.id, probe)]);
+      const site = owner === context ? verified : { ...diagnosed, since, targets: [diagnosed.target] };
+      const ownerState =
+        owner === context ? state : await owner.observer.observe('placement', getCancellationSignal(), site);
       const all = listViolations(context.subject, state, at).filter((one) =>
         withoutRepair ? isInTicketScope(concern, one) : isCountedAgainstRepair(context, concern, one),
       );
@@ -73,22 +80,23 @@ export function createSampleActivities({
       const unknown = listIncompleteChecks(context.subject, state).filter(
         (check) => !check.unavailable || symptoms.some((symptom) => isUnjudged(check, symptom)),
       );
-      const lingering = listLingeringSymptoms(context, state, { ...concern, targets: [cause.target] });
+      const repaired = owner === context ? [cause.target] : concern.targets;
+      const lingering = listLingeringSymptoms(context, state, { ...concern, targets: repaired });
       const consequences = broken.flatMap((one) =>
         isLateEffect(context.subject, one, { cause, before: concern.before }) ? one.fingerprint : [],
       );
-      const exit = findExit(context, state, verified);
-      const gone = checkCauseGone(context, state, cause, probed);
+      const exit = findExit(owner, ownerState, site);
+      const gone = checkCauseGone(owner, ownerState, diagnosed, probed);
       const healthy: Verdict = broken.length > 0 ? 'no' : unknown.length + lingering.length > 0 ? 'unknown' : 'yes';
       const readEarlier = () => readStoredComparison(evidence, comparisonBeforePlan);
-      const probeFault = probed && describeProbeFault(context.subject, state, probed, verified);
-      const current = changedPaths && probed?.showsFault === 'no' && (await compareNode(context, cause.target));
+      const probeFault = probed && describeProbeFault(owner.subject, ownerState, probed, site);
+      const current = changedPaths && probed?.showsFault === 'no' && (await compareNode(owner, site.target));
       const isRollbackFutile = current && isDownForAnotherReason(await readEarlier(), current, changedPaths);
       const hasImproved =
         hasAnyRecovered(context, state, preferOwn(failingBeforePlan, cause.target)) ||
         (exit?.isNewStart &&
           probed?.showsFault === 'no' &&
-          (await hasUncoveredCause(context, probed, cause.target, readEarlier)));
+          (await hasUncoveredCause(owner, probed, site.target, readEarlier)));
       const clients = context.subject.clients?.(state);
       const isLate =
         healthy === 'unknown' && lingering.length === 0 && gone.verdict === 'yes' && unknown.every(({ late }) => late);

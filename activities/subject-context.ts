@@ -1,4 +1,5 @@
 import type { WatchTimings } from '../src/domain/profile.js';
+import type { HostSettings } from '../src/host/settings.js';
 import type { SelfScope } from '../src/policy/classifiers/self.js';
 import type { ClassificationRules } from '../src/policy/classify.js';
 import type { Reasoner } from '../src/reasoner/reasoner.js';
@@ -14,6 +15,9 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly environment?: string;
   /** Set if the tickets of other services may query neither this service nor its hosts. */
   readonly isPrivate?: boolean;
+  readonly hostSettings?: readonly HostSettings[];
+  /** The known hosts of the environment that run no service. They can only be queried. */
+  readonly otherHosts?: HostAccess;
   /** The names and addresses of the service's hosts in medic.yaml, including those that Medic cannot log in to. */
   readonly configuredHosts?: readonly string[];
   /** The address of each host in medic.yaml, by name. Services share a host if they give the same address. */
@@ -28,6 +32,8 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   /** The service's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */
   readonly learning?: { readonly type: string; readonly folder: string };
 }
+
+export type HostAccess = Pick<SubjectContext, 'hosts' | 'hostSettings' | 'physicalMachines'>;
 
 export type SubjectContexts = ReadonlyMap<string, SubjectContext>;
 

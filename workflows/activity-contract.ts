@@ -226,6 +226,8 @@ export interface ProbeActivities {
     readonly ticket: TicketId;
     readonly probe: Probe;
     readonly target: Target;
+    /** The target's service, if it is not the ticket's own. */
+    readonly service?: string;
     readonly ids: readonly [EvidenceId, EvidenceId];
   }): Promise<ProbeCheck>;
 }
@@ -249,6 +251,8 @@ export interface StateObservation extends RestartAnswer {
   readonly watched?: string;
   /** The ticket's targets that are not among the service's nodes. Omitted up to Medic 0.3. */
   readonly absent?: readonly Target[];
+  /** One line for each of the nearest services. Only a model is given them. */
+  readonly neighbours?: readonly string[];
   /** The first queries to run for these violations. Omitted in histories stored by Medic 0.1. */
   readonly firstLooks?: readonly Call[];
 }

@@ -203,6 +203,7 @@ function buildReasonerInput(
     picture: { evidence: observation.evidence.id, lines: observation.lines },
     expected: observation.expected,
     others: [],
+    neighbours: observation.neighbours,
     hypotheses,
     evidence,
     proposals: [],

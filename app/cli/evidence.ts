@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
-import { describeCall } from '../../src/domain/diagnosis/query.js';
+import { describeAnsweredCall } from '../../src/domain/diagnosis/query.js';
 import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { type FullEvidence, readFullEvidence } from '../client/evidence.js';
@@ -48,7 +48,7 @@ const printEvidenceList = (evidence: readonly Evidence[], screen: Screen): void 
     cut: ['QUERY'],
   });
 
-function describeSource({ call, host }: Evidence): string {
-  if (call) return describeCall(call);
+function describeSource({ call, host, service }: Evidence): string {
+  if (call) return describeAnsweredCall(call, service);
   return host === 'picture' ? 'cluster state' : host;
 }

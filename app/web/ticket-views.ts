@@ -151,6 +151,7 @@ const toEvidenceSummary = (evidence: Evidence) => ({
   id: evidence.id,
   at: evidence.at,
   kind: getEvidenceKind(evidence),
+  ...(evidence.service && { service: evidence.service }),
   line: formatEvidenceLine(evidence.host === 'picture' ? { ...evidence, host: 'cluster state' } : evidence).slice(
     evidence.id.length + 1,
   ),

@@ -37,6 +37,7 @@ import { createHttpJournal } from '../../src/host/http-journal.js';
 import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import type { Metrics } from '../../src/telemetry/metrics.js';
+import { cacheBriefly } from '../../src/util/cache-briefly.js';
 import { MEDIC } from '../../src/util/command-name.js';
 import { quoteIfNeeded } from '../../src/util/quote.js';
 import { inferSubjectType } from '../../subjects/registry.js';
@@ -88,6 +89,9 @@ export interface ActivityDeps {
   readonly now: () => number;
 }
 
+/** Tickets that open together list the same neighbours. */
+const NEIGHBOUR_CACHE_MS = 5_000;
+
 export function createMainActivities(deps: ActivityDeps): MainActivities {
   const { settings, client, dispatcher, outbox, selfMonitor, subjectContexts, evidence, archive, metrics, log, now } =
     deps;
@@ -107,6 +111,8 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     now,
     getRefusalReason: createReadOnlyCheck(self),
     onQuery: () => metrics.recordQuery(),
+    getHealth: (service) => deps.health.latest.describe(service, now()).state,
+    listOpenTickets: cacheBriefly((service: string) => dispatcher.listOpenTickets(service), NEIGHBOUR_CACHE_MS, now),
   };
   const hasNeedsAttribute = createNeedsAttributeCheck({ connection: client, namespace: client.options.namespace }, now);
   const options = resolve(settings.home) === resolve('.medic') ? '' : ` --home ${quoteIfNeeded(settings.home)}`;

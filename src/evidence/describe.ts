@@ -12,6 +12,7 @@ export interface Observation extends QueryFailure {
   readonly id: EvidenceId;
   readonly at: Instant;
   readonly host: string;
+  readonly service?: string;
   /** `null` for an observation of the cluster state. */
   readonly call: Call | null;
   /** Exit code or HTTP status, or `null` if there was no response. */
@@ -51,6 +52,7 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     id: seen.id,
     at: seen.at,
     host: seen.host,
+    ...(seen.service && { service: seen.service }),
     call: call?.call ?? null,
     exit: seen.exit,
     durationMs: seen.durationMs,

@@ -16,7 +16,7 @@ export function isKnownHost(named: string, { endpoints, hosts = [] }: Inventory)
   return [...hosts, ...Object.keys(endpoints).map(getEndpointHost)].some((known) => known.toLowerCase() === host);
 }
 
-const getEndpointHost = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+export const getEndpointHost = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 
 /** A loopback address, such as `127.0.0.1:2379`, is matched by its port if only one API uses that port. */
 export function findApiAtEndpoint(endpoint: string, { endpoints }: Inventory): string | undefined {

@@ -95,6 +95,7 @@ const keptEvidence = objectOf<Evidence>({
   id: optional(text),
   at: time,
   host: text,
+  service: optional(text),
   call: nullable(
     byKind({
       shell: objectOf({ service: optional(text), host: text, command: text }),

@@ -110,12 +110,12 @@ interface ProbeOutcome {
 }
 
 /** The probe runs on the target and on a healthy peer, and both results are stored as evidence. */
-async function checkProbe(run: TicketRun, probe: Probe, { target }: Cause): Promise<ProbeOutcome> {
+async function checkProbe(run: TicketRun, probe: Probe, { target, service }: Cause): Promise<ProbeOutcome> {
   const ids = [run.allocateEvidenceId(), run.allocateEvidenceId()] as const;
   const checked = await catchActivityFailure(
     queryActivities.checkProbe.executeWithOptions(
       { summary: run.describeRow(`test the cause (${ids[0]}): ${formatInlineCode(describeCall(probe.call))}`) },
-      [{ ticket: run.ticket.id, probe, target, ids }],
+      [{ ticket: run.ticket.id, probe, target, ...(service && { service }), ids }],
     ),
   );
   if (!checked.ok) return { objections: [`the probe could not be run: ${checked.why}`] };

@@ -1,3 +1,4 @@
+import { formatTarget } from '../../src/domain/diagnosis/cause.js';
 import { validateConclusion } from '../../src/domain/diagnosis/conclusion.js';
 import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
 import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
@@ -167,6 +168,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
     }),
     picture: { evidence: observation.evidence.id, lines: observation.lines },
     expected: observation.expected,
+    ...(observation.neighbours && { neighbours: observation.neighbours }),
     others,
     ...(ticket.memory && { memory: ticket.memory }),
     ...(expects !== null && { expects }),
@@ -286,7 +288,7 @@ function conclude(
     others,
     outage,
     removed: absent.filter((name) => permanent.some(({ target }) => target === name)),
-    causeTargets: supported.map(({ cause }) => cause.target),
+    causeTargets: supported.map(({ cause }) => formatTarget(cause)),
   });
   if (!validation.accepted) {
     run.rejectStep('conclusion', validation.reason);

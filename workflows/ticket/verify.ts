@@ -1,5 +1,5 @@
 import { patched } from '@temporalio/workflow';
-import { formatCause } from '../../src/domain/diagnosis/cause.js';
+import { type Cause, formatCause, formatTarget } from '../../src/domain/diagnosis/cause.js';
 import { confirmCause, restoreHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { showsEffectAtOnce } from '../../src/domain/diagnosis/probe.js';
 import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
@@ -93,12 +93,14 @@ export function takeSample(
 ): Promise<SampleResult> {
   const { id, lastActAt, openedAt, brokenBefore, failingBeforePlan } = run.ticket;
   const concern = {
-    targets: [...new Set([...listTicketTargets(run.ticket), cause.target])],
+    targets: [...new Set([...listTicketTargets(run.ticket), ...(cause.service ? [] : [cause.target])])],
     before: brokenBefore,
     ...getCheckScope(run.ticket),
   };
   const { path } = buildDiffCall(cause.target);
-  const comparison = run.ticket.evidence.findLast(({ call }) => call?.kind === 'http' && call.path === path);
+  const comparison = run.ticket.evidence.findLast(
+    ({ call }) => call?.kind === 'http' && call.path === path && call.service === cause.service,
+  );
   return queryActivities.sample.executeWithOptions({ summary }, [
     {
       ticket: id,
@@ -123,7 +125,7 @@ function getProbeBeingVerified(run: TicketRun): SampleInput['probe'] {
   return probe && { ...probe, id: run.allocateEvidenceId() };
 }
 
-function getCauseBeingVerified(run: TicketRun): { class: string; target: string } {
+function getCauseBeingVerified(run: TicketRun): Cause {
   return getLastRepair(run)?.cause ?? { class: 'other', target: run.ticket.subject };
 }
 
@@ -132,7 +134,7 @@ function getRepairFacts(run: TicketRun): RepairFacts {
   const { applied, brokenBefore } = run.ticket;
   const steps = applied.filter(({ ran }) => ran?.proposal === applied.at(-1)?.ran?.proposal);
   return {
-    target: getCauseBeingVerified(run).target,
+    target: formatTarget(getCauseBeingVerified(run)),
     before: brokenBefore,
     hasProbe: probe !== undefined,
     isProbeDirect: probe !== undefined && showsEffectAtOnce(probe),
@@ -222,7 +224,7 @@ interface NewFailure {
  */
 function investigateNewFailure(run: TicketRun, { fresh, violations, reason }: NewFailure): readonly string[] {
   const { id, proof, brokenBefore, agentRun } = run.ticket;
-  const targets = [null, getCauseBeingVerified(run).target, ...listTicketTargets(run.ticket)];
+  const targets = [null, formatTarget(getCauseBeingVerified(run)), ...listTicketTargets(run.ticket)];
   const own = violations.filter(({ fingerprint, target }) => fresh.includes(fingerprint) && targets.includes(target));
   updateLastRepair(run, {
     isKept: true,

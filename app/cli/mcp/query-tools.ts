@@ -65,9 +65,10 @@ async function printQueryResult(
   query: string,
   { screen }: ToolOptions,
 ): Promise<number> {
-  const call = parseQuery(query);
+  const [prefix = '', service] = /^\s*\[([\w.-]+)\] /.exec(query) ?? [];
+  const call = parseQuery(query.slice(prefix.length));
   if (!call) throw new MedicError('MEDIC_USAGE', '`query` must have the form `HOST$ COMMAND` or `API GET /PATH`');
-  const found = await inquiry.query(resolveSubject(inquiry, subject), call);
+  const found = await inquiry.query(resolveSubject(inquiry, subject), { ...call, ...(service && { service }) });
   screen.out(formatEvidenceLine(found));
   if (found.exit === null) return EXIT.failure;
   screen.out(markUntrusted(await inquiry.evidence.get(found.sha256), found.id));

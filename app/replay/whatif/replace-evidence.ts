@@ -49,10 +49,30 @@ async function replaceQueryResult(
   body: string,
 ): Promise<Evidence> {
   const subject = await (await loadRecordedType(service)).describe();
-  const { id, at, host, call, exit, durationMs, seenAt } = getActivityResult<Evidence>(activity) as Evidence;
-  const responseSummary = call ? subject.describeResponse?.(call, body) : null;
+  const {
+    id,
+    at,
+    host,
+    service: owner,
+    call,
+    exit,
+    durationMs,
+    seenAt,
+  } = getActivityResult<Evidence>(activity) as Evidence;
+  const responseSummary = call && !owner ? subject.describeResponse?.(call, body) : null;
   return describeEvidence(
-    { id, at, host, call, exit, durationMs, seenAt, body, ...(responseSummary ? { says: responseSummary } : {}) },
+    {
+      id,
+      at,
+      host,
+      service: owner,
+      call,
+      exit,
+      durationMs,
+      seenAt,
+      body,
+      ...(responseSummary ? { says: responseSummary } : {}),
+    },
     { store: evidence, known: secrets },
   );
 }

@@ -121,6 +121,7 @@ const EvidenceSummary = z.object({
   id: z.string(),
   at: Time,
   kind: z.enum(['state', 'diff', 'log', 'output']),
+  service: z.string().optional().describe("The service that answered, if it is not the ticket's own."),
   line: z.string(),
   bytes: z.number(),
 });

@@ -34,6 +34,8 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
 function checkVerifiable({ cause, probe }: ProposalDraft, causes: readonly string[]): string[] {
   if (cause.class === 'other')
     return ['a fix for an unknown cause (`other`) cannot be verified, so no action is allowed'];
+  if (cause.service && !probe)
+    return [`a cause in ${cause.service} needs a probe (a query that shows whether the fault is present)`];
   if (causes.length === 0 || causes.includes(cause.class)) return [];
   if (!isCauseClassName(cause.class))
     return [`a cause class must be kebab-case and have at most ${MAX_CAUSE_CLASS_LENGTH} characters`];

@@ -20,6 +20,8 @@ export const isCauseClassName = (name: string): boolean =>
 /** Cause class for a deployed revision that does not work. Its target is the revision. */
 export const BAD_DEPLOY = 'bad-deploy';
 
+/** A node of another service becomes `links/web-1`, so that it never equals one of the ticket's own nodes. */
+export const formatTarget = ({ service, target }: Cause): Target => (service ? `${service}/${target}` : target);
+
 /** Formats a cause for output, search attributes and metrics, such as `process-dead/tikv-2` or `leak/links/web-1`. */
-export const formatCause = (cause: Cause): string =>
-  `${cause.class}/${cause.service ? `${cause.service}/` : ''}${cause.target}`;
+export const formatCause = (cause: Cause): string => `${cause.class}/${formatTarget(cause)}`;

@@ -1,4 +1,4 @@
-import { type Instant, parseTicketId, type Target, type TicketId } from '../ids.js';
+import { getTicketSubject, type Instant, parseTicketId, type Target, type TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import { describeRemoval } from '../ticket/gone-nodes.js';
 import type { Evidence } from './evidence.js';
@@ -135,6 +135,8 @@ function validateDuplicate({ of }: ConcludeStep, seen: ConclusionContext): Concl
   const { ticket, target, others, causeTargets = [] } = seen;
   if (!of) return refuse(['a `duplicate` conclusion must name the other ticket']);
   const other = others.find((one) => one.ticket === of && one.ticket !== ticket);
+  if (!other && getTicketSubject(of) !== getTicketSubject(ticket))
+    return refuse([`not a duplicate: ${of} belongs to another service: wait for its repair, or propose one there`]);
   if (!other) return refuse([`not a duplicate: ${of} is not another open ticket for this service`]);
   if (other.target !== null && other.target !== target && causeTargets.includes(other.target))
     return accept(

@@ -29,6 +29,9 @@ export type Call = ShellCall | HttpCall;
 /** The API that runs the queries that a service declares. */
 export const QUERIES_API = 'queries';
 
+/** The API that lists and describes the other services of a ticket's environment. */
+export const ESTATE_API = 'estate';
+
 const serializedCalls = new WeakMap<Call, string>();
 
 /** Returns canonical JSON. It is cached, because each turn compares new calls with all earlier ones. */
@@ -60,9 +63,15 @@ export const listDistinctCalls = (calls: readonly Call[]): Call[] => [
 /**
  * Formats a call as one line, such as `lab$ labctl inspect tikv-2`, `pd GET /pd/api/v1/stores` or `pd POST
  * /pd/api/v1/config {"max-replicas":5}`. Nothing is omitted, because users approve this text and may have to run it by
- * hand.
+ * hand. A call to another service begins with its name, as in `[orders] db-1$ df -h`.
  */
-export function describeCall(call: Call): string {
+export const describeCall = (call: Call): string => describeAnsweredCall(call, call.service);
+
+/** Like `describeCall`, but names the service that answered even if the call named only its host. */
+export const describeAnsweredCall = (call: Call, service = call.service): string =>
+  `${service ? `[${service}] ` : ''}${describeRequest(call)}`;
+
+function describeRequest(call: Call): string {
   if (call.kind === 'shell') return `${call.host}$ ${call.command}`;
   const where = call.node ? `${call.api} ${call.node}` : call.api;
   const path = call.method === 'GET' ? decodeQueryValues(call.path) : call.path;

@@ -38,6 +38,8 @@ export interface ReasonerInput {
   /** Conditions in the current cluster state that explain an apparent fault, such as a planned stop. */
   readonly expected: readonly Expectation[];
   readonly others: readonly OtherTicket[];
+  /** One line for each of the nearest services that the ticket can query. */
+  readonly neighbours?: readonly string[];
   /** Comes from earlier incidents and runbooks. It is user-supplied data and not evidence. */
   readonly memory?: RecalledKnowledge;
   /** The cause class to investigate first, from `getExpectedCause`. If omitted, none has priority. */
@@ -80,7 +82,7 @@ export interface PastProposal {
   readonly by?: string;
   /** Set if the user in `by` submitted their own plan for an escalated ticket, instead of amending a proposal. */
   readonly isOwnPlan?: true;
-  readonly cause: { readonly class: string; readonly target: string };
+  readonly cause: Cause;
   readonly ruling: PolicyDecisionKind | null;
   readonly end: 'returned' | 'refused' | 'denied' | 'expired' | 'amended' | 'not-run' | 'ran' | 'undone' | null;
   readonly note: string;

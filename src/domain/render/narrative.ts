@@ -4,7 +4,7 @@ import { describeStep } from '../changes/describe-step.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
-import { describeCall } from '../diagnosis/query.js';
+import { describeAnsweredCall } from '../diagnosis/query.js';
 import { formatViolationName } from '../monitor/violation.js';
 import { describeEnds } from '../ticket/gone-nodes.js';
 import { describeManualFix } from '../ticket/manual-fix.js';
@@ -304,7 +304,7 @@ function formatFingerprint(print: string): string {
 /** Formats evidence as one line, such as `e2 lab$ labctl inspect tikv-2 -> tikv-2 exited 137, died`. */
 export function formatEvidenceLine(evidence: Evidence): string {
   const { id, call, host, failure, line, seenAt } = evidence;
-  return `${id} ${call ? describeCall(call) : host} -> ${failure ?? line}${seenAt ? ` (see ${seenAt})` : ''}`;
+  return `${id} ${call ? describeAnsweredCall(call, evidence.service) : host} -> ${failure ?? line}${seenAt ? ` (see ${seenAt})` : ''}`;
 }
 
 const describeProposal = (proposal: Proposal): string[] => [

@@ -1,6 +1,7 @@
+import { formatTarget } from '../diagnosis/cause.js';
 import { getLeadingHypothesis, isUntested } from '../diagnosis/hypotheses.js';
 import { type Hypothesis, type KeyFact, MAX_KEY_FACTS } from '../diagnosis/hypothesis.js';
-import { describeCall } from '../diagnosis/query.js';
+import { describeAnsweredCall } from '../diagnosis/query.js';
 import type { EvidenceId, Target } from '../ids.js';
 import { getLastDiagnosis } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
@@ -91,7 +92,7 @@ const getCertainty = ({ status }: Hypothesis) =>
 
 const toListedCause = (hypothesis: Hypothesis): ListedCause => ({
   name: hypothesis.cause.class,
-  target: hypothesis.cause.target,
+  target: formatTarget(hypothesis.cause),
   claim: hypothesis.claim,
   because: hypothesis.because,
   evidence: hypothesis.status === 'refuted' ? hypothesis.against : hypothesis.for,
@@ -107,8 +108,8 @@ function listLatestResults(ticket: Ticket): readonly ShownFact[] {
   const current = isClosed(ticket.phase) ? ticket.evidence : listCurrentEvidence(ticket);
   return current
     .filter(({ at }) => at >= (ticket.symptomLog?.reopenedAt ?? ''))
-    .flatMap(({ id, call, failure, line }) =>
-      call ? [{ text: `${describeCall(call)} -> ${failure ?? line}`, evidence: [id] }] : [],
+    .flatMap(({ id, call, service, failure, line }) =>
+      call ? [{ text: `${describeAnsweredCall(call, service)} -> ${failure ?? line}`, evidence: [id] }] : [],
     )
     .slice(-MAX_KEY_FACTS);
 }

@@ -1,3 +1,4 @@
+import { formatTarget } from '../diagnosis/cause.js';
 import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
 import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
@@ -32,7 +33,7 @@ export const hasNewSymptoms = (ticket: Ticket): boolean => getNewSymptoms(ticket
  * below a symptom of that node, as failing queries do on a node that is down.
  */
 export function isPlanStillCurrent(ticket: Ticket): boolean {
-  const node = ticket.pending?.proposal.cause.target;
+  const node = ticket.pending ? formatTarget(ticket.pending.proposal.cause) : undefined;
   const known = ticket.violations.filter(({ target }) => target === node);
   return getNewSymptoms(ticket).every(
     (symptom) => symptom.target === node && known.some((one) => takesPriority(one, [symptom])),
@@ -108,7 +109,8 @@ function listUndiagnosed(
   { hypotheses, violations, firstActAt }: Ticket,
   cleared: readonly Violation[],
 ): readonly Violation[] {
-  const diagnosed = getLeadingHypothesis(hypotheses)?.cause.target;
+  const cause = getLeadingHypothesis(hypotheses)?.cause;
+  const diagnosed = cause && formatTarget(cause);
   const left = violations.filter(({ fingerprint }) => !cleared.some((one) => one.fingerprint === fingerprint));
   const isOnDiagnosed = ({ target }: Violation) => target === diagnosed;
   if (firstActAt !== null || !cleared.some(isOnDiagnosed) || left.some(isOnDiagnosed)) return [];

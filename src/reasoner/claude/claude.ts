@@ -97,8 +97,7 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
   const hypotheses = await dropMisquotedFacts(decided.updates, tools.body, (note) => notes.add(note));
   const { calls } = tools.attempt;
   return {
-    nextStep: decided.step,
-    hypotheses,
+    ...omitOwnService({ nextStep: decided.step, hypotheses }, reasonerInput.subject),
     reasoner: 'claude',
     model: deps.model,
     requestId: calls.at(-1)?.requestId ?? null,
@@ -117,6 +116,12 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
     transcript: await storeTranscript(deps.evidence, grown),
   };
 }
+
+/** A model may name the ticket's own service, which everything else recognises by the absence of a name. */
+const omitOwnService = <T>(decision: T, own: string): T =>
+  JSON.parse(JSON.stringify(decision), (key, value: unknown) =>
+    key === 'service' && (value === own || value === '') ? undefined : value,
+  );
 
 /** Selects the prompt with which to resume the transcript. Drops the thinking blocks if the prompt has changed. */
 async function resumeTranscript(

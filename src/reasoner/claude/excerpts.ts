@@ -1,5 +1,5 @@
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
-import { type Call, QUERIES_API } from '../../domain/diagnosis/query.js';
+import { type Call, ESTATE_API, QUERIES_API } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { getHeadAndTail } from '../../domain/text/plain-text.js';
 import type { ReasonerTools } from '../reasoner.js';
@@ -8,6 +8,8 @@ import { getEvidenceNumber } from './input-text.js';
 
 /** Output up to this size is shown in full, because that costs less than an extra model call to read it. */
 const MAX_WHOLE_BYTES = 4_096;
+/** A service's description takes the place of its part of the prompt. */
+const MAX_DESCRIPTION_BYTES = 16_384;
 const MAX_EXCERPT_BYTES = 1_024;
 const MAX_COLLAPSED_BYTES = 256 * 1_024;
 
@@ -22,6 +24,10 @@ export async function widenExcerpts(
   { seenUpTo, body }: { readonly seenUpTo: number; readonly body: ReasonerTools['body'] },
 ): Promise<ReasonerInput> {
   const widen = async (one: Evidence): Promise<Evidence> => {
+    if (one.call?.kind === 'http' && one.call.api === ESTATE_API && getEvidenceNumber(one) > seenUpTo) {
+      const whole = await body(one.id).catch(() => null);
+      return whole === null ? one : { ...one, ...getHeadAndTail(whole, MAX_DESCRIPTION_BYTES) };
+    }
     if (!isOutput(one.call) || one.bytes > MAX_COLLAPSED_BYTES || getEvidenceNumber(one) <= seenUpTo) return one;
     const whole = one.tail === '' ? null : await body(one.id).catch(() => null);
     if (whole === null) return one.tail === '' ? collapseExcerpt(one) : one;

@@ -3,7 +3,7 @@ import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagnosis/memory.js';
-import { describeCall, serializeCall } from '../../domain/diagnosis/query.js';
+import { describeAnsweredCall, serializeCall } from '../../domain/diagnosis/query.js';
 import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { indentLogLines, isIndentedJson, joinJsonLines } from './compact-output.js';
 import { hasUntrustedText, markUntrusted, markUntrustedLine } from './untrusted.js';
@@ -77,6 +77,7 @@ function formatObservations(reasonerInput: ReasonerInput, { detail, seenUpTo, wa
       ),
     ),
     formatSection('OTHER OPEN TICKETS', reasonerInput.others.map(formatOtherTicket)),
+    formatSection('NEIGHBOURS, nearest first', reasonerInput.neighbours ?? []),
     formatSection(KNOWLEDGE_HEADING, formatKnowledge(reasonerInput)),
     formatSection('HYPOTHESES', reasonerInput.hypotheses.map(formatHypothesis)),
     formatSection('EVIDENCE', formatEvidenceLines(reasonerInput, detail, excerpted)),
@@ -205,8 +206,8 @@ function formatEvidenceLines(
 const withoutFirstLine = (one: Evidence): Evidence =>
   one.line.startsWith('exit 0: ') ? { ...one, line: 'exit 0' } : one;
 
-function formatEvidence({ id, at, call, line, failure }: Evidence): string {
-  const callText = call ? describeCall(call) : 'cluster state';
+function formatEvidence({ id, at, call, service, line, failure }: Evidence): string {
+  const callText = call ? describeAnsweredCall(call, service) : 'cluster state';
   return `${id} ${at.slice(11, 19)} ${callText} -> ${markUntrustedLine(failure ?? line)}`;
 }
 

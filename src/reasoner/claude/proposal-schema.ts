@@ -9,11 +9,13 @@ import type { Catalogue } from './catalogue.js';
 import {
   buildCauseSchema,
   buildQuerySchema,
+  buildServiceField,
   Confidence,
   EvidenceIdText,
   Facts,
+  hasNeighbours,
   Line,
-  oneOf,
+  nameFrom,
   Target,
   Text,
 } from './tool-fields.js';
@@ -48,23 +50,31 @@ export function buildProposalSchema(catalogue: Catalogue) {
   });
 }
 
-function buildStepSchema({ actions, hosts }: Catalogue) {
+function buildStepSchema(catalogue: Catalogue) {
+  const { actions, hosts } = catalogue;
+  const service = buildServiceField(catalogue);
   const Change = z.strictObject({
     kind: z.literal('change'),
+    ...service,
     target: Target,
     describe: Line.optional(),
     change: ChangeSchema,
   });
   const Command = z.strictObject({
     kind: z.literal('call'),
+    ...service,
     describe: Line,
-    host: oneOf(hosts).meta({ title: 'as in look' }),
+    host: nameFrom(catalogue, hosts).meta({ title: 'as in look', description: '' }),
     command: Text,
     target: Target,
   });
   const Action = z.strictObject({
     kind: z.literal('action'),
-    action: oneOf(actions.map(({ name }) => name)).meta({ title: 'a listed name' }),
+    ...service,
+    action: nameFrom(
+      catalogue,
+      actions.map(({ name }) => name),
+    ).meta({ title: 'a listed name', description: '' }),
     target: Target,
   });
   const Patch = z
@@ -79,7 +89,7 @@ function buildStepSchema({ actions, hosts }: Catalogue) {
   return z.discriminatedUnion('kind', [
     Change,
     Command,
-    ...(actions.length > 0 ? [Action] : []),
+    ...(actions.length > 0 || hasNeighbours(catalogue) ? [Action] : []),
     ...(hosts.includes(SOURCE_HOST) ? [Patch] : []),
   ]);
 }
@@ -95,8 +105,8 @@ function toStepDraft(step: z.output<ReturnType<typeof buildStepSchema>>): StepDr
       return { ...rest, patch: { revision, diff: diff.endsWith('\n') ? diff : `${diff}\n` } };
     }
     case 'call': {
-      const { describe, host, command, target } = step;
-      return { kind: 'call', describe, call: { kind: 'shell', host, command }, target };
+      const { host, command, ...rest } = step;
+      return { ...rest, call: { kind: 'shell', host, command } };
     }
   }
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { isCauseClassName, MAX_CAUSE_CLASS_LENGTH } from '../../domain/diagnosis/cause.js';
 import { type KeyFact, MAX_KEY_FACTS } from '../../domain/diagnosis/hypothesis.js';
-import { type Call, encodeQueryValues } from '../../domain/diagnosis/query.js';
+import { type Call, ESTATE_API, encodeQueryValues } from '../../domain/diagnosis/query.js';
 import { shortenQuote } from '../../domain/diagnosis/quote.js';
 import type { EvidenceId } from '../../domain/ids.js';
 import type { Catalogue } from './catalogue.js';
@@ -28,10 +28,22 @@ export const Facts = z
   .optional();
 
 /** An enum cannot be empty, so without names it gets a placeholder that matches nothing. */
-export const oneOf = (names: readonly string[]) =>
-  z.enum([...(names.length > 0 ? names : ['none'])] as [string, ...string[]]);
+const oneOf = (names: readonly string[]) => z.enum([...(names.length > 0 ? names : ['none'])] as [string, ...string[]]);
 
-export function buildCauseSchema({ causes }: Catalogue) {
+export const hasNeighbours = ({ apis }: Catalogue): boolean => apis.includes(ESTATE_API);
+
+const Service = z.string().trim().max(100).optional();
+
+/** A service that is alone in its environment is not offered the field. */
+export const buildServiceField = (catalogue: Catalogue) =>
+  (hasNeighbours(catalogue) ? { service: Service } : {}) as { service: typeof Service };
+
+/** The neighbours' names are too many to list, and would change the cached prompt. They are checked when used. */
+export const nameFrom = (catalogue: Catalogue, own: readonly string[]): z.ZodType<string, string> =>
+  hasNeighbours(catalogue) ? Target.describe(`${own.join(' ') || 'none here'}, or a neighbour's`) : oneOf(own);
+
+export function buildCauseSchema(catalogue: Catalogue) {
+  const { causes } = catalogue;
   const findListed = (name: string) => causes.find((cause) => cause.class.toLowerCase() === name)?.class;
   return z.strictObject({
     class: z
@@ -42,25 +54,41 @@ export function buildCauseSchema({ causes }: Catalogue) {
       })
       .transform((name) => findListed(name) ?? name),
     target: Target,
+    ...buildServiceField(catalogue),
   });
 }
 
 /** `node` is the schema of the field that names the node to which an HTTP query is sent. */
-export function buildQuerySchema({ hosts, apis }: Catalogue, node: z.ZodType<string | null | undefined>) {
+export function buildQuerySchema(catalogue: Catalogue, node: z.ZodType<string | null | undefined>) {
+  const { hosts, apis } = catalogue;
   return z
     .discriminatedUnion('kind', [
       z.strictObject({
         kind: z.literal('shell'),
-        host: oneOf(hosts),
+        ...buildServiceField(catalogue),
+        host: nameFrom(catalogue, hosts),
         command: Text,
       }),
-      z.strictObject({ kind: z.literal('http'), api: oneOf(apis), node, path: z.string().regex(/^\//).max(4_000) }),
+      z.strictObject({
+        kind: z.literal('http'),
+        ...buildServiceField(catalogue),
+        api: nameFrom(catalogue, apis),
+        node,
+        path: z.string().regex(/^\//).max(4_000),
+      }),
     ])
+    .refine(
+      (query) => query.kind === 'shell' || !hasNeighbours(catalogue) || query.service || apis.includes(query.api),
+      {
+        error: `set \`service\` for a neighbour's API; this service has ${apis.join(', ')}`,
+      },
+    )
     .transform((query): Call => {
       if (query.kind === 'shell') return query;
       const { api, path } = query;
       return {
         kind: 'http',
+        ...(query.service && { service: query.service }),
         api,
         path: encodeQueryValues(path),
         method: 'GET',

@@ -161,8 +161,12 @@ function buildToolSpecs(catalogue: Catalogue) {
       schema: buildProposalSchema(catalogue),
       isLarge: true,
       toRequest: ({ hypothesis, ...proposal }) => {
-        const step = { kind: 'propose', proposal } as const;
         const { cause, evidence } = proposal;
+        // Otherwise, the step would run on the ticket's own node of the same name.
+        const steps = proposal.steps.map((one) =>
+          cause.service && !one.service && one.target === cause.target ? { ...one, service: cause.service } : one,
+        );
+        const step = { kind: 'propose', proposal: { ...proposal, steps } } as const;
         return hypothesis ? toDiagnosedRequest(step, { ...hypothesis, cause, evidence }) : toStepRequest(step);
       },
     }),
@@ -250,6 +254,7 @@ function parseToolInput(schema: z.ZodType, input: unknown): z.ZodSafeParseResult
     return parseToolInput(schema, corrected);
   const missing = fields.filter(({ holder, key }) => holder[key] === undefined);
   for (const { holder, key } of missing) holder[key] = null;
+  for (const { holder, key } of fields) if (key === 'service' && holder[key] === null) delete holder[key];
   const withNulls = schema.safeParse(corrected);
   return withNulls.success ? withNulls : result;
 }

@@ -1,0 +1,60 @@
+import { getEndpointHost, isLoopback } from '../src/policy/inventory.js';
+import { groupBy } from '../src/util/group-by.js';
+import { findVisibleService } from './estate.js';
+import type { HostAccess, SubjectContext, SubjectContexts } from './subject-context.js';
+
+/** A service that runs on a machine, with its own name for that machine if it lists it as a host. */
+export interface Resident {
+  readonly context: SubjectContext;
+  readonly host?: string;
+}
+
+const toPlace = (address: string): string => (isLoopback(address) ? 'localhost' : address.toLowerCase());
+
+/** Lists the addresses that identify what a shell on a host can see. A container does not see its machine. */
+export function listPlaces({ hostSettings, physicalMachines }: HostAccess, host: string): string[] {
+  const { address, container, transport } = hostSettings?.find(({ name }) => name === host) ?? {};
+  const isTunnel = transport === 'ssh' && isLoopback(address ?? '') && !container;
+  return [!container && physicalMachines?.get(host), !isTunnel && address].flatMap((one) => (one ? toPlace(one) : []));
+}
+
+const indexes = new WeakMap<SubjectContexts, ReadonlyMap<string, readonly { readonly resident: Resident }[]>>();
+
+function indexResidents(contexts: SubjectContexts) {
+  const entries = [...contexts.values()].flatMap((context) =>
+    (context.hostSettings ?? []).flatMap(({ name: host, address }) => {
+      const resident = { context, host };
+      const machine = toPlace(context.physicalMachines?.get(host) ?? address);
+      return [machine, ...listPlaces(context, host)].map((place) => ({ place, resident }));
+    }),
+  );
+  return groupBy(entries, ({ place }) => place);
+}
+
+/** Lists the services of any environment that have a host at one of the places, under whatever name. */
+export function listResidents(contexts: SubjectContexts, places: readonly string[]): Resident[] {
+  const index = indexes.get(contexts) ?? indexResidents(contexts);
+  indexes.set(contexts, index);
+  return [...new Set(places.flatMap((place) => index.get(place) ?? []).map(({ resident }) => resident))];
+}
+
+/** Says who else runs on the hosts that a ticket reaches through other services. Create one for each query. */
+export function surveyHosts(contexts: SubjectContexts, from: string) {
+  // A service such as Redis can have nodes on machines that it does not list as hosts.
+  const endpoints = [...contexts.values()].flatMap((context) =>
+    Object.entries(context.endpoints()).flatMap(([endpoint, api]) =>
+      context.subject.tools?.includes(api) ? [] : { context, place: toPlace(getEndpointHost(endpoint)) },
+    ),
+  );
+  const listening = groupBy(endpoints, ({ place }) => place);
+  const listServices = (access: HostAccess, host: string): Resident[] => {
+    const places = listPlaces(access, host);
+    return [...listResidents(contexts, places), ...places.flatMap((place) => listening.get(place) ?? [])];
+  };
+  return {
+    listServices,
+    /** A host is closed if it also runs a private service, or one of another environment. */
+    isOpen: (access: HostAccess, host: string): boolean =>
+      listServices(access, host).every(({ context }) => findVisibleService(contexts, from, context.subject.name)),
+  };
+}

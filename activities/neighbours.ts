@@ -1,0 +1,135 @@
+import { type Call, ESTATE_API, type HttpCall } from '../src/domain/diagnosis/query.js';
+import { instant, type TicketId } from '../src/domain/ids.js';
+import type { HostSettings } from '../src/host/settings.js';
+import { type HttpResult, noResponse } from '../src/subject/observer.js';
+import { getCancellationSignal } from './cancellation.js';
+import { listVisibleServices, SEARCH_ADVICE } from './estate.js';
+import { listUnknownChecks, listViolations } from './health.js';
+import { listPlaces, listResidents, surveyHosts } from './host-sight.js';
+import type { SubjectContext, SubjectContexts } from './subject-context.js';
+
+export interface NeighbourDeps {
+  readonly subjectContexts: SubjectContexts;
+  readonly now: () => number;
+  /** From the monitor's latest sample. Without it, health is unknown until a service is described. */
+  readonly getHealth?: (service: string) => 'healthy' | 'failing' | 'unknown';
+  readonly listOpenTickets?: (service: string) => Promise<readonly { readonly ticket: TicketId }[]>;
+}
+
+const MAX_NEIGHBOURS = 15;
+const MAX_HOSTS_PER_LINE = 4;
+const MAX_NAMES = 30;
+
+export const formatNames = (names: readonly string[], max = MAX_NAMES): string =>
+  `${names.slice(0, max).join(', ') || 'none'}${names.length > max ? ` and ${names.length - max} more` : ''}`;
+
+const formatHost = ({ name, address }: HostSettings): string => (name === address ? name : `${name} (${address})`);
+
+export const hasNeighbours = ({ subject }: SubjectContext): boolean => subject.tools?.includes(ESTATE_API) === true;
+
+export const getDescribedService = (call: Call): string | undefined =>
+  call.kind === 'http' && call.api === ESTATE_API ? /^\/services\/([^/?]+)\/?$/.exec(call.path)?.[1] : undefined;
+
+export const listApis = ({ subject }: SubjectContext): string[] =>
+  [...new Set([...subject.httpClassifiers.map(({ api }) => api), ...(subject.tools ?? [])])].filter(
+    (api) => api !== ESTATE_API,
+  );
+
+/** Answers a query from a ticket of the service `own`. `owner` is the service that the path names, if any. */
+export async function answerEstateQuery(
+  deps: NeighbourDeps,
+  { own, owner }: { readonly own: SubjectContext; readonly owner: SubjectContext },
+  call: HttpCall,
+): Promise<HttpResult> {
+  const [path, search] = call.path.split('?');
+  const isList = path === '/services';
+  if (!isList && !getDescribedService(call)) return noResponse('the paths are /services/NAME and /services?match=TEXT');
+  const lines = isList
+    ? await listNeighbours(deps, own, new URLSearchParams(search).get('match') ?? '')
+    : await describeService(deps, own, owner);
+  return { status: 200, node: null, body: lines.join('\n') || 'no other service or host in sight matches' };
+}
+
+/** Describes the services in sight in a line each, nearest first, and then the hosts that have no service. */
+export async function listNeighbours(deps: NeighbourDeps, own: SubjectContext, match = ''): Promise<string[]> {
+  const isMatch = (text: string) => text.toLowerCase().includes(match.toLowerCase());
+  const found = (await relateServices(deps.subjectContexts, own))
+    .map((one) => ({ ...one, health: deps.getHealth?.(one.name) ?? 'unknown' }))
+    .filter(({ name, hosts }) => [name, ...hosts].some(isMatch))
+    .sort((a, b) => a.distance - b.distance || Number(b.health === 'failing') - Number(a.health === 'failing'));
+  const lines = found.slice(0, MAX_NEIGHBOURS).map(async ({ name, relations, hosts, health }) => {
+    const tickets = ((await deps.listOpenTickets?.(name)) ?? []).map(({ ticket }) => ticket);
+    const shown = hosts.toSorted((a, b) => Number(isMatch(b)) - Number(isMatch(a)));
+    const facts = [
+      relations.join(', ') || 'no known relation',
+      hosts.length > 0 && `on ${formatNames(shown, MAX_HOSTS_PER_LINE)}`,
+      { healthy: 'checks pass', failing: 'checks FAIL', unknown: 'health unknown' }[health],
+      tickets.length > 0 && `open ticket ${formatNames(tickets, MAX_HOSTS_PER_LINE)}`,
+    ];
+    return `${name}: ${facts.filter(Boolean).join('; ')}`;
+  });
+  const { otherHosts } = own;
+  const { isOpen } = surveyHosts(deps.subjectContexts, own.subject.name);
+  const open = otherHosts?.hostSettings?.filter(({ name }) => isOpen(otherHosts, name)) ?? [];
+  const hosts = open.map(formatHost).filter(isMatch);
+  return [
+    ...(await Promise.all(lines)),
+    ...(found.length > lines.length ? [`${found.length - lines.length} more services. ${SEARCH_ADVICE}`] : []),
+    ...(hosts.length > 0 ? [`hosts without a service: ${formatNames(hosts, MAX_NEIGHBOURS)}`] : []),
+  ];
+}
+
+async function relateServices(contexts: SubjectContexts, own: SubjectContext) {
+  const from = own.subject.name;
+  const others = listVisibleServices(contexts, from);
+  const read = async (one: SubjectContext) => [one.subject.name, (await one.listDependencies?.()) ?? []] as const;
+  const edges = new Map(await Promise.all([own, ...others].map(read)));
+  const describeUse = (user: string, used: string) => {
+    const edge = edges.get(user)?.find(({ service }) => service === used);
+    return edge && `${user} ${edge.isObserved ? 'connects to' : 'depends on'} ${used}`;
+  };
+  const upstream = (edges.get(from) ?? []).flatMap(({ service }) => (edges.has(service) ? service : []));
+  const places = own.hostSettings?.flatMap(({ name }) => listPlaces(own, name)) ?? [];
+  const nextDoor = new Set(listResidents(contexts, places).map(({ context }) => context));
+  return others.map((other) => {
+    const { name } = other.subject;
+    const nearestFirst = [
+      describeUse(from, name),
+      upstream.map((via) => describeUse(via, name)).find(Boolean),
+      describeUse(name, from),
+      nextDoor.has(other) && `shares a host with ${from}`,
+      upstream.map((via) => describeUse(name, via)).find(Boolean),
+    ];
+    return {
+      name,
+      hosts: other.hostSettings?.map(formatHost) ?? [],
+      relations: nearestFirst.filter(Boolean),
+      distance: [...nearestFirst, true].findIndex(Boolean),
+    };
+  });
+}
+
+/** Gives what the service's own tickets are told, without the paragraphs that the reader's prompt already has. */
+async function describeService(deps: NeighbourDeps, own: SubjectContext, other: SubjectContext): Promise<string[]> {
+  const { subject, observer, hosts } = other;
+  const state = await observer.observe('placement', getCancellationSignal());
+  const failing = listViolations(subject, state, instant(deps.now()));
+  const nodes = (subject.nodes?.(state) ?? []).map(({ name, role }) => `${name} (${role})`);
+  const actions = [...(subject.playbooks ?? []), ...subject.actions.filter(({ playbookStep }) => !playbookStep)];
+  const known = new Set(own.subject.promptContext.split('\n\n'));
+  return [
+    `${subject.name}: ${subject.summary(state).join('\n')}`,
+    `Failing checks: ${formatNames(failing.map(({ invariant, message }) => `${invariant} (${message})`))}`,
+    `Checks without a result: ${formatNames(listUnknownChecks(subject, state))}`,
+    `Nodes: ${formatNames(nodes)}`,
+    `Hosts: ${formatNames([...hosts.keys()])}`,
+    `APIs: ${formatNames(listApis(other))}`,
+    `Actions, and the causes that they fix: ${actions.map(({ name, cures }) => `${name} (${cures.join(' ')})`).join(', ')}`,
+    ...(subject.adminCalls ?? []).map(({ name, description }) => `admin-call ${name}: ${description}`),
+    ...subject.promptContext
+      .split('\n\n')
+      .map((text) =>
+        known.has(text) ? `As for ${own.subject.name}: ${text.slice(0, 60).replace(/\s\S*$/, '')} ...` : text,
+      ),
+  ];
+}
