@@ -1,4 +1,5 @@
 import type { Step } from '../src/domain/approval/proposal.js';
+import { isOperationChange } from '../src/domain/changes/prepared.js';
 import { getActionSubject } from '../src/domain/ids.js';
 import { negateVerdict } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
@@ -89,7 +90,7 @@ async function checkStepEffect(
   isUndo: boolean,
 ): Promise<CheckVerdict> {
   if (plan.change) {
-    if (found.entry === 'running' || (plan.change.change.kind === 'run-operation' && found.exit !== null))
+    if (found.entry === 'running' || (isOperationChange(plan.change.change) && found.exit !== null))
       return verdictFromExit(found);
     const effect = await checkChangeEffect(context, plan);
     if (effect) return effect;

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import pLimit from 'p-limit';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
+import { openConsole } from '../../src/checks/console/open.js';
 import { formatMistake, listInlinePlaybooks } from '../../src/checks/definition.js';
 import { openChecks } from '../../src/checks/open.js';
 import { openQueries } from '../../src/checks/queries/open.js';
@@ -85,6 +86,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     const reading = { ...common, prometheus: config?.tools?.prometheus, self: buildSelfScope(settings) };
     let open = await openChecks(own, checks, { ...reading, memory: openMemory(`subjects/${name}.checks`), watched });
     open = openQueries(open, checks, reading);
+    open = openConsole(open, checks.console, common.hosts);
 
     const source = config ? config.source : own.source;
     const key = `source/${name}`;

@@ -95,6 +95,7 @@ function listCommands(change: Change, unit: ChangedUnit | undefined): readonly s
     case 'set-service-setting':
     case 'admin-call':
     case 'run-operation':
+    case 'run-statement':
       return [];
   }
 }

@@ -95,6 +95,7 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
     case 'signal-process':
     case 'admin-call':
     case 'run-operation':
+    case 'run-statement':
       return false;
   }
 }

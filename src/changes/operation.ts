@@ -2,8 +2,8 @@ import type { Step } from '../domain/approval/proposal.js';
 import { describeChange } from '../domain/changes/describe.js';
 import type { OperationChange } from '../domain/changes/prepared.js';
 import type { Target } from '../domain/ids.js';
-import { failure, type Result } from '../domain/result.js';
-import { type Refusal, reject } from '../policy/changes/refusal.js';
+import { failure, type Result, success } from '../domain/result.js';
+import { forbid, type Refusal, reject } from '../policy/changes/refusal.js';
 import type { NodeOperation } from '../subject/operations.js';
 import type { OpenSubject } from '../subject/type.js';
 import { chainCommands } from '../util/quote.js';
@@ -17,24 +17,34 @@ interface OperationTarget extends Pick<OpenSubject, 'subject'> {
 /** The prior state of a node that is not running. Its configuration is not validated, because it has nothing to lose. */
 const DOWN = 'down';
 
-export const findOperation = ({ name }: OperationChange, at: OperationTarget): Result<NodeOperation> =>
-  at.subject.findOperation?.(at.state, at.target, name) ?? failure(`${at.subject.name} declares no operations`);
+function resolve(change: OperationChange, { subject, state, target }: OperationTarget): NodeOperation | Refusal {
+  if (change.kind === 'run-statement')
+    return subject.resolveStatement?.(state, target, change) ?? forbid(`${subject.name} declares no \`console\``);
+  const found =
+    subject.findOperation?.(state, target, change.name) ?? failure(`${subject.name} declares no operations`);
+  return found.ok ? found.value : reject(found.why);
+}
+
+export function findOperation(change: OperationChange, at: OperationTarget): Result<NodeOperation> {
+  const found = resolve(change, at);
+  return 'code' in found ? failure(found.reason) : success(found);
+}
 
 export function prepareOperation(change: OperationChange, at: OperationTarget): Step | Refusal {
   const found = findOperation(change, at);
   return buildOperationStep(change, found.ok && found.value.isDown ? DOWN : null, at);
 }
 
-/** Derives the step from the service's own declaration, so that no part of its command comes from the plan. */
+/** Derives the step from the service's own declaration, so that the plan cannot choose the program. */
 export function buildOperationStep(
   change: OperationChange,
   before: string | null,
   at: OperationTarget,
 ): Step | Refusal {
-  const found = findOperation(change, at);
-  if (!found.ok) return reject(found.why);
-  const { node, host, command, description, irreversible, timeoutMs } = found.value;
-  const validation = before === DOWN ? undefined : found.value.validation;
+  const found = resolve(change, at);
+  if ('code' in found) return found;
+  const { node, host, command, description, irreversible, timeoutMs } = found;
+  const validation = before === DOWN ? undefined : found.validation;
   return {
     describe: describeChange(change, node),
     action: null,

@@ -1,10 +1,11 @@
 import { z } from 'zod';
-import { type Change, NETWORK_TABLES } from '../domain/changes/change.js';
+import { type Change, DATABASE_NAME, NETWORK_TABLES } from '../domain/changes/change.js';
 
 const MAX_PATH_LENGTH = 512;
 const MAX_LINE_LENGTH = 512;
 const MAX_EDIT_LENGTH = 4_096;
 const MAX_CONTENT_LENGTH = 8_192;
+const MAX_STATEMENT_LENGTH = 1_000;
 const MAX_EDITS = 10;
 const MAX_PID = 2 ** 22;
 const MAX_PROGRAM_LENGTH = 64;
@@ -102,4 +103,12 @@ export const ChangeSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('set-service-setting'), name, value: oneLine(MAX_EDIT_LENGTH) }),
   z.strictObject({ kind: z.literal('admin-call'), name }),
   z.strictObject({ kind: z.literal('run-operation'), name }),
+  z.strictObject({
+    kind: z.literal('run-statement'),
+    statement: oneLine(MAX_STATEMENT_LENGTH).min(1),
+    database: z
+      .string()
+      .refine((value) => DATABASE_NAME.test(value) || /^\{\{\w+\}\}$/.test(value), 'must be the name of a database')
+      .optional(),
+  }),
 ]) satisfies z.ZodType<Change>;

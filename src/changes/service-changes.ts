@@ -1,6 +1,6 @@
 import type { Step } from '../domain/approval/proposal.js';
 import { describeChange } from '../domain/changes/describe.js';
-import type { ServiceChange } from '../domain/changes/prepared.js';
+import { isOperationChange, type ServiceChange } from '../domain/changes/prepared.js';
 import type { Target } from '../domain/ids.js';
 import { success } from '../domain/result.js';
 import { parseByteSize } from '../domain/text/size.js';
@@ -24,7 +24,7 @@ export async function prepareServiceChange(
   at: ServiceTarget & { readonly earlier?: readonly Step[] },
   signal?: AbortSignal,
 ): Promise<Step | Refusal> {
-  if (change.kind === 'run-operation') return prepareOperation(change, at);
+  if (isOperationChange(change)) return prepareOperation(change, at);
   if (change.kind === 'admin-call') return buildServiceStep(change, null, at);
   const planned = at.earlier
     ?.flatMap(({ change: step, target }) =>
@@ -69,7 +69,7 @@ export async function readSetting(
 
 /** Derives the step for a change through the service's API. The same input always gives the same calls. */
 export function buildServiceStep(change: ServiceChange, before: string | null, at: ServiceTarget): Step | Refusal {
-  if (change.kind === 'run-operation') return buildOperationStep(change, before, at);
+  if (isOperationChange(change)) return buildOperationStep(change, before, at);
   const { subject, state, target } = at;
   const common = { describe: describeChange(change, target), action: null, target, timeoutMs: TIMEOUT_MS };
   if (change.kind === 'set-service-setting') {

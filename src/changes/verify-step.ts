@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Step } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import { type Change, isFirewallSet } from '../domain/changes/change.js';
-import { isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
+import { isOperationChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { ChangeFacts } from '../policy/changes/classify-change.js';
@@ -58,7 +58,7 @@ export function getChangeFacts(open: Open, state: unknown, step: Step, prepared:
     unlisted: listUnlistedNodes(open, state, change),
     confinedTo: host?.control?.confinedTo,
     ...(change.kind === 'set-service-setting' && { isVetted: isVettedSetting(change, { ...open, state, target }) }),
-    ...(change.kind === 'run-operation' && { operation: findOperation(change, { ...open, state, target }) }),
+    ...(isOperationChange(change) && { operation: findOperation(change, { ...open, state, target }) }),
   };
 }
 

@@ -9,6 +9,7 @@ import type { HealthCheck } from '../subject/health-check.js';
 import type { NodeDescription, SubjectNode } from '../subject/members.js';
 import type { SubjectObserver } from '../subject/observer.js';
 import type { Env } from '../util/env.js';
+import type { ConsoleSettings } from './console/schema.js';
 import type { Expression, Term } from './expression/scope.js';
 import type { ParameterValue } from './expression/translation.js';
 import type { ParameterTypes } from './queries/parameters.js';
@@ -87,6 +88,9 @@ export interface RequestVariant
   readonly arguments?: Readonly<Record<string, string>>;
   /** For `sql`, the shell command that runs the statement. */
   readonly client?: string;
+  readonly rowFormat?: SqlSettings['format'];
+  /** For `sql`, the database to use in place of the client's default. */
+  readonly database?: string;
   /** By default, the source is read once in this many polls. If omitted, that depends on its kind. */
   readonly everySamples?: number;
   /** The default limit across all nodes. In a large cluster, each node is read less often to stay within it. */
@@ -230,6 +234,7 @@ export interface CheckSet {
   readonly sources: ReadonlyMap<string, Source>;
   readonly queries: ReadonlyMap<string, Query>;
   readonly sql?: SqlSettings;
+  readonly console?: ConsoleSettings;
   /** The valid checks, including those that are disabled. */
   readonly checks: readonly Check[];
   /** The service's facts. Each is compiled like a check, but its `when` may have any type. */

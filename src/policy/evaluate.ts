@@ -8,7 +8,7 @@ import {
   type Step,
   type StepPolicyDecision,
 } from '../domain/approval/proposal.js';
-import type { PreparedChange } from '../domain/changes/prepared.js';
+import { isOperationChange, type PreparedChange } from '../domain/changes/prepared.js';
 import type { Cause } from '../domain/diagnosis/cause.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { ErrorCode } from '../domain/errors.js';
@@ -141,6 +141,8 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   };
 }
 
+const STATEMENT_NEEDS_APPROVAL = 'a console statement always needs approval';
+
 /**
  * Makes the policy decision for a typed change. Unless it belongs to a named action or a playbook, it always needs
  * approval, and the cluster state matters only if it takes a member out of service.
@@ -156,7 +158,10 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
     (isDisruptive ? checkStepQuorum({ ...UNKNOWN_MUTATION, influence }, influence, input) : null) ??
     checkBlastRadius(influence, input) ?? {
       kind: 'needs-approval',
-      reason: 'a change to a file, setting or service always needs approval',
+      reason:
+        change.change.kind === 'run-statement'
+          ? STATEMENT_NEEDS_APPROVAL
+          : 'a change to a file, setting or service always needs approval',
     };
   return {
     ruling: applyObserveOnly(ruling, input),
@@ -176,9 +181,13 @@ function decideNamedChange(prepared: PreparedChange, own: Influence, input: Step
   const { change, site, isRestore, isRollback } = prepared;
   const neighbours = site?.unit?.member ? [] : (input.changeFacts?.neighbours ?? []);
   const influence = { ...own, touches: [...new Set([...own.touches, ...neighbours])] };
-  const askFirst = site?.addsCode ? 'the step adds code that the host will run' : input.askFirst;
+  const askFirst = site?.addsCode
+    ? 'the step adds code that the host will run'
+    : change.kind === 'run-statement'
+      ? STATEMENT_NEEDS_APPROVAL
+      : input.askFirst;
   // Unless they stop a member, these are exempt from the quorum check, as a start is.
-  const restorative = change.kind === 'run-operation' || (!isRollback && (isRestore === true || removesBlock(change)));
+  const restorative = isOperationChange(change) || (!isRollback && (isRestore === true || removesBlock(change)));
   const reversible = change.kind !== 'signal-process' || change.signal === 'CONT';
   return decideMutation({ kind: 'mutate', influence, reversible, restorative }, influence, {
     ...input,

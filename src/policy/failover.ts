@@ -34,6 +34,12 @@ export function checkManagedChange(
   { quorum: { manager }, changeFacts }: { readonly quorum: QuorumState; readonly changeFacts?: ChangeFacts },
 ): PolicyDecision | null {
   if (!manager) return null;
+  if (change.kind === 'run-statement') {
+    const words = change.statement.toLowerCase().split(/[^\w-]+/);
+    const owned = manager.commands.find((command) => words.includes(command.toLowerCase()));
+    if (owned) return refuseOwned(owned, manager);
+    return checkFailover(takesAway.length > 0, manager) ?? checkLeaders(takesAway, manager);
+  }
   const operation = changeFacts?.operation;
   if (operation?.ok) return checkFailover(operation.value.stops || operation.value.starts, manager);
   const unit = change.kind === 'control-unit' ? site?.unit : undefined;

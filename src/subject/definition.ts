@@ -89,6 +89,7 @@ export function defineService<P>(name: string, contributions: readonly Contribut
     getSettingAccess: latest('getSettingAccess'),
     adminCalls: join((one) => one.adminCalls),
     findOperation: latest('findOperation'),
+    resolveStatement: latest('resolveStatement'),
     managedFiles: join((one) => one.managedFiles),
   };
   return service;

@@ -1,7 +1,9 @@
+import type { StatementChange } from '../domain/changes/prepared.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Result } from '../domain/result.js';
 import type { OperationEffect } from '../policy/changes/classify-change.js';
+import type { Refusal } from '../policy/changes/refusal.js';
 import type { NamedAction } from './action.js';
 import type { RepairPlan } from './candidate.js';
 
@@ -21,6 +23,8 @@ export interface Operations<P> {
   readonly managedFiles?: readonly string[];
   /** Resolves an operation that the service declares, such as `reload`, for a node or for the whole cluster. */
   findOperation?(state: P, target: Target, name: string): Result<NodeOperation>;
+  /** Resolves a statement for the service's console on a node. */
+  resolveStatement?(state: P, target: Target, change: StatementChange): NodeOperation | Refusal;
 }
 
 export interface NodeOperation extends OperationEffect {

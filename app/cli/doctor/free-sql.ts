@@ -15,7 +15,7 @@ export async function checkFreeSql(
   const { subject } = deps.open;
   const nodes = subject.nodes?.(state).slice(0, MAX_CHECKED_NODES) ?? [];
   if (!sql?.free || nodes.length === 0) return [];
-  const free = new FreeSql({ ...sql.free, on: sql.on }, deps);
+  const free = new FreeSql({ ...sql, ...sql.free }, deps);
   const verdicts = await Promise.all(nodes.map(async (node) => ({ ...(await free.checkRole(node)), node: node.name })));
   const check = `${subject.name} free SQL`;
   const problems = verdicts.filter((one) => one.kind !== 'read-only');

@@ -1,4 +1,5 @@
 import type { SubjectContext } from '../../../activities/subject-context.js';
+import { contributeConsole, type RecordedConsole } from '../../../src/checks/console/contribution.js';
 import { contributeChecks } from '../../../src/checks/contribution.js';
 import { contributeDiff, type WithDiffApi } from '../../../src/drift/diff-api.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
@@ -30,13 +31,14 @@ export async function openRecordedContext({
   const seen = parseState(await type.describe(), stateJson) as WithDeploymentState &
     WithRecordedPlaybooks &
     WithDiffApi &
-    Partial<WithPods>;
+    Partial<WithPods> & { readonly console?: RecordedConsole };
   const open = await type.openRecorded(seen);
   const checks = getChecksState(seen);
   const subject = extendService<unknown, WithPods & WithDeploymentState>(
     open.subject,
     ...(seen.kubernetes ? [contributePods(open.subject, () => seen as WithPods)] : []),
     ...(checks ? [contributeChecks(checks, open.subject)] : []),
+    ...(seen.console ? [contributeConsole(seen.console, open.subject)] : []),
     ...(seen.deployed ? [contributeSource(seen.deployed.source.deploy)] : []),
     ...(seen.hasDiffApi ? [contributeDiff()] : []),
   );

@@ -1,6 +1,7 @@
 import { resolveFilePaths } from '../../config/file-paths.js';
 import { OWN_HOST } from '../../host/own-host.js';
 import { PLACEHOLDER } from '../../playbooks/fill.js';
+import { ConsoleSchema, type ConsoleSettings } from '../console/schema.js';
 import { type CheckSet, FREE_SQL, type Mistake, type Query } from '../definition.js';
 import { QuerySchema, SqlSchema, type SqlSettings } from '../queries/schema.js';
 import { compileVariant } from './compile-source.js';
@@ -34,7 +35,7 @@ export function compileQueries(
   declared: Entries['declared'],
   context: LoadContext,
   mistakes: Mistake[],
-): Pick<CheckSet, 'queries' | 'sql'> {
+): Pick<CheckSet, 'queries' | 'sql' | 'console'> {
   const sql = collectMistakes(mistakes, () => declared.sql && compileSql(declared.sql, context));
   const queries = new Map<string, Query>();
   for (const [name, entry] of declared.queries)
@@ -42,7 +43,8 @@ export function compileQueries(
       if (queries.size === MAX_QUERIES) rejectEntry(entry, [], `A service can have at most ${MAX_QUERIES} queries.`);
       queries.set(name, compileQuery(name, entry, { ...context, sql }));
     });
-  return { queries, sql };
+  const console = collectMistakes(mistakes, () => declared.console && compileConsole(declared.console, context));
+  return { queries, sql, console };
 }
 
 function compileQuery(name: string, entry: Entry, context: LoadContext): Query {
@@ -63,6 +65,15 @@ function compileQuery(name: string, entry: Entry, context: LoadContext): Query {
   const vouched = kind === 'command' ? { ...settings, readOnly: true } : settings;
   const variant = compileVariant(entry, vouched, context, Object.keys(parameters));
   return { name, description, parameters, scope, timeoutMs, variants: [variant] };
+}
+
+function compileConsole(entry: Entry, { placeholders }: LoadContext): ConsoleSettings {
+  const settings = parseEntry(entry, ConsoleSchema);
+  const { command, read } = settings;
+  const known = ['node', 'role', ...placeholders];
+  validatePlaceholders(entry, 'command', command, known);
+  if (read?.command) validatePlaceholders(selectEntry(entry, ['read']), 'command', read.command, known);
+  return settings;
 }
 
 function compileSql(entry: Entry, { hosts, placeholders }: LoadContext): SqlSettings {

@@ -18,7 +18,7 @@ import { fillPackFile, overlayEntries, type PackFiles } from './packs.js';
 export interface Entries {
   readonly sources: { readonly name: string; readonly entry: Entry }[];
   readonly checks: { readonly entry: Entry }[];
-  readonly declared: { readonly queries: Map<string, Entry>; sql?: Entry };
+  readonly declared: { readonly queries: Map<string, Entry>; sql?: Entry; console?: Entry };
   readonly mistakes: Mistake[];
   readonly files: Set<string>;
   /** The service's entry in medic.yaml, if it was read. */
@@ -67,11 +67,13 @@ async function addPack(entries: Entries, folder: string, pack: PackFiles): Promi
  * queries, because Medic takes their commands on trust.
  */
 function addQueries({ declared, mistakes }: Entries, mapping: Entry): void {
-  const { queries, sql } = mapping.yaml.value as Record<string, unknown>;
-  if (sql !== undefined) {
-    const [own, base] = [selectEntry(mapping, ['sql']), declared.sql?.yaml.value];
-    declared.sql =
-      sql === null ? undefined : isMapping(sql) && isMapping(base) ? withValue(own, { ...base, ...sql }) : own;
+  const { queries, ...settings } = mapping.yaml.value as Record<string, unknown>;
+  for (const key of ['sql', 'console'] as const) {
+    const value = settings[key];
+    if (value === undefined) continue;
+    const [own, base] = [selectEntry(mapping, [key]), declared[key]?.yaml.value];
+    declared[key] =
+      value === null ? undefined : isMapping(value) && isMapping(base) ? withValue(own, { ...base, ...value }) : own;
   }
   if (queries === null) declared.queries.clear();
   else if (isMapping(queries))

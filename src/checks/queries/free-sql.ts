@@ -1,7 +1,10 @@
+import { redact } from '../../domain/text/redact.js';
+import { matchesAny } from '../../policy/changes/statement.js';
 import type { SubjectNode } from '../../subject/members.js';
 import { EVERYTHING } from '../sources/parse-body.js';
 import { type ReadDeps, readSource } from '../sources/read.js';
-import type { SourceResult } from '../sources/reading.js';
+import { failed, type SourceResult } from '../sources/reading.js';
+import { canChooseDatabase } from '../sources/sql.js';
 import type { SqlSettings } from './schema.js';
 
 /** What the service's `sql.free.check` found on one node. */
@@ -20,7 +23,7 @@ export class FreeSql {
   private readonly closing = new AbortController();
 
   constructor(
-    private readonly settings: NonNullable<SqlSettings['free']> & Pick<SqlSettings, 'on'>,
+    private readonly settings: NonNullable<SqlSettings['free']> & Pick<SqlSettings, 'on' | 'format'>,
     private readonly deps: ReadDeps,
   ) {}
 
@@ -28,12 +31,16 @@ export class FreeSql {
     return this.readOnlyNodes.size > 0;
   }
 
+  get canChooseDatabase(): boolean {
+    return canChooseDatabase(this.settings.command);
+  }
+
   checkRole(node: SubjectNode, maxAgeMs = 0): Promise<RoleVerdict> {
     const atMs = this.deps.now();
     const earlier = this.verdicts.get(node.name);
     if (earlier && atMs - earlier.atMs < maxAgeMs) return earlier.verdict;
     const verdict = this.read(this.settings.check, node, this.closing.signal).then((result) => {
-      const found = judgeRole(result);
+      const found = judgeRole(result, this.settings.harmless);
       this.readOnlyNodes[found.kind === 'read-only' ? 'add' : 'delete'](node.name);
       return found;
     });
@@ -41,31 +48,41 @@ export class FreeSql {
     return verdict;
   }
 
-  /** Checks the role before every statement, because someone may have granted it more since the last one. */
-  async run(statement: string, node: SubjectNode, signal: AbortSignal): Promise<SourceResult> {
-    const verdict = await this.checkRole(node);
-    if (verdict.kind === 'read-only') return this.read(statement, node, signal);
-    return { kind: 'unavailable', reason: `free SQL is off on ${node.name}: ${verdict.reason}` };
+  /** Checks the role before every statement and in its database, because grants differ by database and can change. */
+  async run(statement: string, node: SubjectNode, signal: AbortSignal, database?: string): Promise<SourceResult> {
+    const { allow, check, harmless } = this.settings;
+    if (database && !this.canChooseDatabase) return failed('`sql.free.command` does not use $MEDIC_DATABASE');
+    if (allow && !matchesAny(statement.trim().replace(/\s/g, ' '), allow))
+      return failed(`the statement must match ${allow.join(' or ')}`);
+    const verdict = database
+      ? judgeRole(await this.read(check, node, signal, database), harmless)
+      : await this.checkRole(node);
+    if (verdict.kind === 'read-only') return this.read(statement, node, signal, database);
+    const place = database ? `${node.name} in the database ${database}` : node.name;
+    return { kind: 'unavailable', reason: `free SQL is off on ${place}: ${verdict.reason}` };
   }
 
   close(): void {
     this.closing.abort();
   }
 
-  private read(statement: string, node: SubjectNode, signal: AbortSignal): Promise<SourceResult> {
-    const { command: client, on } = this.settings;
-    const variant = { kind: 'sql', template: statement, isLiteral: true, client, on } as const;
+  private read(statement: string, node: SubjectNode, signal: AbortSignal, database?: string): Promise<SourceResult> {
+    const { command: client, on, format: rowFormat } = this.settings;
+    const variant = { kind: 'sql', template: statement, isLiteral: true, client, on, rowFormat, database } as const;
     const limits = { timeoutMs: QUERY_TIMEOUT_MS, maxShownRows: MAX_SHOWN_ROWS };
     return readSource({ variant, node, needs: EVERYTHING, signal, ...limits }, this.deps);
   }
 }
 
-function judgeRole(result: SourceResult): RoleVerdict {
+function judgeRole(result: SourceResult, harmless: readonly string[] | undefined): RoleVerdict {
   if (result.kind !== 'response' || !Array.isArray(result.value)) {
     const reason = result.kind === 'response' ? result.problem : result.reason;
     return { kind: 'unknown', reason: `its role could not be checked (${reason})` };
   }
-  const found = result.value.map((row: object) => Object.values(row).join(' '));
+  const found = result.value
+    .map((row: object) => Object.values(row).join(' '))
+    .filter((row) => !matchesAny(row, harmless))
+    .map((row) => redact(row, { known: [] }).text);
   if (found.length === 0) return { kind: 'read-only' };
   const more = found.length > MAX_NAMED_PRIVILEGES ? ', and more' : '';
   return {

@@ -1,3 +1,4 @@
+import { DATABASE_NAME } from '../../domain/changes/change.js';
 import { notAvailable } from '../../domain/diagnosis/evidence.js';
 import { type HttpCall, QUERIES_API } from '../../domain/diagnosis/query.js';
 import { attach } from '../../subject/attach.js';
@@ -5,6 +6,7 @@ import type { Contribution } from '../../subject/contribution.js';
 import type { SubjectNode } from '../../subject/members.js';
 import { type HttpResult, noResponse } from '../../subject/observer.js';
 import type { OpenSubject } from '../../subject/type.js';
+import { readConsole } from '../console/open.js';
 import { type CheckSet, coversNode, FREE_SQL, type Query } from '../definition.js';
 import { createRedactor } from '../redactor.js';
 import { EVERYTHING } from '../sources/parse-body.js';
@@ -19,24 +21,34 @@ const OFFER_CHECK = { everyMs: 300_000, maxNodes: 3 };
 
 const FREE_SQL_USAGE = `/${FREE_SQL}?statement=SELECT ...: one statement of your own, unescaped, under a read-only role. At most ${MAX_SHOWN_ROWS} rows and ${QUERY_TIMEOUT_MS / 1_000} s.`;
 
-/** Lets an investigation run the service's declared queries and free SQL. Returns `open` itself if there are none. */
+const DATABASE_USAGE = ` Use /${FREE_SQL}?database=NAME&statement=... for an application's tables and their statistics.`;
+
+/** Lets an investigation run declared queries, free SQL and console reads. Returns `open` itself if there are none. */
 export function openQueries(
   open: OpenSubject,
-  { queries, sql }: Pick<CheckSet, 'queries' | 'sql'>,
+  { queries, sql, console }: Pick<CheckSet, 'queries' | 'sql' | 'console'>,
   settings: Omit<ReadDeps, 'open'> & { readonly isOnDemand?: true },
 ): OpenSubject {
-  if (queries.size === 0 && !sql?.free) return open;
+  if (queries.size === 0 && !sql?.free && !console?.read) return open;
   const deps = { ...settings, open };
-  const free = sql?.free && new FreeSql({ ...sql.free, on: sql.on }, deps);
+  const free = sql?.free && new FreeSql({ ...sql, ...sql.free }, deps);
   const redactor = createRedactor(queries.values(), deps.env, deps.now);
-  const listUsage = () => [...[...queries.values()].map(describeUsage), ...(free?.isOffered ? [FREE_SQL_USAGE] : [])];
+  const listUsage = () => [
+    ...[...queries.values()].map(describeUsage),
+    ...(free?.isOffered ? [FREE_SQL_USAGE + (free.canChooseDatabase ? DATABASE_USAGE : '')] : []),
+    ...(console?.read ? [`/console?statement=...: one statement that matches ${console.read.allow.join(' or ')}`] : []),
+  ];
+  const builtIn = new Map([
+    [FREE_SQL, free && runFree.bind(null, free)],
+    ['console', console?.read && readConsole.bind(null, console, deps)],
+  ]);
   let nodes: readonly SubjectNode[] | undefined;
 
   async function answer(call: HttpCall, signal = new AbortController().signal): Promise<HttpResult> {
     const [name = '', ...search] = call.path.slice(1).split('?');
     const given = Object.fromEntries(new URLSearchParams(search.join('?')));
     const query = queries.get(name);
-    const run = query ? runDeclared.bind(null, query, deps) : free && name === FREE_SQL && runFree.bind(null, free);
+    const run = query ? runDeclared.bind(null, query, deps) : builtIn.get(name);
     if (!run) return noResponse(`there is no such query; the declared ones are: ${[...queries.keys()].join(', ')}`);
     nodes ??= open.subject.nodes?.(await open.observer.observe('vitals', signal)) ?? [];
     const covered = nodes.filter((one) => coversNode(query?.variants[0] ?? {}, one));
@@ -94,15 +106,16 @@ async function runDeclared(query: Query, deps: ReadDeps, given: Arguments, node:
 
 async function runFree(
   free: FreeSql,
-  { statement = '', ...others }: Arguments,
+  { statement = '', database, ...others }: Arguments,
   node: SubjectNode,
   signal: AbortSignal,
 ) {
   if (statement.trim() === '' || Object.keys(others).length > 0)
-    return failed('free SQL takes one parameter, `statement`');
+    return failed('free SQL takes `statement`, and optionally `database`');
+  if (database && !DATABASE_NAME.test(database)) return failed('`database` must be the name of a database');
   if (statement.length > MAX_STATEMENT_LENGTH || statement.includes('\0'))
     return failed(`a statement must be text of at most ${MAX_STATEMENT_LENGTH} characters`);
-  return free.run(statement, node, signal);
+  return free.run(statement, node, signal, database);
 }
 
 /** The status of a command or statement that ran and failed. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { Patterns } from '../console/schema.js';
 import { SourceSchema } from '../schema.js';
 import { PARAMETER_TYPES } from './parameters.js';
 
@@ -39,11 +40,19 @@ const script = (description: string) => z.string().trim().min(1).max(8_000).desc
 export const SqlSchema = z
   .strictObject({
     command: script('A shell command that runs the statement in $MEDIC_SQL, and prints one JSON object for each row.'),
+    format: z
+      .enum(['json', 'tsv'])
+      .optional()
+      .describe('Set to `tsv` if the commands print a header and rows instead, as `mysql --batch` does.'),
     on: SourceSchema.shape.on,
     free: z
       .strictObject({
-        command: script('Like `sql.command`, but under a database role that cannot change anything.'),
+        command: script(
+          'Like `sql.command`, but under a database role that cannot change anything. It may use $MEDIC_DATABASE, and print `database: NAME` first.',
+        ),
+        allow: Patterns.optional().describe('Regular expressions, one of which a whole statement must match.'),
         check: script('A statement that returns one row for each way in which that role could change something.'),
+        harmless: Patterns.optional().describe('Regular expressions for the rows of `check` that do not count.'),
         setup: script('The statements that create the role. `medic doctor` prints them.'),
       })
       .nullish()
@@ -57,4 +66,5 @@ export type SqlSettings = z.infer<typeof SqlSchema>;
 export const QUERY_FIELDS = {
   queries: z.unknown().optional().describe('Named read-only queries, which Claude and sources can use.'),
   sql: z.unknown().optional().describe('How to run SQL on a node.'),
+  console: z.unknown().optional().describe('A SQL client, admin socket or CLI for approved statements.'),
 };

@@ -187,7 +187,7 @@ const readSql: Reader = async (statement, request, deps) => {
   const client = fillTemplate({ kind: 'command', template: variant.client ?? '' }, getPlaceholderValues(node));
   if (client.kind !== 'filled') return client;
   const maxRows = maxShownRows ?? MAX_ROWS;
-  const script = buildSqlScript(client.text, statement, { maxRows, timeoutMs });
+  const script = buildSqlScript(client.text, statement, { maxRows, timeoutMs, database: variant.database });
   return runCommand(script, request, deps, ({ body, status, problem }) => {
     const response = {
       kind: 'response',
@@ -196,7 +196,7 @@ const readSql: Reader = async (statement, request, deps) => {
       text: needs.needsText ? body : undefined,
     } as const;
     if (problem !== undefined) return { ...response, value: undefined, problem };
-    const lines = splitRows(body);
+    const { lines, database = variant.database } = splitRows(body, variant.rowFormat);
     const isCut = lines.length > maxRows;
     if (isCut && maxShownRows === undefined)
       return { ...failed(`there are more than ${maxRows} rows`), isTooLarge: true };
@@ -205,7 +205,7 @@ const readSql: Reader = async (statement, request, deps) => {
     if (!value) return { ...response, value: undefined, problem: `unexpected output${quoteStart(body)}` };
     if (maxShownRows === undefined) return { ...response, value };
     const count = isCut ? `the first ${maxRows} rows; there are more` : formatCountWithNoun(shown.length, 'row');
-    return { ...response, value, text: [count, ...shown].join('\n') };
+    return { ...response, value, text: [database ? `database ${database}: ${count}` : count, ...shown].join('\n') };
   });
 };
 

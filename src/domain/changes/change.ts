@@ -54,6 +54,8 @@ export type Change =
   | { readonly kind: 'set-service-setting'; readonly name: string; readonly value: string }
   /** Makes one of the routine administrative API calls that Medic predefines for the service. */
   | { readonly kind: 'admin-call'; readonly name: string }
+  /** Sends one statement to the console that the service declares, such as a SQL client. It has no rollback. */
+  | { readonly kind: 'run-statement'; readonly statement: string; readonly database?: string }
   /** Runs one of the operations that the service declares, such as `reload`. */
   | { readonly kind: 'run-operation'; readonly name: string };
 
@@ -71,6 +73,9 @@ export interface Permissions {
   readonly owner: string;
   readonly mode: string;
 }
+
+/** Excludes what a client would take for an option or a connection string. */
+export const DATABASE_NAME = /^[\p{L}\d_][\p{L}\d_ .@-]{0,63}$/u;
 
 export type ProcessSignal = 'TERM' | 'KILL' | 'CONT' | 'HUP';
 

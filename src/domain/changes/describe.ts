@@ -71,6 +71,8 @@ export function describeChange(change: Change, target = 'the node', unit?: Chang
       return `set ${change.name}${isStructured(change.value) ? '' : ` to ${change.value}`} on ${target}`;
     case 'admin-call':
       return `make the call ${change.name} to ${target}`;
+    case 'run-statement':
+      return `run in the console of ${target}${change.database ? `, in the database ${change.database}` : ''}: ${change.statement}`;
     case 'run-operation':
       return `run the operation ${change.name} on ${target}`;
   }

@@ -125,12 +125,17 @@ export const isRecursive = (change: Change): boolean =>
 export const isDeep = (change: Change): boolean =>
   isRecursive(change) || ['move', 'set-symlink', 'mount'].includes(change.kind);
 
-export type OperationChange = Extract<Change, { readonly kind: 'run-operation' }>;
+export type StatementChange = Extract<Change, { readonly kind: 'run-statement' }>;
+/** A change that runs a command which the service declares. */
+export type OperationChange = Extract<Change, { readonly kind: 'run-operation' }> | StatementChange;
 export type ServiceChange = Extract<Change, { readonly kind: 'set-service-setting' | 'admin-call' }> | OperationChange;
 export type HostChange = Exclude<Change, ServiceChange>;
 
+export const isOperationChange = (change: Change): change is OperationChange =>
+  change.kind === 'run-operation' || change.kind === 'run-statement';
+
 export const isServiceChange = (change: Change): change is ServiceChange =>
-  change.kind === 'set-service-setting' || change.kind === 'admin-call' || change.kind === 'run-operation';
+  change.kind === 'set-service-setting' || change.kind === 'admin-call' || isOperationChange(change);
 
 /**
  * Returns the operation that a step actually performs on its unit. A restart of a unit that is down is replaced by a

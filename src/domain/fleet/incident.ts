@@ -67,7 +67,12 @@ function describeRequest(ticket: Ticket): string {
 }
 
 const describeStep = ({ action, change, call }: Step): string =>
-  change ? [change.change.kind, ...change.diff].join('\n') : (action ?? JSON.stringify(call));
+  change
+    ? [
+        change.change.kind,
+        ...(change.change.kind === 'run-statement' ? [change.change.statement, change.change.database] : change.diff),
+      ].join('\n')
+    : (action ?? JSON.stringify(call));
 
 /** Exit codes, HTTP statuses and the like tell faults apart. Times, sizes, ports and IDs differ even for one fault. */
 const NUMBERS =

@@ -65,7 +65,8 @@ export function summariseStep(step: Step): RepairStep {
   };
 }
 
-const isFreeForm = ({ action, change }: Step): boolean => action === null && !change;
+const isFreeForm = ({ action, change }: Step): boolean =>
+  change ? change.change.kind === 'run-statement' : action === null;
 
 const TONE_ORDER = ['bad', 'warning', 'neutral', 'unknown', 'ok'];
 

@@ -28,6 +28,8 @@ export interface ChangeFacts {
 export interface OperationEffect {
   /** True if the operation takes its node out of service. */
   readonly stops: boolean;
+  /** True if `stops` is set only because the effect is unknown. */
+  readonly isAssumed?: boolean;
   /** True if it starts its node, so that it is refused whenever a start is unsafe. */
   readonly starts: boolean;
 }
@@ -66,11 +68,11 @@ export function classifyChange(
         refusal,
         influence: { ...harmless, takesAway: worst.kind === 'mutate' ? worst.influence.takesAway : [] },
       };
-    const { stops, starts } = facts.operation.value;
+    const { stops, starts, isAssumed } = facts.operation.value;
     const { isDown, unsafeStart } = quorum.members.find(({ id }) => id === target) ?? {};
     return {
       refusal: refusal ?? (starts && unsafeStart ? reject(unsafeStart) : null),
-      influence: { ...harmless, takesAway: stops && !isDown ? [target] : [] },
+      influence: { ...harmless, takesAway: stops && !isDown ? [target] : [], ...(isAssumed && { unknown: true }) },
     };
   }
   const neighbours = facts.neighbours.filter((node) => !quorum.members.find(({ id }) => id === node)?.isDown);
