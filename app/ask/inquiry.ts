@@ -147,10 +147,10 @@ function createInquiry(
 async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
   const running = await readRunningSettings(home);
   if (running) return running;
-  const { subjects, claude } = await loadMedicConfig(configFile);
+  const { subjects, hosts, claude } = await loadMedicConfig(configFile);
   if (subjects.length > 0)
     return buildWorkerSettings(
-      { profile: 'real', reasoner: { kind: 'rules' }, claude, configFile },
+      { profile: 'real', reasoner: { kind: 'rules' }, claude, configFile, hosts },
       {
         home: resolve(home),
         stage: resolve(home),

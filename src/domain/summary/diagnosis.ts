@@ -66,7 +66,7 @@ export function summariseDiagnosis(ticket: Ticket): Diagnosis {
   const others = listHypotheses(ticket).filter((one) => one !== leading);
   return {
     cause: leading && !isOnlySymptom(leading) ? { ...toListedCause(leading), certainty: getCertainty(leading) } : null,
-    facts: leading && leading.status !== 'open' ? listKeyFacts(leading) : listLatestResults(ticket),
+    facts: leading && leading.status !== 'open' ? listKeyFacts(leading, ticket) : listLatestResults(ticket),
     alsoSupported: others.filter(({ status }) => status === 'supported').map(toListedCause),
     ruledOut: others.filter(({ status }) => status === 'refuted').map(toListedCause),
     notChecked: others.filter(isUntested).map(toListedCause),
@@ -98,9 +98,12 @@ const toListedCause = (hypothesis: Hypothesis): ListedCause => ({
   evidence: hypothesis.status === 'refuted' ? hypothesis.against : hypothesis.for,
 });
 
-const listKeyFacts = ({ facts = [], because, for: cited }: Hypothesis): readonly ShownFact[] =>
+const listKeyFacts = ({ facts = [], because, for: cited }: Hypothesis, { evidence }: Ticket): readonly ShownFact[] =>
   facts.length > 0
-    ? facts.map((fact) => ({ ...fact, evidence: [fact.evidence] }))
+    ? facts.map((fact) => {
+        const service = evidence.find(({ id }) => id === fact.evidence)?.service;
+        return { ...fact, text: service ? `[${service}] ${fact.text}` : fact.text, evidence: [fact.evidence] };
+      })
     : [{ text: because, evidence: cited }];
 
 function listLatestResults(ticket: Ticket): readonly ShownFact[] {
