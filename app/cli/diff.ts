@@ -49,7 +49,7 @@ async function compareNode(inquiry: Inquiry, subject: string, node: string): Pro
 
 function buildSections(comparison: Comparison): readonly Section[] {
   const { node, host, process } = comparison;
-  const { errors, differences, related, processes, notChecked } = renderComparison(comparison, LIMITS);
+  const { errors, differences, related, nextDoor, processes, notChecked } = renderComparison(comparison, LIMITS);
   const gaps = describeGaps(comparison);
   const hasBasis = comparison.snapshotAt !== null || comparison.peers.length > 0;
   const isCutShort = getInterruption(comparison) !== null;
@@ -61,6 +61,7 @@ function buildSections(comparison: Comparison): readonly Section[] {
     ['errors', errors],
     ['differs', [...caveat, ...(differences.length === 0 ? none : differences)]],
     ['elsewhere', related],
+    ['next door', nextDoor],
     ['processes', processes],
     ['unchecked', notChecked],
   ];

@@ -5,6 +5,7 @@ import type { Instant } from '../../src/domain/ids.js';
 import { formatNames, getProblemTitle, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import { formatAge } from '../../src/domain/text/age.js';
+import type { ServiceLinks } from '../../src/telemetry/server.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { GATE_ID, getDispatcherId } from '../../workflows/contract.js';
 import { describeRecovery } from '../client/stuck-advice.js';
@@ -42,7 +43,7 @@ export interface MedicStatus {
 }
 
 /** The `Coverage` fields are set only if this machine's worker monitors the service. */
-interface WatchedSubject extends Partial<Coverage> {
+interface WatchedSubject extends Partial<Coverage & ServiceLinks> {
   readonly name: string;
   readonly lastLook: Instant | null;
   /**
@@ -84,7 +85,7 @@ export const statusTable = (seen: MedicStatus, tableOptions: StatusTableOptions)
     ...(seen.worker?.answers === false ? [['subjects', 'nothing is being monitored: no worker is responding']] : []),
     ...seen.subjects.map((subject) => [
       subject.name,
-      [formatWatchStatus(subject, tableOptions.now), ...formatCoverage(subject)].join(' · '),
+      [formatWatchStatus(subject, tableOptions.now), ...formatCoverage(subject), ...formatLinks(subject)].join(' · '),
     ]),
     ...(seen.medic?.isUp ? [['frozen', formatFreezes(seen)], ...listGateRows(seen.gate, tableOptions)] : []),
     ['tickets', formatTicketSummary(seen.tickets, tableOptions)],
@@ -131,6 +132,14 @@ const formatCoverage = ({ unknownChecks = [], missingSources = [] }: WatchedSubj
   ...(unknownChecks.length > 0 ? [`cannot check: ${unknownChecks.join(', ')}`] : []),
   ...(missingSources.length > 0 ? [`missing data sources: ${missingSources.join('; ')}`] : []),
 ];
+
+function formatLinks({ dependencies = [], hostUses = [] }: WatchedSubject): string[] {
+  const used = dependencies.map(({ service, isObserved }) => (isObserved ? `${service} (observed)` : service));
+  return [
+    ...(used.length > 0 ? [`uses ${formatNames(used)}`] : []),
+    ...(hostUses.length > 0 ? [`its host connects to ${formatNames(hostUses)}`] : []),
+  ];
+}
 
 const listStuck = ({ problems }: MedicStatus): readonly string[] =>
   problems?.find(({ about }) => about === 'workflows')?.of ?? [];

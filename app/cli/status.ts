@@ -63,7 +63,11 @@ async function collectStatus(home: string, onUnreadable: OnUnreadable): Promise<
     worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: getMetricsUrl(instance) },
     problems: worker && (worker.problems ?? []),
     labs,
-    subjects: subjects.map((subject) => ({ ...subject, ...worker?.coverage?.[subject.name] })),
+    subjects: subjects.map((subject) => ({
+      ...subject,
+      ...worker?.coverage?.[subject.name],
+      ...worker?.links?.[subject.name],
+    })),
     frozen: desks && [...listFleetFreeze(gate), ...listFrozenSubjects(desks)],
     gate,
     tickets: summariseTickets(

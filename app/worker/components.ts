@@ -35,7 +35,11 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
   const { secrets, failStartup, log, warn, now } = runtime;
   const { main } = getTaskQueues(settings.taskQueue);
   const reasonerDeps = { evidence, budget: budget.port, secrets, now, files: settings, claude: settings.claude };
-  const { subjectContexts, close: closeSubjectContexts } = await openSubjectContexts(settings, {
+  const {
+    subjectContexts,
+    graphs,
+    close: closeSubjectContexts,
+  } = await openSubjectContexts(settings, {
     ...reasonerDeps,
     async onWarnings(update): Promise<void> {
       const repairs = subjectContexts.get(update.subject)?.fileRepairs;
@@ -127,5 +131,5 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     log,
     now,
   };
-  return { subjects, activityDeps, gate, monitoring, closeSubjectContexts };
+  return { subjects, graphs, activityDeps, gate, monitoring, closeSubjectContexts };
 }

@@ -63,7 +63,7 @@ export function startIntakeServer(runtime: WorkerRuntime, { activityDeps }: Comp
 }
 
 /** Serves /healthz and /metrics. */
-export function startHealthServer(runtime: WorkerRuntime, { subjects, monitoring }: Components) {
+export function startHealthServer(runtime: WorkerRuntime, { subjects, graphs, monitoring }: Components) {
   const { settings, metrics, isTooBusy, slowdown, failStartup } = runtime;
   const { selfMonitor, coverage, loadBalancer } = monitoring;
   return startTelemetryServer({
@@ -80,6 +80,7 @@ export function startHealthServer(runtime: WorkerRuntime, { subjects, monitoring
       problems: selfMonitor.list(),
       watched: Object.fromEntries(subjects.map((subject) => [subject, metrics.lastObserved(subject)])),
       coverage: Object.fromEntries([...coverage].filter(([subject]) => loadBalancer.has(subject))),
+      links: Object.fromEntries([...graphs].map(([subject, graph]) => [subject, graph.describe(subject)])),
     }),
   }).catch(failStartup);
 }

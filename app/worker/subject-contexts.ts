@@ -8,6 +8,7 @@ import { openChecks } from '../../src/checks/open.js';
 import { openQueries } from '../../src/checks/queries/open.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
 import { DEFAULT_WATCH, type WatchTimings } from '../../src/domain/profile.js';
+import type { DependencyGraph } from '../../src/drift/connections/graph.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import { createLoginPool } from '../../src/host/logins.js';
 import type { Pacer } from '../../src/host/pacer.js';
@@ -28,7 +29,9 @@ import { loadSubjectChecks } from '../config/checks.js';
 import { getMachineAddress, mapPhysicalMachines, openHosts } from '../config/hosts.js';
 import { attachPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
+import { openDependencies } from './dependencies.js';
 import { openJsonStore } from './json-store.js';
+import { lookNextDoor } from './next-door.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
 import type { WarningUpdate } from './restart-notices.js';
 import { buildSelfScope } from './self-scope.js';
@@ -36,6 +39,8 @@ import type { WorkerSettings } from './settings.js';
 
 export interface OpenSubjectContexts {
   readonly subjectContexts: ReadonlyMap<string, SubjectContext>;
+  /** The graph of each configured service's environment, by service. */
+  readonly graphs: ReadonlyMap<string, DependencyGraph>;
   close(): Promise<void>;
 }
 
@@ -60,6 +65,8 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   const { env, warn, snapshotDir = stateDir } = deps;
   const watched = subjects.length;
   const shareReads = createLoginPool();
+  const dependencies = openDependencies(subjects, { ...deps, stateDir: snapshotDir });
+  const subjectContexts = new Map<string, SubjectContext>();
   const openMemory = (name: string) => openJsonStore(stateDir, `${name}.json`);
 
   async function openLab(dir: string): Promise<SubjectContext> {
@@ -97,11 +104,13 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
 
     const setting = config?.snapshotInterval ?? '';
     const interval = setting === 'off' ? setting : (parseDuration(setting) ?? undefined);
+    const graph = dependencies.graphs.get(name);
     open = openDrift(open, {
       ...common,
       interval,
       objects: openHomeStore(snapshotDir),
       limit: limitSnapshots,
+      lookNextDoor: graph && ((host, since) => lookNextDoor(subjectContexts, graph, { service: name, host, since })),
       memory: openMemory(`subjects/${name}.warnings`),
       restartMemory: openMemory(`subjects/${name}.restarts`),
       onWarnings: async (warnings, before) => deps.onWarnings?.({ subject: name, warnings, before }),
@@ -150,15 +159,17 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       physicalMachines: mapPhysicalMachines(config?.hosts ?? []),
       kind: `${type.name} ${config?.use ?? 'none'}`,
       dependsOn: config?.dependsOn,
-      listDependencies: async () => (config?.dependsOn ?? []).map((service) => ({ service, isObserved: false })),
       times: getTimings(watch, settings.waits),
     };
   }
 
   const contexts = await Promise.all([...(labDir === null ? [] : [openLab(labDir)]), ...subjects.map(openConfigured)]);
+  for (const context of contexts) subjectContexts.set(context.subject.name, dependencies.attach(context));
   return {
-    subjectContexts: new Map(contexts.map((context) => [context.subject.name, context])),
-    close: async () => void (await Promise.all(contexts.map(({ observer }) => observer.close()))),
+    subjectContexts,
+    graphs: dependencies.graphs,
+    close: async () =>
+      void (await Promise.all([dependencies.close(), ...contexts.map(({ observer }) => observer.close())])),
   };
 }
 

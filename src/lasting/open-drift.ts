@@ -1,6 +1,13 @@
 import { notAvailable } from '../domain/diagnosis/evidence.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import { buildLoneDiffCall, type Comparison, DIFF_API, getInterruption } from '../domain/drift/comparison.js';
+import {
+  buildLoneDiffCall,
+  type Comparison,
+  DIFF_API,
+  getInterruption,
+  type NextDoor,
+} from '../domain/drift/comparison.js';
+import { type Instant, instant } from '../domain/ids.js';
 import { MAX_STATE_AGE_SAMPLES, type WatchTimings } from '../domain/profile.js';
 import { NodeComparer } from '../drift/compare/comparer.js';
 import type { NodeInCluster } from '../drift/compare/related.js';
@@ -14,6 +21,7 @@ import { attach } from '../subject/attach.js';
 import type { NodeDescription } from '../subject/members.js';
 import type { HttpResult } from '../subject/observer.js';
 import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
+import { cacheBriefly } from '../util/cache-briefly.js';
 import { addOwners } from './owners.js';
 import { RestartHistory } from './restart-history.js';
 import { RestartWatch, type RestartWatchDeps } from './restart-watch.js';
@@ -29,6 +37,7 @@ export interface DriftDeps
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
   /** The time between two snapshots of a node, or `off` for none. If omitted, it depends on the number of nodes. */
   readonly interval?: number | 'off';
+  readonly lookNextDoor?: (host: string, since: Instant) => Promise<NextDoor | undefined>;
 }
 
 type ComparedNode = NodeInCluster & { readonly canReload: boolean };
@@ -43,6 +52,8 @@ const MIN_SPACING_MS = 6_000;
 const SETTLE_SAMPLES = 24;
 /** Number of polls (usually 30 seconds) between two looks at the times of a node's startup files. */
 const FILE_POLL_SAMPLES = 6;
+/** How far back a comparison looks for restarts and changes in other services. */
+const NEXT_DOOR_MS = 60 * 60_000;
 
 /** Used when snapshots are turned off. Stored snapshots are ignored, because they would be out of date. */
 const NO_BASELINES: BaselineStore = { read: async () => null, write: async () => {} };
@@ -102,15 +113,30 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     return node ? { node, nodes, canReload, isHealthy: (one) => one.isUp && !failing.has(one.name) } : null;
   };
 
+  /** The node has worked with whatever happened before the first snapshot of its latest healthy run. */
+  const lookNextDoor = async (node: NodeDescription) => {
+    const healthyAt = (await store.read(node))?.atStart.at;
+    const earliest = instant(now() - NEXT_DOOR_MS);
+    return deps.lookNextDoor?.(node.host, healthyAt && healthyAt > earliest ? healthyAt : earliest);
+  };
+
+  const readChanges = async (name: string) => {
+    const target = await findNode(name, closing.signal);
+    return target && comparer.readChanges(target, closing.signal);
+  };
+
   const compare = async (target: ComparedNode, isAlone: boolean, signal?: AbortSignal): Promise<HttpResult> => {
     const annotate = async (one: Comparison) => {
       const node = target.nodes.find(({ name }) => name === one.node);
       return node ? addOwners(node, one, { hosts, now, secrets: [...secrets, ...nodeSecrets.list()], signal }) : one;
     };
-    const result = await comparer.compare(target, signal, { isAlone, annotate });
+    const [result, nextDoor] = await Promise.all([
+      comparer.compare(target, signal, { isAlone, annotate }),
+      isAlone ? undefined : lookNextDoor(target.node),
+    ]);
     if ('failure' in result) return toFailure(result.failure);
     const known = [result, ...(result.related ?? [])].flatMap(({ host }) => nodeSecrets.list(host ?? target.node.host));
-    const body = serializeComparison(target.canReload ? { ...result, canReload: true } : result, [
+    const body = serializeComparison({ ...result, nextDoor, ...(target.canReload && { canReload: true }) }, [
       ...secrets,
       ...known,
     ]);
@@ -165,6 +191,8 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
       return found && isRecent(found) ? found.response : null;
     },
     listNodes: async (signal) => describeNodes(await readState(signal)),
+    // The tickets of one incident ask about the same neighbours at the same time.
+    readChanges: cacheBriefly(readChanges, watch.sampleMs, now),
     hasRestarted: history && ((node) => history.hasRestarted(node)),
     listMissingSnapshots: () => keeper.listMissing(),
     listRestartWarnings: () => restarts.list(),

@@ -26,8 +26,8 @@ export function getAddressParameters(address: string): Record<'address' | 'hostn
   return { address, hostname, port };
 }
 
-const WILDCARDS = ['', '*', '0.0.0.0', '::', '0:0:0:0:0:0:0:0'];
-const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(host);
+export const WILDCARDS = ['', '*', '0.0.0.0', '::', '0:0:0:0:0:0:0:0'];
+export const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(host);
 
 /**
  * Converts the listen address that a node reports into one that Medic can connect to. A wildcard, or loopback on a

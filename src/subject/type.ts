@@ -1,6 +1,7 @@
 import type { Patch } from '../domain/approval/patch.js';
 import type { Step } from '../domain/approval/proposal.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
+import type { NeighbourChanges } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import type { FileOrigin, ReturnedChange } from '../domain/lasting/origin.js';
 import type { RestartReview, RestartWarning } from '../domain/lasting/restart-warning.js';
@@ -80,6 +81,8 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   readonly fileRepairs?: FileRepairs;
   /** Lists the nodes on accessible hosts, from the monitor's last sample if that is recent. */
   listNodes?(signal?: AbortSignal): Promise<readonly NodeDescription[]>;
+  /** Reads a node in outline, for the comparison of another service's node. Returns `null` if it cannot be read. */
+  readChanges?(node: Target): Promise<NeighbourChanges | null>;
   /** Checks whether Medic has ever seen a node come up again with a new process. */
   hasRestarted?(node: NodeDescription): Promise<boolean>;
   /** Lists the healthy nodes of which no snapshot can be taken. */

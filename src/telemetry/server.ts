@@ -20,6 +20,14 @@ export interface HealthyWorker {
   readonly watched?: Readonly<Record<string, Instant | null>>;
   /** For each monitored service, the health checks and data sources that had no data in the last poll. */
   readonly coverage?: Readonly<Record<string, Coverage>>;
+  readonly links?: Readonly<Record<string, ServiceLinks>>;
+}
+
+export interface ServiceLinks {
+  /** `isObserved` is false for those that `dependsOn` declares. */
+  readonly dependencies: readonly { readonly service: string; readonly isObserved: boolean }[];
+  /** The other services to which an unidentified process on one of its hosts has connected. */
+  readonly hostUses: readonly string[];
 }
 
 export interface TelemetryServerOptions {

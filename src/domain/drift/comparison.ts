@@ -217,6 +217,36 @@ export interface Comparison {
   readonly related?: readonly Comparison[];
   /** The other nodes whose hosts did not answer in time, and which may therefore be missing from `related`. */
   readonly unreadNodes?: readonly Target[];
+  /** For people and the model. It is not ranked, and the rules neither blame nor revert it. */
+  readonly nextDoor?: NextDoor;
+}
+
+/** What has restarted or changed in the other services that share a host or a dependency with a node. */
+export interface NextDoor {
+  readonly since: Instant;
+  /** The latest first. */
+  readonly changed: readonly Neighbour[];
+  readonly unchanged: readonly string[];
+  readonly unread: readonly string[];
+}
+
+export interface Neighbour extends NeighbourChanges {
+  readonly service: string;
+  readonly node: Target;
+  readonly host: string;
+  /** Such as `links uses mysql`. */
+  readonly relation: string;
+}
+
+export interface NeighbourChanges {
+  readonly isFailing: boolean;
+  readonly startedAt: Instant | null;
+  readonly changes: readonly {
+    readonly text: string;
+    readonly lines: readonly string[];
+    readonly at?: Instant;
+    readonly isHostWide?: true;
+  }[];
 }
 
 /** Names the item of `notChecked` that says that the inspection of a host timed out or broke off. */

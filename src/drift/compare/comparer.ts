@@ -5,6 +5,7 @@ import {
   getDifferenceKey,
   type Hunk,
   NETWORK_KINDS,
+  type NeighbourChanges,
 } from '../../domain/drift/comparison.js';
 import type { Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/members.js';
@@ -31,6 +32,7 @@ import { addConfigCheck } from './config-check.js';
 import { getContentFact } from './contents.js';
 import type { CompareContext } from './healthy-value.js';
 import { listKnownDependencies, mergeDependencies } from './known-dependencies.js';
+import { describeToNeighbours } from './neighbour.js';
 import { translatePeers } from './peers.js';
 import { findRelated, type NodeInCluster, readOutlinesAhead } from './related.js';
 import { limitComparison } from './serialize.js';
@@ -178,6 +180,15 @@ export class NodeComparer {
       ...(collection.needsMoreTime && { needsMoreTime: true }),
       ...(state === 'running' && unappliedFiles.length > 0 && { unappliedFiles }),
     };
+  }
+
+  /** Compares a node's process and startup files with its own snapshot. Returns `null` unless they were all read. */
+  async readChanges(cluster: NodeInCluster, signal: AbortSignal): Promise<NeighbourChanges | null> {
+    const target = { ...cluster, nodes: [cluster.node] };
+    const reading = await this.#read(target, signal, { part: 'outline', patience: 'none' });
+    const { failure, needsMoreTime, snapshot } = reading.collection;
+    if (failure !== null || needsMoreTime || snapshot.process.state === 'unknown') return null;
+    return describeToNeighbours(limitComparison(this.#describe(target, reading)), reading.collection);
   }
 
   async checkFact(

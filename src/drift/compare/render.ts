@@ -8,6 +8,7 @@ import { listProcessLines } from '../../domain/drift/processes.js';
 import { isStrongClue, labelError } from '../../domain/drift/recorded.js';
 import { describeOwner } from '../../domain/lasting/origin.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
+import { formatAge } from '../../domain/text/age.js';
 import { escapeControls, toOneLine, truncateText } from '../../domain/text/plain-text.js';
 import { rankDifferences } from '../rank/rank.js';
 import { describeSpaceUser, describeSyntaxError, hasRedactedChange } from '../rules/describe.js';
@@ -40,6 +41,7 @@ export function describeGaps(comparison: Comparison): string | null {
 
 export function summarizeComparison(comparison: Comparison): string {
   const { node, differences, errors, notChecked } = comparison;
+  const neighbours = [...new Set(comparison.nextDoor?.changed.map(({ service }) => service))];
   const [first] = rankDifferences(comparison);
   const gaps = describeGaps(comparison);
   const leadsWithGaps = gaps !== null && (!first || getInterruption(comparison) !== null);
@@ -48,6 +50,9 @@ export function summarizeComparison(comparison: Comparison): string {
     ...(first || !leadsWithGaps ? [formatCountWithNoun(differences.length, 'difference')] : []),
     formatCountWithNoun(errors.length, 'error'),
     ...(notChecked.length > 0 && !leadsWithGaps ? [`${notChecked.length} not checked`] : []),
+    ...(neighbours.length > 0
+      ? [`restarted or changed next door: ${take(neighbours, MAX_NAMED_GAPS).join(', ')}`]
+      : []),
   ];
   return `${node}: ${parts.join(', ')}${first ? `; first: ${describeDifference(first.difference)}` : ''}`;
 }
@@ -75,9 +80,32 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits) {
     errors: [...take(errors, limits.errors).flat(), ...take(notices, limits.errors)],
     differences: take(differences, limits.differences).flat(),
     related: take(listRelatedLines(comparison), limits.differences).map(shorten),
+    nextDoor: listNextDoorLines(comparison, limits).map(keepSpacing),
     processes: take(comparison.processes ? listProcessLines(comparison.processes) : [], limits.processes).map(shorten),
     notChecked: reasons.map((reason) => shorten(`- ${take(listUnchecked(reason), 6).join(', ')}: ${reason}`)),
   };
+}
+
+function listNextDoorLines({ nextDoor, at: now }: Comparison, limits: RenderLimits): readonly string[] {
+  if (!nextDoor) return [];
+  const ago = (at: string) => `${formatAge(Math.max(0, Date.parse(now) - Date.parse(at)))} ago`;
+  const changed = nextDoor.changed.map(({ service, node, host, relation, isFailing, startedAt, changes }) => [
+    `- ${service}/${node} on ${host} (${relation}): ${isFailing ? 'down or crash-looping' : startedAt ? `started ${ago(startedAt)}` : 'running'}`,
+    ...take(
+      changes.map(({ text, lines, at }) => [
+        `  ${text}${at ? `, ${ago(at)}` : ''}`,
+        ...take(lines, limits.linesPerFile).map((line) => `    ${line}`),
+      ]),
+      limits.errors,
+    ).flat(),
+  ]);
+  const list = (label: string, names: readonly string[]) =>
+    names.length > 0 ? [`- ${label}: ${take(names, limits.differences).join(', ')}`] : [];
+  return [
+    ...take(changed, limits.errors).flat(),
+    ...list(`no restart or changed startup file seen since ${ago(nextDoor.since)}`, nextDoor.unchanged),
+    ...list('not checked', nextDoor.unread),
+  ];
 }
 
 /** Lists each change on other nodes once, with the nodes that have it. */
