@@ -8,7 +8,6 @@ import { getStepApprovalFacts } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
 import { createJournal, formatJournalKey, type JournalKey, type StepOutcome } from '../src/host/journal.js';
-import { withRootShell } from '../src/host/root-shell.js';
 import { serializeRollback } from '../src/policy/approval-facts.js';
 import { evaluateStepPolicy } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
@@ -16,6 +15,7 @@ import { joinOutput, MAX_OUTPUT_CHARS, refusedOutcome, toHttpOutcome, toShellOut
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { checkSetting, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
+import { buildStepCommand } from './host-access.js';
 import { getRefusalReason } from './permission.js';
 import { buildPolicyInput, decideOnFreshState, getDecisionScope, type PolicyDecisionDeps } from './policy-decision.js';
 import { getCurrentRunId, journalKey } from './run-id.js';
@@ -97,11 +97,12 @@ const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): bool
 type Command = () => Promise<() => ActionOutcome>;
 
 function buildCommand(
-  { call, timeoutMs, isCheck, patch, change }: Step,
+  step: Step,
   key: JournalKey,
   { observer, hosts, readSecrets }: SubjectContext,
   deps: ActDeps,
 ): Result<Command> {
+  const { call, timeoutMs, isCheck, patch, change } = step;
   const journal = formatJournalKey(key);
   if (patch)
     return success(async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed manually', tail: '' }));
@@ -113,11 +114,12 @@ function buildCommand(
     });
   const host = hosts.get(call.host);
   if (!host) return failure(`no host named ${call.host}`);
+  const command = buildStepCommand(step, call.command, host, hosts);
+  if (!command.ok) return command;
   return success(async () => {
     const onHost = createJournal({ host, dir: deps.journalDir });
     const limits = { timeoutMs, ignoresDetached: change !== undefined };
-    const command = change && host.control?.sudo ? withRootShell(call.command) : call.command;
-    const once = await onHost.runOnce({ key, command, limits }, getCancellationSignal());
+    const once = await onHost.runOnce({ key, command: command.value, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
     const known = (await readSecrets?.()) ?? [];
     const printed = isWanted && (await storeOutput(once.outcome, call, known, deps));

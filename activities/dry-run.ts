@@ -8,6 +8,7 @@ import {
 import { maskSecrets, sanitizeForDisplay } from '../src/domain/text/clean.js';
 import { truncateText } from '../src/domain/text/plain-text.js';
 import { explainMissingExitCode, runAndCollect } from '../src/host/collect.js';
+import { withPermission } from './host-access.js';
 import type { SubjectContext } from './subject-context.js';
 
 interface DryRunDeps {
@@ -38,19 +39,20 @@ const MAX_OUTPUT_BYTES = 64 * 1024;
 const MAX_LINES = 40;
 const MAX_LINE_LENGTH = 200;
 
-/** If the dry run fails, the step needs approval even if policy pre-approved it. */
+/** Checks that the host allows a step, and then tries it. If the dry run fails, the step needs approval even if policy pre-approved it. */
 export async function withDryRun(
   context: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
   {
     step,
-    ruled,
+    ruled: decided,
     clusterState,
   }: { readonly step: Step; readonly ruled: StepPolicyDecision; readonly clusterState: unknown },
   deps: DryRunDeps,
 ): Promise<StepPolicyDecision> {
-  if (step.patch) return withPatchDryRun(context, { patch: step.patch, ruled }, deps);
+  if (step.patch) return withPatchDryRun(context, { patch: step.patch, ruled: decided }, deps);
   const { subject, hosts } = context;
   const { secrets, signal } = deps;
+  const ruled = await withPermission(hosts, { step, ruled: decided }, signal);
   const tried = subject.actions
     .find(({ name }) => name === step.action)
     ?.playbookStep?.preview?.(step.target, clusterState);

@@ -26,6 +26,7 @@ import { listUpstreamCauses } from './capacity.js';
 import { addDisruptions } from './disruption.js';
 import { withDryRun } from './dry-run.js';
 import { listFailingFingerprints } from './health.js';
+import { withRunsAs } from './host-access.js';
 import {
   buildPolicyInput,
   decideOnFreshState,
@@ -147,7 +148,7 @@ async function evaluateProposal(
   const rules = getClassifierRules(subjectContext, deps.self);
   const steps = drafts.flatMap((draft, index) => {
     if (draft.kind === 'patch') return buildManualStep(ticket, draft);
-    if (draft.kind === 'call') return buildCallStep(draft, rules);
+    if (draft.kind === 'call') return withRunsAs(buildCallStep(draft, rules), subjectContext.hosts);
     const action = draft.kind === 'action' && findAction(subjectContext.subject, draft.action);
     return action && 'call' in action
       ? (buildActionStep(action, draft.target, facts.clusterState) ?? [])

@@ -6,20 +6,17 @@ import { MedicError } from '../../src/domain/errors.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import { addToConfigList } from '../config/edit-config.js';
 import { loadMedicConfig, parseMedicConfig } from '../config/medic.js';
-import { describePackAccess } from './pack-access.js';
 
 export const listTemplates = async (): Promise<string[]> => (await readdir(join(packageRoot(), 'templates'))).sort();
 
-/** Returns a template's medic.yaml, with the access that its pack needs as a comment in the service's entry. */
 export async function readTemplate(name: string, service: string | undefined): Promise<string> {
   const names = await listTemplates();
   if (!names.includes(name.toLowerCase()))
     throw new MedicError('MEDIC_USAGE', `there is no template named \`${name}\``, `Use one of ${names.join(', ')}.`);
   const path = join(packageRoot(), 'templates', name.toLowerCase(), 'medic.yaml');
   const text = await readFile(path, 'utf8');
-  const access = parseMedicConfig({ path, text }).subjects.flatMap((subject) => describePackAccess(subject));
   const named = service === undefined ? text : text.replace(/^( {2}- name: ).*$/m, `$1${service}`);
-  return `${named}${access.map((line) => `    # ${line}\n`).join('')}`;
+  return `${named}    # \`medic access\` prints the script that sets up these hosts.\n`;
 }
 
 export function refuseExisting(path: string): void {

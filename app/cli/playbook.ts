@@ -20,6 +20,7 @@ import { buildActionStep, expandPlan, findAction } from '../../src/subject/plan.
 import type { OpenSubject } from '../../src/subject/type.js';
 import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { listCheckOwners, loadPlaybookSource } from '../config/checks.js';
+import { listGrantedHosts } from '../config/grants.js';
 import { openHosts } from '../config/hosts.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig } from '../config/medic.js';
@@ -242,7 +243,7 @@ async function openSubjectForDryRun(
   const source = await loadPlaybookSource({ type, subject: fleetSubject }, resolveConfigFile(config));
   const open = await type.open(fleetSubject, {
     profile: 'real',
-    hosts: openHosts(fleetSubject.hosts, env),
+    hosts: openHosts(listGrantedHosts(fleetSubject), env),
     env,
     warn,
     now: Date.now,

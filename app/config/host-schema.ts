@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { crossCheck } from '../../src/config/cross-check.js';
 import { shortNameSchema } from '../../src/config/name.js';
 import { addIssue } from '../../src/config/schema-issues.js';
-import type { HostSettings } from '../../src/host/settings.js';
+import { ACCESS_LEVELS, type HostSettings } from '../../src/host/settings.js';
 import { isJumpList } from '../../src/host/ssh-jump.js';
 
 export const Environment = shortNameSchema('production').refine((text) => text !== 'lab', {
@@ -63,7 +63,11 @@ export const HOST_FIELDS = {
     )
     .default([])
     .describe("The host's units or containers, such as `tikv-20160`. Not for `type: service`."),
-  sudo: z.boolean().default(false).describe('Whether Medic may use `sudo -n`.'),
+  access: z
+    .enum(ACCESS_LEVELS)
+    .optional()
+    .describe('What Medic may do on the host. `medic access` prints the script that grants it.'),
+  sudo: z.boolean().default(false).describe('Without `access`, whether Medic may use your own sudoers rules.'),
   systemd: z
     .enum(['system', 'user'])
     .optional()
@@ -79,6 +83,11 @@ export const HOST_FIELDS = {
 };
 
 const HOST_RULES = [
+  forbid(
+    'access',
+    ({ access, container }) => container && access && access !== 'repair',
+    'must be `repair` for a container, because entering it needs root',
+  ),
   forbid(
     'container',
     ({ container, systemd, services }) => container && (systemd || services.some((name) => name !== container)),
@@ -101,8 +110,11 @@ const HOST_RULES = [
   ),
 ];
 
-const complete = <T extends HostSettings>(host: T): T =>
-  host.container ? { ...host, services: [host.container], containers: host.containers ?? 'docker' } : host;
+const complete = <T extends HostSettings>(host: T): T => ({
+  ...host,
+  ...(host.access && { sudo: host.systemd !== 'user' }),
+  ...(host.container && { services: [host.container], containers: host.containers ?? 'docker' }),
+});
 
 /** A host as a service uses it. */
 export const Host = z

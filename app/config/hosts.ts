@@ -1,3 +1,4 @@
+import { limitToLevel, listHostGrants } from '../../src/host/access.js';
 import { listMachines } from '../../src/host/container/machine.js';
 import { resolveContainerNames } from '../../src/host/container/names.js';
 import { getContainerShell } from '../../src/host/container/shell.js';
@@ -17,7 +18,7 @@ export interface TransportDeps {
 /** Creates the transport for a host in medic.yaml. Returns `null` if the host has none. */
 export function createHostTransport(host: HostSettings, deps: TransportDeps): Host | null {
   const transport = connect(host, deps);
-  return transport && { ...transport, control: getControl(host) };
+  return transport && limitToLevel({ ...transport, control: getControl(host) });
 }
 
 function connect(host: HostSettings, { path, env }: TransportDeps): Host | null {
@@ -63,10 +64,11 @@ export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['en
   return new Map(transports.map((host) => [host.name, host]));
 }
 
-const getControl = ({ sudo, systemd, containers, container }: HostSettings): HostControl => ({
+const getControl = (host: HostSettings): HostControl => ({
   // Commands in a container already run as root.
-  sudo: sudo && !container,
-  manager: containers ?? (systemd === 'user' ? 'systemd-user' : 'systemd'),
+  sudo: host.sudo && !host.container,
+  manager: host.containers ?? (host.systemd === 'user' ? 'systemd-user' : 'systemd'),
+  ...(host.access && { access: host.access, grants: host.grants ?? listHostGrants(host) }),
 });
 
 /** Identifies a host across services, which may give it different names. A container is a host of its own. */

@@ -105,7 +105,7 @@ const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => s
  * Checks whether the change's whole script runs under `sudo`. A script that controls a node's own systemd unit calls
  * `sudo` for individual commands instead, so that the sudoers file needs to allow only those commands.
  */
-function runsAsRoot({ change, site }: HostChangeInput): boolean {
+export function runsAsRoot({ change, site }: Pick<HostChangeInput, 'change' | 'site'>): boolean {
   if ((change.kind !== 'control-unit' && change.kind !== 'set-memory-limit') || !site.unit)
     return site.sudo && site.unit?.manager !== 'systemd-user';
   return needsSudo(site, site.unit) && site.unit.member === null;

@@ -27,6 +27,7 @@ import {
   returnsFolderToService,
 } from './healthy-state.js';
 import { type Inspection, inspectChange } from './inspect.js';
+import { checkChangeLevel, checkRootShell } from './permission.js';
 import { buildHostStep } from './step.js';
 
 /** After a change that could make it unreachable, the host rolls back unless Medic logs in this soon. */
@@ -66,7 +67,7 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
     ...data,
     ...(unit && { unit }),
   };
-  const early = checkHostChange(change, named, limits);
+  const early = checkHostChange(change, named, limits) ?? checkChangeLevel(host, { change, site: named });
   if (early) return early;
   const draft = { ...named, ...(await chooseSkipped(request)) };
 
@@ -74,6 +75,8 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   const inspect = (options: InspectOptions) =>
     inspectChange(host, { input: { change, site: draft, before: null }, ...options }, signal);
   let inspection = await inspect({ isDeferred: follows(draft) });
+  const denial = inspection.journal ? null : await checkRootShell(host, { change, site: draft }, signal);
+  if (denial) return denial;
   const located = completeSite(draft, inspection, request);
   // Resolving symbolic links and unit aliases may reveal that an earlier step changes the same file or unit. The state
   // that was just read will then be out of date when this step runs, so inspect again without reading it. If earlier

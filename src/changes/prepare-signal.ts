@@ -13,6 +13,7 @@ import { checkHostChange } from '../policy/changes/guard.js';
 import { forbidSelf, type Refusal, reject } from '../policy/changes/refusal.js';
 import { buildInspectCall } from './commands.js';
 import { runReport } from './inspect.js';
+import { checkChangeLevel, checkRootShell } from './permission.js';
 import type { HostChangeRequest } from './prepare-host.js';
 import { buildHostStep } from './step.js';
 
@@ -52,10 +53,12 @@ export async function prepareSignal(
       units: Object.fromEntries(nodes.map((node) => [node, units.get(node) ?? null])),
     },
   };
-  const early = checkHostChange(change, draft, limits);
+  const early = checkHostChange(change, draft, limits) ?? checkChangeLevel(host, { change, site: draft });
   if (early) return early;
   const { command } = buildInspectCall({ change, site: draft, before: null }, { isDeferred: false });
   const { first, problem } = await runReport(host, { command }, signal);
+  const denial = first('journal') ? null : await checkRootShell(host, { change, site: draft }, signal);
+  if (denial) return denial;
   const role = (Object.keys(ROLES) as ProcessRole[]).find((one) => one === first('role'));
   const before = first('state');
   if (problem !== null || !role || !before) return reject(problem ?? 'the process cannot be read');

@@ -1,4 +1,5 @@
 import type { ServiceManager } from '../domain/changes/prepared.js';
+import type { HostSettings } from './settings.js';
 
 /** A place where commands run. Every transport implements this interface: local, dry-run, recorded, Docker and SSH. */
 export interface Host {
@@ -20,7 +21,7 @@ export interface Host {
   run(request: ShellRequest, signal?: AbortSignal): Promise<CommandOutcome>;
 }
 
-export interface HostControl {
+export interface HostControl extends Pick<HostSettings, 'access' | 'grants'> {
   readonly sudo: boolean;
   readonly manager: ServiceManager;
   /** In a lab, the only directories in which files may be changed. Symbolic links must already be resolved. */
@@ -47,9 +48,9 @@ export interface ShellRequest {
   readonly canShareConnection?: boolean;
   /**
    * Runs the command without the power to change the host. `sudo` says whether Medic may use sudo to set that up. Only
-   * `runRead` sets this.
+   * `runRead` sets this. `guard` defines the shell function `within_level`, which must accept each use of sudo.
    */
-  readonly read?: { readonly sudo: boolean };
+  readonly read?: { readonly sudo: boolean; readonly guard?: string };
 }
 
 /** The result of a command. The flags are independent, so check each one that is relevant. */

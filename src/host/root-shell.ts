@@ -1,3 +1,4 @@
+import { quote } from '../util/quote.js';
 import { bash } from './bash.js';
 
 /* `sudo -l COMMAND` only asks whether the command is allowed. Root is skipped, because its `sudo` may be a stand-in. */
@@ -11,7 +12,13 @@ export -f sudo`;
 
 /**
  * Lets a typed change or a declared operation use the host's root shell for a command that has no sudoers rule of its
- * own. Otherwise, a plan could edit a file through that shell and then fail to restart the service. It is not for
- * free-form commands, which only their own rules allow.
+ * own. Otherwise, a plan could edit a file through that shell and then fail to restart the service. Other steps
+ * may use it only at the level `repair`.
  */
 export const withRootShell = (command: string): string => `${SUDO}\n${command}`;
+
+/** The command gets a time limit of its own, because the login user cannot end root's processes. */
+export function asRoot(command: string, timeoutMs: number): string {
+  const limited = `exec timeout -k 1 ${Math.ceil(timeoutMs / 1_000)} bash --noprofile --norc -c "$0"`;
+  return `sudo -n bash -c ${quote(limited)} ${quote(command)}`;
+}

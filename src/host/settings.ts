@@ -1,3 +1,7 @@
+/** What Medic may do on a host. Each level includes the ones before it. */
+export const ACCESS_LEVELS = ['read', 'restart', 'repair'] as const;
+export type AccessLevel = (typeof ACCESS_LEVELS)[number];
+
 /** A host entry in medic.yaml. */
 export interface HostSettings {
   readonly name: string;
@@ -10,6 +14,10 @@ export interface HostSettings {
   readonly services: readonly string[];
   /** Whether the services are started with `sudo -n`, for a non-root user. */
   readonly sudo: boolean;
+  /** If omitted, only `sudo` and the host's sudoers file limit Medic. */
+  readonly access?: AccessLevel;
+  /** The commands that may run as root below the level `repair`. They are derived from the service, not configured. */
+  readonly grants?: readonly string[];
   /**
    * The systemd instance that runs the units.
    *

@@ -1,4 +1,7 @@
+import { quote } from '../util/quote.js';
 import { bash } from './bash.js';
+import { runAndCollect } from './collect.js';
+import type { Host } from './host.js';
 
 /**
  * Defines the shell function `sudo_allows COMMAND...`, which tests whether a command would run without a password. It
@@ -23,3 +26,42 @@ export const SUDO_ALLOWS = bash`sudo_allows() {
   done <<< "$rules"
   return $result
 }`;
+
+/*
+ * sudo refuses a command in silence, or asks for a password if the user has no rule without one. With `listpw=always`
+ * it asks anyway, which `sudo -v` tells apart. Any other error, such as a missing program, says nothing about the rules.
+ */
+const ASK = bash`ask() {
+  local said
+  [ "$(id -u)" != 0 ] || { echo root; return; }
+  type -P sudo > /dev/null || { echo denied; return; }
+  if said=$(LC_ALL=C sudo -n -l "$@" 2>&1); then
+    [[ $1 = -* ]] || sudo_allows "$@" && echo allowed || echo denied
+    return
+  fi
+  case $(grep -v 'unable to resolve host' <<< "$said") in
+    '' | *'not allowed'* | *'may not run'*) echo denied ;;
+    *'password is required') command sudo -n -v 2> /dev/null && echo unknown || echo denied ;;
+    *) echo unknown ;;
+  esac
+}`;
+
+interface SudoAnswers {
+  readonly isRoot: boolean;
+  readonly answers: readonly ('allowed' | 'denied' | 'unknown')[];
+}
+
+/** Asks a host whether sudo would run each command without a password. It runs none of them. */
+export async function askSudo(
+  host: Host,
+  commands: readonly (readonly string[])[],
+  signal?: AbortSignal,
+): Promise<SudoAnswers> {
+  const questions = commands.map((words, at) => `echo "${at} $(ask ${words.map(quote).join(' ')})"`);
+  const command = [SUDO_ALLOWS, ASK, ...questions].join('\n');
+  const request = { command, timeoutMs: 10_000, maxBytes: 64 * 1024, canShareConnection: true };
+  const lines = (await runAndCollect(host, request, signal)).output.split('\n');
+  const isRoot = lines.includes('0 root');
+  const find = (at: number) => (['allowed', 'denied'] as const).find((answer) => lines.includes(`${at} ${answer}`));
+  return { isRoot, answers: commands.map((_, at) => (isRoot ? 'allowed' : (find(at) ?? 'unknown'))) };
+}

@@ -51,8 +51,10 @@ export interface SubjectType<
    * Only one can be given.
    */
   readonly discoveryOptions?: readonly DiscoveryOption[];
-  /** Lists the commands that the type's own queries and repairs run with `sudo`. */
+  /** Lists other commands that the type's repairs run with `sudo`. The access level `restart` grants them. */
   listSudoCommands?(settings: Settings): readonly string[];
+  /** Lists the units or containers on a host, if they are not the host's `services`. */
+  listUnits?(settings: Settings, host: string): readonly string[];
   onboarding?(): Promise<Onboarding<Settings>>;
   /**
    * Sets up access to a user's service (as opposed to a test lab), for monitoring and repair. Does not throw if the

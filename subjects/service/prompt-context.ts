@@ -57,7 +57,6 @@ function describeNode(node: NodeLayout): string {
     `address ${address ?? hostname}`,
     ...(service ? [`${service.engine ? `${service.engine} container` : 'unit'} ${service.name}`] : []),
     ...(service?.machine ? ['shell commands for this node run inside its container'] : []),
-    ...(service?.sudo ? ['changes need `sudo -n`'] : []),
     ...Object.entries(paths).flatMap(([label, list]) => (list.length > 0 ? [`${label} ${list.join(', ')}`] : [])),
   ];
   return `- ${name}: ${facts.join('; ')}`;

@@ -13,11 +13,8 @@ export const SERVICE_TYPE: SubjectType<ServiceSettings> = {
   watch: DEFAULT_WATCH,
   settings: async () => (await import('./settings.js')).SERVICE_SETTINGS,
   validate: validateService,
-  listSudoCommands: (settings) =>
-    listNodeSettings(settings).flatMap(({ unit, dataDirs = [] }) => [
-      ...(unit ? [`/usr/bin/systemctl start ${unit}`, `/usr/bin/systemctl kill --signal=CONT ${unit}`] : []),
-      ...dataDirs.map((directory) => `/usr/bin/ls -A ${directory}`),
-    ]),
+  listUnits: (settings, name) =>
+    listNodeSettings(settings).flatMap(({ host, unit, container }) => (host === name && (unit ?? container)) || []),
   onboarding: async () => (await import('./onboarding.js')).SERVICE_ONBOARDING,
   describe: async () => (await import('./subject.js')).createServiceSubject({ name: 'service', minUp: 0, nodes: [] }),
   checkSupport: async (settings?: ServiceSettings) =>

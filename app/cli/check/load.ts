@@ -15,6 +15,7 @@ import {
   loadSubjectChecks,
   OFFLINE_SELF,
 } from '../../config/checks.js';
+import { listGrantedHosts } from '../../config/grants.js';
 import { openHosts } from '../../config/hosts.js';
 import { loadMedicConfig, parseMedicConfig } from '../../config/medic.js';
 import { isPackPath, listPacks } from '../../config/packs.js';
@@ -134,5 +135,9 @@ async function openOwner({ subject }: CheckOwner, home: string, { err: warn }: S
   if (!subject) return (await detectLabType(resolveLabDir(home))).openLab(resolveLabDir(home), deps);
   // Writes are discarded, because only a worker may change a service's stored state.
   const memory = { ...openJsonStore(home, `subjects/${subject.name}.json`), write: async () => {} };
-  return getSubjectType(subject.type).open(subject, { ...deps, memory, hosts: openHosts(subject.hosts, deps.env) });
+  return getSubjectType(subject.type).open(subject, {
+    ...deps,
+    memory,
+    hosts: openHosts(listGrantedHosts(subject), deps.env),
+  });
 }

@@ -1,3 +1,5 @@
+import { Argument } from '@commander-js/extra-typings';
+import { ACCESS_LEVELS } from '../../../src/host/settings.js';
 import {
   addDiscoveryOptions,
   type CommandDeps,
@@ -68,6 +70,16 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .option('--append', 'Add the services to the output file if it exists')
     .action(run(async () => (await import('../init.js')).init));
   addDiscoveryOptions(beginning, 'init');
+  parent
+    .command('access')
+    .summary('Print the script that grants Medic access to your hosts')
+    .description('Print a script, to run as root on each host, that grants Medic an access level')
+    .addArgument(new Argument('[level]', "the level (default: each host's `access`)").choices(ACCESS_LEVELS))
+    .option('--host <name>', 'Only this host')
+    .option('--user <name>', 'Login user (default: as for ssh)')
+    .option('--ansible', 'Print an Ansible play instead')
+    .addOption(configOption())
+    .action(run(async () => (await import('../access.js')).printAccess));
   const examining = parent
     .command('doctor')
     .summary("Check Medic's own installation and configuration")

@@ -17,11 +17,13 @@ import type { Tool } from '../../../src/tools/tool.js';
 import { getSubjectType } from '../../../subjects/registry.js';
 import { buildAccessCommand, parseAccess } from '../../../subjects/shared/processes/access.js';
 import { loadSubjectChecks, NO_STATE, OFFLINE_SELF } from '../../config/checks.js';
+import { listGrantedHosts } from '../../config/grants.js';
 import { createHostTransport, openHosts, type TransportDeps } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 import { getConnectionDeps } from '../discovery-options.js';
+import { accessFindings } from './access.js';
 import { checkFreeSql } from './free-sql.js';
-import { listAllowedCommands, packFindings, packSetupFindings } from './pack.js';
+import { packFindings, packSetupFindings } from './pack.js';
 import { type CheckScope, checkSecret } from './secrets.js';
 import { sourceFindings } from './source.js';
 
@@ -129,12 +131,12 @@ async function checkSubject(
   const onboarding = await getSubjectType(subject.type).onboarding?.();
   const hosts = onboarding?.listHosts?.(subject) ?? subject.hosts;
   const opened = openHosts(hosts, env);
-  const [service, ofPods, ofHosts, ofNodes = [], sudoCommands] = await Promise.all([
+  const [service, ofPods, ofHosts, ofNodes = [], ofAccess] = await Promise.all([
     onboarding?.diagnose(subject, getConnectionDeps()) ?? [],
     podFindings(subject),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
     onboarding?.examineHosts?.(subject, opened),
-    listAllowedCommands(subject, opened),
+    accessFindings(subject, env),
   ]);
   // If the service cannot be read, the findings above already say so. Trying to read it again would only wait for the
   // same timeouts.
@@ -147,9 +149,8 @@ async function checkSubject(
         findings: note(`${subject.name} coverage`, ['not tested, because the service could not be read']),
         readsService: false,
       };
-  const readsLogs = opened.size > 0 && [...ofHosts, ...ofNodes].every(({ state }) => state === 'ok');
-  const ofPack = packFindings(subject, { readsLogs, readsService, sudoCommands });
-  return [...service, ...ofPods, ...ofSample, ...ofHosts, ...ofNodes, ...ofPack];
+  const ofPack = packFindings(subject, readsService);
+  return [...service, ...ofPods, ...ofSample, ...ofHosts, ...ofAccess, ...ofNodes, ...ofPack];
 }
 
 /** Takes one sample as the worker would. The service stays open while `use` runs. */
@@ -163,7 +164,11 @@ export async function withSample<T>(
   const deps = { env, memory: NO_STATE, warn: () => {}, now: Date.now, isOnDemand: true } as const;
   // Drop errors in the check definitions, which `medic doctor` reports separately.
   const checks = { ...(await loadSubjectChecks({ type, subject }, configFile)), mistakes: [] };
-  const found = await type.open(subject, { ...deps, profile: 'real', hosts: openHosts(subject.hosts, env) });
+  const found = await type.open(subject, {
+    ...deps,
+    profile: 'real',
+    hosts: openHosts(listGrantedHosts(subject), env),
+  });
   const open = await openChecks(found, checks, {
     ...deps,
     watch: type.watch.real,

@@ -4,7 +4,6 @@ import { quote } from '../../../src/util/quote.js';
 import { parseMedicConfig } from '../../config/medic.js';
 import { detectPack, resolvePack } from '../../config/packs.js';
 import { findCriticalFailure, withSample } from '../doctor/subjects.js';
-import { describePackAccess } from '../pack-access.js';
 import type { InspectedHost } from './connect.js';
 
 const PATH_KEYS = ['logFiles', 'configFiles', 'dataDirs'] as const;
@@ -41,7 +40,11 @@ export async function addPack(plain: DraftedSubject, unit: string, host: Inspect
   const [subject] = parseMedicConfig({ path: 'medic.yaml', text: renderMedicConfig(withLines(...lines)) }).subjects;
   const problem = subject ? await withSample(subject, null, (_, state) => findCriticalFailure(state)) : null;
   if (!subject || problem === null) return { subject: withLines(...lines), problem };
-  const comment = [...describePackAccess(subject), 'Uncomment the rest once that is in place.', ...lines];
+  const comment = [
+    '`medic access read` prints the script that sets up the pack.',
+    'Uncomment the rest once that is in place.',
+    ...lines,
+  ];
   return { subject: withLines(...comment.map((line) => `# ${line}`)), problem };
 }
 

@@ -75,6 +75,8 @@ export interface Step {
   readonly timeoutMs: number;
   /** A read-only query, which is in the plan because later steps depend on it or it needs approval. */
   readonly isCheck?: true;
+  /** Set if the whole command line runs as root instead of the login user. */
+  readonly runsAs?: 'root';
   /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
   /** Set if the step is a change of a known kind, such as a file edit. `call` and `inverse` are derived from it. */

@@ -69,7 +69,7 @@ run_listed() {
   is_listed "$name" "$line" || { echo "medic: this form of $name is not a privileged read" >&2; return 126; }
   set -f; IFS=' '; words=($line)
   set -- "$name"; for word in "#{words[@]:1}"; do set -- "$@" "#{word//$space/ }"; done
-  [ "#{words[0]}" = login ] || set -- sudo -n "$@"
+  [ "#{words[0]}" = login ] || { within_level "$@" || return; set -- sudo -n "$@"; }
   folder=#{folder#=}; cd -- "#{folder//$space/ }" 2> /dev/null
   [[ ! $zone =~ ^=[A-Za-z0-9_/:+-]+$ ]] || export TZ=#{zone#=}
   [[ ! $locale =~ ^=[A-Za-z0-9_.-]+$ ]] || export LC_ALL=#{locale#=}

@@ -17,7 +17,7 @@ export function buildCommandLine(
   place: 'host' | 'own',
 ): string {
   if (read === undefined) return command;
-  const script = `place=${place} use_sudo=${read.sudo ? 1 : ''}${SCRIPT}`;
+  const script = `${read.guard ?? 'within_level() { :; }'}\nplace=${place} use_sudo=${read.sudo ? 1 : ''}${SCRIPT}`;
   return `MEDIC_QUERY=${quote(command)} exec bash --noprofile --norc <(printf %s ${quote(script)})`;
 }
 

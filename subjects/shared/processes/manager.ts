@@ -92,6 +92,8 @@ export const findLineSuffix = (output: string, start: string): string | null =>
     ?.slice(start.length) || null;
 
 export interface HostServices {
+  /** The host's level. If it has one, its sudoers rules are checked against that instead. */
+  readonly access?: string;
   readonly services: readonly string[];
   readonly sudo: boolean;
   readonly systemd?: 'system' | 'user';

@@ -274,14 +274,7 @@ describe('medic init --template', () => {
         listPacks().map((use) => ({ name: `my-${use}`, use, type: 'service', autonomy: 'ask' })),
       );
       const text = readFileSync(path, 'utf8');
-      for (const line of [
-        '# mine',
-        'not for managed failover',
-        'NOPASSWD: /usr/bin/systemctl start etcd',
-        'NOPASSWD: /usr/bin/bash',
-        'pg_monitor;',
-      ])
-        expect(text).toContain(line);
+      for (const line of ['# mine', 'not for managed failover', 'medic access']) expect(text).toContain(line);
     }));
 
   it('lists the templates for an unknown name', async () => {

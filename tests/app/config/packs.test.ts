@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { listPackSudoCommands } from '../../../app/cli/pack-access.js';
 import { listCheckOwners, loadSubjectChecks } from '../../../app/config/checks.js';
+import { listGrantedHosts } from '../../../app/config/grants.js';
 import { loadMedicConfig } from '../../../app/config/medic.js';
 import { contributeChecks } from '../../../src/checks/contribution.js';
 import { recordCheck } from '../../../src/checks/record.js';
@@ -74,7 +74,8 @@ describe('an entry with `use`', () => {
     ['unit: patroni@shop, params: { scope: orders }', 'shop.yml resume orders'],
   ])("gets Patroni's sudoers rules for %s, and operations for the scope that it reports", async (keys, rule) => {
     const { subject } = await load(`use: patroni, ${keys}`);
-    expect(listPackSudoCommands(subject)).toEqual(
+    const hosts = [{ ...subject.hosts[0], access: 'restart' as const }];
+    expect(listGrantedHosts({ ...subject, hosts })[0].grants).toEqual(
       expect.arrayContaining([
         `/usr/bin/patronictl -c /etc/patroni/${rule}`,
         `/usr/bin/systemctl reload ${subject.unit}`,

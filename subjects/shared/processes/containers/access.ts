@@ -34,7 +34,10 @@ export function parseEngineAccess(host: HostServices, output: string): HostAcces
   const version = findLineSuffix(output, 'version ');
   const states = services.map((name) => ({ name, state: findLineSuffix(output, `container ${name} `) }));
   const missing = states.filter(({ state }) => state === null).map(({ name }) => name);
-  const kept = sudo ? getRepairArguments(services).find((_, at) => !output.includes(`allowed ${at}\n`)) : undefined;
+  const kept =
+    sudo && !host.access
+      ? getRepairArguments(services).find((_, at) => !output.includes(`allowed ${at}\n`))
+      : undefined;
   const seen = [
     `as ${findLineSuffix(output, 'user ') ?? 'an unknown user'}`,
     version ?? `no ${containers}`,

@@ -25,7 +25,7 @@ export function buildSystemdAccessCommand(host: HostServices): string {
   return [...known, ...(sudo ? starts : []), 'true'].join('; ');
 }
 
-export function parseSystemdAccess({ services, sudo }: HostServices, output: string): HostAccess {
+export function parseSystemdAccess({ services, sudo, access }: HostServices, output: string): HostAccess {
   const manager = findLineSuffix(output, 'manager ') ?? 'unknown';
   const seen = [`as ${findLineSuffix(output, 'user ') ?? 'an unknown user'}`, `service manager ${manager}`];
   if (services.length === 0) return { seen, advice: null };
@@ -34,7 +34,8 @@ export function parseSystemdAccess({ services, sudo }: HostServices, output: str
   const readsJournal = silent.length === 0 || output.includes('journal yes\n');
   const journal = silent.length === 0 ? 'readable' : `has no lines of ${silent.join(' or ')}`;
   const missing = states.filter(({ state }) => state === null || state === 'inactive').map(({ unit }) => unit);
-  const kept = sudo ? getRepairArguments(services).find((repair) => !output.includes(`${repair}\n`)) : undefined;
+  const kept =
+    sudo && !access ? getRepairArguments(services).find((repair) => !output.includes(`${repair}\n`)) : undefined;
   return {
     seen: [
       ...seen,

@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { explainWhyOff } from '../../../../app/cli/doctor/free-sql.js';
 import { packFindings, packSetupFindings } from '../../../../app/cli/doctor/pack.js';
-import { type GrantedAccess, listPackSudoCommands } from '../../../../app/cli/pack-access.js';
 import { parseMedicConfig } from '../../../../app/config/medic.js';
 
 const text = `version: 1
@@ -9,20 +8,10 @@ subjects:
   - { name: db, use: postgresql, environment: production, hosts: [{ name: a, address: 192.0.2.1, transport: ssh }] }
 `;
 const subject = parseMedicConfig({ path: 'medic.yaml', text }).subjects[0]!;
-const ALL: GrantedAccess = { readsLogs: true, readsService: true, sudoCommands: listPackSudoCommands(subject) };
-const STEPS = ['systemd-journal', 'systemctl start', '/usr/bin/bash', 'CREATE ROLE'];
 
-describe("a pack's set-up steps", () => {
-  it.each([
-    ['nothing was tested', undefined, STEPS],
-    ['all access works', ALL, []],
-    ['the logs cannot be read', { ...ALL, readsLogs: false }, ['systemd-journal']],
-    ['the service cannot be queried', { ...ALL, readsService: false }, ['CREATE ROLE']],
-    ['there is no root shell', { ...ALL, sudoCommands: ALL.sudoCommands.slice(0, -1) }, ['/usr/bin/bash']],
-  ])('are only the missing ones if %s', (_, granted, steps) => {
-    const [{ script = '' }] = packFindings(subject, granted);
-    expect(STEPS.filter((step) => script.includes(step))).toEqual(steps);
-  });
+it("points to a pack's set-up only until its checks work", () => {
+  expect(packFindings(subject, false)[0].seen).toContain('medic access');
+  expect(packFindings(subject, true)[0].seen).not.toContain('medic access');
 });
 
 it.each([
