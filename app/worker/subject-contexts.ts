@@ -36,6 +36,7 @@ import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
 import type { WarningUpdate } from './restart-notices.js';
 import { buildSelfScope } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
+import { openSight } from './sight.js';
 
 export interface OpenSubjectContexts {
   readonly subjectContexts: ReadonlyMap<string, SubjectContext>;
@@ -64,6 +65,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   const { stateDir, profile, labDir, subjects } = settings;
   const { env, warn, snapshotDir = stateDir } = deps;
   const watched = subjects.length;
+  const addSight = openSight(settings, env);
   const shareReads = createLoginPool();
   const dependencies = openDependencies(subjects, { ...deps, stateDir: snapshotDir });
   const subjectContexts = new Map<string, SubjectContext>();
@@ -140,7 +142,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   }
 
   async function buildContext(type: KnownType, own: OpenSubject, config?: FleetSubject): Promise<SubjectContext> {
-    const open = await attachAll(type, own, config);
+    const open = addSight(await attachAll(type, own, config), config);
     const { subject, hosts } = open;
     const watch = type.watch[profile];
     const folder = getPlaybookFolder(settings.home, config?.playbooks);
