@@ -45,14 +45,25 @@ export const GATE_LISTS: ListShapes<GateState> = {
   heldPlans: objectOf({ ticket, unattended: texts }),
 };
 
+/** The lists and entries that have passed. State is never changed in place, so each needs to be checked only once. */
+const passed = new WeakSet<object>();
+
+function keepValid(entries: readonly object[], shape: Shape): readonly object[] {
+  if (passed.has(entries)) return entries;
+  const valid = entries.filter((entry) => passed.has(entry) || shape(entry) === null);
+  for (const entry of valid) passed.add(entry);
+  if (valid.length === entries.length) passed.add(entries);
+  return valid;
+}
+
 /**
  * A dispatcher or gate that stored a malformed message fails on a later, valid one. Dropping those entries lets it
  * recover on upgrade, with its freezes and tickets.
  */
 export function dropLeftovers<State extends object>(state: State, lists: ListShapes<State>): State {
   const cleaned = Object.entries(lists as Record<string, Shape>).flatMap(([name, shape]) => {
-    const entries = Reflect.get(state, name) as readonly unknown[];
-    const valid = entries.filter((entry) => shape(entry) === null);
+    const entries = Reflect.get(state, name) as readonly object[];
+    const valid = keepValid(entries, shape);
     return valid.length < entries.length ? [[name, valid] as const] : [];
   });
   return cleaned.length > 0 && patched('leftovers-are-dropped') ? { ...state, ...Object.fromEntries(cleaned) } : state;
