@@ -14,6 +14,7 @@ import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
+import { parseAddress } from '../../src/subject/address.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 import type { ListeningServer } from '../../src/util/http-server.js';
 import { repeat } from '../../src/util/pause.js';
@@ -63,9 +64,15 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
   });
   const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));
   const subjects = new Map(
-    [...subjectContexts].map(([name, { findNodeAt, subject }]) => [
+    [...subjectContexts].map(([name, { findNodeAt, subject, environment, configuredHosts = [] }]) => [
       name,
-      { findNodeAt, alertNames: subject.alertNames },
+      {
+        findNodeAt,
+        alertNames: subject.alertNames,
+        environment,
+        isOnHost: (address: string) =>
+          configuredHosts.some((host) => host.toLowerCase() === parseAddress(address).host),
+      },
     ]),
   );
   const routing = buildRouting(options, async (alert) => {

@@ -38,6 +38,9 @@ export interface AlertMatcher {
   readonly findNodeAt?: (address: string) => Target | null;
   /** Matches the names of the usual alerts for this type of service. */
   readonly alertNames?: RegExp;
+  /** Checks whether an address, with any port, is on one of the service's hosts. */
+  readonly isOnHost?: (address: string) => boolean;
+  readonly environment?: string;
 }
 
 export type AlertMatchers = ReadonlyMap<string, AlertMatcher>;
@@ -105,7 +108,23 @@ function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
     startsWithName(alertName, name) || alertNames?.test(alertName) ? [name] : [],
   );
   // If several services share the alert's host, the alert's name decides between them.
-  return getOnly(byName.filter((name) => byNode.includes(name))) ?? getOnly(byName.length > 0 ? byName : byNode);
+  return (
+    getOnly(byName.filter((name) => byNode.includes(name))) ??
+    getOnly(byName.length > 0 ? byName : byNode) ??
+    findOnSharedHost(alert, subjects, byName)
+  );
+}
+
+/**
+ * Gives an alert about a shared host to one of its services, whose ticket then joins the host's incident. The choice
+ * depends only on the configuration, so that the alert's end reaches the same service.
+ */
+function findOnSharedHost(alert: Alert, subjects: AlertMatchers, byName: readonly string[]): string | null {
+  const addresses = listAlertAddresses(alert);
+  const sharing = [...subjects].filter(([, { isOnHost }]) => isOnHost && addresses.some(isOnHost));
+  if (sharing.length < 2 || new Set(sharing.map(([, { environment }]) => environment)).size > 1) return null;
+  const names = sharing.map(([name]) => name).sort();
+  return names.find((name) => byName.length === 0 || byName.includes(name)) ?? null;
 }
 
 /** Compares whole words. For example, `PostgreSQLDown` matches `postgresql`. */
