@@ -72,7 +72,7 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
   return {
     async admit(fault) {
       const context = getSubjectContext(subjectContexts, fault.subject);
-      const { subject: kind, times, dependsOn } = context;
+      const { subject: kind, times, environment } = context;
       const causes = kind.modes.map(({ id }) => id);
       const recurrence = await findRecurrence(context, fault, archive);
       const beginAfterMs = waitInARow();
@@ -80,7 +80,7 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
       return {
         ...(await deps.getAdmissionSettings(fault.subject)),
         causes,
-        ...(dependsOn?.length && { dependsOn }),
+        ...(environment !== undefined && { joinsIncidents: true }),
         times: { ...times, ...waits },
         ...(recurrence && { recurrence }),
       };

@@ -3,7 +3,7 @@ import { viewGate } from '../src/domain/fleet/gate.js';
 import { type Incident, toSigns } from '../src/domain/fleet/incident.js';
 import { claimPage, type PageClaim } from '../src/domain/fleet/pages.js';
 import { EMPTY_GATE } from '../src/domain/fleet/state.js';
-import { CLUSTER, getTicketSubject, type Target, type TicketId } from '../src/domain/ids.js';
+import { getTicketSubject, type TicketId } from '../src/domain/ids.js';
 import { formatNames } from '../src/domain/monitor/self-monitor.js';
 import { formatCountWithNoun } from '../src/domain/render/format-values.js';
 import { shortHash } from '../src/domain/text/short-hash.js';
@@ -11,7 +11,7 @@ import { isPage } from '../src/domain/ticket/notification.js';
 import type { NoticeAnswer, NotifyActivities, TicketNotice } from '../workflows/activity-contract.js';
 import type { GatePort } from '../workflows/contract.js';
 import { getCurrentEventId } from './run-id.js';
-import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
+import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
 type Notice = Omit<TicketNotice, 'incident' | 'isRepeat'>;
 type PageGate = Pick<GatePort, 'tell' | 'claimPage' | 'read'>;
@@ -28,7 +28,6 @@ export interface NotifyDeps {
 const MAX_GATE_ATTEMPTS = 4;
 const GATE_PATIENCE_MS = 90_000;
 const MAX_REMEMBERED_PAGES = 100;
-const HOST_TIMEOUT_MS = 5_000;
 
 export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
   const { subjectContexts } = deps;
@@ -40,11 +39,11 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
       const gate = isGateLost ? standIn : remembering;
       const { ticket, kind } = notice;
       const send = (part: Partial<Notice> = {}) => deps.sendNotice({ ...notice, ...part, event: getCurrentEventId() });
-      if (!incident || subjectContexts.size < 2) {
+      if (!incident || (subjectContexts.size < 2 && !incident.isMember)) {
         await send();
         return undefined;
       }
-      const { page, ...facts } = incident;
+      const { page, isMember: _isMember, ...facts } = incident;
       await gate.tell(kind === 'closed' ? { kind, ticket } : { kind: 'open', ticket, ...facts });
       const answer = page && (await claim({ gate, subjectContexts }, notice, { ...facts, page }));
       if (answer?.coveredBy) {
@@ -53,7 +52,7 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
         return answer;
       }
       const others = isPage(kind) || kind === 'reminder' ? await describeOthers(gate, ticket) : [];
-      await send({ text: [notice.text, ...(answer?.related ? [answer.related] : []), ...others].join('\n\n') });
+      await send({ text: [notice.text, ...others].join('\n\n') });
       return answer;
     },
   };
@@ -87,53 +86,19 @@ function rememberPages(gate: PageGate): Record<'remembering' | 'standIn', PageGa
   };
 }
 
-/** A plan that awaits approval is never put down to a dead host, because it may be the way around that host. */
 async function claim(
   { gate, subjectContexts }: Pick<NotifyDeps, 'gate' | 'subjectContexts'>,
-  { ticket, kind }: Notice,
+  { ticket }: Notice,
   { since, page }: Incident & Required<Pick<Incident, 'page'>>,
 ): Promise<NoticeAnswer> {
   const subject = getTicketSubject(ticket);
   const context = getSubjectContext(subjectContexts, subject);
-  const host = kind === 'escalated' ? await findDeadSharedHost(subjectContexts, context, page.targets) : null;
   const names = [subject, ...page.targets, ...(context.configuredHosts ?? [])];
-  const observed = host ? [`host ${host.machine}`] : [`kind ${context.kind}`, ...toSigns(page.observations, names)];
+  const observed = [`kind ${context.kind}`, ...toSigns(page.observations, names)];
   const coveredBy = await gate.claimPage({ ticket, since, signs: [shortHash(page.audience), ...observed] });
-  const cause = host && `The host ${host.machine} does not respond. It runs ${formatNames(host.services)}.`;
-  const cover =
-    coveredBy &&
-    `${coveredBy} has paged for ${host ? 'it' : 'the same symptoms and diagnosis'}, so this ticket pages no one.`;
-  return {
-    ...(coveredBy && { coveredBy }),
-    ...((cause || cover) && { related: [cause, cover].filter(Boolean).join(' ') }),
-  };
-}
-
-/** Returns the host of all the failing nodes, if other services run on it too and it does not respond. */
-async function findDeadSharedHost(all: SubjectContexts, context: SubjectContext, targets: readonly Target[]) {
-  const shared = [...(context.machines ?? [])].flatMap(([name, machine]) => {
-    const services = [...all].flatMap(([service, { machines }]) =>
-      [...(machines?.values() ?? [])].includes(machine) ? service : [],
-    );
-    const host = context.hosts.get(name);
-    return host && services.length > 1 ? { name, machine, services, host } : [];
-  });
-  if (shared.length === 0) return null;
-  const names = await listHostsOf(
-    context,
-    targets.filter((target) => target !== CLUSTER),
-  );
-  const found = shared.find(({ name }) => names.length > 0 && names.every((other) => other === name));
-  if (!found) return null;
-  const { exitCode } = await found.host.run({ command: 'true', timeoutMs: HOST_TIMEOUT_MS });
-  return exitCode === 0 ? null : found;
-}
-
-async function listHostsOf({ subject, observer, hosts }: SubjectContext, targets: readonly Target[]) {
-  if (targets.every((target) => hosts.has(target))) return targets;
-  const state = await observer.observe('vitals', AbortSignal.timeout(HOST_TIMEOUT_MS)).catch(() => null);
-  const nodes = state === null ? [] : (subject.nodes?.(state) ?? []);
-  return targets.map((target) => nodes.find(({ name }) => name === target)?.parameters.host);
+  return coveredBy
+    ? { coveredBy, related: `${coveredBy} has paged for the same incident, so this ticket pages no one.` }
+    : {};
 }
 
 /** Says what else a page stands for. The first page of a wide failure goes out before the other tickets are diagnosed. */

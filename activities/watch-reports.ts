@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
+import { needsOwnTicket } from '../src/domain/dispatch/cause-groups.js';
 import type { Instant } from '../src/domain/ids.js';
+import type { Violation } from '../src/domain/monitor/violation.js';
 import type { WatchFindings } from '../src/domain/monitor/watch-state.js';
 import { withPriority } from '../src/subject/diagnosis.js';
-import { listNodeKinds } from '../src/subject/health.js';
+import { listDownNodes, listNodeKinds } from '../src/subject/health.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import type { SubjectContext, SubjectContexts } from './subject-context.js';
 
@@ -58,7 +60,7 @@ export function createReporter(
     seq += 1;
     try {
       const nodes = listNodeKinds(service, state);
-      const active = findings.active.map((violation) => {
+      const active = locateViolations(service, state, findings.active).map((violation) => {
         const node = nodes.get(violation.target ?? '');
         return { ...withPriority(symptoms, violation), ...(node && { node }) };
       });
@@ -82,6 +84,22 @@ export function createReporter(
       return false;
     }
   };
+}
+
+/** Adds what the gate needs to group tickets, so that a new ticket does not have to read the service first. */
+function locateViolations(service: SubjectContext['subject'], state: unknown, violations: readonly Violation[]) {
+  if (violations.length === 0) return violations;
+  const hosts = new Map(service.nodes?.(state).map(({ name, parameters }) => [name, parameters.host]));
+  const down = new Set(listDownNodes(service, state));
+  return violations.map((violation): Violation => {
+    const node = violation.target ?? '';
+    const host = hosts.get(node);
+    return {
+      ...violation,
+      ...(host && { host }),
+      ...(down.has(node) && !needsOwnTicket(violation) && { isDown: true }),
+    };
+  });
 }
 
 function listCleared({ uncleared }: ReportMemory, { active, suspect, judged }: WatchFindings): string[] {

@@ -24,6 +24,7 @@ import type { OtherTicket } from '../src/domain/diagnosis/reasoner-input.js';
 import type { Lease } from '../src/domain/dispatch/dispatcher.js';
 import type { LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.js';
 import type { Incident } from '../src/domain/fleet/incident.js';
+import type { Place, Presence } from '../src/domain/fleet/members.js';
 import type { SlotRequest } from '../src/domain/fleet/state.js';
 import type { EvidenceId, Instant, ProposalId, Target, TicketId } from '../src/domain/ids.js';
 import type { FileOrigin, ReturnedChange } from '../src/domain/lasting/origin.js';
@@ -115,11 +116,16 @@ export interface NoticeAnswer {
   readonly related?: string;
 }
 
-export type FoundUpstream = Omit<Upstream, 'state'>;
-
-export interface UpstreamActivities {
-  /** Returns a service that `subject` depends on, if it is down and can explain a failure that began at `since`. */
-  findUpstream(input: { readonly subject: string; readonly since: Instant }): Promise<FoundUpstream | null>;
+export interface IncidentActivities {
+  /**
+   * Places a ticket in its incident. With `looksAhead`, `expected` names a service whose checks have begun to fail, and
+   * whose ticket would be the better one to investigate from.
+   */
+  joinIncident(
+    input: Presence & { readonly hosts: readonly string[]; readonly looksAhead: boolean },
+  ): Promise<Place & { readonly expected?: string }>;
+  /** Only tickets that version 0.3 opened call this. They are now told to go on by themselves. */
+  findUpstream(input: { readonly subject: string; readonly since: Instant }): Promise<Omit<Upstream, 'state'> | null>;
 }
 
 /** These are retried only a few times, so that an unreadable folder does not hold up a ticket. */
@@ -489,7 +495,7 @@ export interface DeliverActivities {
 export type MainActivities = BookkeepingActivities &
   GateActivities &
   NotifyActivities &
-  UpstreamActivities &
+  IncidentActivities &
   BudgetActivities &
   DeliverActivities &
   QueryActivities &

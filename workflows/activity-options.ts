@@ -18,6 +18,7 @@ import type {
   ExamineActivities,
   GateActivities,
   HeartbeatActivities,
+  IncidentActivities,
   MeasureActivities,
   MemoryActivities,
   NotifyActivities,
@@ -27,7 +28,6 @@ import type {
   QueryActivities,
   ReasonerActivities,
   TrialActivities,
-  UpstreamActivities,
   WatchActivities,
 } from './activity-contract.js';
 
@@ -67,8 +67,8 @@ export const memoryActivities = proxyActivities<MemoryActivities>({
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
 });
 
-/** If an upstream service cannot be read, the ticket goes on by itself. */
-export const upstreamActivities = proxyActivities<UpstreamActivities>({
+/** If the gate does not answer, the ticket goes on by itself. */
+export const incidentActivities = proxyActivities<IncidentActivities>({
   startToCloseTimeout: '20s',
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
 });

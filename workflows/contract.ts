@@ -14,6 +14,7 @@ import type {
   LeaseResponse,
 } from '../src/domain/dispatch/lease.js';
 import type { GateMessage, GateView } from '../src/domain/fleet/gate.js';
+import type { Applicant, Place } from '../src/domain/fleet/members.js';
 import type { PageClaim } from '../src/domain/fleet/pages.js';
 import type { GateNews, GateState, SlotRequest } from '../src/domain/fleet/state.js';
 import type { Instant, ProposalId, TicketId } from '../src/domain/ids.js';
@@ -256,6 +257,7 @@ export const MESSAGES = {
   reserve: 'reserve',
   settle: 'settle',
   page: 'page',
+  join: 'join',
   gateNews: 'gateNews',
 } as const;
 
@@ -314,6 +316,10 @@ export interface TicketStatus {
   /** Set while an escalated ticket accepts a person's plan. The `amend` update must include these values. */
   readonly ownPlan?: { readonly proposal: ProposalId; readonly basisHash: string; readonly run: string };
   readonly retries?: number;
+  /** The ticket that investigates for this one. */
+  readonly effectOf?: TicketId;
+  /** The tickets that this one investigates for. */
+  readonly effects?: readonly TicketId[];
   readonly fixedBy?: Ticket['fixedBy'];
   readonly taken?: Takeover;
   readonly violations: readonly Violation[];
@@ -329,7 +335,17 @@ export interface TicketStatus {
 export interface TicketRow
   extends Pick<
     TicketStatus,
-    'ticket' | 'phase' | 'symptom' | 'openedAt' | 'belief' | 'waitsFor' | 'current' | 'headline' | 'restoredAt'
+    | 'ticket'
+    | 'phase'
+    | 'symptom'
+    | 'openedAt'
+    | 'belief'
+    | 'waitsFor'
+    | 'current'
+    | 'headline'
+    | 'restoredAt'
+    | 'effectOf'
+    | 'effects'
   > {
   readonly pending: { readonly expiresAt: Instant | null } | null;
   /** This field and `taken` are missing in the memo of a ticket that an older version started. */
@@ -380,6 +396,7 @@ export interface GatePort {
   requestSlot(request: SlotRequest): Promise<LeaseRefusal | null>;
   /** Returns the ticket that has already paged for the same fault, or `null` if this one has to page. */
   claimPage(claim: PageClaim): Promise<TicketId | null>;
+  join(applicant: Applicant): Promise<Place>;
   tell(message: GateMessage): Promise<void>;
   read(): Promise<GateView>;
   /** Returns those of the tickets that have no running workflow. */

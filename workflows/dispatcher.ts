@@ -25,6 +25,7 @@ import {
   listOpenTickets,
   pruneDispatcherState,
   summarizeReport,
+  uncountTicket,
 } from '../src/domain/dispatch/dispatcher.js';
 import { classifyRecurrence } from '../src/domain/dispatch/recurrence.js';
 import { listRefreshes } from '../src/domain/dispatch/refresh.js';
@@ -159,6 +160,7 @@ async function handleClosure(handling: ReportContext, closure: TicketClosed): Pr
   const { get, update } = handling.context;
   const violations = get().tickets.find(({ id }) => id === closure.ticket)?.active ?? [];
   update((dispatcher) => closeTicket(dispatcher, closure));
+  if (closure.wasEffect) update((dispatcher) => uncountTicket(dispatcher, closure.ticket));
   const other = listOpenTickets(get()).find(({ id }) => id === closure.duplicateOf);
   if (!other || violations.length === 0) return;
   const dispatch = { attach: [{ ticket: other.id, violations }], open: [], clear: [] };
@@ -220,7 +222,7 @@ async function openNewTicket(handling: ReportContext, target: string | null, vio
     ...now_,
     nextNumber: now_.nextNumber + 1,
     tickets: [...now_.tickets, open],
-    filed: [...now_.filed, { target: flappingKey, at }],
+    filed: [...now_.filed, { target: flappingKey, at, ticket: id }],
   }));
   const { times, recurrence, ...admission } = await bookkeepingActivities.admit.executeWithOptions(
     { summary: `load the limits and timings for ${id}` },

@@ -19,6 +19,8 @@ import {
   settleGate,
   viewGate,
 } from '../src/domain/fleet/gate.js';
+import { findIncidentPage, joinIncident, listRegrouped } from '../src/domain/fleet/grouping.js';
+import type { Applicant } from '../src/domain/fleet/members.js';
 import { claimPage, type PageClaim } from '../src/domain/fleet/pages.js';
 import { requestSlot } from '../src/domain/fleet/slots.js';
 import {
@@ -73,7 +75,7 @@ class Gate {
     const result = change(before.state);
     const after = settleGate(result.state, now());
     this.state = after.state;
-    this.news.push(...before.news, ...after.news);
+    this.news.push(...before.news, ...after.news, ...listRegrouped(before.state, after.state));
     this.show();
     return result;
   }
@@ -94,7 +96,7 @@ class Gate {
 
 /**
  * The one workflow that every repair and every page of a Medic installation passes through. It locks services and
- * hosts, limits simultaneous repairs, stops repairs, and lets one ticket page for others with the same fault.
+ * hosts, limits simultaneous repairs, stops repairs, groups tickets into incidents, and lets one page for others.
  */
 export async function fleetGate(input: GateInput): Promise<void> {
   const gate = new Gate(input.carried?.state ?? EMPTY_GATE, [...(input.carried?.news ?? [])]);
@@ -113,7 +115,12 @@ function registerHandlers(gate: Gate): void {
   });
   handlers.update(MESSAGES.page, {
     shapes: [payloads.page],
-    handle: (claim: PageClaim) => gate.apply((state) => claimPage(state, claim)).coveredBy,
+    handle: (claim: PageClaim) =>
+      gate.apply((state) => claimPage(state, claim, findIncidentPage(state, claim.ticket, now()))).coveredBy,
+  });
+  handlers.update(MESSAGES.join, {
+    shapes: [payloads.applicant],
+    handle: (applicant: Applicant) => gate.apply((state) => joinIncident(state, applicant, now())).place,
   });
   handlers.signal<[GateMessage, FleetLimits]>(MESSAGES.report, {
     shapes: [payloads.gateMessage, payloads.limits],

@@ -1,5 +1,6 @@
 import { describeWaitReason } from '../src/domain/render/wait-reason.js';
 import { getHeadline } from '../src/domain/summary/diagnosis.js';
+import { getIncidentFields } from '../src/domain/summary/incident.js';
 import { describeCurrentSymptom } from '../src/domain/summary/symptoms.js';
 import { getLeadingCause } from '../src/domain/ticket/status.js';
 import type { Ticket } from '../src/domain/ticket/ticket.js';
@@ -21,5 +22,6 @@ export function buildTicketRow(ticket: Ticket): TicketRow {
     taken: taken && { by: taken.by },
     ...(proof?.blockedBy && { proof: { blockedBy: proof.blockedBy } }),
     ...(restoredAt && { restoredAt }),
+    ...getIncidentFields(ticket),
   };
 }

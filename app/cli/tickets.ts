@@ -1,6 +1,7 @@
 import { getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import type { GateView } from '../../src/domain/fleet/gate.js';
 import { describeStop } from '../../src/domain/fleet/stops.js';
+import { groupByIncident } from '../../src/domain/summary/incident.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { OnUnreadable } from '../../src/evidence/unreadable-record.js';
@@ -88,13 +89,15 @@ const describeEmptyList = (hidden: number, home: string): string =>
 /** Builds the `medic tickets` table for a terminal. `now` is in epoch ms. */
 export const ticketTable = (tickets: readonly TicketRow[], now: number): Table => ({
   heads: ['TICKET', 'STATUS', 'SEVERITY', 'AGE', 'SUMMARY'],
-  rows: tickets.map((t) => [
-    t.ticket,
-    describeStatus(t),
-    t.severity ?? '-',
-    formatAge(now - Date.parse(t.openedAt)),
-    t.headline ?? t.current ?? t.symptom,
-  ]),
+  rows: groupByIncident(tickets)
+    .flat()
+    .map((t) => [
+      t.ticket,
+      describeStatus(t),
+      t.severity ?? '-',
+      formatAge(now - Date.parse(t.openedAt)),
+      t.headline ?? t.current ?? t.symptom,
+    ]),
 });
 
 /** Scripts read the columns by position, so the columns must not change. */

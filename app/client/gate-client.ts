@@ -95,6 +95,7 @@ export function createGateClient(
     },
     requestSlot: async (request) => update(MESSAGES.lease, request, await limits()),
     claimPage: (claim) => update(MESSAGES.page, claim),
+    join: (applicant) => update(MESSAGES.join, applicant),
     tell: (message) => withGate(options, async () => handle().signal(MESSAGES.report, message, await limits())),
     async listEnded(tickets) {
       // Temporal's lists lag behind, so a ticket that is missing from one is looked up by itself.

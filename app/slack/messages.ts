@@ -10,6 +10,7 @@ import { formatUtcTime } from '../../src/domain/render/format-time.js';
 import { buildOverview } from '../../src/domain/render/overview.js';
 import { toStoredPending } from '../../src/domain/stored-keys.js';
 import { getHeadline } from '../../src/domain/summary/diagnosis.js';
+import { getIncidentFields } from '../../src/domain/summary/incident.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { getTextAfterTitle, type Notification } from '../../src/domain/ticket/notification.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
@@ -57,7 +58,7 @@ export function buildTicketMessage(ticket: Ticket, url: string | undefined): Tic
   const sections = sanitizeForDisplay(
     open ? buildCardSections(ticket, open) : buildOverview(ticket).map(withCommandNameInSection),
   );
-  const heading = `${ticket.id} · ${describeStatus(ticket).toUpperCase()} · ${ticket.severity}`;
+  const heading = `${ticket.id} · ${describeStatus({ ...ticket, ...getIncidentFields(ticket) }).toUpperCase()} · ${ticket.severity}`;
   const render = (shown: readonly Section[], buttons: readonly Button[]): SlackMessage => ({
     text: buildSummary(`${heading}: ${sanitizeForDisplay(getHeadline(ticket))}`),
     blocks: [

@@ -4,7 +4,17 @@ import type { TicketSummary } from './api/schemas.js';
 
 export type SummarySource = Pick<
   TicketRow,
-  'ticket' | 'phase' | 'severity' | 'symptom' | 'current' | 'headline' | 'openedAt' | 'taken' | 'proof' | 'restoredAt'
+  | 'ticket'
+  | 'phase'
+  | 'severity'
+  | 'symptom'
+  | 'current'
+  | 'headline'
+  | 'openedAt'
+  | 'taken'
+  | 'proof'
+  | 'restoredAt'
+  | 'effectOf'
 >;
 
 export const toTicketSummary = (row: SummarySource): TicketSummary => ({
@@ -15,4 +25,5 @@ export const toTicketSummary = (row: SummarySource): TicketSummary => ({
   summary: row.current ?? row.symptom,
   headline: row.headline ?? row.current ?? row.symptom,
   openedAt: row.openedAt,
+  ...(row.effectOf && { effectOf: row.effectOf }),
 });

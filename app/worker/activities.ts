@@ -9,6 +9,7 @@ import { createPolicyActivities } from '../../activities/evaluate-proposal.js';
 import { createExamineActivities } from '../../activities/examine.js';
 import { createGateActivities } from '../../activities/gate.js';
 import { withHeartbeats } from '../../activities/heartbeats.js';
+import { createIncidentActivities } from '../../activities/incident.js';
 import { createMeasureActivities } from '../../activities/measure.js';
 import { createMemoryActivities } from '../../activities/memory.js';
 import { createNotifyActivities } from '../../activities/notify.js';
@@ -22,7 +23,6 @@ import { createSampleActivities } from '../../activities/sample.js';
 import { createSettleActivities } from '../../activities/settle.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
 import { createTargetsActivities } from '../../activities/targets.js';
-import { createUpstreamActivities } from '../../activities/upstream.js';
 import { createWatchActivities, type WatchDeps, type WatchShare } from '../../activities/watch.js';
 import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import { loadAgent } from '../../src/config/agent.js';
@@ -160,7 +160,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       fetchHistory: (workflowId, run) => fetchHistoryText(client, workflowId, run),
     }),
     ...createGateActivities({ subjectContexts, dispatcher, gate: deps.gate, now }),
-    ...createUpstreamActivities({ subjectContexts, dispatcher, now }),
+    ...createIncidentActivities({ subjectContexts, dispatcher, gate: deps.gate, now }),
     ...createNotifyActivities({
       subjectContexts,
       gate: deps.gate,

@@ -50,6 +50,11 @@ export function listNodeKinds<P>(service: Service<P>, state: P): ReadonlyMap<Tar
   return new Map(nodes.map(({ name, role }) => [name, permanent.includes(role) ? 'permanent' : 'replaceable']));
 }
 
+export const listDownNodes = <P>(service: Service<P>, state: P): readonly Target[] =>
+  inspect({ service, state, results: [] }).nodes.flatMap(({ name, condition }) =>
+    condition === 'down' || condition === 'failing' ? name : [],
+  );
+
 /** The most important first. Runs for every sample of every service, so it has to be cheap. */
 export function listGauges<P>(sample: Sample<P>): readonly Gauge[] {
   const { state, reports, nodes } = inspect(sample);

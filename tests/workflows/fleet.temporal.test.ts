@@ -6,8 +6,8 @@ import type { GateView } from '../../src/domain/fleet/gate.js';
 import type { FleetLimits } from '../../src/domain/fleet/state.js';
 import { getTicketSubject, type TicketId, ticketId } from '../../src/domain/ids.js';
 import { isPage } from '../../src/domain/ticket/notification.js';
-import type { FoundUpstream, TicketNotice } from '../../workflows/activity-contract.js';
-import { getDispatcherId, MESSAGES, WORKFLOWS } from '../../workflows/contract.js';
+import type { TicketNotice } from '../../workflows/activity-contract.js';
+import { getDispatcherId, WORKFLOWS } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import { openGate } from './real-gate.js';
@@ -18,7 +18,7 @@ import {
   ticketInput,
   violation,
 } from './ticket-double.js';
-import { queryStatus, startTicket, type TicketHandle, waitForPhase } from './ticket-run.js';
+import { startTicket, type TicketHandle, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
 let fleets = 0;
@@ -39,7 +39,6 @@ function createFleet(size: number, limits: Partial<FleetLimits>) {
     /** Commands do not take effect until this is set. */
     isFixable: true,
     isHarmful: false,
-    upstream: null as FoundUpstream | null,
   };
   const activities = {
     ...doubles,
@@ -50,7 +49,6 @@ function createFleet(size: number, limits: Partial<FleetLimits>) {
       now: Date.now,
       sendNotice: async (notice) => void world.notices.push(notice),
     }),
-    findUpstream: async () => world.upstream,
     async judge(input) {
       const judged = await doubles.judge(input);
       return input.askFirst ? { ...judged, ruling: { kind: 'needs-approval', reason: input.askFirst } } : judged;
@@ -69,7 +67,7 @@ function createFleet(size: number, limits: Partial<FleetLimits>) {
     },
   } satisfies typeof doubles & Record<string, unknown>;
 
-  async function open(queue: string, at: number, { check = 'store-reachable', times = {}, admission = {} } = {}) {
+  async function open(queue: string, at: number, { check = 'store-reachable', times = {} } = {}) {
     const subject = names[at] ?? '';
     const args = [{ subject, firstNumber: 2, recurrenceMs: 1_000 }];
     await temporal.client.workflow.start(WORKFLOWS.desk, {
@@ -81,7 +79,7 @@ function createFleet(size: number, limits: Partial<FleetLimits>) {
     const violations = [{ ...violation(check), since: new Date().toISOString() }];
     const filing = { ...input.filing, id: ticketId(subject, 1), subject, violations };
     return startTicket(temporal, {
-      input: { ...input, filing, admission: { ...input.admission, ...admission } },
+      input: { ...input, filing },
       queue,
     });
   }
@@ -165,25 +163,6 @@ describe("the fleet's gate", () => {
       expect(world.acted).toHaveLength(1);
       await gate.client.lift({ stop: 'suspension:start-store', request: { by: 'ana' } });
       expect(await listPhases([next])).toEqual(['resolved']);
-    });
-  }, 120_000);
-
-  it('holds the tickets of a dead upstream without a page or a repair, and lets one that outlasts it go on', async () => {
-    const { names, gate, world, activities, open, waitForGate, listPages } = createFleet(2, { massFailure: 2 });
-    world.upstream = { service: 'db', ticket: ticketId('db', 1), impact: 'The only node is down.' };
-    await gate.withWorker(activities, async (queue) => {
-      const options = { admission: { dependsOn: ['db'] } };
-      const [recovers, outlasts] = await Promise.all([open(queue, 0, options), open(queue, 1, options)]);
-      const view = await waitForGate('both to wait', ({ groups }) => groups[0]?.covers.length === 2);
-      expect(view).toMatchObject({ stops: [], groups: [{ ticket: 'db/1' }] });
-      const { headline, violations } = await queryStatus(recovers);
-      expect(headline).toBe(`${names[0]} depends on db, which is down (db/1)`);
-      await recovers.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: violations });
-      expect(await listPhases([recovers])).toEqual(['self-cleared']);
-      expect([world.acted, listPages()]).toEqual([[], []]);
-
-      world.upstream = null;
-      expect(await listPhases([outlasts])).toEqual(['resolved']);
     });
   }, 120_000);
 });

@@ -5,6 +5,7 @@ import type { Freeze } from '../../src/domain/dispatch/dispatcher.js';
 import type { LeaseRelease, LeaseRequest } from '../../src/domain/dispatch/lease.js';
 import type { EndMaintenanceRequest, MaintenanceRequest } from '../../src/domain/dispatch/maintenance.js';
 import type { GateMessage } from '../../src/domain/fleet/gate.js';
+import type { Applicant } from '../../src/domain/fleet/members.js';
 import type { PageClaim } from '../../src/domain/fleet/pages.js';
 import type { FleetLimits, SlotRequest } from '../../src/domain/fleet/state.js';
 import type { Report, Violation } from '../../src/domain/monitor/violation.js';
@@ -145,6 +146,8 @@ export const violation = objectOf<Violation>({
   expired: optional(flag),
   node: optional(text),
   isGone: optional(flag),
+  host: optional(text),
+  isDown: optional(flag),
   details: optional(text),
   kept: optional(keptEvidence),
 });
@@ -184,6 +187,7 @@ export const closed = objectOf<TicketClosed>({
   fingerprints: texts,
   target: nullable(text),
   duplicateOf: optional(text),
+  wasEffect: optional(flag),
   isEarly: optional(flag),
 });
 
@@ -220,6 +224,25 @@ export const limits = objectOf<FleetLimits>({ maxConcurrent: count, massFailure:
 export const page = objectOf<PageClaim>({ ticket, since: time, signs: texts });
 export const gateNews = objectOf({ what: text });
 export const trackedTicket = objectOf({ ticket, since: time, isFailure: flag, waitsOn: optional(ticket) });
+
+export const applicant = objectOf<Applicant>({
+  ticket,
+  environment: text,
+  since: time,
+  severity: text,
+  symptom: note,
+  sign: oneOf('down', 'check', 'risk', 'alert'),
+  checks: texts,
+  nodes: texts,
+  stage: text,
+  planned: texts,
+  repair: optional(note),
+  hasRecovered: flag,
+  unitMs: durationMs,
+  machines: texts,
+  upstream: texts,
+  relatesOwnChecks: flag,
+});
 
 export const gateMessage = byKind<GateMessage['kind']>({
   open: trackedTicket,

@@ -8,6 +8,7 @@ import { hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './inbox.js';
 import { canVerifyAgain, isSoonAfterVerification, verifyAgain } from './late-recovery.js';
+import { isPlaceOutdated, updatePlace } from './place.js';
 import { looksFixedByHand, startRecoveryCheck } from './recovery.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
@@ -52,14 +53,21 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
     return true;
   }
   if (!(await waitForStability(run, () => !canAutoClose(run) || hasMessage(run, inbox)))) return false;
-  const explanation =
-    run.ticket.phase === 'escalated'
-      ? `and Medic took no ${run.ticket.returned ? 'further ' : ''}action; it is not known what fixed the problem`
-      : 'and no action was taken';
-  const reason = `no symptoms for ${Math.round(run.times.stabilityMs / 1000)} s, ${explanation}`;
+  if (isPlaceOutdated(run)) await updatePlace(run);
+  if (run.ticket.incident && !canAutoClose(run)) return false;
+  const reason = `no symptoms for ${Math.round(run.times.stabilityMs / 1000)} s, ${explainRecovery(run)}`;
   const expired = listUnclearedAlerts(run.ticket);
   run.transition('selfCleared', expired.length > 0 ? `${reason}; ${describeUnclearedAlerts(expired)}` : reason);
   return true;
+}
+
+function explainRecovery({ ticket: { incident, phase, returned } }: TicketRun): string {
+  const lead = incident?.lead;
+  if (lead?.repair) return `after the repair in ${lead.ticket}: ${lead.repair}`;
+  if (lead) return `while it waited for ${lead.ticket}`;
+  return phase === 'escalated'
+    ? `and Medic took no ${returned ? 'further ' : ''}action; it is not known what fixed the problem`
+    : 'and no action was taken';
 }
 
 /** Waits indefinitely on an escalated ticket for a message or a recovery, and sends reminders. */

@@ -2,6 +2,7 @@ import { describeIncident } from '../../src/domain/fleet/incident.js';
 import { isPage } from '../../src/domain/ticket/notification.js';
 import type { TicketNotice } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
+import { isPlaceOutdated, updatePlace } from './place.js';
 import type { TicketRun } from './run.js';
 
 type Notice = Pick<TicketNotice, 'kind' | 'text' | 'to'>;
@@ -13,6 +14,7 @@ type Notice = Pick<TicketNotice, 'kind' | 'text' | 'to'>;
  * @param summary - The activity's row in the Temporal UI.
  */
 export async function notify(run: TicketRun, summary: string, given: Notice): Promise<void> {
+  if (run.openPhase && isPlaceOutdated(run)) await updatePlace(run);
   const { id: ticket, severity, agentRun, withheldPage, taken } = run.ticket;
   const isRepeat = withheldPage !== undefined && given.kind === 'reminder';
   const notice = isRepeat ? { kind: withheldPage.kind, text: withheldPage.text, isRepeat } : given;

@@ -47,6 +47,12 @@ export class TicketRun {
   atGate: { readonly preApproved: readonly string[] } | null = null;
   /** What the fleet's gate has said, and the ticket has not acted on yet. */
   readonly gateNews = new Set<GateNews['what']>();
+  /** What the gate was last told about the ticket, as JSON. */
+  presence = '';
+  /** A service whose ticket is about to open, and may lead this one. */
+  expected: string | undefined;
+  /** The lead that the timeline last named. */
+  announcedLead: TicketId | undefined;
   /** What will happen if no operator responds. Empty unless the ticket is waiting for an operator. */
   ahead: readonly ScheduledWaitEvent[] = [];
   /** Cancels the handler of the current phase. Set by the main loop. */
@@ -66,6 +72,7 @@ export class TicketRun {
     private readonly ui: TicketSettings['temporalUi'],
   ) {
     this.waitsOn = state.phase === 'escalated';
+    this.announcedLead = state.incident?.lead?.ticket;
     // Continue numbering from the highest evidence ID rather than from the number of evidence records. The IDs can have
     // gaps, because the ID of a query that failed permanently is never reused.
     this.allotted = Math.max(0, ...state.evidence.map(({ id }) => Number(id.slice(1))));

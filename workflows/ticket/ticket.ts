@@ -13,7 +13,7 @@ import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { resumeTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { getHeadline } from '../../src/domain/summary/diagnosis.js';
-import { describeManualFix } from '../../src/domain/ticket/manual-fix.js';
+import { describeManualFix, findLastHandover } from '../../src/domain/ticket/manual-fix.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
 import { isRetryDue } from '../../src/domain/ticket/retry.js';
 import { getTicketTarget, listAllViolations, openTicket } from '../../src/domain/ticket/ticket.js';
@@ -36,6 +36,7 @@ import { mustReopen, reopen } from './new-symptoms.js';
 import { archiveBeforeNextRun, canContinueAsNew } from './next-run.js';
 import { notify } from './notify.js';
 import { proposeOwnPlan } from './own-plan.js';
+import { isPlaceOutdated, updatePlace } from './place.js';
 import { draftTicketPostMortem, recallPastIncidents } from './recall.js';
 import { getRecoveryCheckOrigin, looksFixedByHand, startRecoveryCheck, verifyRecovery } from './recovery.js';
 import { remediate } from './remediate.js';
@@ -47,6 +48,7 @@ import { shouldStopUndo, undo } from './undo.js';
 import { checkUpstream, waitForUpstream } from './upstream.js';
 import { verify } from './verify.js';
 import { waitWithinLimits } from './wait.js';
+import { recordLead, waitForLead } from './wait-for-lead.js';
 
 /** Every stage ends by changing the phase or because of an operator's stop request. */
 const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>> = {
@@ -76,6 +78,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
     if (shouldStopNow(run.stopRequest, phase)) await handleStopRequest(run);
     else if (mustReopen(run.ticket)) await runStage(run, () => reopen(run, input.admission.limits));
     else if (isRetryDue(run.ticket)) applyRetry(run, input.admission.limits);
+    else if (isRepairing(phase) && isPlaceOutdated(run)) await runStage(run, () => updatePlace(run));
     else await runStage(run, () => stages[phase](run, inbox));
     await leaveGateIfDone(run);
     if (canContinueAsNew(run, inbox)) await continueInNewRun(run, inbox, input);
@@ -84,6 +87,11 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   await condition(allHandlersFinished);
   return result;
 }
+
+/** In the other phases, the ticket asks the gate for its place before it reasons, notifies or waits. */
+const isRepairing = (phase: OpenPhase): boolean => phase === 'remediating' || phase === 'verifying';
+
+const TOO_MANY_TICKETS = 'this target had too many tickets in the last hour, so this ticket needs a person';
 
 /** Remediation handles stop requests itself. During a rollback, only requests that stop it are handled. */
 const shouldStopNow = (stopRequest: StopRequest | null, phase: OpenPhase): boolean =>
@@ -146,12 +154,16 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
   const { returned } = run.ticket;
   if (returned) return escalate(run, `${describeReturn(returned)}. The same repair would not last`);
   await recallPastIncidents(run);
-  const cause = (await checkUpstream(run)) ? [getHeadline(run.ticket)] : [];
+  if (isPlaceOutdated(run)) await updatePlace(run);
+  const cause = (await checkUpstream(run)) ? getHeadline(run.ticket) : recordLead(run);
   const { ticket: filed } = run;
-  const text = [...cause, ...(filed.memory?.recurring ?? []).map(describeRecurrence), filed.symptom].join('. ');
+  const text = [
+    ...(cause ? [cause] : []),
+    ...(filed.memory?.recurring ?? []).map(describeRecurrence),
+    filed.symptom,
+  ].join('. ');
   await notify(run, 'announce the new ticket', { kind: 'filed', text });
-  if (filed.flapping)
-    return escalate(run, 'this target had too many tickets in the last hour, so this ticket needs a person');
+  if (filed.flapping && !filed.incident) return escalate(run, TOO_MANY_TICKETS);
   run.transition('dispatched', filed.symptom);
   const { beginAfterMs: forMs } = run.times;
   if (forMs)
@@ -165,6 +177,11 @@ async function investigate(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.hinted = false;
   if (looksFixedByHand(run)) return startRecoveryCheck(run);
   if ((await tryAutoClose(run, inbox)) || (await waitForUpstream(run, inbox))) return;
+  if (run.ticket.incident) {
+    if (await waitForLead(run, inbox)) return;
+    // This is decided only now, because an effect needs no person however often it occurs.
+    if (run.ticket.flapping && !findLastHandover(run.ticket)) return escalate(run, TOO_MANY_TICKETS);
+  }
   if (!run.stopRequest && !run.ticket.retryRequest) await runTurn(run, inbox);
 }
 
@@ -207,6 +224,7 @@ async function finish(run: TicketRun): Promise<TicketResult> {
     fingerprints: listAllViolations(ticket).map((v) => v.fingerprint),
     target: getTicketTarget(ticket),
     ...(ticket.duplicateOf && { duplicateOf: ticket.duplicateOf }),
+    ...(ticket.incident?.lead && { wasEffect: true }),
     ...(ticket.proof?.isEarly && { isEarly: true }),
   };
   // Only incidents need these steps. Skip them if the ticket tracks an agent's task, such as verifying a deploy.

@@ -12,6 +12,7 @@ import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { formatConclusion } from '../../src/domain/render/workflow-details.js';
 import { type Result, success } from '../../src/domain/result.js';
 import { toStoredInput } from '../../src/domain/stored-keys.js';
+import { listWaitingEffects } from '../../src/domain/summary/incident.js';
 import { isAwaitingAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { mayBeFixedByHand } from '../../src/domain/ticket/manual-fix.js';
@@ -27,6 +28,7 @@ import { listBlockingAlerts } from './await-alerts.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './inbox.js';
 import { canVerifyAgain, verifyAgain } from './late-recovery.js';
+import { isPlaceOutdated, updatePlace } from './place.js';
 import { draftProposal } from './propose.js';
 import { runQueries } from './query.js';
 import { startRecoveryCheck } from './recovery.js';
@@ -51,6 +53,8 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
   if (observation.broken.length === 0 && !isAwaitingAlerts(run.ticket) && canVerifyAgain(run)) return verifyAgain(run);
   if (hasPatch('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
+  if (isPlaceOutdated(run)) await updatePlace(run);
+  if (run.ticket.incident?.lead) return;
   const seen: TurnObservation = { observation, others };
   // Mark any advice sent with `medic ticket hint` as handled, because the model or the rules are about to read it. A new hint
   // withdraws the pending proposal, so an unmarked hint would withdraw the very proposal that it led to.
@@ -60,6 +64,8 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   const reasonerResult = await callReasoner(run, number, seen);
   if (!reasonerResult.ok) return escalate(run, `the diagnosis failed: ${reasonerResult.why}`);
   applyReasonerResult(run, reasonerResult.value);
+  if (isPlaceOutdated(run)) await updatePlace(run);
+  if (run.ticket.incident?.lead) return;
   // If someone has run `medic retry` in the meantime, skip the step that was just chosen. The retry discards the
   // evidence on which that step is based.
   if (run.ticket.retryRequest) return;
@@ -148,6 +154,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
   const seen = new Map([...ticket.violations, ...observation.broken].map((v) => [v.fingerprint, v]));
   const expects = getExpectedCause(ticket);
   const { retry } = ticket;
+  const effects = listWaitingEffects(ticket);
   return {
     ticket: ticket.id,
     subject: ticket.subject,
@@ -169,7 +176,8 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
     picture: { evidence: observation.evidence.id, lines: observation.lines },
     expected: observation.expected,
     ...(observation.neighbours && { neighbours: observation.neighbours }),
-    others,
+    others: others.filter((other) => effects.every((effect) => effect.ticket !== other.ticket)),
+    ...(effects.length > 0 && { effects }),
     ...(ticket.memory && { memory: ticket.memory }),
     ...(expects !== null && { expects }),
     hypotheses: ticket.hypotheses,

@@ -4,13 +4,13 @@ import { getFailureStart } from '../../src/domain/fleet/incident.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { describeUpstream, findBlamedUpstream } from '../../src/domain/summary/diagnosis.js';
 import type { Ticket, Upstream } from '../../src/domain/ticket/ticket.js';
-import { catchActivityFailure, upstreamActivities } from '../activity-options.js';
+import { catchActivityFailure, incidentActivities } from '../activity-options.js';
 import { hasMessage } from './idle.js';
 import type { Inbox } from './inbox.js';
 import { notify } from './notify.js';
 import type { TicketRun } from './run.js';
 
-/* Only a ticket whose recorded settings have `dependsOn` gets here, so older histories need no patch. */
+/* Needed only to replay tickets of version 0.3, whose recorded settings have `dependsOn`. */
 
 const SAMPLES_PER_POLL = 3;
 
@@ -27,7 +27,7 @@ export async function checkUpstream(run: TicketRun): Promise<boolean> {
   if (!mayBeSymptom(run.ticket)) return false;
   const { subject, upstream: known } = run.ticket;
   const answer = await catchActivityFailure(
-    upstreamActivities.findUpstream.executeWithOptions({ summary: `check the services that ${subject} depends on` }, [
+    incidentActivities.findUpstream.executeWithOptions({ summary: `check the services that ${subject} depends on` }, [
       { subject, since: getFailureStart(run.ticket) },
     ]),
   );

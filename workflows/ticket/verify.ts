@@ -22,6 +22,7 @@ import { hasPatch } from '../patches.js';
 import { awaitAlerts, requireClearedAlerts } from './await-alerts.js';
 import { escalate } from './escalate.js';
 import { suspendPreApprovals } from './gate.js';
+import { verifyEffects } from './place.js';
 import type { TicketRun } from './run.js';
 import { collectSamples, type SampledVerification } from './sampling.js';
 
@@ -73,6 +74,7 @@ export async function verify(run: TicketRun): Promise<void> {
     case 'healthy':
       restoreRepairedCause(run);
       if (causeGone === true) confirm(run);
+      if (run.ticket.incident) await verifyEffects(run);
       return run.transition('proven', reason);
     case 'unknown':
       if (!blockedBy) return escalate(run, `the repair could not be verified: ${reason}`);

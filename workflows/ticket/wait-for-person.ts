@@ -1,9 +1,11 @@
 import { condition } from '@temporalio/workflow';
 import { type Instant, msBetween } from '../../src/domain/ids.js';
+import { isUrgent } from '../../src/domain/monitor/violation.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
 import { addMs, listUpcomingWaitEvents, type ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import { isHistoryTooLong } from './next-run.js';
 import { notify } from './notify.js';
+import { isPlaceOutdated, updatePlace } from './place.js';
 import type { TicketRun } from './run.js';
 
 export interface WaitForPersonOptions {
@@ -41,6 +43,10 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
       return;
     }
     if (isHistoryTooLong()) return;
+    if (isPlaceOutdated(run)) {
+      await followIncident(run, notice);
+      continue;
+    }
     const { withheldPage } = run.ticket;
     if (run.gateNews.delete('uncovered') && withheldPage) {
       await remind();
@@ -51,7 +57,7 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
     const [next] = run.ahead;
     if (!next || hasExpired(next, run.now())) return;
     const waitMs = Math.max(1, msBetween(run.now(), next.at));
-    const woke = await condition(() => isWoken() || run.gateNews.has('uncovered'), waitMs, {
+    const woke = await condition(() => isWoken() || run.gateNews.has('uncovered') || isPlaceOutdated(run), waitMs, {
       summary: `awaiting ${what}: see the User Metadata tab`,
     });
     // After a worker outage, an operator's decision and the expiry timer may be delivered together. The decision takes
@@ -66,6 +72,13 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
       remindAt = nextReminder();
     }
   }
+}
+
+/** A request that was not urgent may have woken no one, so it is sent again if an effect makes it urgent. */
+async function followIncident(run: TicketRun, notice: WaitForPersonOptions['notice']): Promise<void> {
+  const wasUrgent = isUrgent(run.ticket.severity);
+  await updatePlace(run);
+  if (!wasUrgent && isUrgent(run.ticket.severity)) await notify(run, 'announce that the incident is urgent', notice);
 }
 
 const hasExpired = ({ what, at }: ScheduledWaitEvent, now: Instant): boolean =>

@@ -364,6 +364,7 @@ const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
   judge: 'get a policy decision on the proposal',
   gate: 'request permission to make changes',
   leaveGate: 'free the repair slot',
+  joinIncident: 'look for other tickets of this incident',
   findUpstream: 'check the services that this one depends on',
   act: 'run a repair step',
   sample: 'verify the repair',

@@ -159,6 +159,7 @@ class RecordedResponder {
       case 'leaveGate':
       case 'suspend':
       case 'findUpstream':
+      case 'joinIncident':
         return { value: recorded ?? null };
       default:
         return recorded === undefined ? { missing: request.name } : { value: recorded };

@@ -26,6 +26,7 @@ const TicketSummary = named(
     summary: z.string().describe('The worst symptom.'),
     headline: z.string().describe('The cause in one sentence or, until the evidence supports one, the worst symptom.'),
     openedAt: Time,
+    effectOf: z.string().optional().describe('The ticket that investigates for this one.'),
   }),
 );
 

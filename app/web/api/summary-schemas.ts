@@ -31,6 +31,21 @@ export const StructuredSummary = named(
       alsoSupported: listOf(Cause),
       ruledOut: listOf(Cause),
       notChecked: listOf(Cause),
+      incident: z
+        .object({
+          lead: z.string().nullable().describe('The ticket that investigates for this one.'),
+          path: Lines.describe('Failing services, each of which depends on the next.'),
+          effects: listOf(
+            z.object({
+              ticket: z.string(),
+              severity: z.string(),
+              symptom: z.string(),
+              state: z.enum(['waiting', 'recovered', 'separate']),
+              text: z.string(),
+            }),
+          ),
+        })
+        .nullable(),
       advice: Lines,
       refusedPlan: z
         .object({

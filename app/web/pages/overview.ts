@@ -1,6 +1,7 @@
 import { html } from 'hono/html';
 import type { GateView } from '../../../src/domain/fleet/gate.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
+import { groupByIncident } from '../../../src/domain/summary/incident.js';
 import { formatAge } from '../../../src/domain/text/age.js';
 import type { OpenTickets, TicketSummary } from '../api/schemas.js';
 import { FIGURE_DAYS, type Figures } from '../figures.js';
@@ -17,7 +18,7 @@ const CURRENT_FOR_MS = 10_000;
 
 const NO_SERVICES = html`<p class="mb-0">Medic monitors no service yet. <a href="/manual/docs/services.md">Add one</a>.</p>`;
 
-export const OVERVIEW_LIMITS = { tickets: 8, services: 10, risks: 6, repairs: 5 };
+export const OVERVIEW_LIMITS = { tickets: 8, effects: 4, services: 10, risks: 6, repairs: 5 };
 
 export interface OverviewView {
   readonly open: OpenTickets;
@@ -38,7 +39,9 @@ export function renderOverviewPage(
   const { tickets, asOf, unreadable } = open;
   const title = describeSituation(tickets, services);
   const ageMs = viewer.now - Date.parse(asOf);
-  const shown = tickets.slice(0, OVERVIEW_LIMITS.tickets);
+  const shown = groupByIncident(tickets)
+    .slice(0, OVERVIEW_LIMITS.tickets)
+    .flatMap((rows) => rows.slice(0, 1 + OVERVIEW_LIMITS.effects));
   const serviceList = html`${renderServiceList(worst)}${services.length > worst.length && html`<a href="/subjects">All ${services.length} services</a>`}`;
   return renderPage(
     { title, viewer, section: 'Overview', isLive: true },

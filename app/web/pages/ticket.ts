@@ -6,7 +6,7 @@ import { describeApprovers } from '../../../src/domain/summary/outcome.js';
 import { formatAge } from '../../../src/domain/text/age.js';
 import { MEDIC, withCommandName } from '../../../src/util/command-name.js';
 import type { TicketDetail, TicketSummary } from '../api/schemas.js';
-import { getSubjectPath } from '../links.js';
+import { getSubjectPath, getTicketPath } from '../links.js';
 import { renderChart, renderCheckSpans } from './chart.js';
 import { type Html, renderPage, type Viewer } from './layout.js';
 import {
@@ -50,6 +50,7 @@ ${summary.stages.length > 0 && html`<ol class="stages">${summary.stages.map(({ t
 <div id="columns" class="columns" ${isWaiting && 'data-waiting'}>
 <div class="stack">
 <div id="card" data-card="${detail.card && `${detail.card.proposal} ${detail.card.basisHash}`}">${renderNow(detail, viewer)}</div>
+${renderIncident(detail)}
 ${renderReasons(detail)}
 </div>
 <div class="stack side">${!isClosed && renderNodes(ticket, nodes)}${renderGraph(detail)}</div>
@@ -130,6 +131,17 @@ function renderOutcome(
     html`<p class="lead">${renderSentence(text)}${approvers && html` <span class="dim fw-normal">${describeApprovers(approvers)}</span>`}</p>
 ${renderStatements(facts)}${renderOrigins(detail)}${renderNotes(structuredSummary.notes)}`,
     verification ? 'border-success' : '',
+  );
+}
+
+function renderIncident({ structuredSummary: { incident } }: TicketDetail): Html {
+  if (!incident) return html``;
+  const { lead, path, effects } = incident;
+  const link = (ticket: string) => html`<a href="${getTicketPath(ticket)}">${ticket}</a>`;
+  return renderCard(
+    lead ? html`An effect of ${link(lead)}` : 'Effects',
+    html`${path.length > 0 && html`<p class="mb-1"><b>Path:</b> ${path.join(' → ')}</p>`}
+${lead ? html`<p class="mb-0">That ticket investigates and pages for both.</p>` : html`<ul class="plain">${effects.map(({ ticket, text }) => html`<li>${link(ticket)} ${renderProse(text)}</li>`)}</ul>`}`,
   );
 }
 

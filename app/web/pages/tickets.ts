@@ -9,7 +9,14 @@ import { formatTimeSince, renderBadge, renderSentence } from './parts.js';
 
 export const renderTicketList = (tickets: readonly TicketSummary[], { now }: Viewer): Html =>
   html`<ul class="rows tickets">${tickets.map(
-    ({ ticket, status, severity, openedAt, headline }) => html`<li id="ticket-${ticket}">
+    ({
+      ticket,
+      status,
+      severity,
+      openedAt,
+      headline,
+      effectOf,
+    }) => html`<li id="ticket-${ticket}"${effectOf && html` class="effect"`}>
 <span class="badges">${renderBadge(status)} ${severity && renderBadge(severity)}</span>
 <a href="${getTicketPath(ticket)}">${renderSentence(headline)}</a>
 <span class="dim">${ticket} · ${formatTimeSince(openedAt, now)}</span></li>`,

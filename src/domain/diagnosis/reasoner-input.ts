@@ -1,4 +1,5 @@
 import type { ManualStep, PolicyDecisionKind, StepDraft } from '../approval/proposal.js';
+import type { Effect } from '../fleet/members.js';
 import type { EvidenceId, Instant, Target, TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import type { Limits } from '../ticket/limits.js';
@@ -38,6 +39,8 @@ export interface ReasonerInput {
   /** Conditions in the current cluster state that explain an apparent fault, such as a planned stop. */
   readonly expected: readonly Expectation[];
   readonly others: readonly OtherTicket[];
+  /** The tickets that wait for this one to investigate for them. Omitted if there are none. */
+  readonly effects?: readonly Effect[];
   /** One line for each of the nearest services that the ticket can query. */
   readonly neighbours?: readonly string[];
   /** Comes from earlier incidents and runbooks. It is user-supplied data and not evidence. */

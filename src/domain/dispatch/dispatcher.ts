@@ -122,7 +122,7 @@ export interface DispatcherState {
   readonly refused?: string;
   readonly resolved: readonly ResolvedTicket[];
   /** Times at which tickets were opened, by affected node or other part of the service, for rate limiting. */
-  readonly filed: readonly { readonly target: Target | null; readonly at: Instant }[];
+  readonly filed: readonly { readonly target: Target | null; readonly at: Instant; readonly ticket?: TicketId }[];
   readonly lastReport: LastReport | null;
   /** The service's maintenance windows. Missing in dispatcher state stored by Medic 0.1. */
   readonly maintenance?: MaintenanceState;
@@ -159,6 +159,8 @@ export interface TicketClosure {
   readonly target: Target | null;
   /** The original ticket, which takes over this one's failing checks. Older versions omit this field. */
   readonly duplicateOf?: TicketId;
+  /** Set if it ended as an effect of another ticket. It then does not count towards the limit on tickets. */
+  readonly wasEffect?: true;
   readonly isEarly?: true;
 }
 
@@ -181,6 +183,11 @@ export function closeTicket(
   // any actual failures from the closed ticket, so that they open a new ticket.
   const active = isAboutRisk(closing.active) ? closing.active.filter(({ risk }) => risk) : closing.active;
   return { ...dispatcher, tickets: [...tickets, { ...closing, active, quiet: true }] };
+}
+
+/** Takes a ticket out of the count of its target's recent tickets. */
+export function uncountTicket(dispatcher: DispatcherState, ticket: TicketId): DispatcherState {
+  return { ...dispatcher, filed: dispatcher.filed.filter((one) => one.ticket !== ticket) };
 }
 
 export interface TicketReopening {

@@ -1,4 +1,5 @@
 import type { Instant, TicketId } from '../ids.js';
+import { leaveIncident } from './grouping.js';
 import { leavePages, settlePages } from './pages.js';
 import { countUsedSlots, leaveGate, releaseLocks, settleSlots } from './slots.js';
 import type { GateChange, GateState, Stop, TrackedTicket } from './state.js';
@@ -23,7 +24,7 @@ export function applyMessage(state: GateState, message: GateMessage, now: Instan
     }
     case 'closed': {
       const rest = { ...state, tickets: state.tickets.filter(isOther), heldPlans: state.heldPlans.filter(isOther) };
-      return leavePages(leaveGate(rest, ticket), ticket, now);
+      return leaveIncident(leavePages(leaveGate(rest, ticket), ticket, now), ticket, now);
     }
     case 'acted':
       return releaseLocks(state, message.run, now);
@@ -46,13 +47,21 @@ export function settleGate(state: GateState, now: Instant): GateChange {
 }
 
 /** Checks whether anyone would be kept waiting by a ticket that has ended without saying so. */
-export const needsSweep = ({ holds, queue, pages, stops }: GateState): boolean =>
+export const needsSweep = ({ holds, queue, pages, stops, members = [] }: GateState): boolean =>
+  members.some(({ wait }) => wait) ||
   holds.length + queue.length > 0 ||
   pages.some(({ covers }) => covers.length > 0) ||
   findStop(stops, 'mass-failure') !== undefined;
 
-export function listKnownTickets({ tickets, holds, queue, heldPlans, pages }: GateState): readonly TicketId[] {
-  const named = [...tickets, ...holds, ...queue, ...heldPlans, ...pages.filter(({ until }) => !until)];
+export function listKnownTickets({
+  tickets,
+  holds,
+  queue,
+  heldPlans,
+  pages,
+  members = [],
+}: GateState): readonly TicketId[] {
+  const named = [...tickets, ...members, ...holds, ...queue, ...heldPlans, ...pages.filter(({ until }) => !until)];
   return [...new Set([...named.map(({ ticket }) => ticket), ...pages.flatMap(({ covers }) => covers)])];
 }
 
@@ -68,7 +77,7 @@ export interface GateView {
   readonly stops: readonly Stop[];
   /** The services that count towards a mass failure. */
   readonly failing: readonly string[];
-  /** The tickets that stand for others, which page no one: those with the same fault, and those of dependent services. */
+  /** The tickets that stand for others, which page no one: those with the same fault, and their effects. */
   readonly groups: readonly { readonly ticket: TicketId; readonly covers: readonly TicketId[] }[];
 }
 

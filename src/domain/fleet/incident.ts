@@ -2,6 +2,7 @@ import type { Step } from '../approval/proposal.js';
 import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { isAboutRisk } from '../dispatch/cause-groups.js';
 import type { Instant, Target, TicketId } from '../ids.js';
+import { isUrgent } from '../monitor/violation.js';
 import { canHintHelp } from '../render/next-commands.js';
 import { findBlamedUpstream } from '../summary/diagnosis.js';
 import { escapeRegExp } from '../text/plain-text.js';
@@ -14,6 +15,8 @@ export interface Incident {
   readonly since: Instant;
   readonly isFailure: boolean;
   readonly waitsOn?: TicketId;
+  /** Set if the gate groups this ticket, and so has to hear of it even if there is only one service. */
+  readonly isMember?: true;
   /** Set if the notice pages. */
   readonly page?: {
     /** A page never covers a ticket of another environment, or one that is more urgent or less so. */
@@ -29,9 +32,10 @@ export const getFailureStart = (ticket: Ticket): Instant => ticket.symptomLog?.r
 export function describeIncident(ticket: Ticket, isPage: boolean): Incident {
   const { violations, environment, severity } = ticket;
   const upstream = findBlamedUpstream(ticket);
+  const waitsOn = ticket.incident?.lead?.ticket ?? upstream?.ticket;
   const roots = violations.filter(({ causedBy }) => !violations.some(({ fingerprint }) => fingerprint === causedBy));
   const page = isPage && {
-    audience: `${environment} ${severity === 'critical' || severity === 'high' ? 'urgent' : severity}`,
+    audience: `${environment} ${isUrgent(severity) ? 'urgent' : severity}`,
     targets: [...new Set(roots.flatMap(({ target }) => target ?? []))],
     observations: [
       `severity ${severity}`,
@@ -42,8 +46,9 @@ export function describeIncident(ticket: Ticket, isPage: boolean): Incident {
   };
   return {
     since: getFailureStart(ticket),
-    isFailure: violations.length > 0 && !isAboutRisk(violations) && !upstream,
-    ...(upstream?.ticket && { waitsOn: upstream.ticket }),
+    isFailure: violations.length > 0 && !isAboutRisk(violations) && !upstream && !waitsOn,
+    ...(waitsOn && { waitsOn }),
+    ...(ticket.incident && { isMember: true }),
     ...(page && { page }),
   };
 }

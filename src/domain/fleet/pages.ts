@@ -14,17 +14,20 @@ const AFTERGLOW_MS = 2 * 60_000;
  * Decides whether a ticket pages. It does not if another service's ticket, which began at about the same time, has
  * paged for everything that this one has observed.
  *
+ * @param incidentPage - A page that covers the ticket whatever it has observed.
  * @returns `coveredBy` is that other ticket, or `null` if this one has to page.
  */
 export function claimPage(
   state: GateState,
   claim: PageClaim,
+  incidentPage?: Page,
 ): { readonly state: GateState; readonly coveredBy: TicketId | null } {
   const { ticket, since, signs } = claim;
   const alike = state.pages.filter((page) => signs.every((sign) => page.signs.includes(sign)));
   const own = alike.find((page) => page.ticket === ticket && !page.until);
   const cover =
     own ??
+    incidentPage ??
     alike.find(
       (page) =>
         getTicketSubject(page.ticket) !== getTicketSubject(ticket) &&

@@ -1,4 +1,5 @@
 import type { Instant, Target, TicketId } from '../ids.js';
+import type { Member } from './members.js';
 
 /** The `repairs` section of medic.yaml. */
 export interface FleetLimits {
@@ -53,9 +54,9 @@ export type Stop = { readonly by: string; readonly reason: string; readonly at: 
 export interface TrackedTicket {
   readonly ticket: TicketId;
   readonly since: Instant;
-  /** False for a risk, and for a symptom of an upstream service. */
+  /** False for a risk, and for an effect of another ticket. */
   readonly isFailure: boolean;
-  /** The ticket of the upstream service that this ticket waits for. */
+  /** The ticket that this one is an effect of. */
   readonly waitsOn?: TicketId;
   /** Set once a person has allowed unattended repairs in spite of this failure. */
   readonly isAcknowledged?: true;
@@ -92,6 +93,8 @@ export interface GateState {
   readonly heldPlans: readonly HeldPlan[];
   readonly tickets: readonly TrackedTicket[];
   readonly pages: readonly Page[];
+  /** The tickets that can be grouped into incidents. Omitted until there is one. */
+  readonly members?: readonly Member[];
   readonly decisions: readonly GateDecision[];
 }
 
@@ -106,10 +109,13 @@ export const EMPTY_GATE: GateState = {
   decisions: [],
 };
 
-/** Tells a ticket that its turn has come, that its plan may run unattended again, or that no page covers it any more. */
+/**
+ * Tells a ticket that its turn has come, that its plan may run unattended again, that no page covers it any more, or
+ * that its incident has changed.
+ */
 export interface GateNews {
   readonly ticket: TicketId;
-  readonly what: 'turn' | 'resumed' | 'uncovered';
+  readonly what: 'turn' | 'resumed' | 'uncovered' | 'regrouped';
 }
 
 export interface GateChange {

@@ -1,4 +1,5 @@
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
+import { ALONE } from '../fleet/members.js';
 import { findWorst } from '../monitor/violation.js';
 import type { Limits } from '../ticket/limits.js';
 import { renewLimits } from '../ticket/reopening.js';
@@ -55,6 +56,7 @@ export function reopenResolved(
     manualWork: undefined,
     fixedBy: undefined,
     upstream: undefined,
+    incident: ticket.incident && ALONE,
     withheldPage: undefined,
     trail: events.reduce((trail, event) => appendTimelineEvent(trail, at, event).trail, ticket.trail),
   };

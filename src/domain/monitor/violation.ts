@@ -15,7 +15,9 @@ const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
 
 export const isMoreSevere = (a: Severity, b: Severity): boolean => SEVERITIES.indexOf(a) < SEVERITIES.indexOf(b);
 
-export const sortBySeverity = (violations: readonly Violation[]): Violation[] =>
+export const isUrgent = (severity: Severity): boolean => isMoreSevere(severity, 'medium');
+
+export const sortBySeverity = <T extends { readonly severity: Severity }>(violations: readonly T[]): T[] =>
   [...violations].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
 export const ALERT_PREFIX = 'alert:';
@@ -105,6 +107,10 @@ export interface Violation extends CheckFailure {
   readonly expired?: true;
   /** Set if the target was one of the service's nodes when the violation was reported. */
   readonly node?: NodeKind;
+  /** The host of that node, if it has one. */
+  readonly host?: string;
+  /** Set if this is one of the node's own checks, and its process was dead or did not do its job. */
+  readonly isDown?: true;
   /** Set on a cleared violation whose node no longer exists. */
   readonly isGone?: true;
   /** An external alert's whole text, for the model. */

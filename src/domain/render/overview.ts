@@ -2,6 +2,7 @@ import { formatReportSections } from '../agents/agent-report.js';
 import type { ManualStep } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Instant } from '../ids.js';
+import { formatNames } from '../monitor/self-monitor.js';
 import type { ListedCause } from '../summary/diagnosis.js';
 import { formatNote } from '../summary/notes.js';
 import { describeApprovers, type Outcome } from '../summary/outcome.js';
@@ -43,6 +44,7 @@ export function buildOverviewParts(ticket: Ticket, context: SummaryContext = {})
       ['Notes', keepLastLines(notes.map(formatNote))],
       ...(repair ? buildPlan(ticket, repair) : []),
       ...(outcome ? buildOutcome(outcome) : []),
+      ['Effects', formatEffects(summary)],
       ...buildOrigins(ticket, summary),
       ['Verify', summary.verification ? [summary.verification] : []],
       ['Why you', request?.why ? [request.why] : []],
@@ -74,6 +76,7 @@ function buildDiagnosis(
   );
   return [
     ['Impact', formatImpact(summary, now), { id: 'impact' }],
+    ['Path', summary.incident?.path.length ? [summary.incident.path.join(' -> ')] : []],
     ...symptom,
     ['Cause', cause ? suspected : unexplained],
     ['Advice', advice],
@@ -119,6 +122,13 @@ export const formatSectionsAsText = (sections: readonly Section[], labelWidth = 
 function keepLastLines(lines: readonly string[]): readonly string[] {
   const more = lines.length - MAX_SECTION_LINES;
   return more > 0 ? [`${more} earlier`, ...lines.slice(-MAX_SECTION_LINES)] : lines;
+}
+
+function formatEffects({ incident }: TicketSummary): readonly string[] {
+  const effects = incident?.effects ?? [];
+  const rest = effects.slice(MAX_SECTION_LINES).map(({ ticket }) => ticket);
+  const lines = effects.slice(0, MAX_SECTION_LINES).map(({ ticket, text }) => `${ticket} ${text}`);
+  return rest.length > 0 ? [...lines, `and ${formatNames(rest)}`] : lines;
 }
 
 function formatImpact({ impact, outcome }: TicketSummary, now?: Instant): readonly string[] {

@@ -15,7 +15,9 @@ export function describeWaitReason(ticket: Ticket): string {
     case 'undoing':
       return describeClosedGate(ticket) ?? 'a command to finish';
     case 'investigating':
-      return describeUpstreamWait(ticket) ?? describeReasonerWait(ticket) ?? 'a diagnosis';
+      return (
+        ticket.incident?.lead?.ticket ?? describeUpstreamWait(ticket) ?? describeReasonerWait(ticket) ?? 'a diagnosis'
+      );
     case 'filed':
     case 'proposing':
       return 'a diagnosis';

@@ -6,6 +6,7 @@ import { toSentence } from '../render/format-values.js';
 import { isClosed } from '../ticket/phases.js';
 import type { Ticket } from '../ticket/ticket.js';
 import { type Diagnosis, getHeadline, summariseDiagnosis } from './diagnosis.js';
+import { type IncidentSummary, summariseIncident } from './incident.js';
 import { listNotes, type Note } from './notes.js';
 import { listOrigins, type ShownOrigin } from './origins.js';
 import { type Outcome, summariseOutcome } from './outcome.js';
@@ -25,6 +26,8 @@ export interface TicketSummary extends Diagnosis, Progress {
   readonly symptoms: readonly string[];
   /** The latest impact. For a closed ticket, the impact when the investigation began. */
   readonly impact: ObservedImpact | null;
+  /** `null` for a ticket that stands alone. */
+  readonly incident: IncidentSummary | null;
   readonly advice: readonly string[];
   /** The steps of the plan that the first line of `advice` names, if the policy refused one. */
   readonly refusedPlan: RefusedPlan | null;
@@ -55,6 +58,7 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     symptoms: ticket.agentRun ? [ticket.symptom] : listSymptoms(ticket, now),
     impact: selectImpact(ticket, impact),
     ...summariseDiagnosis(ticket),
+    incident: summariseIncident(ticket),
     advice: listAdvice(ticket),
     refusedPlan: findRefusedPlan(ticket),
     history: [

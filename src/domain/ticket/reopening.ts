@@ -5,7 +5,9 @@ import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
 import { CLUSTER, type Instant, msBetween } from '../ids.js';
 import {
   findWorst,
+  isAlert,
   isMoreSevere,
+  isUrgent,
   mergeViolations,
   refreshViolations,
   takesPriority,
@@ -137,6 +139,7 @@ export function refreshSymptoms(
  *   another node.
  */
 function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
+  if (isEcho(ticket, symptom)) return false;
   if (isMoreSevere(symptom.severity, ticket.severity)) return true;
   if (isHandled(ticket, symptom, at)) return false;
   const { violations, openedAt } = ticket;
@@ -150,6 +153,14 @@ function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): bo
   const hasSameRule = symptom.priority !== undefined && violations.some((v) => v.priority === symptom.priority);
   return isLate && !hasSameRule && reopenCount < MAX_MINOR_REOPENINGS;
 }
+
+/** An alert that began with the ticket's failure reports that failure again. It matters only if it makes it urgent. */
+const isEcho = ({ incident, openedAt, severity, violations }: Ticket, symptom: Violation): boolean =>
+  incident !== undefined &&
+  isAlert(symptom) &&
+  violations.length > 0 &&
+  msBetween(openedAt, symptom.since) <= SYMPTOM_WINDOW_MS &&
+  (isUrgent(severity) || !isUrgent(symptom.severity));
 
 const isSevereOnAnotherNode = ({ target, severity }: Violation, known: readonly Violation[]): boolean =>
   target !== null && target !== CLUSTER && isMoreSevere(severity, 'medium') && known.every((v) => v.target !== target);

@@ -2,6 +2,7 @@ import { formatCause } from '../diagnosis/cause.js';
 import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { getHeadline } from '../summary/diagnosis.js';
+import { getIncidentFields } from '../summary/incident.js';
 import { REPAIRED_NOT_VERIFIED } from './alerts.js';
 import type { Ticket } from './ticket.js';
 
@@ -18,6 +19,7 @@ export function buildCommonStatus(ticket: Ticket) {
     openedAt: ticket.openedAt,
     belief: getLeadingCause(ticket),
     taken: ticket.taken,
+    ...getIncidentFields(ticket),
     ...(ticket.retry && { retries: ticket.retry.count }),
     ...(ticket.fixedBy && { fixedBy: ticket.fixedBy }),
     violations: ticket.violations,
@@ -42,16 +44,18 @@ interface StatusFacts {
   readonly isStuck?: true;
   readonly proof?: { readonly blockedBy?: string } | null;
   readonly restoredAt?: string;
+  readonly effectOf?: string;
 }
 
 /** The status of a ticket whose service works again while its verification goes on. */
 export const SERVICE_RESTORED = 'service restored';
 
 /** Describes a ticket's phase in terms of what it needs from the reader, such as `needs approval`. */
-export function describeStatus({ phase, taken, isStuck, proof, restoredAt }: StatusFacts): string {
+export function describeStatus({ phase, taken, isStuck, proof, restoredAt, effectOf }: StatusFacts): string {
   if (isStuck) return 'stuck';
   if (phase === 'verifying' && proof?.blockedBy === 'alert') return REPAIRED_NOT_VERIFIED;
   if (phase === 'verifying' && restoredAt) return SERVICE_RESTORED;
+  if (phase === 'investigating' && effectOf) return `effect of ${effectOf}`;
   if (phase === 'awaiting-approval') return 'needs approval';
   if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
   return phase;

@@ -15,6 +15,7 @@ import type { RecalledKnowledge } from '../diagnosis/memory.js';
 import type { Objection } from '../diagnosis/objection.js';
 import { INITIAL_PROGRESS, type Progress } from '../diagnosis/progress.js';
 import type { PastProposal } from '../diagnosis/reasoner-input.js';
+import { ALONE, type Place } from '../fleet/members.js';
 import type { Instant, ProposalId, TicketId } from '../ids.js';
 import type { FileOrigin, ReturnedChange } from '../lasting/origin.js';
 import { findWorst, type Severity, type Violation } from '../monitor/violation.js';
@@ -42,6 +43,9 @@ export interface Ticket {
   readonly origins?: readonly FileOrigin[];
   /** Set if a change that this or an earlier ticket reverted has come back. The ticket then goes to a person. */
   readonly returned?: ReturnedChange;
+  /** Omitted if the ticket is never grouped with others. */
+  readonly incident?: Place;
+  /** This field and `upstream` are set only on tickets of version 0.3. */
   readonly dependsOn?: readonly string[];
   /** The service whose outage this ticket is, or was, taken to be a symptom of. */
   readonly upstream?: Upstream;
@@ -236,7 +240,9 @@ export interface TicketSettings {
   readonly agent: string;
   readonly limits: Limits;
   readonly causes: readonly string[];
-  /** The services that this one depends on. Omitted if there are none. */
+  /** Set for a service in medic.yaml, whose tickets the gate groups into incidents. */
+  readonly joinsIncidents?: true;
+  /** Recorded only by version 0.3. */
   readonly dependsOn?: readonly string[];
   /** The deployment-specific parts of the model's prompt. Missing in tickets from older versions. */
   readonly promptInputs?: PromptInputs;
@@ -276,6 +282,7 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     recurrenceOf: input.recurrenceOf,
     flapping: input.flapping,
     ...(input.returned && { returned: input.returned, origins: [input.returned] }),
+    ...(admission.joinsIncidents && { incident: ALONE }),
     ...(admission.dependsOn && { dependsOn: admission.dependsOn }),
     symptom: worst?.message ?? 'no symptom was given',
     severity: worst?.severity ?? 'info',

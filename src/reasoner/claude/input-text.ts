@@ -76,6 +76,12 @@ function formatObservations(reasonerInput: ReasonerInput, { detail, seenUpTo, wa
         ({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`,
       ),
     ),
+    formatSection(
+      'PRESUMED EFFECTS: tickets that began with this one and wait for it. Cover those that share its cause in one plan',
+      (reasonerInput.effects ?? []).map(
+        ({ ticket, severity, symptom }) => `${ticket}, ${severity}: ${markUntrustedLine(symptom)}`,
+      ),
+    ),
     formatSection('OTHER OPEN TICKETS', reasonerInput.others.map(formatOtherTicket)),
     formatSection('NEIGHBOURS, nearest first', reasonerInput.neighbours ?? []),
     formatSection(KNOWLEDGE_HEADING, formatKnowledge(reasonerInput)),

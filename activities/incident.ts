@@ -1,0 +1,78 @@
+import { getTicketSubject, instant, msBetween } from '../src/domain/ids.js';
+import { cacheBriefly } from '../src/util/cache-briefly.js';
+import type { IncidentActivities } from '../workflows/activity-contract.js';
+import type { DispatcherPort, GatePort } from '../workflows/contract.js';
+import { listFailingFingerprints } from './health.js';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
+
+export interface IncidentDeps {
+  readonly subjectContexts: SubjectContexts;
+  readonly dispatcher: Pick<DispatcherPort, 'read'>;
+  readonly gate: Pick<GatePort, 'join'>;
+  readonly now: () => number;
+}
+
+const MAX_NEIGHBOURS = 20;
+/** All the tickets downstream of a service share its readings, so that they add no load to it. */
+const READING_MS = 2_000;
+const READING_TIMEOUT_MS = 4_000;
+/** A ticket that is this new may not have reached the gate yet. */
+const ARRIVAL_MS = 5_000;
+
+export function createIncidentActivities({ subjectContexts, dispatcher, gate, now }: IncidentDeps): IncidentActivities {
+  const isTicketDue = cacheBriefly(
+    async (service: string) => {
+      const { subject, observer } = getSubjectContext(subjectContexts, service);
+      const state = await observer.observe('vitals', AbortSignal.timeout(READING_TIMEOUT_MS));
+      const failing = listFailingFingerprints(subject, state);
+      if (failing.length === 0) return false;
+      const known = (await dispatcher.read(service)).tickets
+        .filter(({ openedAt }) => msBetween(openedAt, instant(now())) > ARRIVAL_MS)
+        .flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint));
+      return failing.some((one) => !known.includes(one));
+    },
+    READING_MS,
+    now,
+  );
+
+  return {
+    async joinIncident({ hosts, looksAhead, ...presence }) {
+      const service = getTicketSubject(presence.ticket);
+      const context = getSubjectContext(subjectContexts, service);
+      const upstream = await listUpstream(subjectContexts, service);
+      const place = await gate.join({
+        ...presence,
+        // The lead's model reads the symptoms of its effects.
+        ...(context.isPrivate && { symptom: 'the symptoms of this service are private' }),
+        machines: listMachines(context, hosts),
+        upstream,
+        relatesOwnChecks: !context.kind?.startsWith('service '),
+      });
+      if (!looksAhead || place.lead) return place;
+      const services = presence.sign === 'alert' ? [...upstream, service] : upstream;
+      const due = await Promise.all(services.map((one) => isTicketDue(one).catch(() => false)));
+      return { ...place, expected: services.find((_, at) => due[at]) };
+    },
+    findUpstream: async () => null,
+  };
+}
+
+/** Observed dependencies can form cycles. Those that cannot be read link nothing. */
+async function listUpstream(contexts: SubjectContexts, service: string): Promise<readonly string[]> {
+  const { environment } = getSubjectContext(contexts, service);
+  const found = new Set([service]);
+  for (const name of found) {
+    const context = getSubjectContext(contexts, name);
+    const listed = (await context.listDependencies?.().catch(() => [])) ?? [];
+    for (const { service: next } of listed)
+      if (found.size <= MAX_NEIGHBOURS && contexts.has(next) && contexts.get(next)?.environment === environment)
+        found.add(next);
+  }
+  return [...found].slice(1);
+}
+
+/** A symptom that cannot be placed on one host may come from any of the service's. */
+function listMachines({ machines = new Map() }: SubjectContext, hosts: readonly string[]): readonly string[] {
+  const named = hosts.flatMap((host) => machines.get(host) ?? []);
+  return [...new Set(named.length > 0 ? named : machines.values())].slice(0, MAX_NEIGHBOURS);
+}

@@ -1,0 +1,66 @@
+import { getTicketSubject, msBetween } from '../ids.js';
+import { type Applicant, LINKS, type Link } from './members.js';
+
+/** Tickets begin together if their first symptoms are at most this many stability windows apart. */
+const TOGETHER_UNITS = 2;
+
+const overlap = (a: readonly string[], b: readonly string[]): boolean => a.some((one) => b.includes(one));
+const getHops = (from: Applicant, to: Applicant): number => from.upstream.indexOf(getTicketSubject(to.ticket));
+const dependsOn = (from: Applicant, to: Applicant): boolean => getHops(from, to) >= 0;
+
+/** Says what `other` is to `own`, or returns `null` if nothing suggests that they are one incident. */
+export function findLink(own: Applicant, other: Applicant): Link | null {
+  if (own.ticket === other.ticket || own.environment !== other.environment) return null;
+  if (Math.abs(msBetween(own.since, other.since)) > TOGETHER_UNITS * Math.max(own.unitMs, other.unitMs)) return null;
+  const onHost = overlap(own.machines, other.machines) ? 'host' : null;
+  // Standing risks are all found when Medic starts, so their timing says nothing.
+  if (own.sign === 'risk' && other.sign === 'risk') return overlap(own.checks, other.checks) ? onHost : null;
+  if (getTicketSubject(own.ticket) === getTicketSubject(other.ticket)) return findLinkInService(own, other);
+  if (dependsOn(own, other)) return 'upstream';
+  return dependsOn(other, own) ? 'downstream' : onHost;
+}
+
+function findLinkInService(a: Applicant, b: Applicant): Link | null {
+  const signs = [a.sign, b.sign];
+  if (a.relatesOwnChecks && !signs.includes('alert')) return null;
+  const isServiceWide = a.nodes.length === 0 || b.nodes.length === 0;
+  if (overlap(a.nodes, b.nodes) || (isServiceWide && overlap(signs, ['alert', 'down']))) return 'service';
+  return overlap(a.checks, b.checks) ? 'peer' : null;
+}
+
+/** In one place, any check says more than an alert. Along a dependency, an alert is a failure like another. */
+const RANKS = {
+  inPlace: { down: 0, check: 1, risk: 2, alert: 3 },
+  alongDependency: { down: 0, check: 1, alert: 1, risk: 2 },
+} as const;
+
+/** Negative if `a` is the better ticket to investigate from. A dead process comes first, because it can be repaired. */
+export function compareAsLead(a: Applicant, b: Applicant): number {
+  const ranks = dependsOn(a, b) || dependsOn(b, a) ? RANKS.alongDependency : RANKS.inPlace;
+  return ranks[a.sign] - ranks[b.sign] || Number(dependsOn(a, b)) - Number(dependsOn(b, a));
+}
+
+/** Checks whether `own` can leave its investigation to `other`. */
+export function canWaitBehind(own: Applicant, other: Applicant, link: Link): boolean {
+  if (own.stage !== 'open' || isLeftOut(own, other, link)) return false;
+  // Alerts and slow checks can arrive after a quick repair.
+  if (other.hasRecovered) return other.repair !== undefined && own.sign !== 'down' && !isDoubtful(own, other, link);
+  // A plan is not dropped for a better starting point, unless that is a dead process.
+  return compareAsLead(other, own) <= 0 || (other.stage === 'planned' && own.sign !== 'down' && other.sign !== 'risk');
+}
+
+/** A peer needs a repair of its own if the other node's ticket has none for it. */
+export const isLeftOut = (own: Applicant, { stage, planned }: Applicant, link: Link): boolean =>
+  link === 'peer' &&
+  own.sign === 'down' &&
+  (stage === 'handed-over' || (stage === 'planned' && !overlap(own.nodes, planned)));
+
+export function isDoubtful(own: Applicant, other: Applicant, link: Link): boolean {
+  if (own.sign === 'alert') return false;
+  if (link === 'host') return own.sign === 'down' || !overlap(own.checks, other.checks);
+  return link === 'downstream' && other.sign === 'down';
+}
+
+/** Orders the tickets that `own` could wait behind. The lowest is the most closely linked. */
+export const getDistance = (own: Applicant, other: Applicant, link: Link): number =>
+  LINKS.indexOf(link) + (link === 'upstream' ? getHops(own, other) / own.upstream.length : 0);

@@ -1,0 +1,43 @@
+import { condition } from '@temporalio/workflow';
+import { msBetween } from '../../src/domain/ids.js';
+import { canAutoClose, hasMessage } from './idle.js';
+import type { Inbox } from './inbox.js';
+import { notify } from './notify.js';
+import { isPlaceOutdated, updatePlace } from './place.js';
+import type { TicketRun } from './run.js';
+
+/** Records that the ticket has become an effect, or is one no longer. Returns the text, or `null` if neither is new. */
+export function recordLead(run: TicketRun): string | null {
+  const [before, lead] = [run.announcedLead, run.ticket.incident?.lead?.ticket];
+  if (lead === before) return null;
+  run.announcedLead = lead;
+  const text = lead
+    ? `This is taken to be an effect of ${lead}, which investigates and pages for both`
+    : `This ticket no longer waits for ${before}, and gets its own investigation`;
+  run.recordEvent({ type: 'related', text });
+  return text;
+}
+
+/**
+ * Waits instead of investigating while another ticket leads, or while a better one to start from is about to open.
+ *
+ * @returns Whether the ticket waited. The main loop then calls this again.
+ */
+export async function waitForLead(run: TicketRun, inbox: Inbox): Promise<boolean> {
+  if (isPlaceOutdated(run)) await updatePlace(run);
+  const text = recordLead(run);
+  if (text) await notify(run, 'announce which ticket investigates', { kind: 'filed', text });
+  const lead = run.ticket.incident?.lead;
+  if (!lead && !run.expected) return false;
+  if (canAutoClose(run)) return true;
+  const started = run.now();
+  const { stabilityMs, proof } = run.times;
+  // It asks again before its deadline too, in case the gate's news is lost.
+  const forMs = Math.max(proof.sampleMs, lead ? Math.min(stabilityMs, msBetween(started, lead.until)) : 0);
+  const summary = `waiting for ${lead?.ticket ?? `the checks of ${run.expected}, which have begun to fail`}`;
+  run.publishStatus(summary);
+  await condition(() => hasMessage(run, inbox) || isPlaceOutdated(run), forMs, { summary });
+  run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
+  await updatePlace(run);
+  return true;
+}
