@@ -6,7 +6,7 @@ params:
   configFlags: -f {{pack.configFile}} # as in the unit
 snippets:
   findSocket: grep -m 1 -oP "^\s*stats\s+socket\s+(unix@)?\K/\S+
-  admin: socat -t 5 - "UNIX:$({{pack.findSocket}}(?=[^#]*level admin)" {{pack.configFile}})"
+  adminSocket: $({{pack.findSocket}}(?=[^#]*level admin)" {{pack.configFile}})
   show: |
     socket=$({{pack.findSocket}}" {{pack.configFile}}) || { echo "found no stats socket in {{pack.configFile}}"; exit 127; }
     echo "Admin: $(grep -c "^[^#]*stats socket[^#]*level admin" {{pack.configFile}})"

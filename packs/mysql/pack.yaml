@@ -10,11 +10,10 @@ snippets:
   # Prints the result of $sql, and exits. Only an administrator gets the one connection beyond `max_connections`, and clients race for it.
   ask: |
     out=$(echo "$sql" | {{pack.client}} -Bn --connect-timeout=3 2>&1); code=$?
-    for try in 1 2 3; do
-      case "$out" in ERROR*'Too many connections'*) ;; *) break ;; esac
-      root=$(echo "$sql" | sudo -n bash -c '{{pack.client}} -Bn --connect-timeout=3' 2>&1); code=$?
-      case "$root" in ''|sudo:*|Sorry*|ERROR*'Access denied'*) break ;; ERROR*) sleep 0.3 ;; esac
-      out=$root
+    last=$out
+    for try in 1 2 3 4; do
+      case "$last" in ERROR*'Too many connections'*) sleep 0.2 ;; *) break ;; esac
+      last=$(echo "$sql" | sudo -n bash -c '{{pack.client}} -Bn --connect-timeout=3' 2>&1) && out=$last && code=0
     done
     printf '%s\n' "$out"; exit $code
   replicaStatus: show /*M! all slaves */ /*!80000 replica */ status
@@ -44,6 +43,7 @@ access:
 
 # There is no `port`: the server logs each bare TCP probe, and blocks its address after `max_connect_errors` of them.
 unit: "{{pack.unit}}"
+configFiles: [/etc/mysql/my.cnf]
 dataDirs: ["{{pack.dataDir}}"]
 role: "mysqld.clustered == 1 ? 'member' : mysqld.channels > 0 ? 'replica' : 'primary'"
 lag: mysqld.lag_s > 300

@@ -58,3 +58,43 @@ describe.each([
     expect(await (await openPack({ use }, { mocks })).read(source)).toMatchObject({ value });
   });
 });
+
+describe('the MySQL pack', () => {
+  const FULL = 'echo "ERROR 1040 (HY000): Too many connections"; false';
+  const MARIADB =
+    'Connection_name,Relay_Master_Log_File,Slave_IO_Running,Slave_SQL_Running,Seconds_Behind_Master,SQL_Delay,Last_SQL_Errno';
+  const MYSQL = MARIADB.replace('Connection_name', 'Replica_IO_State')
+    .replaceAll('Master', 'Source')
+    .replaceAll('Slave', 'Replica');
+  const print = (...rows: string[]) => `printf '%s\n' ${rows.join(' ')} | tr , '\t'`;
+  const read = async (mocks: Record<string, string>) => (await openPack({ use: 'mysql' }, { mocks })).read('mysqld');
+
+  it.each([MARIADB, MYSQL])('reads the worst of several channels: %#', async (header) => {
+    const mysql = print(header, 'a,bin.000010,Yes,No,NULL,0,1062', 'b,bin.000012,Yes,Yes,3605,3600,0');
+    expect((await read({ mysql })).value).toMatchObject({ channels: 2, needs_log: 10, errno: 1062, lag_s: 5 });
+  });
+
+  it('asks as root when the connections are taken, and keeps the refusal if it cannot', async () => {
+    expect((await read({ mysql: FULL, sudo: print('Threads_connected,41') })).value).toMatchObject({
+      threads_connected: 41,
+    });
+    expect(await read({ mysql: FULL, sudo: 'echo not found; return 127' })).toMatchObject({
+      status: 1,
+      text: expect.stringContaining('Too many connections'),
+    });
+  });
+});
+
+it('counts an HAProxy server as parked only if it was taken out at run time', async () => {
+  const row = (name: string, status: string) => `shop,${name}${','.repeat(16)}${status},1${','.repeat(60)}`;
+  const states = Object.entries({ maint: 1, disabled: 5, drain: 8, unresolved: 32 });
+  const lines = [
+    ...states.map(([name, flags]) => `3 shop 1 ${name} 192.0.2.1 0 ${flags} 1`),
+    row('FRONTEND', 'OPEN'),
+    ...states.map(([name]) => row(name, 'MAINT')),
+    row('BACKEND', 'DOWN'),
+  ];
+  const entry = { use: 'haproxy', params: { configFile: '/nonexistent' } };
+  const { read } = await openPack(entry, { mocks: { sudo: `echo '${lines.join('\n')}'` } });
+  expect((await read('proxies')).text).toContain('parked{proxy="shop",servers="maint, drain"} 1');
+});

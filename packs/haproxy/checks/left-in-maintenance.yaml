@@ -4,7 +4,8 @@ symptom: [backend-down, server-errors]
 when: >-
   proxies.admin > 0 && proxies.parked.exists(p, p.value > 0 &&
   increase(proxies.refused, '1h').exists(r, r.value > 0 && r.labels.proxy == p.labels.proxy))
-show: []
+show:
+  - requests refused in the last hour: sum(increase(proxies.refused, '1h'))
 evidence:
   backend: proxies.parked.filter(p, p.value > 0 && increase(proxies.refused, '1h').exists(r, r.value > 0 && r.labels.proxy == p.labels.proxy))[0].labels.proxy
   servers: proxies.parked.filter(p, p.value > 0 && increase(proxies.refused, '1h').exists(r, r.value > 0 && r.labels.proxy == p.labels.proxy))[0].labels.servers
@@ -17,8 +18,9 @@ repair:
   steps:
     - describe: set the servers of {{backend}} that were taken out at run time to ready
       run: >-
-        sudo -n bash -c 'ask() { {{pack.admin}}; };
-        ! echo show servers state {{backend}} | ask | sed -nE "s|^\S+ \S+ \S+ (\S+) \S+ \S+ [189] .*|set server {{backend}}/\1 state ready|p" |
-        paste -sd ";" | ask 2>&1 | grep .'
+        sudo -n bash -c 'socket={{pack.adminSocket}};
+        ! echo show servers state {{backend}} | socat -t 5 - "UNIX:$socket" |
+        sed -nE "s|^\S+ \S+ \S+ (\S+) \S+ \S+ [189] .*|set server {{backend}}/\1 state ready|p" |
+        paste -sd ";" | socat -t 5 - "UNIX:$socket" 2>&1 | grep .'
       stops: false
       undo: { needless: the backend had no server in use }

@@ -14,7 +14,7 @@ evidence:
 advice: Set `binlog_expire_logs_seconds` in the server's settings to what the disk can hold. Otherwise it fills again.
 repair:
   title: purge the binary logs that the replicas have applied
-  risk: point-in-time recovery, or an offline replica that Medic does not know, may still need them
+  risk: Point-in-time recovery, or an offline replica that Medic does not know, may still need them
   parameters:
     file: { from: file }
   steps:
