@@ -9,7 +9,7 @@ params:
   configDir: /etc/nginx
   logFile: /var/log/nginx/error.log
 access:
-  sudo: [/usr/bin/systemctl reload nginx, /usr/sbin/nginx -t]
+  read: [/usr/sbin/nginx -t]
 unit: nginx
 port: 80
 logFiles: ["{{pack.logFile}}"]

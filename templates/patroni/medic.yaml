@@ -6,6 +6,6 @@ subjects:
     environment: production
     autonomy: ask # every repair waits for approval
     hosts: # they must have the names of Patroni's members
-      - { name: pg-1, address: 192.0.2.11, transport: ssh, sudo: true }
-      - { name: pg-2, address: 192.0.2.12, transport: ssh, sudo: true }
-      - { name: pg-3, address: 192.0.2.13, transport: ssh, sudo: true }
+      - { name: pg-1, address: 192.0.2.11, transport: ssh, access: repair }
+      - { name: pg-2, address: 192.0.2.12, transport: ssh, access: repair }
+      - { name: pg-3, address: 192.0.2.13, transport: ssh, access: repair }

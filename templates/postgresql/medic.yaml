@@ -6,5 +6,5 @@ subjects:
     environment: production
     autonomy: ask # every repair waits for approval
     hosts:
-      - { name: pg-1, address: 192.0.2.11, transport: ssh, sudo: true }
-      - { name: pg-2, address: 192.0.2.12, transport: ssh, sudo: true }
+      - { name: pg-1, address: 192.0.2.11, transport: ssh, access: repair }
+      - { name: pg-2, address: 192.0.2.12, transport: ssh, access: repair }
