@@ -21,8 +21,14 @@ snippets:
     if echo "$log" | tail -n 1 | grep 'Future log output will'; then exit 1; fi
 access:
   checks: [log-unreadable]
-  setup:
-    - CREATE ROLE "{{user}}" LOGIN IN ROLE pg_monitor;
+  script: |
+    runuser -u postgres -- {{pack.psql}} -Xq -v ON_ERROR_STOP=1 <<'SQL'
+    DO $$ BEGIN
+      IF pg_is_in_recovery() THEN RETURN; END IF;
+      IF to_regrole('"{{user}}"') IS NULL THEN CREATE ROLE "{{user}}" LOGIN IN ROLE pg_monitor;
+      ELSE GRANT pg_monitor TO "{{user}}"; END IF;
+    END $$;
+    SQL
 
 unit: postgresql@{{pack.version}}-{{pack.cluster}}
 port: 5432
@@ -73,6 +79,7 @@ sources:
           where name = 'default_transaction_read_only' and setting = 'on' and source = 'configuration file'), ''),
         'read_only_for', array(select quote_ident(datname) from pg_db_role_setting join pg_database d on d.oid = setdatabase
           where setrole = 0 and setconfig::text ~* 'default_transaction_read_only=(on|t|y|1)' order by 1),
+        'deadlocks', (select sum(deadlocks) from pg_stat_database),
         'oldest', (select json_build_object('database', datname, 'age', greatest(age(datfrozenxid), mxid_age(datminmxid)))
           from pg_database order by greatest(age(datfrozenxid), mxid_age(datminmxid)) desc limit 1))"
   sessions:

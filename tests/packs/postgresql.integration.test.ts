@@ -115,6 +115,21 @@ function testPack(build: Build) {
     await until('the log has the line', async () => (await read('log')).text?.includes('a recent line') || undefined);
   });
 
+  it('finds a table of dead rows in any database, and a refused login', async () => {
+    const { read } = await openPack({ use: 'postgresql', params: server.params });
+    expect(await read('dead_rows')).toMatchObject({ status: 0, value: '' });
+    admin(`create database shop;
+      \\c shop
+      create table events with (autovacuum_enabled = off) as select generate_series(1, 20000) as id;
+      delete from events where id > 2000`);
+    admin(`alter database shop rename to "port=1 it's"`);
+    expect((await read('dead_rows')).value).toBe("off 18000 dead rows in public.events of port=1 it's");
+
+    const params = { ...server.params, psql: `${server.params.psql} -U stranger` };
+    await (await openPack({ use: 'postgresql', params })).read('pg');
+    await until('the login is counted', async () => (await read('logins')).text?.includes('"stranger"') || undefined);
+  });
+
   it.each([
     ['is missing', { logFile: '/nonexistent/postgresql.log' }],
     ['only says that the log is elsewhere', {}],
