@@ -1,4 +1,5 @@
 import { type ApprovalFacts, listChangedFacts, type Step } from '../src/domain/approval/proposal.js';
+import { listServiceFacts } from '../src/domain/approval/services.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../src/domain/diagnosis/query.js';
 import { MedicError } from '../src/domain/errors.js';
@@ -17,8 +18,15 @@ import { checkSetting, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
 import { buildStepCommand } from './host-access.js';
 import { getRefusalReason } from './permission.js';
-import { buildPolicyInput, decideOnFreshState, getDecisionScope, type PolicyDecisionDeps } from './policy-decision.js';
+import {
+  buildPolicyInput,
+  decideOnFreshState,
+  getDecisionScope,
+  type PolicyDecisionDeps,
+  scopeToOwner,
+} from './policy-decision.js';
 import { getCurrentRunId, journalKey } from './run-id.js';
+import { addServiceConsent } from './service-consent.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface ActDeps extends PolicyDecisionDeps {
@@ -55,7 +63,7 @@ export function createActActivities(deps: ActDeps): ActionActivities {
 }
 
 async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOutcome> {
-  const subjectContext = getSubjectContext(deps.subjectContexts, getActionSubject(input));
+  const subjectContext = getSubjectContext(deps.subjectContexts, input.plan.service ?? getActionSubject(input));
   const key = { run: getCurrentRunId(), proposal: input.proposal, step: input.step, try: input.try };
   const journal = formatJournalKey(key);
   const refused = (reason: string, changes?: readonly string[]) => refusedOutcome(journal, reason, changes);
@@ -147,7 +155,9 @@ async function recheckPolicy(
   context: SubjectContext,
   input: ActionInput,
 ): Promise<Result<ApprovalFacts>> {
-  const { plan: step, cause, agent } = input;
+  const { plan: step, agent } = input;
+  const own = getActionSubject(input);
+  const scoped = scopeToOwner(own, input.cause, step);
   const key = journalKey(getCurrentRunId(), input);
   const phase = input.undoes ? 'undoing' : 'remediating';
   try {
@@ -155,10 +165,11 @@ async function recheckPolicy(
       context,
       { now: deps.now, signal: getCancellationSignal(), scope: getDecisionScope(context, [step]) },
       async (facts) =>
-        evaluateStepPolicy(await buildPolicyInput(deps, context, { step, phase, cause, agent, facts, key })),
+        evaluateStepPolicy(await buildPolicyInput(deps, context, { ...scoped, step, phase, agent, facts, key })),
     );
-    const refusal = await getRefusalReason(deps, input, ruling);
-    return refusal === null ? success(approvalFacts) : failure(refusal);
+    const decision = await addServiceConsent(deps, { own, step, phase, agent }, ruling);
+    const refusal = await getRefusalReason(deps, input, decision);
+    return refusal === null ? success([...listServiceFacts(step), ...approvalFacts]) : failure(refusal);
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
     return failure(`the policy could not be evaluated: ${error.code} ${error.message}`);

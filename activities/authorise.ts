@@ -1,18 +1,16 @@
 import { hasCardFact } from '../src/domain/approval/proposal.js';
 import { MedicError } from '../src/domain/errors.js';
 import { getTicketSubject, type Instant, instant } from '../src/domain/ids.js';
-import { getApprovalRequirement } from '../src/policy/authority.js';
 import {
-  type ApprovalContext,
-  type ApprovalValidation,
-  hasEnoughApprovals,
-  listValidApprovals,
-  validateApproval,
-  validateSignedRequest,
-} from '../src/policy/validate-approval.js';
+  countPlanApprovals,
+  getPlanRequirement,
+  type PlanApprovalContext,
+  validatePlanAnswer,
+} from '../src/policy/plan-approvals.js';
+import { type ApprovalValidation, validateSignedRequest } from '../src/policy/validate-approval.js';
 import type { Authorisation, AuthoriseActivities, AuthoriseInput } from '../workflows/activity-contract.js';
 import { ALL_SERVICES } from '../workflows/contract.js';
-import { loadApprovalRequest, type PolicyDecisionDeps } from './policy-decision.js';
+import { loadApprovalRequests, type PolicyDecisionDeps } from './policy-decision.js';
 import { getCurrentRunId } from './run-id.js';
 
 export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'> & {
@@ -64,29 +62,28 @@ async function refuseOnError<T>(weighing: () => Promise<T>): Promise<T | Extract
 const toRefusal = ({ code, reason }: Extract<ApprovalValidation, { ok: false }>) =>
   ({ kind: 'refused', code, reason }) as const;
 
-async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): Promise<ApprovalContext> {
+async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): Promise<PlanApprovalContext> {
   const { ticket, proposal, ruling, basisHash } = input;
-  const request = await loadApprovalRequest(deps, { subject: getTicketSubject(ticket), ruling, steps: proposal.steps });
+  const request = await loadApprovalRequests(deps, { own: getTicketSubject(ticket), ruling, steps: proposal.steps });
   return { ...request, run: getCurrentRunId(), proposal: proposal.id, basisHash, now: instant(deps.now()) };
 }
 
 async function authoriseDecision(
   { decision, approvals }: AuthoriseInput,
-  approvalContext: ApprovalContext,
+  approvalContext: PlanApprovalContext,
 ): Promise<Authorisation> {
-  const weight = await validateApproval(approvalContext, decision);
+  const weight = await validatePlanAnswer(approvalContext, decision);
   if (!weight.ok) return toRefusal(weight);
   if (decision.answer === 'deny') return { kind: 'counts', approvals: [] };
-  const validApprovals = await listValidApprovals(approvalContext, [
+  const { valid, short } = await countPlanApprovals(approvalContext, [
     ...approvals,
     { ...decision, expiresAt: decision.expiresAt ?? getDefaultExpiry(approvalContext) },
   ]);
-  if (hasEnoughApprovals(approvalContext, validApprovals)) return { kind: 'counts', approvals: validApprovals };
-  return {
-    kind: 'more',
-    approvals: validApprovals,
-    need: getApprovalRequirement(approvalContext.authority, approvalContext.approvalRequest),
-  };
+  if (short.length === 0) return { kind: 'counts', approvals: valid };
+  const need = getPlanRequirement(approvalContext);
+  const people = valid.length + Math.max(...short.map((one) => one.people - one.valid.length));
+  const waitsFor = short.map(({ service }) => service);
+  return { kind: 'more', approvals: valid, need: { ...need, people }, ...(need.services && { waitsFor }) };
 }
 
-const getDefaultExpiry = ({ now }: ApprovalContext): Instant => instant(Date.parse(now) + DEFAULT_VALIDITY_MS);
+const getDefaultExpiry = ({ now }: PlanApprovalContext): Instant => instant(Date.parse(now) + DEFAULT_VALIDITY_MS);

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { readUnitAndDependents, type UnitFacts } from '../src/changes/dependent-units.js';
 import { readComparison } from '../src/changes/healthy-state.js';
 import { findStepReach } from '../src/changes/step-reach.js';
@@ -10,28 +9,27 @@ import { listSoleHolders, nameProcess } from '../src/domain/drift/processes.js';
 import { isReloadable } from '../src/drift/rules/activation.js';
 import type { SelfScope } from '../src/policy/classifiers/self.js';
 import type { UnitControl } from '../src/policy/unit-commands.js';
-import type { NodeDescription } from '../src/subject/members.js';
 import { findAction } from '../src/subject/plan.js';
 import type { PolicyEvaluation } from '../workflows/activity-contract.js';
-import { getClassifierRules, type SubjectContext, type SubjectContexts } from './subject-context.js';
+import {
+  HOST_WIDE_UNIT,
+  type HostSurvey,
+  limitSurvey,
+  listResidents,
+  listServicesOn,
+  type Resident,
+  readInTime,
+  runsIn,
+} from './residents.js';
+import { getClassifierRules, getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 interface DisruptionDeps {
   readonly subjectContexts: SubjectContexts;
   readonly self: SelfScope;
 }
 
-interface Survey extends DisruptionDeps {
-  readonly own: SubjectContext;
+interface Survey extends DisruptionDeps, HostSurvey {
   readonly plan: readonly Step[];
-  /** Ends all reads. Whatever has not answered by then is reported as unknown. */
-  readonly signal: AbortSignal;
-  readonly deadline: Promise<undefined>;
-}
-
-/** A node of a monitored service. `node` is omitted if the service's nodes are not known. */
-interface Resident {
-  readonly service: SubjectContext;
-  readonly node?: NodeDescription;
 }
 
 const SURVEY_MS = 8_000;
@@ -43,18 +41,15 @@ export async function addDisruptions(
   { ruling, proposal, steps }: Pick<PolicyEvaluation, 'ruling' | 'proposal' | 'steps'>,
 ): Promise<readonly StepPolicyDecision[]> {
   if (ruling.kind !== 'needs-approval' && ruling.kind !== 'unproven') return steps;
-  const deadline = pause(SURVEY_MS, undefined, { ref: false });
-  const survey = { ...deps, own, plan: proposal.steps, signal: AbortSignal.timeout(SURVEY_MS), deadline };
+  const survey = { ...deps, plan: proposal.steps, ...limitSurvey(SURVEY_MS) };
   return Promise.all(
-    steps.map(async (decision, at) => ({
-      ...decision,
-      disruption: await surveyStep(survey, proposal.steps[at] as Step, decision),
-    })),
+    steps.map(async (decision, at) => {
+      const step = proposal.steps[at] as Step;
+      const owner = step.service === undefined ? own : getSubjectContext(deps.subjectContexts, step.service);
+      return { ...decision, disruption: await surveyStep({ ...survey, own: owner }, step, decision) };
+    }),
   );
 }
-
-const readInTime = <T>({ deadline }: Survey, read: Promise<T> | undefined): Promise<T | undefined> =>
-  Promise.race([read?.catch(() => undefined), deadline]);
 
 async function surveyStep(survey: Survey, step: Step, decision: StepPolicyDecision): Promise<Disruption> {
   const { own, self } = survey;
@@ -94,9 +89,6 @@ async function surveyOperation(
   return [{ name: own.subject.name, host: step.call.host, operation: 'restart', hasRestarted }];
 }
 
-/** Stopping one of these can stop other services, although systemd lists no dependency. */
-const HOST_WIDE_UNIT = /^(docker|containerd|podman|network(ing)?|NetworkManager|systemd-networkd)(\.|$)/;
-
 async function surveyControl(survey: Survey, step: Step, control: UnitControl): Promise<Disruption> {
   const { host, manager, name, operation } = control;
   const isSystemd = manager.startsWith('systemd');
@@ -129,22 +121,6 @@ async function surveyControl(survey: Survey, step: Step, control: UnitControl): 
   };
 }
 
-function runsIn({ runner }: NodeDescription, manager: UnitControl['manager'], names: readonly string[]): boolean {
-  switch (runner.kind) {
-    case 'systemd':
-      return (
-        manager === (runner.isUserUnit ? 'systemd-user' : 'systemd') &&
-        names.some((name) => name.replace(/\.service$/, '') === runner.name)
-      );
-    case 'container':
-      return manager === runner.engine && names.includes(runner.name);
-    case 'lab':
-      return manager === 'labctl' && names.includes(runner.name);
-    case 'unknown':
-      return false;
-  }
-}
-
 /** Medic watches only the units of nodes, so it has seen no other unit restart. */
 const hasSeenRestart = async (survey: Survey, resident: Resident | undefined): Promise<boolean | undefined> =>
   resident?.node ? readInTime(survey, resident.service.hasRestarted?.(resident.node)) : false;
@@ -167,24 +143,4 @@ async function findSmallerStep(
   );
   if (held) return { kind: 'end-process', process: nameProcess(held.holder), deletedFile: held.path };
   return unit.canReload || (isOwn && comparison?.canReload) ? { kind: 'reload' } : undefined;
-}
-
-/** A command may name a host by its address. */
-const getMachine = ({ physicalMachines }: SubjectContext, host: string): string => physicalMachines?.get(host) ?? host;
-
-const listServicesOn = ({ own, subjectContexts }: Survey, host: string): SubjectContext[] =>
-  [...subjectContexts.values()].filter(
-    ({ subject, physicalMachines }) =>
-      subject.name === own.subject.name || [...(physicalMachines?.values() ?? [])].includes(getMachine(own, host)),
-  );
-
-async function listResidents(survey: Survey, host: string): Promise<readonly Resident[]> {
-  const machine = getMachine(survey.own, host);
-  const lists = listServicesOn(survey, host).map(async (service): Promise<Resident[]> => {
-    const nodes = await readInTime(survey, service.listNodes?.(survey.signal));
-    // A service that does not answer lists no nodes.
-    if (!nodes?.length) return [{ service }];
-    return nodes.filter((node) => getMachine(service, node.host) === machine).map((node) => ({ service, node }));
-  });
-  return (await Promise.all(lists)).flat();
 }

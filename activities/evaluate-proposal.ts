@@ -10,16 +10,22 @@ import {
   type StepDraft,
   type StepPolicyDecision,
 } from '../src/domain/approval/proposal.js';
+import { listOtherServices, listServiceFacts } from '../src/domain/approval/services.js';
 import { getActionSubject, type TicketId } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
-import { getApprovalRequirement } from '../src/policy/authority.js';
 import type { Refusal } from '../src/policy/changes/refusal.js';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
-import { evaluatePlanPolicy } from '../src/policy/evaluate.js';
-import { checkCommandsExist, hasUnfilledCommand, withFittingActions } from '../src/subject/action-fit.js';
-import { reuseRecentResponses } from '../src/subject/attach.js';
-import { buildActionStep, expandPlan, findAction, findDetachedStep } from '../src/subject/plan.js';
+import { combineStepEvaluations, evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';
+import { getPlanRequirement } from '../src/policy/plan-approvals.js';
+import {
+  checkCommandsExist,
+  hasUnfilledCommand,
+  type PlannedActions,
+  withFittingActions,
+} from '../src/subject/action-fit.js';
+import { buildActionStep, findAction } from '../src/subject/plan.js';
 import type { PolicyActivities, PolicyEvaluation, PolicyEvaluationInput } from '../workflows/activity-contract.js';
+import { findAffectedServices } from './affected-services.js';
 import { hashApprovalFacts, withCardHash } from './approval-facts-hash.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listUpstreamCauses } from './capacity.js';
@@ -27,16 +33,20 @@ import { addDisruptions } from './disruption.js';
 import { withDryRun } from './dry-run.js';
 import { listFailingFingerprints } from './health.js';
 import { withRunsAs } from './host-access.js';
+import { checkHostNames, getOwner, type PlanOwners, resolveOwners } from './plan-owners.js';
 import {
   buildPolicyInput,
   decideOnFreshState,
   getDecisionScope,
-  loadApprovalRequest,
+  loadApprovalRequests,
   type ObservedState,
   type PolicyDecisionDeps,
+  scopeToOwner,
 } from './policy-decision.js';
 import { getCurrentRunId } from './run-id.js';
+import { addServiceConsent } from './service-consent.js';
 import { getClassifierRules, getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
+import { listProblems } from './touched-services.js';
 
 export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly subjectContexts: SubjectContexts;
@@ -55,17 +65,15 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
 export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
   return {
     async judge(evaluationInput): Promise<PolicyEvaluation> {
-      const open = getSubjectContext(deps.subjectContexts, getActionSubject(evaluationInput));
-      const context = evaluationInput.applied || evaluationInput.appliedBefore ? open : reuseRecentResponses(open);
-      const input = { ...evaluationInput, drafts: expandPlan(context.subject, evaluationInput.drafts) };
-      const refusal = checkStepNames(context, input);
-      const judgement = refusal ? refuseProposal(input, refusal) : await prepareAndEvaluate(deps, context, input);
+      const { drafts, refusal, ...owners } = resolveOwners(deps.subjectContexts, evaluationInput);
+      const input = { ...evaluationInput, drafts };
+      const judgement = refusal ? refuseProposal(input, refusal) : await prepareAndEvaluate(deps, owners, input);
       deps.onPolicyDecision(judgement.ruling.kind);
       return {
         ...judgement,
-        steps: await addDisruptions(deps, context, judgement),
-        ...(input.drafts.length !== evaluationInput.drafts.length && { drafts: input.drafts }),
-        ...listManualSteps(judgement, input.drafts, context),
+        steps: await addDisruptions(deps, owners.own, judgement),
+        ...(drafts.length !== evaluationInput.drafts.length && { drafts }),
+        ...listManualSteps(judgement, drafts, owners),
       };
     },
   };
@@ -75,126 +83,207 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
 function listManualSteps(
   { ruling, proposal, steps: decisions }: PolicyEvaluation,
   drafts: readonly StepDraft[],
-  context: SubjectContext,
+  owners: PlanOwners,
 ): Pick<PolicyEvaluation, 'manualSteps'> {
   const isAimedAtMedic = decisions.some((step) => step.ruling.code === 'MEDIC_POLICY_SELF');
   if (isAimedAtMedic || (ruling.kind !== 'forbidden' && ruling.kind !== 'unproven')) return {};
-  if (proposal.steps.length > 0) return { manualSteps: proposal.steps.map((step) => toManualStep(step, context)) };
+  if (proposal.steps.length > 0)
+    return { manualSteps: proposal.steps.map((step) => toManualStep(step, getOwner(owners, step))) };
   return ruling.code === 'MEDIC_POLICY_FORBIDDEN'
-    ? { manualSteps: drafts.map((draft) => draftToManualStep(draft, context)) }
+    ? { manualSteps: drafts.map((draft) => draftToManualStep(draft, getOwner(owners, draft))) }
     : {};
+}
+
+/** One service's share of a plan. `at` is a step's index in the whole plan, and `change` its prepared typed change. */
+type Share = readonly { readonly at: number; readonly draft: StepDraft; readonly change?: Step }[];
+
+interface DecidedStep extends Pick<StepEvaluation, 'approvalFacts' | 'margin' | 'rate'> {
+  readonly at: number;
+  readonly step: Step;
+  readonly decision: StepPolicyDecision;
+}
+
+interface DecidedShare extends Pick<PolicyEvaluation, 'ruling' | 'upstream' | 'origins'> {
+  /** Omitted if the steps could not be built. */
+  readonly decided?: readonly DecidedStep[];
+  readonly actions: PlannedActions<unknown>;
 }
 
 /** Reads from the hosts before the cluster state, so that the state is still fresh for the decision. */
 async function prepareAndEvaluate(
   deps: PolicyActivityDeps,
-  open: SubjectContext,
+  owners: PlanOwners,
   input: PolicyEvaluationInput,
 ): Promise<PolicyEvaluation> {
+  const { drafts, proposal, applied, appliedBefore } = input;
+  const { own: open, others } = owners;
   const signal = getCancellationSignal();
-  const planId = `${getCurrentRunId()} ${input.proposal.id}`;
-  const changes = await (deps.prepareChanges ?? prepareChanges)(input.drafts, {
-    ...deps,
-    open,
-    planId,
-    applied: input.applied,
-    appliedBefore: input.appliedBefore,
-    signal,
-  });
+  const planId = `${getCurrentRunId()} ${proposal.id}`;
+  const options = { ...deps, open, others, planId, applied, appliedBefore, signal };
+  const changes = await (deps.prepareChanges ?? prepareChanges)(drafts, options);
   if ('code' in changes) {
-    const { drafts, proposal } = input;
-    if (!drafts.some(({ kind }) => kind === 'action')) return refuseProposal(input, changes);
+    if (others.size > 0 || !drafts.some(({ kind }) => kind === 'action')) return refuseProposal(input, changes);
     const state = await open.observer.observe('vitals', signal);
     return refuseProposal(
       input,
       withFittingActions(changes, { service: open.subject, state, cause: proposal.cause, drafts }),
     );
   }
-  const fileSteps = [...changes.values()];
-  const [guard, origins = [], repeat] = await Promise.all([
-    discoverDataGuard(open, input.drafts, signal),
+  const shares = await Promise.all(
+    [...new Set(drafts.map(({ service }) => service))].map((service) => {
+      const share = drafts.flatMap((draft, at) =>
+        draft.service === service ? { at, draft, change: changes.get(at) } : [],
+      );
+      return decideShare(deps, getOwner(owners, { service }), input, share);
+    }),
+  );
+  const unbuilt = shares.find(({ decided }) => !decided);
+  if (unbuilt) return refuseProposal(input, withFittingActions(unbuilt.ruling, unbuilt.actions));
+  return combineShares(deps, owners, input, shares);
+}
+
+async function decideShare(
+  deps: PolicyActivityDeps,
+  open: SubjectContext,
+  input: PolicyEvaluationInput,
+  share: Share,
+): Promise<DecidedShare> {
+  const signal = getCancellationSignal();
+  const drafts = share.map(({ draft }) => draft);
+  const fileSteps = share.flatMap(({ change }) => change ?? []);
+  const [guard, origins, repeat] = await Promise.all([
+    discoverDataGuard(open, drafts, signal),
     input.applied ? undefined : open.fileRepairs?.trace(fileSteps, signal),
     open.fileRepairs?.explainRepeat(fileSteps),
   ]);
-  const request = { ...input, askFirst: input.askFirst ?? repeat };
+  const request = { ...input, drafts, askFirst: input.askFirst ?? repeat };
   const commandClassifiers = [...open.subject.commandClassifiers, ...(guard ? [guard] : [])];
   const context = { ...open, subject: { ...open.subject, commandClassifiers } };
   const decide = deps.decideOnFreshState ?? decideOnFreshState;
   const scope = getDecisionScope(
     open,
-    input.drafts.map((draft, at) => changes.get(at) ?? { action: draft.kind === 'action' ? draft.action : null }),
+    share.map(({ draft, change }) => change ?? { action: draft.kind === 'action' ? draft.action : null }),
   );
-  const evaluation = await decide(context, { now: deps.now, signal, scope }, (facts) =>
-    evaluateProposal(deps, context, request, { facts, changes }),
+  const result = await decide(context, { now: deps.now, signal, scope }, (facts) =>
+    decideSteps(deps, context, request, { facts, share }),
   );
-  const { upstream = [], proposal } = evaluation;
+  const steps = result.decided?.map(({ step }) => step) ?? [];
   // Other causes must be ruled out before a step that adds capacity, because extra capacity can mask them. A plan that
   // only restores values from when the node was healthy adds no capacity, so it is exempt.
   const onlyRestores = deps.onlyRestoresHealthyValues ?? onlyRestoresHealthyValues;
-  const isExempt = upstream.length > 0 && proposal.probe && (await onlyRestores(open.observer, proposal.steps, signal));
-  return { ...evaluation, ...(isExempt && { upstream: [] }), ...(origins.length > 0 && { origins }) };
+  const isExempt =
+    result.upstream.length > 0 && input.proposal.probe && (await onlyRestores(open.observer, steps, signal));
+  return { ...result, ...(isExempt && { upstream: [] }), origins };
 }
 
-async function evaluateProposal(
+/** Builds one service's steps, and makes that service's own decision on them. */
+async function decideSteps(
   deps: PolicyActivityDeps,
   subjectContext: SubjectContext,
   input: PolicyEvaluationInput,
-  { facts, changes }: { readonly facts: ObservedState; readonly changes: ReadonlyMap<number, Step> },
-): Promise<PolicyEvaluation> {
-  const { ticket, agent, phase, proposal, drafts, why = [], askFirst, isUnderway } = input;
-  const actions = { service: subjectContext.subject, state: facts.clusterState, cause: proposal.cause, drafts };
+  { facts, share }: { readonly facts: ObservedState; readonly share: Share },
+): Promise<DecidedShare> {
+  const { ticket, agent, phase, proposal, drafts, askFirst } = input;
+  const { clusterState } = facts;
+  const actions = { service: subjectContext.subject, state: clusterState, cause: proposal.cause, drafts };
   const missing = checkCommandsExist(actions);
-  if (missing) return refuseProposal(input, withFittingActions(missing, actions));
+  if (missing) return { ruling: missing, upstream: [], actions };
   const rules = getClassifierRules(subjectContext, deps.self);
-  const steps = drafts.flatMap((draft, index) => {
+  const build = (draft: StepDraft) => {
     if (draft.kind === 'patch') return buildManualStep(ticket, draft);
     if (draft.kind === 'call') return withRunsAs(buildCallStep(draft, rules), subjectContext.hosts);
     const action = draft.kind === 'action' && findAction(subjectContext.subject, draft.action);
-    return action && 'call' in action
-      ? (buildActionStep(action, draft.target, facts.clusterState) ?? [])
-      : (changes.get(index) ?? []);
-  });
-  const request = { phase: phase as Phase, cause: proposal.cause, agent, facts, askFirst };
-  const planEvaluation = evaluatePlanPolicy(
-    await Promise.all(steps.map((step) => buildPolicyInput(deps, subjectContext, { ...request, step }))),
-  );
-  const trialDeps = { secrets: deps.secrets, signal: getCancellationSignal() };
-  const stepDecisions = await Promise.all(
-    planEvaluation.steps.map(({ commands, ruling, stops }, at) =>
-      withDryRun(
-        subjectContext,
-        {
-          step: steps[at] as Step,
-          ruled: { commands, ruling, ...(stops && { stops }) },
-          clusterState: facts.clusterState,
-        },
-        trialDeps,
-      ),
-    ),
-  );
-  const policyDecision = getStrictestDecision([planEvaluation.ruling, ...stepDecisions.map((step) => step.ruling)]);
-  const empty = isUnderway || policyDecision.kind === 'forbidden' ? null : checkEmptyPlan(steps, stepDecisions);
-  if (empty) return refuseProposal(input, empty);
-  const isApprovable = policyDecision.kind !== 'unproven' || !hasUnfilledCommand(actions);
-  const approvalInput = { subject: subjectContext.subject.name, ruling: policyDecision.kind, steps };
-  const { authority, approvalRequest } = await loadApprovalRequest(deps, approvalInput);
-  const plan = {
-    proposal: { ...proposal, steps },
-    steps: stepDecisions,
-    margin: planEvaluation.steps.find((step) => step.margin)?.margin ?? '',
+    return action && 'call' in action ? buildActionStep(action, draft.target, clusterState) : null;
   };
-  const approvalFacts = withCardHash({ ...plan, basis: planEvaluation.approvalFacts }, why);
+  const built = share.flatMap(({ at, draft, change }) => {
+    const step = build(draft) ?? change;
+    return step ? { at, step: { ...step, ...(draft.service && { service: draft.service }) } } : [];
+  });
+  const trialDeps = { secrets: deps.secrets, signal: getCancellationSignal() };
+  const decided = await Promise.all(
+    built.map(async ({ at, step }): Promise<DecidedStep> => {
+      const scoped = scopeToOwner(getActionSubject(input), proposal.cause, step);
+      const request = { phase: phase as Phase, agent, facts, askFirst, step, ...scoped };
+      const { commands, ruling, stops, ...rest } = evaluateStepPolicy(
+        await buildPolicyInput(deps, subjectContext, request),
+      );
+      const ruled = { commands, ruling, ...(stops && { stops }) };
+      return {
+        ...rest,
+        at,
+        step,
+        decision: await withDryRun(subjectContext, { step, ruled, clusterState }, trialDeps),
+      };
+    }),
+  );
+  const upstream = listUpstreamCauses({ subjectContext, rules, facts, steps: built.map(({ step }) => step) });
+  return { ruling: getStrictestDecision(decided.map(({ decision }) => decision.ruling)), decided, upstream, actions };
+}
+
+async function consultOtherServices(
+  deps: PolicyActivityDeps,
+  owners: PlanOwners,
+  input: PolicyEvaluationInput,
+  one: DecidedStep,
+): Promise<DecidedStep> {
+  const { ruling } = one.decision;
+  const isSettled = ruling.kind === 'forbidden' || ruling.kind === 'read';
+  const affects = isSettled ? [] : await findAffectedServices(deps, getOwner(owners, one.step), one.step);
+  const step = { ...one.step, ...(affects.length > 0 && { affects }) };
+  const request = { own: getActionSubject(input), step, phase: input.phase as Phase, agent: input.agent };
+  const decision = { ...one.decision, ruling: await addServiceConsent(deps, request, ruling) };
+  return { ...one, step, decision, approvalFacts: [...listServiceFacts(step), ...one.approvalFacts] };
+}
+
+async function combineShares(
+  deps: PolicyActivityDeps,
+  owners: PlanOwners,
+  input: PolicyEvaluationInput,
+  shares: readonly DecidedShare[],
+): Promise<PolicyEvaluation> {
+  const own = getActionSubject(input);
+  const ordered = shares.flatMap(({ decided = [] }) => decided).sort((a, b) => a.at - b.at);
+  const decided = await Promise.all(ordered.map((one) => consultOtherServices(deps, owners, input, one)));
+  const [steps, decisions] = [decided.map(({ step }) => step), decided.map(({ decision }) => decision)];
+  const { ruling, approvalFacts } = combineStepEvaluations(decided.map((one) => ({ ...one, ...one.decision })));
+  const empty = input.isUnderway || ruling.kind === 'forbidden' ? null : checkEmptyPlan(steps, decisions);
+  const refusal = empty ?? checkHostNames(owners, steps);
+  if (refusal) return refuseProposal(input, refusal);
+  const isApprovable = ruling.kind !== 'unproven' || !shares.some(({ actions }) => hasUnfilledCommand(actions));
+  const requests = await loadApprovalRequests(deps, { own, ruling: ruling.kind, steps });
+  const margin = decided.find((one) => one.margin)?.margin ?? '';
+  const plan = { proposal: { ...input.proposal, steps }, steps: decisions, margin };
+  const basis = withCardHash({ ...plan, basis: approvalFacts }, input.why ?? []);
+  const origins = shares.flatMap((share) => share.origins ?? []);
   return {
     ...plan,
-    ruling: withFittingActions(policyDecision, actions),
-    basis: approvalFacts,
-    basisHash: hashApprovalFacts(approvalFacts),
-    broken: listFailingFingerprints(subjectContext.subject, facts.clusterState),
-    rate: planEvaluation.steps.find((step) => step.rate)?.rate ?? null,
-    upstream: listUpstreamCauses({ subjectContext, rules, facts, steps }),
+    ruling: shares.reduce((explained, { actions }) => withFittingActions(explained, actions), ruling),
+    basis,
+    basisHash: hashApprovalFacts(basis),
+    ...(await listFailuresBefore(deps, owners.own, listOtherServices(steps, own), shares)),
+    rate: decided.find((one) => one.rate)?.rate ?? null,
+    upstream: [...new Set(shares.flatMap(({ upstream }) => upstream))],
     run: getCurrentRunId(),
-    ...(isApprovable && { need: getApprovalRequirement(authority, approvalRequest) }),
+    ...(isApprovable && { need: getPlanRequirement(requests) }),
+    ...(origins.length > 0 && { origins }),
   };
+}
+
+/** Records what fails before the repair, so that the repair is not blamed for it. */
+async function listFailuresBefore(
+  { subjectContexts }: PolicyActivityDeps,
+  own: SubjectContext,
+  others: readonly string[],
+  shares: readonly DecidedShare[],
+): Promise<Pick<PolicyEvaluation, 'broken' | 'problemsElsewhere'>> {
+  const observe = ({ observer }: SubjectContext) => observer.observe('placement', getCancellationSignal());
+  const read = async (context: SubjectContext) => listProblems(context, await observe(context));
+  const [state, problems] = await Promise.all([
+    shares.find(({ actions }) => actions.drafts[0]?.service === undefined)?.actions.state ?? observe(own),
+    Promise.all(others.map((name) => read(getSubjectContext(subjectContexts, name)))),
+  ]);
+  const broken = listFailingFingerprints(own.subject, state);
+  return { broken, ...(others.length > 0 && { problemsElsewhere: problems.flat() }) };
 }
 
 /** Beside a real change, the start of a running unit is allowed, because it makes systemd read the unit's files again. */
@@ -225,21 +314,6 @@ const refuseProposal = ({ proposal }: PolicyEvaluationInput, refusal: Refusal | 
   rate: null,
   upstream: [],
 });
-
-function checkStepNames(
-  { subject, patches }: SubjectContext,
-  { drafts, applied = [] }: PolicyEvaluationInput,
-): Refusal | null {
-  const code = 'MEDIC_POLICY_SCOPE';
-  const unknown = drafts.find((draft) =>
-    draft.kind === 'action' ? !findAction(subject, draft.action) : draft.kind === 'patch' && !patches,
-  );
-  if (unknown) return { code, reason: `unknown action: ${getDraftName(unknown)}` };
-  const detached = findDetachedStep(subject, drafts, applied.length > 0);
-  return detached ? { code, reason: `${getDraftName(detached)} must follow the action's previous step` } : null;
-}
-
-const getDraftName = (draft: StepDraft): string => (draft.kind === 'action' ? draft.action : draft.describe);
 
 /** Timeout for an ad hoc call. Predefined actions set their own. */
 const CALL_TIMEOUT_MS = 30_000;

@@ -2,16 +2,10 @@ import type { Approval } from '../src/domain/approval/approval.js';
 import type { PolicyDecision } from '../src/domain/approval/proposal.js';
 import { getActionSubject, instant } from '../src/domain/ids.js';
 import { addMs } from '../src/domain/ticket/waits.js';
-import { getApprovalRequirement } from '../src/policy/authority.js';
-import {
-  type ApprovalContext,
-  hasEnoughApprovals,
-  listValidApprovals,
-  validateApproval,
-} from '../src/policy/validate-approval.js';
+import { countPlanApprovals, type PlanApprovalContext, validatePlanAnswer } from '../src/policy/plan-approvals.js';
 import type { ActionInput } from '../workflows/activity-contract.js';
 import { hashApprovalFacts } from './approval-facts-hash.js';
-import { loadApprovalRequest, type PolicyDecisionDeps } from './policy-decision.js';
+import { loadApprovalRequests, type PolicyDecisionDeps } from './policy-decision.js';
 import { getCurrentRunId } from './run-id.js';
 
 type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
@@ -31,8 +25,8 @@ export async function getRefusalReason(
     return `the policy decision is now ${policyDecision.kind}: ${policyDecision.reason}`;
   if (input.run !== undefined && input.run !== getCurrentRunId())
     return "the ticket's Temporal workflow was reset after the plan was approved";
-  const approvalInput = { subject: getActionSubject(input), ruling: policyDecision.kind, steps: [input.plan] };
-  const request = await loadApprovalRequest(deps, approvalInput);
+  const approvalInput = { own: getActionSubject(input), ruling: policyDecision.kind, steps: [input.plan] };
+  const request = await loadApprovalRequests(deps, approvalInput);
   const { proposal, approvedBy } = input;
   const basisHash = hashApprovalFacts(input.basis);
   // An approval also covers the rollback, even if the approval has since expired.
@@ -45,16 +39,19 @@ export async function getRefusalReason(
 }
 
 async function describeMissingApprovals(
-  approvalContext: ApprovalContext,
+  approvalContext: PlanApprovalContext,
   approvals: readonly Approval[],
 ): Promise<string | null> {
-  const validApprovals = await listValidApprovals(approvalContext, approvals);
-  if (hasEnoughApprovals(approvalContext, validApprovals)) return null;
+  const { short } = await countPlanApprovals(approvalContext, approvals);
+  if (short.length === 0) return null;
   const lost: string[] = [];
   for (const approval of approvals) {
-    const validation = await validateApproval(approvalContext, approval);
+    const validation = await validatePlanAnswer(approvalContext, approval);
     if (!validation.ok) lost.push(`the approval by ${approval.by} is no longer valid: ${validation.reason}`);
   }
-  const { people } = getApprovalRequirement(approvalContext.authority, approvalContext.approvalRequest);
-  return [...lost, `the plan has ${validApprovals.length} of ${people} required approvals`].join('; ');
+  const counts = short.map(
+    ({ service, valid, people }) =>
+      `the plan has ${valid.length} of ${people} required approvals${approvalContext.requests.length > 1 ? ` for ${service}` : ''}`,
+  );
+  return [...lost, ...counts].join('; ');
 }

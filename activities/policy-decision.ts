@@ -3,6 +3,7 @@ import { getChangeFacts } from '../src/changes/verify-step.js';
 import type { Agent } from '../src/domain/agents/agent.js';
 import type { PolicyDecision, PolicyDecisionKind, Step } from '../src/domain/approval/proposal.js';
 import { getPolicyActionName } from '../src/domain/approval/proposal.js';
+import { listStepServices, viewStepFrom } from '../src/domain/approval/services.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
 import { serializeCall } from '../src/domain/diagnosis/query.js';
 import { type Instant, instant, msBetween } from '../src/domain/ids.js';
@@ -12,7 +13,8 @@ import type { ApprovalRequest, Authority } from '../src/policy/authority.js';
 import { disruptsNoMember } from '../src/policy/changes/disruption.js';
 import type { SelfScope } from '../src/policy/classifiers/self.js';
 import type { StepPolicyInput } from '../src/policy/evaluate.js';
-import { getEffectiveAutonomy, type PolicyFile } from '../src/policy/policy-file.js';
+import type { PlanRequests } from '../src/policy/plan-approvals.js';
+import { type Autonomy, getEffectiveAutonomy, type PolicyFile } from '../src/policy/policy-file.js';
 import type { QuorumState } from '../src/policy/quorum-state.js';
 import type { NamedAction } from '../src/subject/action.js';
 import { listActionsInScope } from '../src/subject/agent-scope.js';
@@ -186,11 +188,42 @@ function checkPrecondition(
   return step.change ? null : checkActionEffect(action, facts.clusterState, step.target);
 }
 
-export async function loadApprovalRequest(
-  deps: Pick<PolicyDecisionDeps, 'policy' | 'authority'>,
-  { subject, ruling, steps }: Pick<ApprovalRequest, 'subject' | 'ruling' | 'steps'>,
-): Promise<{ readonly authority: Authority; readonly approvalRequest: ApprovalRequest }> {
-  const [{ environment, autonomy }, authority] = await Promise.all([deps.policy(subject), deps.authority()]);
-  const inForce = getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
-  return { authority, approvalRequest: { subject, environment, autonomy: inForce, ruling, steps } };
+/**
+ * A cause limits the steps of its own service to its target. It says nothing about the nodes of another service, so a
+ * step there is limited to its own target, and a person decides whether it belongs to the repair.
+ */
+export const scopeToOwner = (own: string, cause: Cause, step: Step): { cause: Cause; askFirst?: string } =>
+  (cause.service ?? own) === (step.service ?? own)
+    ? { cause }
+    : { cause: { class: cause.class, target: step.target }, askFirst: 'the diagnosed cause is in another service' };
+
+type AuthorityDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority'>;
+
+export async function loadAutonomy(deps: AuthorityDeps, subject: string): Promise<Autonomy> {
+  const [{ autonomy }, authority] = await Promise.all([deps.policy(subject), deps.authority()]);
+  return getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
+}
+
+/** Builds a request for each service that the steps touch. Nobody can approve if one, or the ticket's, only observes. */
+export async function loadApprovalRequests(
+  deps: AuthorityDeps,
+  {
+    own,
+    ruling,
+    steps,
+  }: { readonly own: string; readonly ruling: PolicyDecisionKind; readonly steps: readonly Step[] },
+): Promise<PlanRequests> {
+  const authority = await deps.authority();
+  const load = async (subject: string): Promise<ApprovalRequest> => {
+    const { environment, autonomy } = await deps.policy(subject);
+    const seen = steps.flatMap((step) => {
+      const affected = step.affects?.find(({ service }) => service === subject);
+      return affected ? viewStepFrom(affected, step) : (step.service ?? own) === subject ? step : [];
+    });
+    const inForce = getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
+    return { subject, environment, autonomy: inForce, ruling, steps: seen };
+  };
+  const all = await Promise.all([...new Set([own, ...listStepServices(steps, own)])].map(load));
+  const observed = all.find(({ autonomy }) => autonomy === 'observe');
+  return { authority, requests: observed ? [observed] : all.filter((one) => all.length === 1 || one.steps.length > 0) };
 }

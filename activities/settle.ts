@@ -27,7 +27,10 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
   return {
     async settle({ ticket, subject, proposal, step, try: attempt, plan, isGivenUp }): Promise<StepReconciliation> {
       const journalMethod = isGivenUp ? 'close' : 'read';
-      const subjectContext = getSubjectContext(deps.subjectContexts, getActionSubject({ ticket, subject }));
+      const subjectContext = getSubjectContext(
+        deps.subjectContexts,
+        plan.service ?? getActionSubject({ ticket, subject }),
+      );
       const key = { run: getCurrentRunId(), proposal, step, try: attempt };
       const host = plan.call.kind === 'shell' ? subjectContext.hosts.get(plan.call.host) : undefined;
       const onHost = host && createJournal({ host, dir: deps.journalDir });

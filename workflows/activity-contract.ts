@@ -10,6 +10,7 @@ import type {
   Step,
   StepPolicyDecision,
 } from '../src/domain/approval/proposal.js';
+import type { ServiceNode, TouchedService } from '../src/domain/approval/services.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { PreparedChange } from '../src/domain/changes/prepared.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
@@ -80,7 +81,17 @@ export interface BookkeepingActivities {
   archive(input: { readonly ticket: StoredTicket; readonly report: string }): Promise<{ readonly path: string }>;
 }
 
-export interface GateRequest extends Omit<LeaseRequest, 'run' | 'key' | 'isLockedByGate'>, StepRef {
+export interface GateRequest extends Omit<LeaseRequest, 'run' | 'key' | 'isLockedByGate' | 'disturbs'>, StepRef {
+  /** Set if the plan reaches beyond the ticket's service. */
+  readonly across?: {
+    readonly owner: string;
+    /** The nodes that this step may interrupt. */
+    readonly disturbed: readonly ServiceNode[];
+    /** The nodes of this step and of those that follow it. */
+    readonly remaining: readonly ServiceNode[];
+    /** Replaces `plan.places`, because each service has its own names for them. */
+    readonly places: readonly ServiceNode[];
+  };
   /** `places` are the nodes and hosts that the plan changes. Omitted by older versions. */
   readonly plan?: Pick<SlotRequest, 'unattended' | 'verifyMs' | 'isCritical' | 'since'> & {
     readonly places: readonly string[];
@@ -94,7 +105,7 @@ export interface GateActivities {
    * Releases the ticket's locks, but not its slot. If the permitted step definitely never started, pass it as `unused`,
    * so that it does not count towards the rate limit.
    */
-  release(input: ActionScope & { readonly unused?: StepRef }): Promise<void>;
+  release(input: ActionScope & { readonly unused?: StepRef; readonly others?: readonly string[] }): Promise<void>;
   leaveGate(input: { readonly ticket: TicketId }): Promise<void>;
   suspend(input: {
     readonly ticket: TicketId;
@@ -214,6 +225,8 @@ export interface QueryActivities {
       /** Set for a recovery without a repair by Medic. Only the ticket's own violations are then considered. */
       readonly withoutRepair?: true;
       readonly awaits?: AwaitedRecovery;
+      /** The other services that the repair has touched. Their earlier problems are in `concern.before`. */
+      readonly touched?: readonly TouchedService[];
     },
   ): Promise<VerificationSample & { readonly probed?: Evidence; readonly violations?: readonly Violation[] }>;
   /** Lists the nodes and other targets that a maintenance window can cover. Empty if they cannot be listed now. */
@@ -349,6 +362,8 @@ export interface PolicyEvaluation extends RestartAnswer {
   readonly margin: string;
   /** Fingerprints of the violations that were present when the decision was made. */
   readonly broken: readonly string[];
+  /** Like `broken`, for the other services that the plan touches. Omitted if it touches none. */
+  readonly problemsElsewhere?: readonly string[];
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
   /**
    * Underlying causes that could also explain the symptoms, and that must be refuted before a plan adds, moves or
@@ -402,7 +417,12 @@ export interface AuthoriseInput {
 export type Authorisation =
   /** The decision is a denial, or there are now enough approvals. `approvals` lists the valid ones. */
   | { readonly kind: 'counts'; readonly approvals: readonly Approval[] }
-  | { readonly kind: 'more'; readonly approvals: readonly Approval[]; readonly need: ApprovalRequirement }
+  | {
+      readonly kind: 'more';
+      readonly approvals: readonly Approval[];
+      readonly need: ApprovalRequirement;
+      readonly waitsFor?: readonly string[];
+    }
   /** The approver's decision is not accepted. `code` comes from the error registry. */
   | { readonly kind: 'refused'; readonly code: string; readonly reason: string }
   /** The ticket's workflow was reset after it requested approval, so it must request approval again. */

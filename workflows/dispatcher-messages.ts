@@ -1,5 +1,11 @@
 import { reopenTicket, type Unfreeze } from '../src/domain/dispatch/dispatcher.js';
-import { grantLease, type LeaseRelease, type LeaseRequest, releaseLease } from '../src/domain/dispatch/lease.js';
+import {
+  endDisturbance,
+  grantLease,
+  type LeaseRelease,
+  type LeaseRequest,
+  releaseLease,
+} from '../src/domain/dispatch/lease.js';
 import type { EndMaintenanceRequest, MaintenanceRequest } from '../src/domain/dispatch/maintenance.js';
 import type { Report } from '../src/domain/monitor/violation.js';
 import { MESSAGES, type TicketClosed, type TicketReopened } from './contract.js';
@@ -38,7 +44,8 @@ export function registerDispatcherHandlers(context: DispatcherContext, waiting: 
   });
   handlers.signal(MESSAGES.release, {
     shapes: [payloads.release],
-    handle: (release: LeaseRelease) => update((dispatcher) => releaseLease(dispatcher, release)),
+    handle: (release: LeaseRelease) =>
+      update((dispatcher) => endDisturbance(releaseLease(dispatcher, release), release, now())),
   });
   handlers.update(MESSAGES.lease, {
     shapes: [payloads.lease],

@@ -27,6 +27,7 @@ import {
   summarizeReport,
   uncountTicket,
 } from '../src/domain/dispatch/dispatcher.js';
+import { deferDisturbances } from '../src/domain/dispatch/lease.js';
 import { classifyRecurrence } from '../src/domain/dispatch/recurrence.js';
 import { listRefreshes } from '../src/domain/dispatch/refresh.js';
 import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../src/domain/ids.js';
@@ -125,7 +126,7 @@ interface ReportContext {
 async function handleReport(handling: ReportContext, message: Report): Promise<void> {
   const { context } = handling;
   if (isDuplicateReport(context, message)) return;
-  const report = filterSuppressedViolations(context, message);
+  const report = deferDisturbances(context.get(), filterSuppressedViolations(context, message), now());
   await refreshTickets(handling, report);
   const dispatch = correlate(context.get().tickets, report, getCorrelationRules());
   await applyDispatch(handling, { dispatch, at: message.at });

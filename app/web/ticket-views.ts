@@ -94,7 +94,9 @@ function buildCard(ticket: Ticket): Card | null {
     changes: changes.flatMap(markLineBreaks),
     isIrreversible: proposal.steps.some(({ inverse }) => inverse.kind === 'irreversible'),
     expiresAt,
-    approvers: need ? { ...need, who: [...need.who] } : null,
+    approvers: need
+      ? { ...need, who: [...need.who], services: need.services?.map((one) => ({ ...one, who: [...one.who] })) }
+      : null,
     approvedBy: approvals.map(({ by }) => by),
   };
 }

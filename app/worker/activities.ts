@@ -23,6 +23,7 @@ import { createSampleActivities } from '../../activities/sample.js';
 import { createSettleActivities } from '../../activities/settle.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
 import { createTargetsActivities } from '../../activities/targets.js';
+import { withTouchedServices } from '../../activities/touched-services.js';
 import { createWatchActivities, type WatchDeps, type WatchShare } from '../../activities/watch.js';
 import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import { loadAgent } from '../../src/config/agent.js';
@@ -199,13 +200,16 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         {
           ...createQueryActivities(queryDeps),
           ...createProbeActivities(queryDeps),
-          ...createSampleActivities({
+          ...withTouchedServices(
             subjectContexts,
-            dispatcher,
-            evidence,
-            now,
-            runProbe: createProbeRunner(queryDeps),
-          }),
+            createSampleActivities({
+              subjectContexts,
+              dispatcher,
+              evidence,
+              now,
+              runProbe: createProbeRunner(queryDeps),
+            }),
+          ),
           ...createPolicyActivities({
             ...policyDeps,
             subjectContexts,

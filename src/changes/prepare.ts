@@ -30,6 +30,8 @@ const MAX_COMMAND_BYTES = 38 * 1024;
 
 export interface PrepareOptions {
   readonly open: Pick<OpenSubject, 'subject' | 'observer' | 'hosts' | 'readSecrets'>;
+  /** The services that the drafts name. `open` is the service of the other drafts. */
+  readonly others?: ReadonlyMap<string, PrepareOptions['open']>;
   /** The plan's ID. The folders that the plan's steps create on the hosts are named after this ID. */
   readonly planId: string;
   /** Default directory on a host for command records and rollback data. A host's own setting overrides it. */
@@ -51,20 +53,18 @@ type DataDirs = Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
  */
 export async function prepareChanges(
   drafts: readonly StepDraft[],
-  options: PrepareOptions,
+  common: PrepareOptions,
 ): Promise<ReadonlyMap<number, Step> | Refusal> {
-  const { subject, observer } = options.open;
   const steps = new Map<number, Step>();
-  if (!drafts.some((draft) => isChangeDraft(subject, draft))) return steps;
-  const state = await observer.observe('vitals', options.signal);
-  const plan = { state, dataByHost: new Map<string, DataDirs>(), comparisons: cacheResponses(observer) };
-  // Each comparison takes seconds, so the nodes of a plan are not compared one after the other.
-  const edited = new Set(
-    drafts.flatMap((one) => (one.kind === 'change' && isPathChange(one.change) ? one.target : [])),
-  );
-  if (edited.size > 1)
-    await Promise.all([...edited].map((node) => readComparison(plan.comparisons, node, options.signal)));
+  const plans = new Map<string | undefined, ServiceReads>();
   for (const [index, draft] of drafts.entries()) {
+    const options = { ...common, open: common.others?.get(draft.service ?? '') ?? common.open };
+    const { subject } = options.open;
+    if (!isChangeDraft(subject, draft)) continue;
+    const own = drafts.filter(({ service }) => service === draft.service);
+    const plan = plans.get(draft.service) ?? (await readService(own, options));
+    plans.set(draft.service, plan);
+    const { state } = plan;
     const found = draft.kind === 'action' ? findAction(subject, draft.action) : undefined;
     const action = found && 'changes' in found ? found : undefined;
     const change = draft.kind === 'change' ? draft.change : action?.changes[0]?.(draft.target, state);
@@ -75,9 +75,13 @@ export async function prepareChanges(
     );
     if (issues) return reject(`step ${index + 1} is not a valid change: ${issues.join('; ')}`);
     const node = action ? getTargetNode(draft.target) : draft.target;
+    // A host's files and units are the same for all its services, but each service has its own settings.
+    const earlier = [...steps].flatMap(([at, step]) =>
+      !isServiceChange(change) || drafts[at]?.service === draft.service ? step : [],
+    );
     const built = await prepareChange(
       change,
-      { ...plan, target: node, index, earlier: [...steps.values()], rulesOutData: action?.rulesOutData },
+      { ...plan, target: node, index, earlier, rulesOutData: action?.rulesOutData },
       options,
     );
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
@@ -89,6 +93,19 @@ export async function prepareChanges(
     );
   }
   return steps;
+}
+
+type ServiceReads = Pick<PlanProgress, 'state' | 'dataByHost' | 'comparisons'>;
+
+async function readService(drafts: readonly StepDraft[], { open, signal }: PrepareOptions): Promise<ServiceReads> {
+  const state = await open.observer.observe('vitals', signal);
+  const comparisons = cacheResponses(open.observer);
+  // Each comparison takes seconds, so the nodes of a plan are not compared one after the other.
+  const edited = new Set(
+    drafts.flatMap((one) => (one.kind === 'change' && isPathChange(one.change) ? one.target : [])),
+  );
+  if (edited.size > 1) await Promise.all([...edited].map((node) => readComparison(comparisons, node, signal)));
+  return { state, dataByHost: new Map(), comparisons };
 }
 
 /** Gives a step its action's name and target, by which policy pre-approves it and limits its rate. */
@@ -115,7 +132,7 @@ async function markRestore(step: Step, comparisons: Responder, { signal }: Prepa
 type Responder = Pick<OpenSubject['observer'], 'http'>;
 
 /** Caches query responses, so that each node is compared with its healthy state at most once per plan. */
-function cacheResponses(observer: Responder): Responder {
+export function cacheResponses(observer: Responder): Responder {
   const responses = new Map<string, ReturnType<Responder['http']>>();
   return {
     http(call, signal) {

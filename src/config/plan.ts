@@ -16,6 +16,7 @@ const MISSING_DESCRIBE_ERROR = 'needs a `describe` field, because the step is no
 
 const Step = z
   .strictObject({
+    service: Text.optional(),
     target: Text,
     action: Text.optional(),
     change: ChangeSchema.optional(),
@@ -57,7 +58,10 @@ export type PlanInput = Pick<Amendment, 'title' | 'effect' | 'risk' | 'steps'>;
 /** Reads a plan in YAML or JSON. Throws `MEDIC_CONFIG_*` with line and column. */
 export function parsePlan(text: YamlText): PlanInput {
   const { steps, ...words } = parseYaml(text, Plan);
-  return { ...words, steps: steps.map(toDraft) };
+  return {
+    ...words,
+    steps: steps.map((step) => ({ ...toDraft(step), ...(step.service && { service: step.service }) })),
+  };
 }
 
 /** Returns the execution methods (action, change, command or API call) that a step fully specifies. */
@@ -91,6 +95,7 @@ const HELP = `# Edit the steps and save. Policy evaluates the edited plan from s
 #   {change: {kind: KIND, ...}, target: NAME}                         a typed change; see src/changes/README.md
 #   {describe: TEXT, target: NAME, host: NAME, command: TEXT}         a command on a host
 #   {describe: TEXT, target: NAME, api: NAME, method: POST, path: /}  an HTTP request; body and node are optional
+# A step on a node of another service names it: service: NAME
 # A command or an HTTP request can specify how to roll back: undo: TEXT
 # Describe the new plan's effect and risk for the approver:
 # effect: TEXT
@@ -105,10 +110,11 @@ export function formatPlanForEditing({
   readonly title: string;
   readonly steps: readonly PlanStep[];
 }): string {
-  return HELP + stringify({ title, steps: steps.map(toEditableStep) });
+  return HELP + stringify({ title, steps: steps.map((step) => ({ service: step.service, ...toEditableStep(step) })) });
 }
 
 interface PlanStep {
+  readonly service?: string;
   readonly describe: string;
   readonly action: string | null;
   readonly target: string;

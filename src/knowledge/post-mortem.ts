@@ -103,7 +103,10 @@ function buildFrontMatter(
 function listRepairs({ fixedBy, phase, applied }: Ticket): string[] | null {
   if (fixedBy) return [describeManualFix(fixedBy)];
   const repairs = new Set(
-    applied.flatMap(({ action, describe, isCheck }) => getPolicyActionName(action) ?? (isCheck ? [] : describe)),
+    applied.flatMap(({ action, describe, isCheck, service }) => {
+      const repair = getPolicyActionName(action) ?? (isCheck ? null : describe);
+      return repair === null ? [] : service ? `${service}: ${repair}` : repair;
+    }),
   );
   return repairs.size > 0 && phase !== 'self-cleared' ? [...repairs] : null;
 }

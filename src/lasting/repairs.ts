@@ -82,7 +82,7 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
       );
     },
     async remember(ticket) {
-      const repairs = ticket.phase === 'resolved' ? listRepairs(ticket.applied) : [];
+      const repairs = ticket.phase === 'resolved' ? listRepairs(ticket.applied.filter(({ service }) => !service)) : [];
       if (repairs.length === 0) return;
       const fingerprints = listAllViolations(ticket).map(({ fingerprint }) => fingerprint);
       const added = repairs.map(

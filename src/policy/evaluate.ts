@@ -196,19 +196,23 @@ function decideNamedChange(prepared: PreparedChange, own: Influence, input: Step
 }
 
 /** Makes the policy decision for a plan, which is the strictest of the decisions for its steps. */
-export function evaluatePlanPolicy(inputs: readonly StepPolicyInput[]): {
+export function combineStepEvaluations<S extends Pick<StepEvaluation, 'ruling' | 'approvalFacts'>>(
+  steps: readonly S[],
+): {
   readonly ruling: PolicyDecision;
   /** The facts on which the decisions for all steps are based. The facts of step N are prefixed with `step N: `. */
   readonly approvalFacts: ApprovalFacts;
-  readonly steps: readonly StepEvaluation[];
+  readonly steps: readonly S[];
 } {
-  const steps = inputs.map(evaluateStepPolicy);
   return {
     ruling: getStrictestDecision(steps.map((step) => step.ruling)),
     approvalFacts: steps.flatMap((step, index) => prefixStepFacts(index + 1, step.approvalFacts)),
     steps,
   };
 }
+
+export const evaluatePlanPolicy = (inputs: readonly StepPolicyInput[]) =>
+  combineStepEvaluations(inputs.map(evaluateStepPolicy));
 
 /** Makes the policy decision for a query, which may run only if every part is read-only. */
 export function evaluateQueryPolicy(call: Call, rules: ClassificationRules): PolicyDecision {

@@ -54,10 +54,10 @@ export const isManagedUnit = (name: string, { units }: Pick<Manager, 'units'>): 
 const refuseOwned = (what: string, { name }: Manager): PolicyDecision =>
   forbid(`${name} manages this service, so only ${name} may use ${what}: run one of the service's operations instead`);
 
-const checkFailover = (movesMember: boolean, { failover }: Manager): PolicyDecision | null =>
+export const checkFailover = (movesMember: boolean, { failover }: Manager): PolicyDecision | null =>
   movesMember && failover !== null ? forbid(failover) : null;
 
-function checkLeaders(stopped: readonly Target[], { name, leaders }: Manager): PolicyDecision | null {
+export function checkLeaders(stopped: readonly Target[], { name, leaders }: Manager): PolicyDecision | null {
   const leader = stopped.find((member) => leaders.includes(member));
   return leader
     ? forbid(`stopping ${leader} would force ${name} to fail over: use an operation to switch over or to restart it`)

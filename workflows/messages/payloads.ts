@@ -204,6 +204,7 @@ export const lease = objectOf<LeaseRequest>({
   forMs: durationMs,
   rate: omissible(objectOf({ times: number, withinMs: number })),
   isLockedByGate: optional(flag),
+  disturbs: optional(texts),
 });
 
 export const slot = objectOf<SlotRequest>({
@@ -212,6 +213,7 @@ export const slot = objectOf<SlotRequest>({
   subject: text,
   target: text,
   hosts: texts,
+  services: optional(texts),
   forMs: durationMs,
   verifyMs: durationMs,
   unattended: texts,

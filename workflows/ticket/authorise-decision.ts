@@ -85,11 +85,13 @@ function awaitMoreApprovals(
   const isNew = !before.some(({ by }) => by === decision.by);
   const count = { have: authorisation.approvals.length, need: authorisation.need.people };
   storeApprovals(run, decision, authorisation.approvals);
+  const { need, waitsFor } = authorisation;
+  if (waitsFor && run.ticket.pending) run.updateState({ pending: { ...run.ticket.pending, need } });
   const number = run.ticket.pending?.proposal.number ?? 0;
   const { answer, by, note } = decision;
   if (isNew)
     run.recordEvent({ type: 'decided', proposal: number, answer, by, note, ...describeSignature(decision), count });
-  const progressText = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver`;
+  const progressText = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver${waitsFor ? ` for ${waitsFor.join(', ')}` : ''}`;
   answers.replies.set(decision, {
     accepted: isNew ? progressText : `${progressText}; ${by} has already approved and counts only once`,
   });

@@ -10,6 +10,7 @@ import {
   type Proposal,
   type StepDraft,
 } from '../../src/domain/approval/proposal.js';
+import { listOtherServices } from '../../src/domain/approval/services.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
 import { proposalId } from '../../src/domain/ids.js';
@@ -40,7 +41,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   if (!pending) return run.transition('notFounded', 'no proposal is pending');
   const rawEvaluation = await evaluateWithRetries(run, inbox, pending);
   if (!rawEvaluation) return;
-  const evaluation = reuseApprovalRequest(pending, rawEvaluation);
+  const { problemsElsewhere = [], ...evaluation } = reuseApprovalRequest(pending, rawEvaluation);
   const first = pending.ruling === null;
   run.updateState({
     pending: {
@@ -52,7 +53,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
       approvals: [],
       changes: listChanges(pending, evaluation),
     },
-    brokenBefore: run.ticket.firstActAt ? run.ticket.brokenBefore : evaluation.broken,
+    brokenBefore: listBrokenBefore(run, evaluation.broken, problemsElsewhere),
     ...(pending.proposal.probe && !pending.ran && { failingBeforePlan: evaluation.broken }),
   });
   updateProposalRecord(run, { ruling: evaluation.ruling.kind });
@@ -87,6 +88,14 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
     case 'forbidden':
       return rejectProposal(run, decisionText);
   }
+}
+
+/** A service's problems count as earlier ones until the ticket first acts on that service. */
+function listBrokenBefore({ ticket }: TicketRun, own: readonly string[], elsewhere: readonly string[]): string[] {
+  const before = ticket.firstActAt ? ticket.brokenBefore : own;
+  const touched = listOtherServices(ticket.applied, ticket.subject);
+  const isNew = (id: string) => !before.includes(id) && !touched.some((service) => id.startsWith(`${service}:`));
+  return [...before, ...elsewhere.filter(isNew)];
 }
 
 /** Checks the action limit early, so that no operator is asked to approve a plan that the limit would stop. */

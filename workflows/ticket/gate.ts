@@ -1,5 +1,6 @@
 import { CancellationScope, condition } from '@temporalio/workflow';
 import { getPolicyActionName, type Step } from '../../src/domain/approval/proposal.js';
+import { listOtherServices, listStepNodes, spansServices } from '../../src/domain/approval/services.js';
 import type { Lease } from '../../src/domain/dispatch/dispatcher.js';
 import type { LeaseRefusal } from '../../src/domain/dispatch/lease.js';
 import { QUEUE_POLL_MS } from '../../src/domain/fleet/slots.js';
@@ -66,6 +67,7 @@ async function askGate(run: TicketRun, at: StepContext, since: Instant) {
     action: undoes ? `undo ${action}` : action,
     forMs: step.timeoutMs + MARGIN_MS,
     rate: undoes || permit.approvedBy ? null : permit.rate,
+    ...describeReach(run, at, steps),
     plan: {
       places: [...new Set(steps.flatMap(listPlaces))],
       unattended: isStart && isPreApproved ? listActions(steps) : [],
@@ -81,6 +83,28 @@ async function askGate(run: TicketRun, at: StepContext, since: Instant) {
   // A plan that a person approved only because of a stop still says something about its pre-approval.
   if (answer.isAtGate) run.atGate ??= { preApproved: isPreApproved || pending?.stoppedBy ? listActions(steps) : [] };
   return answer;
+}
+
+const getOwnService = ({ place, ticket }: TicketRun): string => place.subject ?? ticket.subject;
+
+function describeReach(
+  run: TicketRun,
+  { step, ref, undoes }: StepContext,
+  plan: readonly Step[],
+): Pick<GateRequest, 'across'> {
+  // The rollback of a restart also reverts the files that the restart put into effect.
+  const steps = undoes && step.change?.site?.activates ? run.ticket.applied : plan;
+  if (!spansServices(steps)) return {};
+  const own = getOwnService(run);
+  const affects = step.affects?.filter(({ isInUnit }) => isInUnit);
+  return {
+    across: {
+      owner: step.service ?? own,
+      disturbed: step.isCheck ? [] : listStepNodes({ ...step, affects }, own),
+      remaining: steps.slice(undoes ? 0 : ref.step - 1).flatMap((one) => listStepNodes(one, own)),
+      places: steps.flatMap((one) => listPlaces(one).map((target) => ({ service: one.service ?? own, target }))),
+    },
+  };
 }
 
 const listPlaces = ({ call, target, isCheck }: Step): string[] =>
@@ -117,12 +141,15 @@ async function waitForTurn(
 }
 
 /** Releases the ticket's locks on its service and hosts. They must not be kept while no step is running. */
-export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
-  CancellationScope.nonCancellable(() =>
+export function releaseTicketLease(run: TicketRun, unused?: StepRef): Promise<void> {
+  const { pending, applied } = run.ticket;
+  const others = listOtherServices([...applied, ...(pending?.proposal.steps ?? [])], getOwnService(run));
+  return CancellationScope.nonCancellable(() =>
     bookkeepingActivities.release.executeWithOptions({ summary: "release this ticket's lock on the service" }, [
-      { ticket: run.ticket.id, ...run.place, unused },
+      { ticket: run.ticket.id, ...run.place, unused, ...(others.length > 0 && { others }) },
     ]),
   );
+}
 
 /** Gives up the repair slot, or the place in the queue, once the plan has been verified, rolled back or dropped. */
 export async function leaveGateIfDone(run: TicketRun): Promise<void> {

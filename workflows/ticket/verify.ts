@@ -1,4 +1,5 @@
 import { patched } from '@temporalio/workflow';
+import { listTouchedServices } from '../../src/domain/approval/services.js';
 import { type Cause, formatCause, formatTarget } from '../../src/domain/diagnosis/cause.js';
 import { confirmCause, restoreHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { showsEffectAtOnce } from '../../src/domain/diagnosis/probe.js';
@@ -103,6 +104,7 @@ export function takeSample(
   const comparison = run.ticket.evidence.findLast(
     ({ call }) => call?.kind === 'http' && call.path === path && call.service === cause.service,
   );
+  const touched = listTouchedServices(run.ticket.applied, run.place.subject ?? run.ticket.subject);
   return queryActivities.sample.executeWithOptions({ summary }, [
     {
       ticket: id,
@@ -112,6 +114,7 @@ export function takeSample(
       concern,
       symptoms: listSymptomKeys(run.ticket),
       ...(probe && { probe, failingBeforePlan, comparisonBeforePlan: comparison?.sha256 }),
+      ...(touched.length > 0 && { touched }),
       ...(awaits && { awaits }),
       ...(changedPaths && { changedPaths }),
     },

@@ -2,6 +2,7 @@ import { createPolicyActivities } from '../../../activities/evaluate-proposal.js
 import type { SubjectContext } from '../../../activities/subject-context.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import { type ApprovalFacts, listChangedFacts } from '../../../src/domain/approval/proposal.js';
+import { listOtherServices } from '../../../src/domain/approval/services.js';
 import { describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { ActionRecord } from '../../../src/domain/dispatch/dispatcher.js';
 import { countActionRuns } from '../../../src/domain/dispatch/lease.js';
@@ -51,6 +52,15 @@ export type ReevaluateResult =
 export async function reevaluateProposal(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
+  const { ticket, drafts } = request.input;
+  const others = listOtherServices([...drafts, ...(recorded?.proposal.steps ?? [])], getTicketSubject(ticket));
+  if (others.length > 0) {
+    const why = `the archive does not record the state and policy of ${others.join(', ')}`;
+    // No policy pre-approves such a plan, so another policy matters only if one of the two only observes.
+    return recorded && deps.policy.autonomy !== 'observe' && recorded.ruling.code !== 'MEDIC_POLICY_OBSERVE'
+      ? { kind: 'judged', judgement: recorded, caveat: null }
+      : { kind: 'cannot-tell', why };
+  }
   try {
     return await evaluateOnRecordedState(request, deps);
   } catch (error) {

@@ -88,7 +88,17 @@ const Card = named(
       changes: Lines.describe('What changed since a person last saw this plan.'),
       isIrreversible: z.boolean(),
       expiresAt: Time.nullable(),
-      approvers: z.object({ people: z.number(), unsigned: z.boolean(), who: Lines }).nullable(),
+      approvers: z
+        .object({
+          people: z.number(),
+          unsigned: z.boolean(),
+          who: Lines,
+          services: z
+            .array(z.object({ service: z.string(), people: z.number(), unsigned: z.boolean(), who: Lines }))
+            .optional()
+            .describe('What each service requires, if the plan touches several.'),
+        })
+        .nullable(),
       approvedBy: Lines,
     })
     .describe('The plan that awaits approval. An approval or denial must include its `proposal` and `basisHash`.'),

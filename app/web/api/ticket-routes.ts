@@ -58,7 +58,8 @@ export const TICKET_ROUTES: readonly Route[] = [
       const reply = await sendDecision(deps, id, decision);
       const approvers = new Set([...(pending.approvals ?? []), decision].map(({ by }) => by));
       // The ticket's own reply says how many approvals are missing.
-      if (answer === 'approve' && approvers.size < (pending.need?.people ?? 1)) return { message: reply };
+      if (answer === 'approve' && (pending.need?.services || approvers.size < (pending.need?.people ?? 1)))
+        return { message: reply };
       return { message: `You ${answer === 'approve' ? 'approved' : 'denied'} plan #${pending.proposal.number}.` };
     },
   ),

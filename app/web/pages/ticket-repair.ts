@@ -82,7 +82,7 @@ function renderAnswerForm({ ticket, canReadHints, structuredSummary }: TicketDet
 ${isDenialSigned && html`<button class="btn btn-plain btn-sm" name="answer" value="deny" formnovalidate>Deny without a passkey</button>`}`;
   return html`<form id="answer" data-api="${getTicketPath(ticket)}/decision" data-key="${proposal} ${basisHash} ${approvedBy.length} ${viewer.signers.join(' ')}">
 <input type="hidden" name="proposal" value="${proposal}"><input type="hidden" name="basisHash" value="${basisHash}">
-${approvers?.people === 2 && html`<p class="note">${approvedBy.length > 0 ? `Approved by ${approvedBy.join(' and ')}: ${approvedBy.length} of 2.` : `Needs ${describeRequiredApprovers({ ...approvers, people: 2 })}.`}</p>`}
+${approvers && approvers.people > 1 && html`<p class="note">${approvedBy.length > 0 ? `Approved by ${approvedBy.join(' and ')}: ${approvedBy.length} of ${approvers.people}.` : `Needs ${describeRequiredApprovers(approvers)}.`}</p>`}
 ${hasSigner && (isSigned || isDenialSigned) && renderSignerField(viewer)}
 ${isIrreversible && html`<label class="form-check my-2"><input class="form-check-input" type="checkbox" required>I understand that this plan cannot be rolled back.</label>`}
 ${!canApprove && renderEnrolmentHelp()}

@@ -76,7 +76,7 @@ function findShapeError(amendment: unknown): string | null {
 }
 
 function isStep(step: unknown): boolean {
-  if (!isRecord(step) || !isText(step.target)) return false;
+  if (!isRecord(step) || !isText(step.target) || !isOptionalText(step.service)) return false;
   if (step.kind === 'action') return isText(step.action);
   // The fields of `step.change` are validated later, when policy evaluates the plan.
   if (step.kind === 'change') return isText(step.describe) && isRecord(step.change);

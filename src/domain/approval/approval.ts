@@ -44,18 +44,22 @@ export interface Approval extends ProposalResponse {
 /** The required approvers, according to the configuration at the time the proposal was evaluated. */
 export interface ApprovalRequirement {
   /** Number of distinct approvers. Two are needed if the plan is irreversible or cannot be shown to be safe. */
-  readonly people: 1 | 2;
+  readonly people: number;
   /** True if one unsigned approval is enough. */
   readonly unsigned: boolean;
   /** Names of the people whose signed approvals count. */
   readonly who: readonly string[];
+  /** For a plan that touches several services, what each of them requires. `people` is then a lower bound. */
+  readonly services?: readonly (ApprovalRequirement & { readonly service: string })[];
 }
 
-export const hasEnoughApprovers = ({ people, unsigned, who }: ApprovalRequirement): boolean =>
-  unsigned || who.length >= people;
+export const hasEnoughApprovers = ({ people, unsigned, who, services }: ApprovalRequirement): boolean =>
+  services?.every(hasEnoughApprovers) ?? (unsigned || who.length >= people);
 
 /** Describes who must approve, such as `two people (eligible: ana, ben, eva)` or `anyone, no signature needed`. */
-export function describeRequiredApprovers({ people, unsigned, who }: ApprovalRequirement): string {
+export function describeRequiredApprovers({ people, unsigned, who, services = [] }: ApprovalRequirement): string {
+  if (new Set(services.map(describeRequiredApprovers)).size > 1)
+    return services.map((need) => `${describeRequiredApprovers(need)} for ${need.service}`).join(', and ');
   if (unsigned) return 'anyone, no signature needed';
   const count = people === 2 ? 'two people' : 'one person';
   if (who.length === 0) return `${count}, but medic.yaml lists no eligible approver`;

@@ -64,9 +64,26 @@ export type Inverse =
   | { readonly kind: 'none'; readonly why: string }
   | { readonly kind: 'irreversible'; readonly why: string };
 
+/** A service that a step of another service reaches, as on a shared host. It must allow the step too. */
+export interface AffectedService {
+  readonly service: string;
+  /** This service's name for the host. */
+  readonly host: string;
+  /** Empty if its nodes could not be listed. */
+  readonly nodes: readonly Target[];
+  /** Unless it is `touches`, the service's quorum must hold without all of `nodes`. */
+  readonly effect: 'touches' | 'may-stop' | 'stops';
+  /** Set if the step controls the unit of these nodes, or signals a process in it. */
+  readonly isInUnit?: true;
+  /** Set if the step changes a file of this service, whose data directories are not known. */
+  readonly hasUnknownData?: true;
+}
+
 export interface Step {
   /** The service in whose context the step is decided and run. Omitted for the ticket's own. */
   readonly service?: string;
+  /** Derived from what the step touches, never from its draft. Omitted if there are none. */
+  readonly affects?: readonly AffectedService[];
   readonly describe: string;
   readonly action: string | null;
   readonly target: Target;

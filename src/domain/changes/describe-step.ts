@@ -2,9 +2,9 @@ import type { Step } from '../approval/proposal.js';
 import { describeCall } from '../diagnosis/query.js';
 
 /** A typed change on a host, or a statement, shows its description instead of its long script. */
-export const describeStep = ({ call, change, describe }: Pick<Step, 'call' | 'change' | 'describe'>): string =>
-  change?.site
-    ? `${change.site.host}: ${describe}`
-    : change?.change.kind === 'run-statement'
-      ? describe
-      : describeCall(call);
+export function describeStep(step: Pick<Step, 'call' | 'change' | 'describe' | 'service'>): string {
+  const { call, change, describe, service } = step;
+  if (change?.change.kind === 'run-statement') return service ? `${service}: ${describe}` : describe;
+  const text = change?.site ? `${change.site.host}: ${describe}` : describeCall(call);
+  return service ? `${service} on ${text}` : text;
+}

@@ -115,6 +115,8 @@ export interface DispatcherState {
   /** Which ticket is acting. The fleet's gate holds the lock, unless the lease was granted before an upgrade. */
   readonly lease: (Lease & { readonly isLockedByGate?: true }) | null;
   readonly acts: readonly ActionRecord[];
+  /** The nodes that a ticket of another service is changing. Their failures open no ticket before `until`. */
+  readonly disturbed?: readonly Lease[];
   readonly frozen: Freeze | null;
   /** Lifted freezes, newest last. Missing if none has been recorded. */
   readonly pastFreezes?: readonly PastFreeze[];

@@ -1,5 +1,6 @@
 import type { Instant, Target, TicketId } from '../ids.js';
 import { msBetween } from '../ids.js';
+import type { Report, Violation } from '../monitor/violation.js';
 import { addMs } from '../ticket/waits.js';
 import { type ActionRecord, type DispatcherState, getMaintenanceState, HOUR_MS, type Lease } from './dispatcher.js';
 import { findActiveWindow } from './maintenance.js';
@@ -17,6 +18,8 @@ export interface LeaseRequest {
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
   /** The fleet's gate holds the lock. Only a request from before it existed makes the dispatcher hold one. */
   readonly isLockedByGate?: true;
+  /** For a ticket of another service, the nodes that its step may interrupt. */
+  readonly disturbs?: readonly Target[];
 }
 
 export interface LeaseRefusal {
@@ -50,6 +53,9 @@ export function grantLease(
       ...dispatcher,
       lease: { ...lease, ...(request.isLockedByGate && { isLockedByGate: true }) },
       acts: recordAction(dispatcher.acts, request, now),
+      ...(request.disturbs && {
+        disturbed: [...listDisturbed(dispatcher, now), ...request.disturbs.map((target) => ({ ...lease, target }))],
+      }),
     },
     answer: { granted: true, lease },
   };
@@ -121,3 +127,29 @@ export const releaseLease = (dispatcher: DispatcherState, { run, unused }: Lease
   lease: dispatcher.lease?.run === run ? null : dispatcher.lease,
   acts: dispatcher.acts.filter(({ key }) => key !== unused),
 });
+
+const listDisturbed = ({ disturbed = [] }: DispatcherState, now: Instant) =>
+  disturbed.filter(({ until }) => until > now);
+
+/** How long a node may take to come back after a step of another service's ticket, which is verifying it meanwhile. */
+const RECOVERY_MS = 60_000;
+
+export function endDisturbance(dispatcher: DispatcherState, { run }: LeaseRelease, now: Instant): DispatcherState {
+  if (!dispatcher.disturbed) return dispatcher;
+  const until = addMs(now, RECOVERY_MS);
+  const disturbed = listDisturbed(dispatcher, now).map((one) => (one.run === run ? { ...one, until } : one));
+  return { ...dispatcher, disturbed };
+}
+
+/**
+ * Holds back the new failures that another service's repair explains. The monitor repeats its reports, so a failure that
+ * lasts still opens a ticket. An alert may be sent only once, so it is never held back.
+ */
+export function deferDisturbances(dispatcher: DispatcherState, report: Report, now: Instant): Report {
+  const nodes = listDisturbed(dispatcher, now).map(({ target }) => target);
+  if (nodes.length === 0 || report.cleared !== undefined) return report;
+  const known = dispatcher.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint));
+  const isExplained = ({ target, fingerprint }: Violation) =>
+    [null, 'cluster', ...nodes].includes(target) && !known.includes(fingerprint);
+  return { ...report, active: report.active.filter((one) => !isExplained(one)) };
+}

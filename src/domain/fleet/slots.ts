@@ -43,12 +43,16 @@ export function requestSlot(
 const byTurn = (a: SlotRequest, b: SlotRequest): number =>
   Number(b.isCritical) - Number(a.isCritical) || (`${a.since} ${a.ticket}` < `${b.since} ${b.ticket}` ? -1 : 1);
 
-function findObstacle({ stops, holds, limits }: GateState, { run, subject, hosts }: SlotRequest): LeaseRefusal | null {
+function findObstacle(
+  { stops, holds, limits }: GateState,
+  { run, subject, hosts, services = [] }: SlotRequest,
+): LeaseRefusal | null {
   const freeze = findStop(stops, 'freeze');
   if (freeze) return { why: 'frozen', reason: describeStop(freeze) };
   for (const hold of holds.filter((one) => one.isActing && one.run !== run)) {
     const host = hold.hosts.find((name) => hosts.includes(name));
-    const place = hold.subject === subject ? hold.target : host && `the host ${host}`;
+    const service = [hold.subject, ...(hold.services ?? [])].find((name) => [subject, ...services].includes(name));
+    const place = hold.subject === subject ? hold.target : (service ?? (host && `the host ${host}`));
     if (place)
       return { why: 'held', reason: `${hold.ticket} is acting on ${place}, and may continue until ${hold.until}` };
   }
@@ -61,8 +65,8 @@ function findObstacle({ stops, holds, limits }: GateState, { run, subject, hosts
 }
 
 function grant(state: GateState, request: SlotRequest, now: Instant): GateState {
-  const { ticket, run, subject, target, hosts, forMs, verifyMs } = request;
-  const hold = { ticket, run, subject, target, hosts, verifyMs, isActing: true, until: addMs(now, forMs) };
+  const { ticket, run, subject, target, hosts, services, forMs, verifyMs } = request;
+  const hold = { ticket, run, subject, target, hosts, services, verifyMs, isActing: true, until: addMs(now, forMs) };
   return { ...state, holds: [...state.holds.filter((other) => other.run !== run), hold] };
 }
 

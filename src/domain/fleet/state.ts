@@ -22,6 +22,8 @@ export interface SlotRequest {
   readonly target: Target;
   /** The hosts of the whole plan. They are locked together, so that two plans cannot wait for each other. */
   readonly hosts: readonly string[];
+  /** For a plan across services, those that it changes. They are locked together with `subject` and the hosts. */
+  readonly services?: readonly string[];
   /** How long the step may take, and how long the slot may be kept after the last step. */
   readonly forMs: number;
   readonly verifyMs: number;
@@ -33,7 +35,8 @@ export interface SlotRequest {
 }
 
 /** A repair that has a slot. It ends at `until` at the latest, whatever has become of its ticket. */
-export interface Hold extends Pick<SlotRequest, 'ticket' | 'run' | 'subject' | 'target' | 'hosts' | 'verifyMs'> {
+export interface Hold
+  extends Pick<SlotRequest, 'ticket' | 'run' | 'subject' | 'target' | 'hosts' | 'services' | 'verifyMs'> {
   /** True while the repair locks its service and its hosts. Verification needs only the slot. */
   readonly isActing: boolean;
   readonly until: Instant;

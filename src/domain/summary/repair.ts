@@ -4,7 +4,7 @@ import { describeChange } from '../changes/describe.js';
 import { describeStep } from '../changes/describe-step.js';
 import { getEffectiveOperation } from '../changes/prepared.js';
 import type { Statement } from '../monitor/health.js';
-import { toSentence } from '../render/format-values.js';
+import { joinWithAnd, toSentence } from '../render/format-values.js';
 import { formatPlanTitle } from '../render/proposal-lines.js';
 import type { PendingProposal } from '../ticket/ticket.js';
 
@@ -44,7 +44,8 @@ export function summariseRepair(pending: PendingProposal): Repair {
 }
 
 export function summariseStep(step: Step): RepairStep {
-  const { call, change, target, describe } = step;
+  const { call, change, target, describe, service } = step;
+  const owner = service ? `${service}: ` : '';
   if (change?.site && change.change.kind === 'control-unit') {
     // The restart of a unit that is down only starts it, which is clearer said once.
     const text = describeChange(
@@ -52,12 +53,18 @@ export function summariseStep(step: Step): RepairStep {
       change.node ?? target,
       change.site.unit,
     );
-    return { text, host: change.site.host, command: `${change.site.host}: ${text}`, isFreeForm: false, diff: [] };
+    return {
+      text: owner + text,
+      host: change.site.host,
+      command: describeStep({ ...step, describe: text }),
+      isFreeForm: false,
+      diff: [],
+    };
   }
   const command = describeStep(step);
   const named = change ? describeChange(change.change, change.node ?? target) : describe;
   return {
-    text: isFreeForm(step) ? command : named,
+    text: isFreeForm(step) ? command : owner + named,
     host: change?.site?.host ?? (call.kind === 'shell' ? call.host : null),
     command,
     isFreeForm: isFreeForm(step),
@@ -75,8 +82,19 @@ const listRisks = (pending: PendingProposal): Risk[] =>
     ...(pending.ruling?.kind === 'unproven' ? [{ tone: 'bad', text: toSentence(pending.ruling.reason) } as const] : []),
     ...(pending.proposal.risk === '' ? [] : [{ tone: 'neutral', text: toSentence(pending.proposal.risk) } as const]),
     ...describeDisruption(pending.steps),
+    ...pending.proposal.steps.flatMap(describeAffected),
     ...describeRollback(pending.proposal.steps),
   ].sort((a, b) => TONE_ORDER.indexOf(a.tone) - TONE_ORDER.indexOf(b.tone));
+
+const describeAffected = ({ affects }: Step, index: number): Statement[] =>
+  affects
+    ? [
+        {
+          tone: 'warning',
+          text: `Step ${index + 1} also affects ${joinWithAnd(affects.map(({ service }) => service))}.`,
+        },
+      ]
+    : [];
 
 function describeRollback(steps: readonly Step[]): Statement[] {
   const lasting = steps.flatMap(({ inverse }, index): Statement[] =>

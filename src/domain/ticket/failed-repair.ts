@@ -42,6 +42,7 @@ export function judgeFailedRepair(repair: RepairFacts, samples: readonly Verific
   }
   if (removed.length === 0) return 'harmful';
   if (repair.isFinal) return 'new-failure';
+  if (last?.hasHarmedOthers) return 'harmful';
   // The cause was gone, so the repair is to blame only for a failure that began with it.
   const isOld = (fingerprint: string) => repair.before.includes(fingerprint);
   const hasBrokenNode = repair.hasRestarted && samples.every((sample) => hasNewFailureOnTarget(repair, sample));

@@ -6,7 +6,9 @@ import type { AnsweredPlan, PlanActions, Response, TimelineEvent } from './timel
 /** Keeps a ticket's state far below Temporal's payload limit. */
 const MAX_CARRIED = 40;
 
-export function listPlanActions(steps: Proposal['steps']): PlanActions {
+/** A step on another service says nothing about an action of the same name on the ticket's service. */
+export function listPlanActions(plan: Proposal['steps']): PlanActions {
+  const steps = plan.filter(({ service }) => service === undefined);
   const actions = [...new Set(steps.flatMap(({ action }) => getPolicyActionName(action) ?? []))];
   const playbooks = actions.filter((name) => steps.every(({ action }) => action !== name));
   const changes = [

@@ -20,7 +20,9 @@ export function getStepKey(step: NextStep): StepKey {
     case 'look':
       return { kind: step.kind, target: step.calls.map(describeCall).sort().join(' · ') };
     case 'propose': {
-      const steps = step.proposal.steps.map(describeDraftStep);
+      const steps = step.proposal.steps.map(
+        (one) => `${one.service ? `${one.service} ` : ''}${describeDraftStep(one)}`,
+      );
       return { kind: step.kind, target: `${formatCause(step.proposal.cause)}: ${steps.join(' · ')}` };
     }
     case 'conclude':

@@ -22,9 +22,11 @@ export function recordAppliedStep(
 }
 
 export const buildRollbackStep = (
-  { action, target, timeoutMs, change }: Step,
+  { action, target, timeoutMs, change, service, affects }: Step,
   { describe, call }: Extract<Inverse, { kind: 'restore' }>,
 ): Step => ({
+  ...(service && { service }),
+  ...(affects && { affects }),
   describe,
   action,
   target,

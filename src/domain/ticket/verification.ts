@@ -24,6 +24,8 @@ export interface VerificationSample {
    * sample counts neither for nor against the repair.
    */
   readonly late?: true;
+  /** Set if a check has begun to fail in another service that the repair touched. */
+  readonly hasHarmedOthers?: true;
   /** True if a check that failed before the repair now passes. Set only for a repair verified with a probe. */
   readonly hasImproved?: true;
   /** True if the repair's probe no longer shows the fault, although `causeGone` is not `yes` for another reason. */

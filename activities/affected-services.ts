@@ -1,0 +1,258 @@
+import { findDataDirs } from '../src/changes/data-dirs.js';
+import { readUnitAndDependents } from '../src/changes/dependent-units.js';
+import { readComparison } from '../src/changes/healthy-state.js';
+import { listPlacements } from '../src/changes/placement.js';
+import { cacheResponses } from '../src/changes/prepare.js';
+import type { AffectedService, Step } from '../src/domain/approval/proposal.js';
+import {
+  type ChangeSite,
+  getEffectiveOperation,
+  isDeep,
+  isPathChange,
+  type PathChange,
+  type PreparedChange,
+  type ServiceManager,
+} from '../src/domain/changes/prepared.js';
+import type { ShellCall } from '../src/domain/diagnosis/query.js';
+import { listDisruptedMembers } from '../src/policy/changes/disruption.js';
+import { findDataDestruction } from '../src/policy/classifiers/data-guard.js';
+import { isWithin } from '../src/policy/classifiers/paths.js';
+import type { SelfScope } from '../src/policy/classifiers/self.js';
+import { classify, parseCommand } from '../src/policy/classify.js';
+import { findUnitControls } from '../src/policy/unit-commands.js';
+import { reuseRecentResponses } from '../src/subject/attach.js';
+import { findAction } from '../src/subject/plan.js';
+import {
+  getMachine,
+  HOST_WIDE_UNIT,
+  type HostSurvey,
+  limitSurvey,
+  listHostNames,
+  listResidents,
+  listServicesOn,
+  type Resident,
+  readInTime,
+  runsIn,
+} from './residents.js';
+import { getClassifierRules, type SubjectContext, type SubjectContexts } from './subject-context.js';
+
+interface Survey extends HostSurvey {
+  readonly self: SelfScope;
+}
+
+/** `host` is the neighbour's own name for the host. */
+type Neighbour = Resident & { readonly host: string };
+type Contact = Neighbour & Pick<AffectedService, 'effect' | 'isInUnit'> & { readonly hasUnknownData?: boolean };
+
+const SURVEY_MS = 12_000;
+const EFFECTS = ['stops', 'may-stop', 'touches'] as const;
+
+/**
+ * Finds the other services whose units, processes, files or hosts a step of the service `own` reaches. This includes
+ * services that the ticket cannot see. A neighbour that cannot be read counts as affected.
+ */
+export async function findAffectedServices(
+  { subjectContexts, self }: { readonly subjectContexts: SubjectContexts; readonly self: SelfScope },
+  own: SubjectContext,
+  step: Step,
+): Promise<AffectedService[]> {
+  const { call, change, isCheck, patch } = step;
+  if (isCheck || patch || call.kind !== 'shell' || subjectContexts.size === 1) return [];
+  const survey = { subjectContexts, self, own, ...limitSurvey(SURVEY_MS) };
+  const contacts = await (change?.site ? traceChange(survey, change, change.site) : traceCommand(survey, step, call));
+  const names = [...new Set(contacts.map(({ service }) => service.subject.name))].sort();
+  return names.map((name) => {
+    const all = contacts.filter(({ service }) => service.subject.name === name);
+    const effect = EFFECTS.find((one) => all.some((contact) => contact.effect === one)) ?? 'touches';
+    const nodes = [...new Set(all.flatMap(({ node }) => node?.name ?? []))];
+    const isInUnit = all.some((contact) => contact.isInUnit);
+    const hasUnknownData = all.some((contact) => contact.hasUnknownData);
+    const marks = { ...(isInUnit && { isInUnit }), ...(hasUnknownData && { hasUnknownData }) };
+    return { service: name, host: all[0]?.host ?? call.host, nodes, effect, ...marks };
+  });
+}
+
+async function listNeighbours(survey: Survey, host: string): Promise<Neighbour[]> {
+  const others = listServicesOn(survey, host).filter(({ subject }) => subject.name !== survey.own.subject.name);
+  return (await listResidents(survey, host, others)).map((one) => ({
+    ...one,
+    host: one.node?.host ?? listHostNames(survey, one.service, host)[0] ?? host,
+  }));
+}
+
+/** Only the machine under a container is reachable without being a configured host. */
+function findContainer(service: SubjectContext, host: string): string | undefined {
+  const { machines, physicalMachines = [] } = service;
+  const isUnder = ([name, machine]: [string, string]) => !machines?.has(name) && machine === getMachine(service, host);
+  return [...physicalMachines].some(isUnder) ? machines?.get(host) : undefined;
+}
+
+/** What happens inside a container does not reach the rest of its machine. */
+async function listExposed(survey: Survey, host: string): Promise<Neighbour[]> {
+  const container = findContainer(survey.own, host);
+  return (await listNeighbours(survey, host)).filter(
+    (one) => container === undefined || findContainer(one.service, one.host) === container,
+  );
+}
+
+const hasUnknownUnit = ({ node }: Resident): boolean => !node || node.runner.kind === 'unknown';
+
+async function traceChange(survey: Survey, prepared: PreparedChange, site: ChangeSite): Promise<Contact[]> {
+  const { change } = prepared;
+  const { host, unit, process } = site;
+  if (isPathChange(change)) return tracePathChange(survey, change, site);
+  if (unit) {
+    const stops = change.kind === 'control-unit' && /stop|restart/.test(getEffectiveOperation(change, site));
+    return traceUnit(survey, { ...unit, host, stops, isOwn: unit.member !== null });
+  }
+  const exposed = await listExposed(survey, host);
+  if (change.kind === 'signal-process' && process) {
+    const stops = change.signal !== 'CONT' && process.role !== 'stray';
+    return exposed.flatMap((one): Contact | [] => {
+      const isIn = (manager: ServiceManager) => one.node && runsIn(one.node, manager, [process.unit ?? '']);
+      if (isIn('systemd') || isIn('systemd-user')) return { ...one, effect: 'touches', isInUnit: true };
+      const mayBeContainer = one.node?.runner.kind === 'container' && stops && !process.unit?.endsWith('.service');
+      const mayOwn = process.member === null && (hasUnknownUnit(one) || mayBeContainer);
+      return mayOwn ? { ...one, effect: stops ? 'may-stop' : 'touches' } : [];
+    });
+  }
+  // Each neighbour's policy works out which of its members such a change cuts off.
+  const cutOff = listDisruptedMembers(prepared, { target: host, neighbours: [host], unimpaired: [host] });
+  return cutOff.length > 0 ? exposed.map((one) => ({ ...one, effect: 'touches' })) : [];
+}
+
+interface UnitUse {
+  readonly host: string;
+  readonly manager: ServiceManager;
+  readonly name: string;
+  readonly stops: boolean;
+  /** True if the unit is known to run a node of the step's own service. */
+  readonly isOwn: boolean;
+}
+
+async function traceUnit(survey: Survey, use: UnitUse): Promise<Contact[]> {
+  const { host, manager, name, stops, isOwn } = use;
+  const neighbours = await listNeighbours(survey, host);
+  const isSystemd = manager.startsWith('systemd');
+  const shell = isSystemd && stops && neighbours.length > 0 ? survey.own.hosts.get(host) : undefined;
+  const units = await readInTime(survey, shell && readUnitAndDependents(shell, use, survey.signal));
+  const names = [name, ...(units ?? []).flatMap((one) => one.names)];
+  const inUnit = neighbours.filter(({ node }) => node && runsIn(node, manager, names));
+  // A container can also be named by its ID.
+  const isUnclear = isSystemd ? !units || HOST_WIDE_UNIT.test(name) : inUnit.length === 0;
+  return neighbours.flatMap((one): Contact | [] => {
+    if (inUnit.includes(one)) return { ...one, effect: stops ? 'stops' : 'touches', isInUnit: true };
+    return stops && !isOwn && (isUnclear || hasUnknownUnit(one)) ? { ...one, effect: 'may-stop' } : [];
+  });
+}
+
+/** `isKnown` is false if only the declared paths could be listed. */
+async function readFiles(survey: Survey, { service, node }: Resident) {
+  const observer = cacheResponses(reuseRecentResponses(service).observer);
+  const readData = async () => {
+    const placements = listPlacements(service, await service.observer.observe('vitals', survey.signal));
+    return findDataDirs(
+      { ...service, observer },
+      placements.filter((one) => one.node === node?.name),
+      survey.signal,
+    );
+  };
+  const [comparison, data] = await Promise.all([
+    readInTime(survey, node && readComparison(observer, node.name, survey.signal)),
+    readInTime(survey, node && readData()),
+  ]);
+  const { startFiles = [], workingDirectory } = comparison?.dependencies ?? {};
+  const dataDirs = [...(node?.dataDirs ?? []), ...(data?.dataDirs ?? [])];
+  const unit = node?.runner.kind === 'systemd' ? `/etc/systemd/system/${node.runner.name}.service` : null;
+  const declared = [...(node?.configFiles ?? []), ...(node?.logFiles ?? []), ...(unit ? [unit, `${unit}.d`] : [])];
+  return {
+    paths: [...declared, ...startFiles, ...dataDirs],
+    /** Other programs may use these too. */
+    shared: [...(comparison?.dependencies?.paths ?? []), workingDirectory ?? ''].filter((one) => /^\/.+\/./.test(one)),
+    hasUnknownData: data?.hasUnknownData,
+    isKnown: comparison?.dependencies !== undefined,
+  };
+}
+
+async function readNeighbourFiles(survey: Survey, host: string) {
+  const container = findContainer(survey.own, host);
+  const sharing = (await listNeighbours(survey, host)).filter(
+    (one) => findContainer(one.service, one.host) === container,
+  );
+  return Promise.all(sharing.map(async (one) => ({ ...one, files: await readFiles(survey, one) })));
+}
+
+async function tracePathChange(survey: Survey, change: PathChange, site: ChangeSite): Promise<Contact[]> {
+  const { host, realPath, realTo, aliases = [], toAliases = [] } = site;
+  const moved = change.kind === 'move' ? [change.to, realTo, ...toAliases] : [];
+  const changed = [change.path, realPath, ...aliases, ...moved].filter((path) => path !== undefined);
+  // The owner and mode of a folder decide who can reach anything below it.
+  const reachesBelow = isDeep(change) || change.kind === 'set-mode' || change.kind === 'set-owner';
+  const reaches = (paths: readonly string[]) =>
+    paths.some((other) => changed.some((path) => isWithin(path, other) || (reachesBelow && isWithin(other, path))));
+  const neighbours = await readNeighbourFiles(survey, host);
+  const doubtful = neighbours.filter(({ files }) => !files.isKnown || reaches(files.shared));
+  const ownNodes = doubtful.length > 0 ? await listResidents(survey, host, [survey.own]) : [];
+  const isOwn = (await Promise.all(ownNodes.map((one) => readFiles(survey, one)))).some(({ paths }) => reaches(paths));
+  return neighbours
+    .filter((one) => reaches(one.files.paths) || (!isOwn && doubtful.includes(one)))
+    .map((one) => ({
+      ...one,
+      effect: 'touches',
+      hasUnknownData: reaches(one.files.paths) && one.files.hasUnknownData,
+    }));
+}
+
+const HOST_WIDE_WORD = /^(reboot|shutdown|poweroff|halt|kexec|isolate|ip6?tables(-\w+)*|nft|ufw|firewall-cmd|ifdown)$/;
+const STOPPING_WORD = /^(p?kill|killall|fuser|umount|ip|tc|systemctl|docker|podman)$/;
+
+/**
+ * A command that a model or a person wrote may do anything on its host, and to the services that it names. One that the
+ * service declares, as in a playbook, reaches other services only as far as its text shows.
+ */
+async function traceCommand(survey: Survey, step: Step, call: ShellCall): Promise<Contact[]> {
+  const { own, self } = survey;
+  const rules = getClassifierRules(own, self);
+  const isFreeForm = step.action === null && !step.change;
+  const { controls, unexplainedOn } = findUnitControls(call, rules);
+  const words = classify(call, rules).parts.flatMap((part) =>
+    part.class.kind === 'read' ? [] : part.text.replaceAll('.service', '').split(/[^\w.-]+/),
+  );
+  const action = findAction(own.subject, step.action);
+  const isHostWide = !step.change && !action?.removesBlock && words.some((word) => HOST_WIDE_WORD.test(word));
+  const isNamed = ({ node }: Resident) =>
+    node !== undefined && 'name' in node.runner && words.includes(node.runner.name);
+
+  const traceControl = async (control: (typeof controls)[number]) => {
+    const ownNodes = await listResidents(survey, control.host, [own]);
+    const isOwn = ownNodes.some(({ node }) => node && runsIn(node, control.manager, [control.name]));
+    return traceUnit(survey, { ...control, stops: true, isOwn });
+  };
+  const traceUnexplained = async (host: string): Promise<Contact[]> =>
+    (await listExposed(survey, host)).map((one) => {
+      // No quorum protects a service from its only machine, so its approvers decide on a command that seems harmless.
+      const isSpread = new Set(one.service.physicalMachines?.values()).size > 1;
+      const mayStop = isSpread || isHostWide || isNamed(one) || words.some((word) => STOPPING_WORD.test(word));
+      return { ...one, effect: mayStop ? 'may-stop' : 'touches' };
+    });
+  const traceNamed = async (): Promise<Contact[]> =>
+    (await listExposed(survey, call.host)).filter(isNamed).map((one) => ({ ...one, effect: 'touches' }));
+
+  const named = isFreeForm && unexplainedOn.length > 0 ? words : [];
+  const hosts = new Set(isFreeForm || isHostWide ? [...unexplainedOn, ...named] : []);
+  const namesUnits = isFreeForm || (!step.change && words.some((word) => STOPPING_WORD.test(word)));
+  const found = await Promise.all([
+    ...controls.map(traceControl),
+    ...[...hosts].map(traceUnexplained),
+    namesUnits ? traceNamed() : [],
+    ...[...new Set(unexplainedOn)].map((host) => traceDeletions(survey, call, host)),
+  ]);
+  return found.flat();
+}
+
+async function traceDeletions(survey: Survey, { command }: ShellCall, host: string): Promise<Contact[]> {
+  const { commands } = parseCommand(command);
+  const destroys = (paths: readonly string[]) => commands.some((argv) => findDataDestruction(argv, paths));
+  const neighbours = destroys(['/']) ? await readNeighbourFiles(survey, host) : [];
+  return neighbours.filter(({ files }) => destroys(files.paths)).map((one) => ({ ...one, effect: 'touches' }));
+}
