@@ -81,6 +81,7 @@ add_named() {
     word=\${base%/}/$word
   fi
   if [[ $word == *\** ]]; then [[ \${word%/*} == *\** ]] || add_matches "\${word%/*}" "\${word##*/}"
+  elif [[ $before == '!includedir'* ]]; then add_matches "\${word%/}" '*.cnf'
   elif [[ $before =~ $data_key ]]; then add_data_dir "$word"
   elif [[ $before =~ $cd_key ]]; then add_role named "$word"; script_cwd=$word
   elif [[ $before =~ $input_key && -f $word ]]; then add_start_file "$word"
