@@ -10,7 +10,10 @@ import {
 import { PlaybookSchema } from '../../src/config/playbook.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { listSourceProtocols } from '../../subjects/registry.js';
+import { Host } from './host-schema.js';
 import { buildMedicConfigSchema } from './medic.js';
+import { HostSelector } from './select-hosts.js';
+import { COMMON_FIELDS } from './subject.js';
 import { loadConfigModules } from './subject-modules.js';
 
 export type SchemaName = 'medic' | 'checks' | 'playbook';
@@ -53,9 +56,16 @@ function convert(schema: z.ZodType): object {
         jsonSchema.required = jsonSchema.required?.filter((key) => key !== 'type');
         jsonSchema.anyOf = [{ required: ['type'] }, { required: ['use'] }];
       }
+      if (zodSchema === COMMON_FIELDS.hosts) allowSharedHosts(jsonSchema);
       if (actual) Object.assign(jsonSchema, convert(actual), { $schema: undefined });
     },
   });
+}
+
+/** A service's own schema does not know names and groups, because they are replaced before it is validated. */
+function allowSharedHosts(schema: z.core.JSONSchema.BaseSchema): void {
+  const choices = z.union([z.array(z.union([Host, HostSelector, z.string()])), HostSelector, z.string()]);
+  Object.assign(schema, convert(choices), { $schema: undefined, type: undefined, items: undefined });
 }
 
 /** Keeps the usual spelling for completion. A JSON Schema pattern has no flags, so it lists both cases of each letter. */

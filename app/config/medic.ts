@@ -32,6 +32,8 @@ import { findKnownType } from '../../subjects/registry.js';
 import { listKnownHosts } from './known-hosts.js';
 import { listConfigReferences } from './medic-names.js';
 import { applyPacks } from './packs.js';
+import { applySharedHosts } from './select-hosts.js';
+import { ESTATE_FIELDS } from './shared-hosts.js';
 import { buildSubjectsSchema, type FleetSubject } from './subject.js';
 import { loadConfigModules } from './subject-modules.js';
 
@@ -69,6 +71,7 @@ export const buildMedicConfigSchema = () =>
         'The model platform, and your own models, budget and prompt. Read at startup.',
       ),
       ...AUTHORITY,
+      ...ESTATE_FIELDS,
       subjects: buildSubjectsSchema().describe('The services to monitor. Without any, Medic monitors the lab.'),
       intake: Intake.describe('The server for incoming alerts, webhooks and files. Read at startup.'),
       heartbeatInterval: HeartbeatInterval.optional().describe(
@@ -142,7 +145,7 @@ export const loadWebConfig = async (path: string | null): Promise<WebConfig> =>
 
 /** File paths are resolved relative to the folder of `path`. Throws `MEDIC_CONFIG_*`. */
 export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicConfig {
-  const { value, warnings: found } = validateMedicConfig(text, known);
+  const { value, hosts, warnings: found } = validateMedicConfig(text, known);
   const warnings = [...found, ...listUnusedSettings(value).map((why) => `${text.path}: ${why}`)];
   const { notify, waits, subjects: named, intake, knowledge, tools, deploys, ...rest } = value;
   // Global tools apply to every service that does not override them.
@@ -153,7 +156,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     ...(value.slack && { slack: value.slack }),
     waits: toWaitsConfig(waits),
     subjects,
-    hosts: listKnownHosts([], subjects),
+    hosts: listKnownHosts(hosts, subjects),
     ...(value.repairs && { repairs: value.repairs }),
     ...(value.claude && { claude: value.claude }),
     ...(intake ? { intake } : {}),
@@ -180,12 +183,13 @@ export class InvalidMedicConfig extends ConfigError {
 }
 
 /** Validates the settings and the names that they refer to in one pass, so that one error lists every mistake. */
-function validateMedicConfig(text: YamlText, known: KnownNames): ResolvedConfig<Settings> {
+function validateMedicConfig(text: YamlText, known: KnownNames): ResolvedConfig<Settings> & Pick<MedicConfig, 'hosts'> {
   const schema = buildMedicConfigSchema();
   const source = parseYamlSource(text);
-  const packIssues = applyPacks(source, text.path);
-  // Without its pack's defaults, an entry would also be reported for every setting that it leaves out.
-  if (packIssues.length > 0) throw new InvalidMedicConfig(buildConfigError(text.path, packIssues), []);
+  const shared = applySharedHosts(source, text.path);
+  const early = [...shared.issues, ...applyPacks(source, text.path)];
+  // Without its hosts or its pack's defaults, an entry would also be reported for every setting that it leaves out.
+  if (early.length > 0) throw new InvalidMedicConfig(buildConfigError(text.path, early), []);
   const result = validateYaml(source, schema);
   const { settings, flaws } =
     'data' in result ? { settings: result.data, flaws: [] } : parsePartly(schema, result.corrected);
@@ -196,7 +200,8 @@ function validateMedicConfig(text: YamlText, known: KnownNames): ResolvedConfig<
   const references = unlessInvalid(() => listConfigReferences(guardInvalid(value, flaws), known));
   const { typos, warnings } = findUnknownNames(text, references ?? []);
   const issues = [...('issues' in result ? result.issues : []), ...typos];
-  if (issues.length === 0) return { value, warnings: [...resolved.warnings, ...warnings] };
+  if (issues.length === 0)
+    return { value, hosts: shared.hosts, warnings: [...shared.warnings, ...resolved.warnings, ...warnings] };
   const subjects = Array.isArray(value.subjects) ? value.subjects.filter((one) => findKnownType(one?.type)) : [];
   throw new InvalidMedicConfig(
     buildConfigError(text.path, issues),

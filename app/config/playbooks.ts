@@ -1,4 +1,4 @@
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { getErrorMessage } from '../../src/domain/errors.js';
 import type { Host } from '../../src/host/host.js';
 import { createOwnHost, OWN_HOST } from '../../src/host/own-host.js';
@@ -12,6 +12,7 @@ import { extendService, type ServiceDefinition } from '../../src/subject/definit
 import type { OpenSubject } from '../../src/subject/type.js';
 import type { Env } from '../../src/util/env.js';
 import { packageRoot } from '../../src/util/package-root.js';
+import { getPrivateAnsibleFolder, playbookCache } from './ansible-paths.js';
 
 export interface PlaybookSource {
   /** The service type, such as `tikv`. */
@@ -66,13 +67,8 @@ export async function withBuiltInPlaybooks(
   return extendService(subject, contributePlaybooks(ready, subject));
 }
 
-/** Returns the folder in the user's cache for Medic's private Ansible installation and its copies of Ansible plays. */
-export function playbookCache({ XDG_CACHE_HOME = '', HOME = '/' }: Env): string {
-  return join(isAbsolute(XDG_CACHE_HOME) ? XDG_CACHE_HOME : join(HOME, '.cache'), 'medic', 'ansible');
-}
-
 export const ansibleSearch = (env: Env): AnsibleSearch => ({
-  folder: join(playbookCache(env), 'core'),
+  folder: getPrivateAnsibleFolder(env),
   path: env.PATH || '/usr/bin:/bin',
 });
 

@@ -18,13 +18,16 @@ import type { SubjectType } from '../../src/subject-type/type.js';
 import { registerSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { Environment, Host } from './host-schema.js';
 import { buildPackFields } from './packs.js';
+import { DEFAULT_ENVIRONMENT } from './shared-hosts.js';
 
 const MIN_SNAPSHOT_INTERVAL_MS = 5_000;
 const INTERVAL_ERROR = 'must be `off` or a duration of at least `5s`';
 
-const COMMON_FIELDS = {
+export const COMMON_FIELDS = {
   name: shortNameSchema('prod-east').describe('The name of the service, which starts the IDs of its tickets.'),
-  environment: Environment.describe('A name such as `production`. `lab` is reserved.'),
+  environment: Environment.default(DEFAULT_ENVIRONMENT).describe(
+    'The default is that of its shared hosts, else the top-level one, else `production`. `lab` is reserved.',
+  ),
   module: z
     .string()
     .min(1)
@@ -46,7 +49,9 @@ const COMMON_FIELDS = {
     .array(Host)
     .default([])
     .check(crossCheck(checkUniqueNames))
-    .describe('The machines or containers that run the nodes.'),
+    .describe(
+      'The machines or containers that run the nodes: `{ group: NAME }`, names of shared hosts, or entries of its own, whose `transport` defaults to `none`.',
+    ),
   dependsOn: DependsOn,
   private: z.boolean().optional().describe("Hides the service and its hosts from other services' tickets."),
   snapshotInterval: wordOr(['off'], (text) => (parseDuration(text) ?? 0) >= MIN_SNAPSHOT_INTERVAL_MS, INTERVAL_ERROR)

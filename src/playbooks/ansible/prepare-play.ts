@@ -4,7 +4,8 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import { stringify } from 'yaml';
 import type { HostSettings } from '../../host/settings.js';
-import { quote } from '../../util/quote.js';
+import { formatJumpOption } from '../../host/ssh-jump.js';
+import { quote, quoteIfNeeded } from '../../util/quote.js';
 import type { Project } from './project.js';
 
 /** Relative to the play's folder, so that Ansible cannot load unapproved roles or plugins from elsewhere. */
@@ -170,12 +171,13 @@ function buildHostVariables({ address, transport, ssh = {}, sudo }: HostSettings
   // Use the Python that runs Ansible, as Ansible itself does for localhost.
   if (transport === 'local')
     return { ansible_connection: 'local', ansible_python_interpreter: '{{ ansible_playbook_python }}', ...become };
+  const sshArguments = `${ssh.config ? `-F ${quoteIfNeeded(ssh.config)}` : ''}${formatJumpOption(ssh)}`.trim();
   return {
     ansible_host: ssh.address ?? address,
     ...(ssh.port === undefined ? {} : { ansible_port: ssh.port }),
     ...(ssh.user === undefined ? {} : { ansible_user: ssh.user }),
     ...(ssh.identity === undefined ? {} : { ansible_ssh_private_key_file: ssh.identity }),
-    ...(ssh.config === undefined ? {} : { ansible_ssh_common_args: `-F ${ssh.config}` }),
+    ...(sshArguments && { ansible_ssh_common_args: sshArguments }),
     ...become,
   };
 }
