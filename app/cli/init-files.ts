@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
 import { MedicError } from '../../src/domain/errors.js';
 import { packageRoot } from '../../src/util/package-root.js';
-import { addToConfigList } from '../config/edit-config.js';
+import { addToList, editConfig } from '../config/edit-config.js';
 import { loadMedicConfig, parseMedicConfig } from '../config/medic.js';
 
 export const listTemplates = async (): Promise<string[]> => (await readdir(join(packageRoot(), 'templates'))).sort();
@@ -43,14 +43,20 @@ export async function writeDraft(text: string, { out, append }: { out: string; a
 
 async function appendServices(text: string, file: string): Promise<void> {
   const taken = (await loadMedicConfig(file)).subjects.map(({ name }) => name);
-  const clash = parseMedicConfig({ path: file, text }).subjects.find(({ name }) => taken.includes(name));
+  const draft = parseDocument(text);
+  const clash = draft.toJS().subjects.find(({ name }: { name: string }) => taken.includes(name));
   if (clash)
     throw new MedicError(
       'MEDIC_INIT_EXISTS',
       `${file} already has a service named ${clash.name}`,
       'Name this one with --service.',
     );
-  const services = parseDocument(text).get('subjects');
-  if (!(await addToConfigList(file, () => ['subjects'], ...(isSeq<object>(services) ? services.items : []))))
-    throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${file}  the file is read-only`);
+  const isWritten = await editConfig(file, (document) => {
+    for (const key of ['inventory', 'hosts', 'tools', 'subjects']) {
+      const added = draft.get(key);
+      if (isSeq(added)) addToList(document, [key], added.items);
+      else if (added && !document.get(key)) document.set(key, added);
+    }
+  });
+  if (!isWritten) throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${file}  the file is read-only`);
 }

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { keepError } from '../../src/config/config-issue.js';
 import { NAME } from '../../src/config/name.js';
-import { type DraftedSubject, renderMedicConfig, toShortName } from '../../src/config/render-config.js';
+import { type ConfigDraft, renderMedicConfig, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { SubjectDraft } from '../../src/subject/onboarding.js';
@@ -21,14 +21,14 @@ import {
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import { readTemplate, refuseExisting, writeDraft } from './init-files.js';
+import type { HostOptions } from './init-host/targets.js';
 import { askForSource } from './init-questions.js';
 import { createTerminalPrompter, type Prompter } from './prompter.js';
 import type { Screen } from './screen.js';
 
-export interface InitOptions {
+export interface InitOptions extends HostOptions {
   /** The name of the new service. Defaults to the name of the deployment, or else to the service type. */
   readonly subject?: string;
-  readonly out: string;
   /** Adds the services to `out` if it exists. */
   readonly append?: boolean;
   /** The name of a folder in `templates/`. */
@@ -37,10 +37,6 @@ export interface InitOptions {
   readonly kube?: string;
   /** A Compose file or the name of a Compose project. */
   readonly compose?: string;
-  /** The host whose systemd services to draft: `local`, or `[USER@]HOST[:PORT]`. */
-  readonly host?: string;
-  /** An SSH configuration file to reach `host` with, instead of the user's own. */
-  readonly sshConfig?: string;
 }
 
 type Options = InitOptions & DiscoveryCliOptions;
@@ -55,8 +51,15 @@ export async function init(options: Options, screen: Screen): Promise<number> {
     throw new MedicError('MEDIC_USAGE', `--service must be a short name like \`prod-east\`, not \`${subject}\``);
   if (options.kube === undefined && (options.kubeconfig ?? options.context) !== undefined)
     throw new MedicError('MEDIC_USAGE', '--kubeconfig and --context need --kube');
-  if (options.sshConfig !== undefined && (options.host ?? 'local').toLowerCase() === 'local')
-    throw new MedicError('MEDIC_USAGE', '--ssh-config needs --host with a host to reach over SSH');
+  const hosts = [options.host ?? []].flat();
+  if (options.access && options.inventory === undefined && hosts.length === 0)
+    throw new MedicError('MEDIC_USAGE', '--access needs --host or --inventory');
+  if (
+    options.sshConfig !== undefined &&
+    options.inventory === undefined &&
+    hosts.every((host) => /^local$/i.test(host))
+  )
+    throw new MedicError('MEDIC_USAGE', '--ssh-config needs --inventory, or --host with a host to reach over SSH');
   const isGiven = hasSource(options);
   if (!options.append) refuseExisting(options.out);
   if (isGiven) return initFromSource(options, screen);
@@ -82,27 +85,26 @@ async function initFromAnswers(options: Options, prompter: Prompter, screen: Scr
 
 async function initFromSource(options: Options, screen: Screen): Promise<number> {
   if (options.template !== undefined) return initFromTemplate(options.template, options, screen);
-  const subjects = await draftServices(options, screen);
-  await writeDraft(renderMedicConfig(...subjects), options);
+  const draft = await draftServices(options, screen);
+  await writeDraft(renderMedicConfig(draft), options);
   screen.out(options.out);
-  for (const { name, sketch } of subjects) {
-    const hosts = options.kube === undefined ? `, ${formatCountWithNoun(sketch.hosts.length, 'host')}` : '';
-    screen.err(`${name}: ${sketch.summary}${hosts}, autonomy observe`);
+  for (const { name, sketch, autonomy = 'observe' } of draft.subjects) {
+    const hosts = sketch.hosts.length > 0 ? `, ${formatCountWithNoun(sketch.hosts.length, 'host')}` : '';
+    screen.err(`${name}: ${sketch.summary}${hosts}, autonomy ${autonomy}`);
   }
-  printNextSteps(options.out, screen);
+  printNextSteps(options.out, screen, draft.needsAccess);
   return EXIT.ok;
 }
 
-async function draftServices(options: Options, screen: Screen): Promise<readonly DraftedSubject[]> {
-  const { host, sshConfig, compose, subject } = options;
-  if (host !== undefined)
-    return (await import('./init-host/draft.js')).draftFromHost({ host, sshConfig }, subject, screen);
+async function draftServices(options: Options, screen: Screen): Promise<ConfigDraft> {
+  const { host, inventory, compose, subject } = options;
+  if ((host ?? inventory) !== undefined) return (await import('./init-host/draft.js')).draftFromHosts(options, screen);
   if (compose !== undefined) {
     const { draftComposeSubjects } = await import('./init-compose.js');
-    return draftComposeSubjects({ compose, subject }, screen);
+    return { subjects: await draftComposeSubjects({ compose, subject }, screen) };
   }
   const { type, sketch } = await discoverSubject(options);
-  return [{ name: subject ?? toShortName(sketch.name ?? type, 'c'), type, sketch }];
+  return { subjects: [{ name: subject ?? toShortName(sketch.name ?? type, 'c'), type, sketch }] };
 }
 
 /** Throws if more than one option says where the service is, such as `--kube` together with `--compose`. */
@@ -123,8 +125,10 @@ async function initFromTemplate(template: string, options: Options, screen: Scre
   return EXIT.ok;
 }
 
-function printNextSteps(out: string, screen: Screen): void {
+function printNextSteps(out: string, screen: Screen, needsAccess = false): void {
   const config = resolve(out) === getDefaultConfigFile() ? undefined : out;
+  if (needsAccess)
+    screen.err(`first: ${formatCliCommand('access', { config })} > access.sh, and run that as root on each host`);
   screen.err(`next: ${['doctor', 'up'].map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);
 }
 

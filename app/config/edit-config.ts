@@ -2,22 +2,27 @@ import { readFile, realpath, writeFile } from 'node:fs/promises';
 import { type Document, isNode, isSeq, parseDocument } from 'yaml';
 import { parseMedicConfig } from './medic.js';
 
+type Path = readonly (string | number)[];
+
+/** Adds items to a list, which is created if it is missing. */
+export function addToList(document: Document, path: Path, items: readonly unknown[]): void {
+  if (!isSeq(document.getIn(path))) document.setIn(path, document.createNode([]));
+  for (const item of items) document.addIn(path, isNode(item) ? item : document.createNode(item, { flow: true }));
+}
+
+/** Like {@link editConfig}, for one new item of the list whose path `locate` returns. */
+export const addToConfigList = (file: string, locate: (document: Document) => Path, item: object): Promise<boolean> =>
+  editConfig(file, (document) => addToList(document, locate(document), [item]));
+
 /**
- * Adds items to a list in medic.yaml, keeping the comments. The list is created if it is missing.
+ * Edits medic.yaml, keeping the comments.
  *
- * @param locate - Returns the list's path in the document.
  * @returns `false` if the file is read-only.
  * @throws MedicError `MEDIC_CONFIG_*` if the result would be invalid. The file is then left unchanged.
  */
-export async function addToConfigList(
-  file: string,
-  locate: (document: Document) => readonly (string | number)[],
-  ...items: readonly object[]
-): Promise<boolean> {
+export async function editConfig(file: string, edit: (document: Document) => void): Promise<boolean> {
   const document = parseDocument(await readFile(file, 'utf8'));
-  const path = locate(document);
-  if (!isSeq(document.getIn(path))) document.setIn(path, document.createNode([]));
-  for (const item of items) document.addIn(path, isNode(item) ? item : document.createNode(item, { flow: true }));
+  edit(document);
   const text = document.toString({ lineWidth: 0 });
   parseMedicConfig({ path: file, text });
   try {

@@ -1,18 +1,30 @@
-import { stringify } from 'yaml';
+import { Document, isCollection, isPair, isScalar, stringify, visit } from 'yaml';
 import type { SubjectDraft } from '../subject/onboarding.js';
 
 export interface DraftedSubject {
   readonly name: string;
   readonly type: string;
+  /** `null` leaves it to the service's hosts. The default is `production`. */
+  readonly environment?: string | null;
+  /** @default 'observe' */
+  readonly autonomy?: 'observe' | 'ask';
   readonly sketch: SubjectDraft;
 }
 
-/** The generated medic.yaml monitors the services without changing them. Other settings are commented out. */
-export function renderMedicConfig(...subjects: readonly DraftedSubject[]): string {
+export interface ConfigDraft {
+  /** Top-level settings, such as `hosts`. */
+  readonly settings?: object;
+  readonly subjects: readonly DraftedSubject[];
+  /** Whether a host has an access level that still has to be granted. */
+  readonly needsAccess?: boolean;
+}
+
+/** The generated medic.yaml changes no service without approval. Other settings are commented out. */
+export function renderMedicConfig({ settings, subjects }: ConfigDraft): string {
   return [
     `# What Medic monitors and who it notifies. Generated from ${subjects[0]?.sketch.from}; edit as needed.`,
     '# Check this file with `./medic doctor`; `./medic up` loads it. See docs/services.md, docs/team.md',
-    'version: 1',
+    ...formatSettings({ version: 1, ...settings }),
     '',
     'subjects:',
     ...subjects.flatMap(formatSubjectLines),
@@ -33,13 +45,16 @@ export function renderMedicConfig(...subjects: readonly DraftedSubject[]): strin
 }
 
 /** Only the first service explains the settings that all of them have. */
-const formatSubjectLines = ({ name, type, sketch }: DraftedSubject, index: number): string[] => [
+const formatSubjectLines = (
+  { name, type, environment = 'production', autonomy = 'observe', sketch }: DraftedSubject,
+  index: number,
+): string[] => [
   ...(index > 0 ? [''] : []),
   `  - name: ${name}`,
   `    type: ${type}`,
-  '    environment: production',
+  ...(environment ? [`    environment: ${environment}`] : []),
   ...(index === 0 ? [AUTONOMY_COMMENT] : []),
-  '    autonomy: observe',
+  `    autonomy: ${autonomy}`,
   ...sketch.lines.map((line) => `    ${line}`),
   ...formatHostLines(sketch, index === 0),
 ];
@@ -58,13 +73,13 @@ const CONTAINERS_COMMENT = [
 
 function formatHostLines({ hosts }: SubjectDraft, isExplained: boolean): string[] {
   if (hosts.length === 0) return [];
-  const names = deriveHostNames(hosts.map(({ address }) => address));
+  const claimName = createNamer([]);
   const comment = hosts.every(({ container }) => container) ? CONTAINERS_COMMENT : HOSTS_COMMENT;
   return [
     ...(isExplained ? comment : []),
     '    hosts:',
-    ...hosts.map(({ address, ...rest }, index) => {
-      const host = { name: names[index], address, transport: 'none', ...rest };
+    ...hosts.map(({ address, ...rest }) => {
+      const host = { name: claimName(toShortName(`h-${address}`, 'h')), address, transport: 'none', ...rest };
       return `      - ${stringify(host, { collectionStyle: 'flow', lineWidth: 0 }).trim()}`;
     }),
   ];
@@ -81,14 +96,26 @@ export function toShortName(word: string, prefix: string): string {
   return (/^[a-z]/.test(plain) ? plain : `${prefix}-${plain}`).slice(0, MAX_NAME_LENGTH).replace(/-$/, '');
 }
 
-/** Derives initial host names from addresses, adding a number to duplicates. Users can rename them. */
-function deriveHostNames(addresses: readonly string[]): string[] {
-  const names = new Set<string>();
-  for (const address of addresses) {
-    const word = toShortName(`h-${address}`, 'h');
-    let name = word;
-    for (let number = 2; names.has(name); number += 1) name = `${word}-${number}`;
+/** Returns a function that hands out each name once, adding a number to one that is taken. */
+export function createNamer(taken: readonly string[]): (wanted: string) => string {
+  const names = new Set(taken);
+  return (wanted) => {
+    let name = wanted;
+    for (let number = 2; names.has(name); number++) name = `${wanted.slice(0, MAX_NAME_LENGTH)}-${number}`;
     names.add(name);
-  }
-  return [...names];
+    return name;
+  };
+}
+
+/** Formats settings as lines of YAML, with one line for each short setting and for each entry of a longer one. */
+export function formatSettings(settings: object): string[] {
+  const document = new Document(settings, { aliasDuplicateObjects: false });
+  visit(document, {
+    Collection(_, node, path) {
+      const isFlat = node.items.every((item) => isScalar(isPair(item) ? item.value : item));
+      const depth = path.filter(isCollection).length;
+      node.flow = depth > (isFlat ? 0 : 1);
+    },
+  });
+  return document.toString({ lineWidth: 0 }).trimEnd().split('\n');
 }

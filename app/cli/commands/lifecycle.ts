@@ -1,4 +1,4 @@
-import { Argument } from '@commander-js/extra-typings';
+import { Argument, Option } from '@commander-js/extra-typings';
 import { ACCESS_LEVELS } from '../../../src/host/settings.js';
 import {
   addDiscoveryOptions,
@@ -55,9 +55,22 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .description(
       'Write a starter medic.yaml. Without options, ask where the service is, or in a script inspect this machine',
     )
-    .option('--host <host>', 'Draft the systemd services of a host: `local`, or [USER@]HOST[:PORT] over SSH')
-    .option('--ssh-config <file>', 'SSH configuration file for --host (default: as for ssh)')
-    .option('--template <name>', 'Write an entry that uses a pack: etcd, nginx, patroni or postgresql')
+    .option(
+      '--host <host>',
+      'Draft the systemd services of a host: `local`, or [USER@]HOST[:PORT] over SSH. Can be repeated',
+      (host, earlier: string[] | undefined) => [...(earlier ?? []), host],
+    )
+    .option('--inventory <path>', 'Draft the systemd services of every host in an Ansible inventory')
+    .addOption(
+      new Option('--access <level>', 'What Medic may do on these hosts, with approval (default: read)').choices(
+        ACCESS_LEVELS,
+      ),
+    )
+    .option('--ssh-config <file>', 'SSH configuration file for these hosts (default: as for ssh)')
+    .option(
+      '--template <name>',
+      'Write an entry that uses a pack: etcd, haproxy, mariadb, mysql, nginx, patroni or postgresql',
+    )
     .option('--kube <namespace[/name]>', 'Discover a StatefulSet or a TiDB Operator cluster in Kubernetes')
     .option('--kubeconfig <file>', 'Kubeconfig for --kube (default: as for kubectl)')
     .option('--context <name>', 'Kubeconfig context for --kube (default: the current one)')

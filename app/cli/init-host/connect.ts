@@ -1,80 +1,52 @@
-import { existsSync } from 'node:fs';
-import { isIPv6 } from 'node:net';
-import { resolve } from 'node:path';
-import { toShortName } from '../../../src/config/render-config.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { toOneLine } from '../../../src/domain/text/plain-text.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import { createLocalHost } from '../../../src/host/local.js';
-import type { HostSettings, SshSettings } from '../../../src/host/settings.js';
+import type { KnownHost } from '../../../src/host/settings.js';
 import type { HostDraft } from '../../../src/subject/onboarding.js';
 import type { Env } from '../../../src/util/env.js';
 import { quote } from '../../../src/util/quote.js';
 import { createHostTransport } from '../../config/hosts.js';
 import { type HostSurvey, parseSurvey, SURVEY_COMMAND } from './survey.js';
 
-export interface HostTarget {
-  /** `local`, or `[USER@]HOST[:PORT]` to log in over SSH. */
-  readonly host: string;
-  readonly sshConfig?: string;
-}
-
 export interface InspectedHost extends HostSurvey {
-  /** Names the host in messages. */
-  readonly label: string;
-  /** The host's entry in medic.yaml. */
-  readonly entry: HostDraft & { readonly name: string };
+  /** The host as it was given. */
+  readonly target: KnownHost;
+  /** The host as medic.yaml will have it. */
+  readonly entry: KnownHost;
   /** Runs a fixed, read-only command. Throws `MEDIC_INIT_HOST` if it fails. */
   read(command: string): Promise<string>;
 }
 
 const TIMEOUT_MS = 60_000;
 const MAX_BYTES = 1024 * 1024;
-const TARGET = /^(?:(\w[\w.-]{0,63})@)?(?:(\w[\w.-]{0,252})|\[([\da-f:]{2,45})\])(?::(\d{1,5}))?$/i;
 
-export async function inspectHost(target: HostTarget, env: Env): Promise<InspectedHost> {
-  const isLocal = target.host.toLowerCase() === 'local';
-  const label = isLocal ? 'this machine' : target.host;
-  const login = isLocal ? ({ address: '127.0.0.1', transport: 'local' } as const) : await parseLogin(target, env);
-  const settings: HostSettings = { name: label, services: [], sudo: false, ...login };
-  const transport = createHostTransport(settings, { path: getPath(env), env });
+export async function inspectHost(target: KnownHost, env: Env): Promise<InspectedHost> {
+  const label = target.name;
+  const connection = createHostTransport({ ...target, access: undefined, sudo: false }, { path: getPath(env), env });
+  // A shared connection would stay open for each host of the inventory.
+  const transport = connection?.unshared ?? connection;
   const read = async (command: string) => {
-    if (!transport) throw new Error(`${label} has no transport`);
+    if (!transport) throw new MedicError('MEDIC_INIT_HOST', `${label} has no transport`);
     const { outcome, output } = await runAndCollect(transport, { command, timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES });
     if (outcome.exitCode === 0) return output;
     const why = explainMissingExitCode(outcome) ?? toOneLine(output.trim().split('\n').at(-1) ?? '', 300);
     throw new MedicError('MEDIC_INIT_HOST', `cannot inspect ${label}: ${why}`);
   };
   const survey = parseSurvey(await read(SURVEY_COMMAND));
-  const name = toShortName(survey.hostname.split('.')[0] ?? '', 'h').replace(/^cluster$/, 'cluster-1');
-  return { ...survey, label, entry: { name, ...login }, read };
+  const address = target.transport === 'ssh' ? await resolveAlias(target.address, target.ssh?.config, env) : undefined;
+  const isAlias = address && address !== target.address.toLowerCase();
+  return { ...survey, target, entry: isAlias ? { ...target, ...describeHost(target, address) } : target, read };
+}
+
+/** Drafts a host's entry. If its nodes use another `address`, `ssh` still gets the one that worked. */
+export function describeHost(host: KnownHost, address = host.address): HostDraft {
+  const { name, transport, access, ssh } = host;
+  const isMoved = transport === 'ssh' && address !== host.address;
+  return { name, address, transport, access, ssh: isMoved ? { address: host.address, ...ssh } : ssh };
 }
 
 const getPath = (env: Env): string => env.PATH || '/usr/bin:/bin';
-
-async function parseLogin(
-  { host, sshConfig }: HostTarget,
-  env: Env,
-): Promise<Pick<HostSettings, 'address' | 'transport' | 'ssh'>> {
-  const [, user, name, bracketed, port] = TARGET.exec(isIPv6(host) ? `[${host}]` : host) ?? [];
-  const typed = name ?? bracketed;
-  if (typed === undefined || (port !== undefined && (Number(port) < 1 || Number(port) > 65_535)))
-    throw new MedicError(
-      'MEDIC_USAGE',
-      `--host must be \`local\` or \`[USER@]HOST[:PORT]\`, not \`${toOneLine(host, 80)}\``,
-    );
-  // A relative path in medic.yaml would start at that file's directory.
-  const config = sshConfig === undefined ? undefined : resolve(sshConfig);
-  if (config && !existsSync(config)) throw new MedicError('MEDIC_USAGE', `--ssh-config: ${config} does not exist`);
-  const address = (await resolveAlias(typed, config, env)) ?? typed;
-  const ssh: SshSettings = {
-    ...(address === typed ? {} : { address: typed }),
-    ...(user && { user }),
-    ...(port && { port: Number(port) }),
-    ...(config && { config }),
-  };
-  return { address, transport: 'ssh', ...(Object.keys(ssh).length > 0 && { ssh }) };
-}
 
 /** Only `ssh` knows an alias from its configuration, but Medic also connects to the services' ports. */
 async function resolveAlias(name: string, config: string | undefined, env: Env): Promise<string | undefined> {

@@ -1,160 +1,175 @@
-import { stringify } from 'yaml';
+import pLimit from 'p-limit';
 import { keepError } from '../../../src/config/config-issue.js';
-import { type DraftedSubject, toShortName } from '../../../src/config/render-config.js';
+import { type ConfigDraft, createNamer, toShortName } from '../../../src/config/render-config.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { probePort } from '../../../src/host/probe-port.js';
+import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
+import type { HostSettings } from '../../../src/host/settings.js';
 import { formatAddress } from '../../../src/subject/address.js';
-import type { HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js';
-import { TYPED_PROGRAMS, type TypedProgram } from '../../../subjects/shared/host-programs.js';
-import { getConnectionDeps, loadOnboarding } from '../discovery-options.js';
+import { TYPED_PROGRAMS } from '../../../subjects/shared/host-programs.js';
 import type { Screen } from '../screen.js';
-import { type HostTarget, type InspectedHost, inspectHost } from './connect.js';
-import { addPack } from './pack.js';
-import type { ListeningUnit } from './survey.js';
+import { describeHost, type InspectedHost, inspectHost } from './connect.js';
+import { draftPlain, type HostService, mergeUnits } from './plain.js';
+import { getLoginKey, type HostOptions, listTargets, type Targets } from './targets.js';
+import { discoverTyped } from './typed.js';
+import { classifyUnit, findToolName, type ProbedUnit, probeUnit } from './units.js';
 
 const MAX_UNITS = 50;
-const PROBE_TIMEOUT_MS = 2_000;
+const MAX_LISTED = 20;
+const ALREADY_THERE = 'units that the file already has';
+/** By default, a jump host's sshd starts to refuse logins when 10 are in progress. */
+const limit = pLimit(8);
 
-/** The host's own plumbing, and Medic. The ports of a container engine belong to its containers. */
-const IGNORED_UNITS = /^(sshd?|systemd-.*|user@.*|rpcbind|rpc-statd|docker|containerd|medic(-worker)?)(@.*)?$/;
-
-interface ProbedUnit extends ListeningUnit {
-  /** The unit's lowest port that accepts connections from this machine. */
-  readonly open: { readonly address: string; readonly port: number } | null;
-}
-
-/** Drafts a service for each running systemd unit that listens on TCP. Changes nothing on the host. */
-export async function draftFromHost(
-  target: HostTarget,
-  name: string | undefined,
+/** Drafts the systemd services of the hosts. Changes nothing there. */
+export async function draftFromHosts(
+  options: HostOptions & { readonly subject?: string },
   screen: Screen,
-): Promise<DraftedSubject[]> {
-  const host = await inspectHost(target, process.env);
-  const wanted = host.units.filter(({ unit }) => !IGNORED_UNITS.test(unit));
-  if (wanted.length === 0 || wanted.length > MAX_UNITS)
-    throw new MedicError(
-      'MEDIC_INIT_HOST',
-      `${wanted.length || 'no'} systemd services on ${host.label} listen on a TCP port${wanted.length > 0 ? `, and the limit is ${MAX_UNITS}` : describeOtherPorts(host)}`,
-    );
-  const left = new Set(await Promise.all(wanted.map((unit) => probeUnit(unit, host))));
-  const subjects: DraftedSubject[] = [];
+): Promise<ConfigDraft> {
+  const targets = await listTargets(options);
+  for (const warning of targets.warnings) screen.err(warning);
+  const hosts = nameHosts(await inspectAll(targets, screen), targets, options);
+  const left = new Set(await findNewUnits(hosts, targets, screen));
+  const services: HostService[] = [];
   for (const known of TYPED_PROGRAMS)
-    for (const found of await discoverTyped([...left], known, screen)) {
-      subjects.push(draftTyped(found, known.type, host));
-      for (const unit of found.units) left.delete(unit);
+    for (const service of await discoverTyped([...left], known, screen)) {
+      services.push(service);
+      for (const unit of service.units) left.delete(unit);
     }
-  for (const unit of left) {
-    const { subject, problem } = await addPack(draftPlain(unit, host), unit.unit, host);
-    const closed = unit.open ? '' : 'its port is not reachable from this machine; ';
-    if (problem) screen.err(`${unit.unit}: \`use\` is commented out: ${closed}${problem}`);
-    subjects.push(subject);
-  }
-  const ignored = host.units.filter((unit) => !wanted.includes(unit)).map(({ unit }) => unit);
-  if (ignored.length > 0) screen.err(`left out system services: ${ignored.join(', ')}`);
-  if (host.otherPorts.length > 0) screen.err(`left out${describeOtherPorts(host).slice(1)}`);
-  return nameSubjects(subjects, name);
-}
-
-const describeOtherPorts = ({ otherPorts, isRoot }: InspectedHost): string =>
-  otherPorts.length === 0
-    ? ''
-    : `; ports with no known unit: ${otherPorts.slice(0, 20).join(', ')}${isRoot ? '' : ' (root or `sudo ss` may see more)'}`;
-
-/** A remote host is contacted only at the address that the user gave, because its others may mean something else here. */
-async function probeUnit(unit: ListeningUnit, { entry }: InspectedHost): Promise<ProbedUnit> {
-  const isLocal = entry.transport === 'local';
-  const candidates = unit.sockets
-    .filter(({ address }) => isLocal || !/^(127\.|::1$)/.test(address ?? ''))
-    .map(({ address, port }) => ({ address: (isLocal && address) || entry.address, port }));
-  for (const { address, port } of candidates.slice(0, 8))
-    if ((await probePort({ host: address, port }, { timeoutMs: PROBE_TIMEOUT_MS })).kind === 'open')
-      return { ...unit, open: { address, port } };
-  return { ...unit, open: null };
-}
-
-function groupUnits(units: readonly ProbedUnit[], known: TypedProgram): readonly (readonly ProbedUnit[])[] {
-  const own = units.filter(({ program, open }) => open && known.program.test(program));
-  const members = units.filter(({ program }) => known.members?.test(program));
-  return own.some(({ program }) => known.coordinator.test(program)) ? [[...own, ...members]] : own.map((one) => [one]);
-}
-
-interface Discovered {
-  readonly sketch: SubjectDraft;
-  readonly units: readonly ProbedUnit[];
-}
-
-/** Asks the programs about their service. Units that report the same members belong to the same service. */
-async function discoverTyped(all: readonly ProbedUnit[], known: TypedProgram, screen: Screen): Promise<Discovered[]> {
-  const { type, flag, program, members } = known;
-  const found = new Map<string, Discovered>();
-  const groups = groupUnits(all, known);
-  for (const units of groups) {
-    const endpoints = units.flatMap((unit) => (unit.open && program.test(unit.program) ? [unit.open] : []));
-    const value = endpoints.map(({ address, port }) => formatAddress({ host: address, port: String(port) })).join(',');
-    const sketch = await (await loadOnboarding(type))
-      .draftConfig({ flag, value }, getConnectionDeps())
-      .catch(keepError);
-    if (sketch instanceof MedicError) {
-      screen.err(`${units[0]?.unit}: drafted as a plain service, because \`--${flag}\` failed: ${sketch.message}`);
-      continue;
-    }
-    const key = String(
-      sketch.hosts.flatMap(({ address, services = [] }) => services.map((one) => `${address} ${one}`)).sort(),
-    );
-    found.set(key, { sketch, units: [...(found.get(key)?.units ?? []), ...units] });
-  }
-  for (const one of all)
-    if ((program.test(one.program) || members?.test(one.program)) && !groups.flat().includes(one))
-      screen.err(
-        `${one.unit}: drafted as a plain service. For \`type: ${type}\`, pass a reachable address with --${flag}`,
-      );
-  return [...found.values()];
-}
-
-function draftTyped({ sketch, units }: Discovered, type: string, host: InspectedHost): DraftedSubject {
-  // The service may know this host by another address than the one that was given.
-  const addresses = [
-    ...units.map(({ open }) => open?.address),
-    ...units.flatMap(({ sockets }) => sockets.map(({ address }) => address)),
-    host.hostname,
-  ];
-  const here = sketch.hosts.find(({ address }) => addresses.includes(address));
-  const withAccess = ({ address }: HostDraft): HostDraft => {
-    const { entry } = host;
-    const isRenamed = entry.transport === 'ssh' && address !== entry.address;
-    const ssh = isRenamed && { ssh: { address: entry.address, ...entry.ssh } };
-    return { ...entry, address, ...ssh, services: units.map(({ unit }) => unit) };
-  };
-  const hosts = sketch.hosts.map((one) => (one === here ? withAccess(one) : one));
-  return { name: type, type, sketch: { ...sketch, from: host.label, hosts } };
-}
-
-function draftPlain({ unit, sockets, open }: ProbedUnit, { entry, label }: InspectedHost): DraftedSubject {
-  const others = [...new Set(sockets.map(({ port }) => port))].filter((port) => port !== open?.port).slice(0, 8);
-  const portLine = open
-    ? `port: ${open.port}${others.length > 0 ? ` # also listens on ${others.join(', ')}` : ''}`
-    : `# port: ${others[0]} # not reachable from Medic's machine, so only the unit is monitored`;
-  return {
-    name: toShortName(unit, 's'),
-    type: 'service',
-    sketch: {
-      from: label,
-      lines: [stringify({ unit }).trimEnd(), portLine],
-      hosts: [{ ...entry, address: open?.address ?? entry.address }],
-      summary: `unit ${unit}, ${open ? `port ${open.port}` : 'no reachable port'}`,
-    },
-  };
-}
-
-/** A name from the command line names a single service, and is a prefix for several. */
-function nameSubjects(subjects: readonly DraftedSubject[], prefix: string | undefined): DraftedSubject[] {
-  const taken = new Set<string>();
-  return subjects.map((subject) => {
-    const prefixed = subjects.length === 1 ? prefix : prefix && toShortName(`${prefix}-${subject.name}`, 's');
-    const base = prefixed ?? subject.name;
-    let name = base;
-    for (let number = 2; taken.has(name); number++) name = `${base}-${number}`;
-    taken.add(name);
-    return { ...subject, name };
+  services.push(...(await Promise.all(mergeUnits([...left]).map((units) => limit(draftPlain, units, targets.shared)))));
+  const claimName = createNamer(targets.subjects.map(({ name }) => name));
+  const subjects = services.map(({ name, type, units, lines, summary }) => {
+    // A name from the command line names a single service, and is a prefix for several.
+    const given =
+      options.subject && (services.length === 1 ? options.subject : toShortName(`${options.subject}-${name}`, 's'));
+    const count = formatCountWithNoun(new Set(units.map(({ host }) => host)).size, 'host');
+    return {
+      name: claimName(given ?? name),
+      type,
+      environment: targets.settings.environment ? null : units[0]?.host.entry.environment,
+      autonomy: (options.access ?? 'read') === 'read' ? ('observe' as const) : ('ask' as const),
+      sketch: { from: formatCountWithNoun(hosts.length, 'host'), lines, hosts: [], summary: `${summary}, ${count}` },
+    };
   });
+  return {
+    settings: { ...targets.settings, hosts: listHostEntries(hosts, targets), tools: await draftTools(hosts) },
+    subjects,
+    needsAccess: hosts.some(({ entry }) => entry.access),
+  };
+}
+
+/** Fails only if no host can be inspected. */
+async function inspectAll({ hosts }: Targets, screen: Screen): Promise<InspectedHost[]> {
+  if (hosts.length > 1) screen.err(`inspecting ${hosts.length} hosts`);
+  const results = await Promise.all(
+    hosts.map((host) => limit(inspectHost, host, process.env).then(checkUnitCount).catch(keepError)),
+  );
+  const errors = results.filter((one) => one instanceof MedicError);
+  if (errors.length === results.length)
+    throw errors[0] ?? new MedicError('MEDIC_INIT_HOST', 'there is no host to inspect');
+  for (const { message } of errors.slice(0, MAX_LISTED)) screen.err(message);
+  if (errors.length > 0)
+    screen.err(`left out ${formatCountWithNoun(errors.length, 'host')}: add each to the \`hosts\` of its services`);
+  return results.flatMap((one) => (one instanceof MedicError ? [] : one));
+}
+
+function checkUnitCount(host: InspectedHost): InspectedHost {
+  const { length } = host.units.filter((unit) => classifyUnit(unit) === 'service');
+  if (length <= MAX_UNITS) return host;
+  throw new MedicError('MEDIC_INIT_HOST', `${host.target.name} has ${length} services, and the limit is ${MAX_UNITS}`);
+}
+
+function nameHosts(hosts: readonly InspectedHost[], { shared }: Targets, { inventory }: HostOptions): InspectedHost[] {
+  const claimName = createNamer(['cluster', ...[...shared.hosts, ...shared.unusable].map(({ name }) => name)]);
+  return hosts.map((host) => {
+    if (shared.hosts.includes(host.target)) return host;
+    const name = claimName(inventory ? host.target.name : toShortName(host.hostname.split('.')[0] ?? '', 'h'));
+    return { ...host, entry: { ...host.entry, name } };
+  });
+}
+
+/** Also prints what is left out, and why. */
+async function findNewUnits(
+  hosts: readonly InspectedHost[],
+  { subjects }: Targets,
+  screen: Screen,
+): Promise<ProbedUnit[]> {
+  const monitored = new Set(subjects.flatMap(listMonitored));
+  const omitted = new Map<string, Set<unknown>>();
+  const omit = (why: string, what: unknown) => {
+    omitted.set(why, (omitted.get(why) ?? new Set()).add(what));
+    return [];
+  };
+  const probes = hosts.map((host) => {
+    for (const unit of host.failedUnits) omit('failed units', `${unit} on ${host.entry.name}`);
+    for (const port of host.otherPorts)
+      omit(`ports with no known unit${host.isRoot ? '' : ' (root may see more)'}`, port);
+    const wanted = host.units.flatMap((unit) => {
+      const keys = [unit.unit, ...unit.sockets.map(({ port }) => port)].flatMap((one) => listKeys(host.entry, one));
+      const kind = keys.some((key) => monitored.has(key)) ? ALREADY_THERE : classifyUnit(unit);
+      return kind === 'service' ? unit : omit(kind, unit.unit);
+    });
+    return limit(() => Promise.all(wanted.map((unit) => probeUnit(unit, host))));
+  });
+  const units = (await Promise.all(probes))
+    .flat()
+    .flatMap((one) => (one.isIdle && !one.open ? omit('idle units without a reachable port', one.unit) : one));
+  for (const [why, names] of omitted)
+    screen.err(
+      `left out ${why}: ${[...names].slice(0, MAX_LISTED).join(', ')}${names.size > MAX_LISTED ? ' and more' : ''}`,
+    );
+  if (units.length > 0) return units;
+  if (omitted.has(ALREADY_THERE))
+    throw new MedicError(
+      'MEDIC_INIT_EXISTS',
+      'the file already has every service that was found',
+      'Nothing was changed.',
+    );
+  throw new MedicError('MEDIC_INIT_HOST', 'found no systemd service to monitor');
+}
+
+/** `what` is a unit, or the port of a node that names no unit. */
+const listKeys = (host: HostSettings, what: unknown) => [
+  `${getLoginKey(host)} ${what}`,
+  `${host.name} ${host.address} ${what}`,
+];
+
+type Node = { readonly host?: string; readonly unit?: string; readonly port?: number };
+
+const listMonitored = ({
+  hosts,
+  unit,
+  port,
+  nodes = [{}],
+}: Node & { hosts: readonly HostSettings[]; nodes?: Node[] }) =>
+  hosts.flatMap((host) => {
+    const own = nodes.filter((node) => (node.host ?? host.name) === host.name);
+    return [...host.services, ...own.map((node) => node.unit ?? unit ?? node.port ?? port)].flatMap((what) =>
+      listKeys(host, what),
+    );
+  });
+
+/** An inventory host needs an entry only if its address is an SSH alias. */
+function listHostEntries(hosts: readonly InspectedHost[], { shared, settings }: Targets): object[] | undefined {
+  const entries = hosts.flatMap(({ target, entry }): object[] => {
+    const { name, address, environment } = entry;
+    if (!shared.hosts.includes(target))
+      return [{ ...describeHost(entry), ...(!settings.environment && { environment }) }];
+    return settings.inventory && address !== target.address
+      ? [{ name, address, ssh: { address: target.address } }]
+      : [];
+  });
+  return entries.length > 0 ? entries : undefined;
+}
+
+async function draftTools(hosts: readonly InspectedHost[]): Promise<object | undefined> {
+  const tools = new Map<string, { url: string }>();
+  for (const host of hosts)
+    for (const unit of host.units) {
+      const name = findToolName(unit);
+      if (!name || tools.has(name)) continue;
+      // A server that needs TLS or a password answers with 400 or 401.
+      const { open, httpStatus = 400 } = await probeUnit(unit, host);
+      if (open && httpStatus < 400)
+        tools.set(name, { url: `http://${formatAddress({ host: open.address, port: String(open.port) })}` });
+    }
+  return tools.size > 0 ? Object.fromEntries(tools) : undefined;
 }

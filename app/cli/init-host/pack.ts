@@ -1,64 +1,49 @@
-import { stringify } from 'yaml';
-import { type DraftedSubject, renderMedicConfig } from '../../../src/config/render-config.js';
+import { formatSettings } from '../../../src/config/render-config.js';
 import { quote } from '../../../src/util/quote.js';
-import { parseMedicConfig } from '../../config/medic.js';
-import { detectPack, resolvePack } from '../../config/packs.js';
-import { findCriticalFailure, withSample } from '../doctor/subjects.js';
+import { type ResolvedPack, resolvePack } from '../../config/packs.js';
 import type { InspectedHost } from './connect.js';
 
 const PATH_KEYS = ['logFiles', 'configFiles', 'dataDirs'] as const;
 
-type Defaults = Partial<Record<(typeof PATH_KEYS)[number], readonly string[]>> & { readonly minUp?: unknown };
+type Paths = Partial<Record<(typeof PATH_KEYS)[number], readonly string[]>>;
 
-export interface PackDraft {
-  readonly subject: DraftedSubject;
-  /** Why `use` is commented out, or `null` if it is not. */
-  readonly problem: string | null;
+export const findPack = (unit: string): ResolvedPack | null => resolvePack({ unit });
+
+interface Layout {
+  /** One of the service's hosts. */
+  readonly host: InspectedHost;
+  readonly nodeCount: number;
+  readonly hasPorts: boolean;
 }
 
-/** Makes a plain service use the pack that detects its unit, if there is one, and tries the pack's checks once. */
-export async function addPack(plain: DraftedSubject, unit: string, host: InspectedHost): Promise<PackDraft> {
-  const use = detectPack(unit);
-  if (!use) return { subject: plain, problem: null };
-  const defaults: Defaults = resolvePack({ use: use.name, unit })?.defaults ?? {};
-  const overrides = {
-    ...(!plain.sketch.lines.some((line) => line.startsWith('port:')) && { port: null }),
-    ...(typeof defaults.minUp === 'number' && { minUp: 0 }),
+/** Drafts `use`, and overrides the defaults that do not fit. */
+export async function draftPack(
+  { name, defaults }: ResolvedPack,
+  { host, nodeCount, hasPorts }: Layout,
+): Promise<string[]> {
+  const isClosed = defaults.port !== undefined && !hasPorts;
+  if (isClosed && /\{\{(address|port)\}\}/.test(JSON.stringify(defaults.sources ?? {})))
+    return [`# use: ${name} # its checks need a port that Medic's machine can reach`];
+  return formatSettings({
+    use: name,
+    ...(isClosed && { port: null }),
+    ...(typeof defaults.minUp === 'number' && defaults.minUp >= nodeCount && { minUp: nodeCount - 1 }),
     ...(await dropMissingPaths(host, defaults)),
-  };
-  const lines = stringify({ use: use.name, ...overrides }, { lineWidth: 0 })
-    .trimEnd()
-    .split('\n');
-  const withLines = (...added: readonly string[]): DraftedSubject => ({
-    ...plain,
-    sketch: {
-      ...plain.sketch,
-      lines: [...plain.sketch.lines, ...added],
-      summary: `${plain.sketch.summary}, ${use.name} pack`,
-    },
   });
-  const [subject] = parseMedicConfig({ path: 'medic.yaml', text: renderMedicConfig(withLines(...lines)) }).subjects;
-  const problem = subject ? await withSample(subject, null, (_, state) => findCriticalFailure(state)) : null;
-  if (!subject || problem === null) return { subject: withLines(...lines), problem };
-  const comment = [
-    '`medic access read` prints the script that sets up the pack.',
-    'Uncomment the rest once that is in place.',
-    ...lines,
-  ];
-  return { subject: withLines(...comment.map((line) => `# ${line}`)), problem };
 }
 
-/** Overrides the lists in which a path does not exist on the host, or is a file that the login user cannot read. */
-async function dropMissingPaths(host: InspectedHost, defaults: Defaults): Promise<object> {
+/** A file that the login user cannot read is kept only if the host is about to grant access. */
+async function dropMissingPaths(host: InspectedHost, defaults: Paths): Promise<object> {
   const tests = PATH_KEYS.flatMap((key) =>
     (defaults[key] ?? []).map((path) => {
-      const test =
-        key === 'dataDirs' ? `! LC_ALL=C ls -d ${quote(path)} 2>&1 | grep -q 'No such file'` : `test -r ${quote(path)}`;
-      return `${test} && echo ${quote(path)}`;
+      const exists = `! LC_ALL=C ls -d ${quote(path)} 2>&1 | grep -q 'No such file'`;
+      return `${key === 'dataDirs' || host.entry.access ? exists : `test -r ${quote(path)}`} || echo ${quote(path)}`;
     }),
   );
-  const found = (await host.read([...tests, 'true'].join('; '))).split('\n');
-  const isFound = (path: string) => found.includes(path);
+  // If the host has stopped answering, no path is known to be missing.
+  const missing = (await host.read([...tests, 'true'].join('; ')).catch(() => '')).split('\n');
+  const isFound = (path: string) => !missing.includes(path);
   const incomplete = PATH_KEYS.filter((key) => !(defaults[key] ?? []).every(isFound));
-  return Object.fromEntries(incomplete.map((key) => [key, defaults[key]?.filter(isFound)]));
+  // An empty `dataDirs` would claim that the service has no data.
+  return Object.fromEntries(incomplete.map((key) => [key, key === 'dataDirs' ? null : defaults[key]?.filter(isFound)]));
 }

@@ -1,8 +1,11 @@
-/** A running systemd service that listens on TCP. */
-export interface ListeningUnit {
-  /** Without `.service`. */
+/** A systemd service that is running, or that a TCP socket starts. */
+export interface SurveyedUnit {
+  /** Without `.service`. It is the socket's name if each connection starts a service of its own. */
   readonly unit: string;
-  readonly pid: number;
+  /** Its unit file was written by an administrator, and not by a package. */
+  readonly isCustom: boolean;
+  /** It does not run until something connects. */
+  readonly isIdle: boolean;
   /** The name of the process that listens, or else of the unit's main process. */
   readonly program: string;
   /** Lowest port first. */
@@ -18,7 +21,8 @@ export interface Socket {
 export interface HostSurvey {
   readonly hostname: string;
   readonly isRoot: boolean;
-  readonly units: readonly ListeningUnit[];
+  readonly units: readonly SurveyedUnit[];
+  readonly failedUnits: readonly string[];
   /** Ports whose unit is unknown, because they belong to no service or the login user may not see their process. */
   readonly otherPorts: readonly number[];
 }
@@ -31,7 +35,12 @@ echo "host $(uname -n) $(id -u)"
 echo "$units" | while read -r unit _; do
   pid=$(systemctl show -p MainPID -- "$unit"); pid=\${pid#MainPID=}
   echo "unit $unit $pid $(stat -c %u "/proc/$pid" 2>/dev/null || echo -) $(cat "/proc/$pid/comm" 2>/dev/null)"
+  echo "file $unit $(systemctl show -p FragmentPath -- "$unit")"
 done
+systemctl list-units --type=socket --state=active --no-legend --plain | while read -r unit _; do
+  echo "socket $unit $(systemctl show -p Listen -p ListenStream -p Triggers -p Accept -- "$unit" | tr '\\n' ' ')"
+done
+systemctl list-units --type=service --state=failed --no-legend --plain | sed 's/^/failed /'
 sockets=$({ [ "$(id -u)" != 0 ] && sudo -n ss -ltnpe 2>/dev/null; } || ss -ltnpe) || exit 3
 echo "$sockets"
 for pid in $(echo "$sockets" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u); do
@@ -39,16 +48,18 @@ for pid in $(echo "$sockets" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u); do
 done`;
 
 const UNIT_LINE = /^unit (\w[\w.@-]{0,200})\.service (\d+) (\S+) ?(.*)$/gm;
+const CUSTOM_FILE_LINE = /^file (?!snap\.)(\S+)\.service FragmentPath=\/(?!(?:usr\/)?lib\/|run\/|nix\/)/gm;
 const SOCKET_LINE = /^LISTEN +\d+ +\d+ +\[?([\da-f.:*]+)\]?(?:%\S+?)?:(\d+) (.*)$/gm;
 
 export function parseSurvey(output: string): HostSurvey {
   const [, hostname = 'host', uid] = /^host (\S+) (\d+)$/m.exec(output) ?? [];
-  const running = [...output.matchAll(UNIT_LINE)].map(([, unit = '', pid, owner, program = '']) => ({
+  const running = [...output.matchAll(UNIT_LINE)].map(([, unit = '', , owner, program = '']) => ({
     unit,
-    pid: Number(pid),
     owner,
     program,
   }));
+  const custom = [...output.matchAll(CUSTOM_FILE_LINE)].map(([, unit]) => unit);
+  const activated = mapActivatedPorts(output);
   const groups = new Map([...output.matchAll(/^process (\d+) (.*)$/gm)].map(([, pid, group]) => [pid, group]));
   const sockets = [...output.matchAll(SOCKET_LINE)].map(([, address = '', port, details = '']) => {
     const holders = [...details.matchAll(/\("(.*?)",pid=(\d+)/g)].filter(([, , pid]) => pid !== '1');
@@ -59,7 +70,9 @@ export function parseSurvey(output: string): HostSurvey {
     const user = holders.length === 0 ? /\buid:(\d+)/.exec(details)?.[1] : undefined;
     const byUser = running.filter(({ owner }) => owner === user);
     return {
-      unit: (byGroup[0] ?? (byUser.length === 1 ? byUser[0] : undefined))?.unit,
+      unit:
+        (holders.length === 0 && !byGroup[0] && activated.get(Number(port))) ||
+        (byGroup[0] ?? (byUser.length === 1 ? byUser[0] : undefined))?.unit,
       program: holders[0]?.[1],
       socket: {
         address: ['*', '0.0.0.0', '::'].includes(address) ? null : address.replace(/^::ffff:/, ''),
@@ -68,12 +81,27 @@ export function parseSurvey(output: string): HostSurvey {
     };
   });
   sockets.sort((a, b) => a.socket.port - b.socket.port || rankAddress(a.socket) - rankAddress(b.socket));
-  const units = running.flatMap(({ unit, pid, program }) => {
+  const units = [...new Set([...running, ...sockets].flatMap(({ unit }) => unit ?? []))].map((unit) => {
     const own = sockets.filter((one) => one.unit === unit);
-    return own[0] ? [{ unit, pid, program: own[0].program ?? program, sockets: own.map(({ socket }) => socket) }] : [];
+    const main = running.find((one) => one.unit === unit);
+    const program = own[0]?.program ?? main?.program ?? '';
+    return { unit, program, isCustom: custom.includes(unit), isIdle: !main, sockets: own.map(({ socket }) => socket) };
   });
   const otherPorts = [...new Set(sockets.filter(({ unit }) => !unit).map(({ socket }) => socket.port))];
-  return { hostname, isRoot: uid === '0', units, otherPorts };
+  const failedUnits = [...output.matchAll(/^failed \W*(\w[\w.@-]{0,200})\.service/gm)].map(([, unit = '']) => unit);
+  return { hostname, failedUnits, isRoot: uid === '0', units, otherPorts };
+}
+
+/** Such a port belongs to systemd itself, so `ss` does not name the service. */
+function mapActivatedPorts(output: string): ReadonlyMap<number, string> {
+  return new Map(
+    [...output.matchAll(/^socket (\w[\w.@-]{0,200}\.socket) (.*)$/gm)].flatMap(([, socket = '', settings = '']) => {
+      const service = /\bTriggers=(\w[\w.@-]{0,200})\.service/.exec(settings)?.[1];
+      const unit = service && !settings.includes('Accept=yes') ? service : socket;
+      const ports = settings.matchAll(/Listen=\S*:(\d+) \(Stream\)|ListenStream=\S*:(\d+)/g);
+      return [...ports].map(([, port, older]) => [Number(port ?? older), unit] as const);
+    }),
+  );
 }
 
 const rankAddress = ({ address }: Socket): number => (address === null ? 0 : address.includes(':') ? 2 : 1);

@@ -12,7 +12,7 @@ const container = (service: string, command: string, more: Partial<ComposeContai
 
 function draft(containers: readonly ComposeContainer[], sudo = false) {
   const { subjects, skipped } = draftFromCompose(containers, { name: 'shop', sudo });
-  const text = renderMedicConfig(...subjects);
+  const text = renderMedicConfig({ subjects });
   return { text, skipped, subjects: parseMedicConfig({ path: '/etc/medic.yaml', text }).subjects };
 }
 

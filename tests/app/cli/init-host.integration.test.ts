@@ -1,4 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join, relative } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parseSurvey } from '../../../app/cli/init-host/survey.js';
@@ -13,20 +15,28 @@ import { createMockScreen } from './mock-screen.js';
 interface MockUnit {
   readonly unit: string;
   readonly program: string;
-  readonly address: string;
+  /** If omitted, the unit listens on no port. */
+  readonly address?: string;
+  /** If omitted, the unit runs on every host. */
+  readonly host?: string;
 }
 
 /** Runs `medic init` on a machine whose `systemctl` and `ss` report these units. `null` is one without systemd. */
 async function init(folder: string, units: readonly MockUnit[] | null, ...argv: string[]) {
-  const print = (format: (unit: MockUnit) => string) => `cat <<'END'\n${units?.map(format).join('\n')}\nEND`;
+  const print = (format: (unit: MockUnit) => string) =>
+    units?.map((one) => `case "$ON" in ${one.host ?? '*'}) echo '${format(one)}';; esac`).join('\n');
   const programs = {
     sudo: 'exit 1',
     // Knows a host only with `-F`, and then runs the command here.
     ssh: `case " $* " in *" -F "*) ;; *) echo 'Host key verification failed.' >&2; exit 255;; esac
 [ "$1" = -G ] && exec echo hostname 127.0.0.1
-while [ "$1" != -- ]; do shift; done; shift 2; exec sh -c "$*"`,
+while [ "$1" != -- ]; do shift; done; export ON=$2; shift 2
+[ $ON = dead ] && { echo 'Connection timed out' >&2; exit 255; }; exec sh -c "$*"`,
     systemctl: units
-      ? `[ "$1" = show ] && exec echo MainPID=0\n${print(({ unit }) => `${unit}.service loaded`)}`
+      ? `[ "$3" = FragmentPath ] && exec echo FragmentPath=/etc/unit
+[ "$3" = --state=failed ] && exec echo cache.service
+[ "$2" = --type=socket ] && exit
+[ "$1" = show ] && exec echo MainPID=0\n${print(({ unit }) => `${unit}.service loaded`)}`
       : 'exit 1',
     ss: print(
       ({ unit, program, address }) =>
@@ -106,6 +116,81 @@ describe('medic init without a terminal or a source', () => {
   );
 });
 
+describe('medic init on several hosts', () => {
+  const closed = '127.0.0.1:1';
+  const login = (folder: string) => {
+    writeFileSync(join(folder, 'ssh_config'), '');
+    return ['--ssh-config', join(folder, 'ssh_config')];
+  };
+
+  it('drafts one service for each application of an inventory, although a host is down', () =>
+    withHome(async (folder) => {
+      const servers = [500, 200].map((status) => createServer((_, response) => response.writeHead(status).end()));
+      for (const server of servers) await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+      const [broken, healthy] = servers.map((server) => `*:${(server.address() as AddressInfo).port}`);
+      writeFileSync(join(folder, 'hosts'), '[web]\nweb\ndead\n[db]\ndb[1:2]');
+      const units = [
+        { host: 'web', unit: 'shop-a', program: 'python', address: broken },
+        { host: 'web', unit: 'shop-b', program: 'python', address: healthy },
+        ...['job@1', 'job@2', 'job@mail'].map((unit) => ({ host: 'web', unit, program: 'job' })),
+        { host: 'web', unit: 'prometheus', program: 'prometheus', address: healthy },
+        { host: 'db?', unit: 'mariadb', program: 'mariadbd', address: healthy },
+        { unit: 'node_exporter', program: 'node_exporter', address: closed },
+      ];
+      const flags = ['--inventory', join(folder, 'hosts'), '--access', 'restart', ...login(folder)];
+      const result = await init(folder, units, ...flags).finally(() => servers.map((server) => server.close()));
+      expect(result).toEqual({
+        code: 0,
+        err: expect.stringMatching(/inspect dead.*failed units: cache on web.*returns 500.*medic access/s),
+      });
+      const { subjects, tools } = await loadMedicConfig(join(folder, 'medic.yaml'));
+      expect(subjects).toMatchObject([
+        { name: 'shop', autonomy: 'ask', nodes: [{ name: 'shop-a' }, { name: 'shop-b' }], sources: { page: {} } },
+        { name: 'job', nodes: [{ unit: 'job@1' }, { unit: 'job@2' }] },
+        { name: 'job-mail', hosts: [{ name: 'web', address: '127.0.0.1', access: 'restart' }] },
+        { name: 'mariadb', use: 'mariadb', hosts: [{ name: 'db1' }, { name: 'db2' }] },
+      ]);
+      expect(subjects[3]).not.toHaveProperty('port');
+      expect(tools).toEqual({ prometheus: { url: healthy?.replace('*', 'http://127.0.0.1') } });
+      expect(readFileSync(join(folder, 'medic.yaml'), 'utf8')).toContain('hosts: { group: db }');
+    }));
+
+  it('appends only new units, under free names, and leaves the access of known hosts alone', () =>
+    withHome(async (folder) => {
+      const shop = { unit: 'shop', program: 'node', address: closed };
+      await init(folder, [shop], '--host', 'a', '--host', 'b', ...login(folder));
+      const units = [shop, { unit: 'links', program: 'node' }];
+      const flags = ['--host', 'b', '--host', 'c', '--append', '--access', 'repair', ...login(folder)];
+      expect(await init(folder, units, ...flags)).toMatchObject({ code: 0 });
+      expect((await init(folder, units, ...flags)).err).toContain('MEDIC_INIT_EXISTS');
+      const { subjects } = await loadMedicConfig(join(folder, 'medic.yaml'));
+      expect(
+        subjects.map(({ name, hosts }) => [name, ...hosts.map(({ ssh, access }) => `${ssh?.address} ${access}`)]),
+      ).toEqual([
+        ['shop', 'a read', 'b read'],
+        ['links', 'b read', 'c repair'],
+        ['shop-2', 'c repair'],
+      ]);
+    }));
+});
+
+it('finds the units that a socket starts, and those that no package installed', () => {
+  const { units } = parseSurvey(`unit api.service 10 0 api
+file api.service FragmentPath=/usr/lib/systemd/system/api.service
+unit links.service 20 0 links
+file links.service FragmentPath=/etc/systemd/system/links.service
+socket api.socket Accept=no Listen=[::]:81 (Stream) Triggers=api.service
+socket web.socket Accept=no Listen=[::]:82 (Stream) Triggers=wiki.service
+socket echo.socket Accept=yes Listen=0.0.0.0:83 (Stream) Triggers=
+${[81, 82, 83].map((port) => `LISTEN 0 5 *:${port} *:* users:(("systemd",pid=1,fd=3))`).join('\n')}`);
+  expect(units).toMatchObject([
+    { unit: 'api', isCustom: false, isIdle: false, sockets: [{ port: 81 }] },
+    { unit: 'links', isCustom: true, sockets: [] },
+    { unit: 'wiki', isIdle: true, sockets: [{ port: 82 }] },
+    { unit: 'echo.socket', sockets: [{ port: 83 }] },
+  ]);
+});
+
 it("finds a socket's unit by its process or, without root, by a user that runs only one unit", () => {
   const survey = parseSurvey(`host db-1 1000
 unit web.service 10 0 start.sh
@@ -121,6 +206,8 @@ process 11 1:name=systemd:/system.slice/web.service/workers
     units: [
       { unit: 'web', program: 'nginx', sockets: [{ address: null, port: 80 }] },
       { unit: 'db', program: 'postgres', sockets: [{ address: '127.0.0.1', port: 5432 }] },
+      { unit: 'a', sockets: [] },
+      { unit: 'b', sockets: [] },
     ],
     otherPorts: [9000],
   });
