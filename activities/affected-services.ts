@@ -1,4 +1,4 @@
-import { findDataDirs } from '../src/changes/data-dirs.js';
+import { findHostData } from '../src/changes/data-dirs.js';
 import { readUnitAndDependents } from '../src/changes/dependent-units.js';
 import { readComparison } from '../src/changes/healthy-state.js';
 import { listPlacements } from '../src/changes/placement.js';
@@ -151,10 +151,10 @@ async function readFiles(survey: Survey, { service, node }: Resident) {
   const observer = cacheResponses(reuseRecentResponses(service).observer);
   const readData = async () => {
     const placements = listPlacements(service, await service.observer.observe('vitals', survey.signal));
-    return findDataDirs(
-      { ...service, observer },
-      placements.filter((one) => one.node === node?.name),
-      survey.signal,
+    const placement = placements.find((one) => one.node === node?.name);
+    return (
+      placement &&
+      (await findHostData({ subject: service.subject, observer }, placement.host, [placement], survey.signal)).own
     );
   };
   const [comparison, data] = await Promise.all([
@@ -169,7 +169,7 @@ async function readFiles(survey: Survey, { service, node }: Resident) {
     paths: [...declared, ...startFiles, ...dataDirs],
     /** Other programs may use these too. */
     shared: [...(comparison?.dependencies?.paths ?? []), workingDirectory ?? ''].filter((one) => /^\/.+\/./.test(one)),
-    hasUnknownData: data?.hasUnknownData,
+    hasUnknownData: data?.isUnknown,
     isKnown: comparison?.dependencies !== undefined,
   };
 }

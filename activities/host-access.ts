@@ -1,5 +1,6 @@
 import { checkLevel, checkPermission, mayUseRootShell } from '../src/changes/permission.js';
 import type { Step, StepPolicyDecision } from '../src/domain/approval/proposal.js';
+import type { DataOwner } from '../src/domain/changes/prepared.js';
 import { failure, type Result, success } from '../src/domain/result.js';
 import type { Host } from '../src/host/host.js';
 import { asRoot, withRootShell } from '../src/host/root-shell.js';
@@ -32,4 +33,20 @@ export function buildStepCommand(step: Step, command: string, host: Host, hosts:
   if (refusal) return failure(refusal.reason);
   if (step.runsAs) return success(asRoot(command, step.timeoutMs));
   return success(mayUseRootShell(step, host) ? withRootShell(command) : command);
+}
+
+/** Lists the data of the other services on a service's host. Private services and other environments count too. */
+export function listNeighbourData(
+  contexts: readonly SubjectContext[],
+  { service, host }: { readonly service: string; readonly host: string },
+  signal?: AbortSignal,
+): Promise<readonly DataOwner[]> {
+  const machine = contexts.find(({ subject }) => subject.name === service)?.machines?.get(host);
+  return Promise.all(
+    contexts.flatMap(({ subject, machines = [], listData }) => {
+      const names = [...machines].flatMap(([name, address]) => (address === machine ? name : []));
+      if (subject.name === service || names.length === 0) return [];
+      return listData?.(names, signal) ?? Promise.resolve({ service: subject.name, dataDirs: [], isUnknown: true });
+    }),
+  );
 }

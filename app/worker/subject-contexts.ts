@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import pLimit from 'p-limit';
+import { listNeighbourData } from '../../activities/host-access.js';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
 import { openConsole } from '../../src/checks/console/open.js';
@@ -10,6 +11,7 @@ import { parseDuration } from '../../src/config/parse-duration.js';
 import { DEFAULT_WATCH, type WatchTimings } from '../../src/domain/profile.js';
 import type { DependencyGraph } from '../../src/drift/connections/graph.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { describeAccess } from '../../src/host/access.js';
 import { createLoginPool } from '../../src/host/logins.js';
 import type { Pacer } from '../../src/host/pacer.js';
 import { openDrift } from '../../src/lasting/open-drift.js';
@@ -18,6 +20,7 @@ import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/fold
 import { tryPlaybooksFirst } from '../../src/reasoner/playbooks-first.js';
 import { createGitHost } from '../../src/source/git-host.js';
 import { openSource } from '../../src/source/open.js';
+import { attach } from '../../src/subject/attach.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import type { KnownType } from '../../src/subject-type/type.js';
 import { attachTools } from '../../src/tools/contribution.js';
@@ -26,6 +29,7 @@ import type { Env } from '../../src/util/env.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import type { TicketTimes } from '../../workflows/contract.js';
 import { loadSubjectChecks } from '../config/checks.js';
+import { listGrantedHosts } from '../config/grants.js';
 import { getMachineAddress, mapPhysicalMachines, openHosts } from '../config/hosts.js';
 import { attachPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
@@ -80,7 +84,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     const type = getSubjectType(config.type);
     const memory = openMemory(`subjects/${config.name}`);
     const podMemory = openMemory(`subjects/${config.name}.pods`);
-    const hosts = openHosts(config.hosts, env);
+    const hosts = openHosts(listGrantedHosts(config), env);
     shareReads(config.hosts, hosts);
     return buildContext(type, await type.open(config, { ...deps, profile, memory, podMemory, watched, hosts }), config);
   }
@@ -96,6 +100,8 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     let open = await openChecks(own, checks, { ...reading, memory: openMemory(`subjects/${name}.checks`), watched });
     open = openQueries(open, checks, reading);
     open = openConsole(open, checks.console, common.hosts);
+
+    open = attach(open, { contribution: { name: 'access', promptContext: describeAccess(common.hosts) } });
 
     const source = config ? config.source : own.source;
     const key = `source/${name}`;
@@ -155,6 +161,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       reasoner: isLive ? tryPlaybooksFirst(chosen, { subject, load, warn }) : chosen,
       watch,
       environment: config?.environment,
+      listNeighbourData: (host, signal) => listNeighbourData(contexts, { service: subject.name, host }, signal),
       learning: { type: type.name, folder },
       configuredHosts: config?.hosts.flatMap(({ name, address }) => [name, address]),
       machines: new Map(config?.hosts.map((host) => [host.name, getMachineAddress(host)])),

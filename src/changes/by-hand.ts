@@ -18,7 +18,7 @@ export function toManualStep({ call, change: prepared, describe, target }: Step,
     text: describeChange(change, node, site.unit),
     host: site.host,
     commands,
-    diff: change.kind === 'edit-file' ? diff : [],
+    diff: change.kind === 'edit-file' || change.kind === 'restore-file' ? diff : [],
   };
 }
 
@@ -48,6 +48,7 @@ const join = (...words: readonly string[]): string => words.map(quoteIfNeeded).j
 function listCommands(change: Change, unit: ChangedUnit | undefined): readonly string[] {
   switch (change.kind) {
     case 'edit-file':
+    case 'restore-file':
       return [join('sudoedit', change.path)];
     case 'create-file': {
       const { path, content, owner, mode } = change;

@@ -4,7 +4,13 @@ import { getEffectiveOperation, isPathChange } from '../domain/changes/prepared.
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { chainCommands, quote, quoteIfNeeded } from '../util/quote.js';
 import { buildDescribePart } from './scripts/describe-path.js';
-import { buildCreateDirectoryPart, buildCreateFilePart, buildEditPart, SYMLINK_PART } from './scripts/files.js';
+import {
+  buildCreateDirectoryPart,
+  buildCreateFilePart,
+  buildEditPart,
+  buildRestorePart,
+  SYMLINK_PART,
+} from './scripts/files.js';
 import { buildScript, formatVariables, type ScriptPart } from './scripts/frame.js';
 import { buildIdentityPart } from './scripts/identity.js';
 import { buildMemoryPart } from './scripts/memory.js';
@@ -115,6 +121,8 @@ function buildKindPart(change: HostChange, site: ChangeSite): ScriptPart {
   switch (change.kind) {
     case 'edit-file':
       return buildEditPart(change);
+    case 'restore-file':
+      return buildRestorePart(site);
     case 'create-file':
       return buildCreateFilePart(change);
     case 'create-directory':

@@ -6,7 +6,14 @@ import type { HostChangeInput } from './commands.js';
 type Placed = Pick<HostChangeInput, 'change' | 'site'>;
 
 /** The kinds of change that create, remove or replace the file or directory at a path. */
-const STRUCTURAL_KINDS: readonly Change['kind'][] = ['create-file', 'create-directory', 'move', 'set-symlink', 'mount'];
+const STRUCTURAL_KINDS: readonly Change['kind'][] = [
+  'restore-file',
+  'create-file',
+  'create-directory',
+  'move',
+  'set-symlink',
+  'mount',
+];
 const MODE_KINDS: readonly Change['kind'][] = ['set-mode', 'grant-owner-access'];
 
 /** Checks whether an earlier step on the same host produces the state that a later step starts from. */

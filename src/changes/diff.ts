@@ -65,6 +65,8 @@ function listChangedLines(input: HostChangeInput, { lines, entry }: Inspection):
   switch (change.kind) {
     case 'edit-file':
       return change.edits.flatMap((edit, index) => formatEdit(edit, lines.get(index)));
+    case 'restore-file':
+      return [`owner ${site.restored?.owner}, mode ${site.restored?.mode}`];
     case 'create-file':
       return prefixLines('+', change.content.replace(/\n$/, ''));
     case 'create-directory':

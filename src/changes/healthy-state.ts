@@ -59,6 +59,8 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
         listAddedLines(change).every((line) => healthy.includes(line))
       );
     }
+    case 'restore-file':
+      return true;
     case 'move':
       return change.to === undefined
         ? own.length > 0 ||

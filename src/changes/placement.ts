@@ -9,6 +9,7 @@ export interface Placement {
   readonly unit?: string;
   /** The node's data directories, as declared by the service's adapter. */
   readonly dataDirs: readonly string[];
+  readonly hasNoData?: true;
 }
 
 /** Lists only nodes on hosts that Medic can access. In a lab, each node is a process named after it. */
@@ -20,11 +21,11 @@ export function listPlacements(
   const nodes =
     subject.nodes?.(state) ??
     subject.quorum(state).members.map(({ id }) => ({ name: id, parameters: subject.getParameters?.(state, id) ?? {} }));
-  const declared = new Map(subject.describeNodes?.(state).map(({ name, dataDirs }) => [name, dataDirs]));
-  return nodes.flatMap(({ name: node, parameters }) => {
-    const dataDirs = declared.get(node) ?? [];
+  const declared = new Map(subject.describeNodes?.(state).map((node) => [node.name, node]));
+  return nodes.flatMap(({ name: node, parameters }): Placement[] => {
+    const { dataDirs = [], hasNoData } = declared.get(node) ?? {};
     if (lab) return [{ node, host: lab, unit: node, dataDirs }];
     const host = hosts.get(parameters.host ?? '');
-    return host ? [{ node, host, unit: parameters.unit, dataDirs }] : [];
+    return host ? [{ node, host, unit: parameters.unit, dataDirs, hasNoData }] : [];
   });
 }

@@ -39,7 +39,8 @@ export interface HostChangeRequest {
   readonly host: Host;
   /** The nodes on the host, with the names of their units, containers or lab processes. */
   readonly units: ReadonlyMap<Target, string>;
-  readonly data: Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
+  readonly data: Pick<ChangeSite, 'dataDirs' | 'hasUnknownData' | 'dataOwners'>;
+  readonly restored?: ChangeSite['restored'];
   /** The folder on the host in which this step saves the prior state, for its rollback. */
   readonly folder: string;
   readonly earlier: readonly HostChangeInput[];
@@ -65,6 +66,7 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
     sudo: host.control?.sudo ?? false,
     folder,
     ...data,
+    ...(request.restored && { restored: request.restored }),
     ...(unit && { unit }),
   };
   const early = checkHostChange(change, named, limits) ?? checkChangeLevel(host, { change, site: named });
@@ -94,7 +96,7 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   if (problem !== null) return reject(problem);
   const file = { change, site, content: predictContent(origin, inspection.content), toContent: inspection.toContent };
   const marks = {
-    ...(inspection.identity && !origin.isWritten && { identity: inspection.identity }),
+    ...(inspection.identity && !origin.isWritten && !site.restored && { identity: inspection.identity }),
     ...(inspection.copiedKib !== undefined && { copiedKib: inspection.copiedKib }),
     ...(holdsProgram(file) && { holdsProgram: true as const }),
     ...(await compareWithHealthy(file, input.before, request)),
@@ -111,7 +113,9 @@ async function chooseSkipped({
   getComparison = getNoComparison,
 }: HostChangeRequest): Promise<Pick<ChangeSite, 'skipped'>> {
   if (!isPathChange(change) || !isRecursive(change)) return {};
-  return returnsFolderToService(change, data, await getComparison()) ? {} : { skipped: SECRET_PATTERNS };
+  return returnsFolderToService(change, data.dataOwners?.[0] ?? data, await getComparison())
+    ? {}
+    : { skipped: SECRET_PATTERNS };
 }
 
 /**

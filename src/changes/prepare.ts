@@ -3,7 +3,7 @@ import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import type { Change } from '../domain/changes/change.js';
 import { describeChange } from '../domain/changes/describe.js';
-import { type ChangeSite, isPathChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
+import { isPathChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
 import type { Target } from '../domain/ids.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
@@ -12,11 +12,12 @@ import type { SelfScope } from '../policy/classifiers/self.js';
 import { type ChangeAction, getTargetNode } from '../subject/action.js';
 import { findAction, isChangeDraft } from '../subject/plan.js';
 import type { OpenSubject } from '../subject/type.js';
-import { findDataDirs } from './data-dirs.js';
+import { findHostData, guardData, type HostData } from './data-dirs.js';
 import { readComparison, restoresHealthyValue } from './healthy-state.js';
 import { addValidation } from './operation.js';
 import { listPlacements } from './placement.js';
 import { type HostChangeRequest, prepareHostChange } from './prepare-host.js';
+import { prepareRestore } from './prepare-restore.js';
 import { prepareSignal } from './prepare-signal.js';
 import { ChangeSchema } from './schema.js';
 import { prepareServiceChange } from './service-changes.js';
@@ -29,7 +30,10 @@ import { getHostInput } from './step.js';
 const MAX_COMMAND_BYTES = 38 * 1024;
 
 export interface PrepareOptions {
-  readonly open: Pick<OpenSubject, 'subject' | 'observer' | 'hosts' | 'readSecrets'>;
+  readonly open: Pick<
+    OpenSubject,
+    'subject' | 'observer' | 'hosts' | 'readSecrets' | 'planRestoration' | 'listNeighbourData'
+  >;
   /** The services that the drafts name. `open` is the service of the other drafts. */
   readonly others?: ReadonlyMap<string, PrepareOptions['open']>;
   /** The plan's ID. The folders that the plan's steps create on the hosts are named after this ID. */
@@ -44,8 +48,6 @@ export interface PrepareOptions {
   readonly secrets: readonly string[];
   readonly signal?: AbortSignal;
 }
-
-type DataDirs = Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
 
 /**
  * Builds an executable step for each typed change in an expanded plan, whether it is written out or belongs to a named
@@ -79,11 +81,7 @@ export async function prepareChanges(
     const earlier = [...steps].flatMap(([at, step]) =>
       !isServiceChange(change) || drafts[at]?.service === draft.service ? step : [],
     );
-    const built = await prepareChange(
-      change,
-      { ...plan, target: node, index, earlier, rulesOutData: action?.rulesOutData },
-      options,
-    );
+    const built = await prepareChange(change, { ...plan, target: node, index, earlier, action }, options);
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
     if ('code' in result)
       return { ...result, reason: `step ${index + 1} (${describeChange(change, node)}): ${result.reason}` };
@@ -118,7 +116,7 @@ const nameStep = (step: Step, { name, timeoutMs = 0 }: ChangeAction<unknown>, ta
 });
 
 /** These set one value. Other kinds, such as a move, can match a difference and still take a node's files away. */
-const VALUE_KINDS = /^(set-|edit-file$|create-|grant-owner-access$)/;
+const VALUE_KINDS = /^(set-|(edit|restore)-file$|create-|grant-owner-access$)/;
 
 /** A named change must otherwise wait for every other member to be healthy, even for those that its plan repairs. */
 async function markRestore(step: Step, comparisons: Responder, { signal }: PrepareOptions): Promise<Step> {
@@ -146,16 +144,16 @@ export function cacheResponses(observer: Responder): Responder {
 interface PlanProgress {
   readonly comparisons: Responder;
   readonly target: Target;
-  readonly rulesOutData?: true;
+  readonly action?: ChangeAction<unknown>;
   readonly index: number;
   readonly earlier: readonly Step[];
   readonly state: unknown;
-  readonly dataByHost: Map<string, DataDirs>;
+  readonly dataByHost: Map<string, HostData>;
 }
 
 async function prepareChange(
   change: Change,
-  { target, index, earlier, state, dataByHost, comparisons, rulesOutData }: PlanProgress,
+  { target, index, earlier, state, dataByHost, comparisons, action }: PlanProgress,
   { open, planId, journalDir, applied = [], appliedBefore = [], self, secrets, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
   if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target, earlier }, signal);
@@ -168,8 +166,9 @@ async function prepareChange(
   const here = placements.filter((placement) => placement.host === host);
   const needsData = isPathChange(change) || change.kind === 'signal-process';
   if (needsData && !dataByHost.has(host.name))
-    dataByHost.set(host.name, await findDataDirs({ observer: comparisons }, here, signal));
-  const data = needsData ? dataByHost.get(host.name) : undefined;
+    dataByHost.set(host.name, await findHostData({ ...open, observer: comparisons }, host, here, signal));
+  const found = needsData ? dataByHost.get(host.name) : undefined;
+  const data = found ? guardData(found, change) : { dataDirs: [], hasUnknownData: false };
   const id = createHash('sha256').update(`${planId} ${index}`).digest('hex').slice(0, 12);
   const listOnHost = (changes: readonly (PreparedChange | undefined)[]) =>
     changes.flatMap((one) => (one && getHostInput(one)) ?? []).filter(({ site }) => site.host === host.name);
@@ -179,13 +178,19 @@ async function prepareChange(
     host,
     self,
     units: new Map(here.flatMap(({ node, unit }) => (unit === undefined ? [] : [[node, unit]]))),
-    data: { dataDirs: data?.dataDirs ?? [], hasUnknownData: data?.hasUnknownData === true && !rulesOutData },
+    data: { ...data, hasUnknownData: data.hasUnknownData && !action?.rulesOutData },
     folder: `${host.journalDir ?? journalDir}/changes/${id}`,
     earlier: listOnHost(earlier.map((step) => step.change)),
     applied: listOnHost(applied),
     appliedBefore: listOnHost(appliedBefore),
     getComparison: () => readComparison(comparisons, target, signal),
   };
+  if (change.kind === 'restore-file')
+    return prepareRestore(
+      change.path,
+      { ...request, planRestoration: open.planRestoration, isNamed: action !== undefined },
+      signal,
+    );
   if (change.kind !== 'signal-process') {
     const step = await prepareHostChange(request, signal);
     return 'code' in step ? step : addValidation(step, { ...open, state });

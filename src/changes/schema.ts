@@ -45,6 +45,7 @@ const edit = z
 
 export const ChangeSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('edit-file'), path, edits: z.array(edit).min(1).max(MAX_EDITS) }),
+  z.strictObject({ kind: z.literal('restore-file'), path }),
   z.strictObject({ kind: z.literal('create-file'), path, content: text(MAX_CONTENT_LENGTH), owner, mode }),
   z.strictObject({ kind: z.literal('create-directory'), path, owner, mode }),
   z.strictObject({ kind: z.literal('move'), path, to: path.optional() }),
@@ -74,7 +75,7 @@ export const ChangeSchema = z.discriminatedUnion('kind', [
       signal: z.enum(['TERM', 'KILL', 'CONT', 'HUP']),
     })
     .describe(
-      'Signals one process that the comparison lists, without rollback. TERM ends a stray process or tracer, or restarts ' +
+      'Signals any process that a query has shown, without rollback. TERM ends a stray process or tracer, or restarts ' +
         'one child. KILL only if TERM failed. For a main process, use `control-unit`',
     ),
   z.strictObject({ kind: z.literal('set-memory-limit'), bytes: z.int().min(1).max(MAX_MEMORY_BYTES) }),

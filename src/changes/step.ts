@@ -57,6 +57,8 @@ function describeUndo({ change, site, before }: HostChangeInput): string | null 
   switch (change.kind) {
     case 'edit-file':
       return `restore the saved copy of ${change.path}`;
+    case 'restore-file':
+      return `${site.restored?.from === 'absent' ? 'remove' : 'restore the saved copy of'} ${change.path}`;
     case 'create-file':
     case 'create-directory':
       return `remove ${change.path}`;

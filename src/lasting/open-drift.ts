@@ -1,3 +1,4 @@
+import { toDataOwner } from '../changes/data-dirs.js';
 import { notAvailable } from '../domain/diagnosis/evidence.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import {
@@ -9,6 +10,7 @@ import {
 } from '../domain/drift/comparison.js';
 import { type Instant, instant } from '../domain/ids.js';
 import { MAX_STATE_AGE_SAMPLES, type WatchTimings } from '../domain/profile.js';
+import { failure } from '../domain/result.js';
 import { NodeComparer } from '../drift/compare/comparer.js';
 import type { NodeInCluster } from '../drift/compare/related.js';
 import { serializeComparison } from '../drift/compare/serialize.js';
@@ -189,6 +191,18 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     recallResponse({ api, path }) {
       const found = api === DIFF_API ? compared.get(path) : undefined;
       return found && isRecent(found) ? found.response : null;
+    },
+    async planRestoration(name, path, signal) {
+      const target = await findNode(name, signal);
+      return target ? comparer.planRestoration(target, path, signal) : failure(`${name} has no snapshots`);
+    },
+    async listData(names, signal) {
+      const nodes = describeNodes(last?.state ?? (await readState(signal))).filter(({ host }) => names.includes(host));
+      const withStored = async (node: NodeDescription) => {
+        const stored = (await store.read(node))?.latest.dependencies.dataDirs ?? [];
+        return { ...node, dataDirs: [...(node.dataDirs ?? []), ...stored] };
+      };
+      return toDataOwner(subject.name, await Promise.all(nodes.map(withStored)));
     },
     listNodes: async (signal) => describeNodes(await readState(signal)),
     // The tickets of one incident ask about the same neighbours at the same time.

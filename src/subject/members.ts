@@ -68,6 +68,8 @@ export interface NodeDescription {
   /** The `host:port` addresses that the node serves, in the same order for all nodes of a role. */
   readonly addresses: readonly string[];
   readonly dataDirs?: readonly string[];
+  /** Set by `dataDirs: []`. */
+  readonly hasNoData?: true;
   readonly configFiles?: readonly string[];
   readonly logFiles?: readonly string[];
   readonly settings?: RuntimeSettings;

@@ -1,5 +1,6 @@
 import type { Patch } from '../domain/approval/patch.js';
 import type { Step } from '../domain/approval/proposal.js';
+import type { DataOwner, Restoration } from '../domain/changes/prepared.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { NeighbourChanges } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
@@ -7,6 +8,7 @@ import type { FileOrigin, ReturnedChange } from '../domain/lasting/origin.js';
 import type { RestartReview, RestartWarning } from '../domain/lasting/restart-warning.js';
 import type { CheckResult, Violation } from '../domain/monitor/violation.js';
 import type { ProfileName } from '../domain/profile.js';
+import type { Result } from '../domain/result.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { Host } from '../host/host.js';
 import type { Env } from '../util/env.js';
@@ -79,6 +81,11 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   /** Returns a costly query's latest response, if it is no older than the policy allows a cluster state to be. */
   recallResponse?(call: HttpCall): HttpResult | null;
   readonly fileRepairs?: FileRepairs;
+  planRestoration?(node: Target, path: string, signal?: AbortSignal): Promise<Result<Restoration>>;
+  /** Lists the service's data on these hosts, from its settings and stored snapshots. */
+  listData?(hosts: readonly string[], signal?: AbortSignal): Promise<DataOwner>;
+  /** Lists the data of the other services on one of the service's hosts. */
+  listNeighbourData?(host: string, signal?: AbortSignal): Promise<readonly DataOwner[]>;
   /** Lists the nodes on accessible hosts, from the monitor's last sample if that is recent. */
   listNodes?(signal?: AbortSignal): Promise<readonly NodeDescription[]>;
   /** Reads a node in outline, for the comparison of another service's node. Returns `null` if it cannot be read. */

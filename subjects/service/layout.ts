@@ -66,5 +66,6 @@ function buildNodeLayout(node: NodeSettings & { readonly role: string }, host: H
     logFiles,
     configFiles,
     dataDirs,
+    ...(node.dataDirs?.length === 0 && { hasNoData: true }),
   };
 }

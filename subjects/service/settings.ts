@@ -48,7 +48,7 @@ const NODE_DEFAULTS = {
     .array(HostPath)
     .max(MAX_PATHS)
     .optional()
-    .describe('Data directories. Commands that delete or overwrite them are forbidden.'),
+    .describe('Data directories, or `[]` for none. Commands that delete or overwrite them are forbidden.'),
 };
 
 const Node = z

@@ -75,6 +75,8 @@ export interface NodeLayout {
   readonly logFiles: readonly string[];
   readonly configFiles: readonly string[];
   readonly dataDirs: readonly string[];
+  /** Set by `dataDirs: []`. */
+  readonly hasNoData?: true;
 }
 
 /** The cluster state of a service. It includes the layout, so that a recorded ticket can be replayed without medic.yaml. */

@@ -1,4 +1,5 @@
 import type { Change } from '../../domain/changes/change.js';
+import type { ChangeSite } from '../../domain/changes/prepared.js';
 import { bash, type ScriptPart } from './frame.js';
 
 type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
@@ -78,6 +79,48 @@ apply() { render | write && install_new -f; }
 revert() { write < "$dir/prior" && touch -r "$dir/prior" "$dir/new" && install_new -f && reload_units; }
 `}`,
 });
+
+/** The file is recognised by its checksum, because rolling the step back and making it again replaces its inode. */
+export function buildRestorePart({ restored }: ChangeSite): ScriptPart {
+  const { from = '', pieces = [], sizeBytes = 0, owner = '', mode = '' } = restored ?? {};
+  const recipe = pieces
+    .map((piece) =>
+      typeof piece === 'string' ? `+${piece}` : `${piece.start} ${piece.count} ${piece.isCrlf ? 'crlf' : ''}`,
+    )
+    .join('\n');
+  return {
+    variables: { from, recipe, size: String(sizeBytes), owner, mode },
+    functions: `${CONTENT_FUNCTIONS}\n${LABEL_FUNCTIONS}\n${bash`
+check() {
+  [ "$(state)" = "$from" ] || fail "$real has changed since it was compared"
+  must_know_owner; lines=(); exists "$name" || return 0
+  [ "$(stat -c %h "$name")" = 1 ] || fail "$real has several hard links, which the step would separate"
+  must_have_no_capabilities < <(printf '%s\0' "$name"); mapfile -t lines < "$name"
+}
+render() {
+  local piece line cr=$'\r' text=
+  while IFS= read -r piece; do
+    case $piece in
+      +*) text+=#{piece:1}$'\n' ;;
+      ?*) set -- $piece; for line in "#{lines[@]:$1:$2}"; do text+=#{line%"$cr"}#{3:+$cr}$'\n'; done ;;
+    esac
+  done < <(printf '%s\n' "$recipe")
+  printf %s "#{text:0:size}"
+}
+copy() { rm -f "$2"; cp -a --preserve=xattr "$1" "$2" && [ ! -L "$2" ]; }
+fill() { render > "$dir/new" && chown "$owner" "$dir/new" && chmod "$mode" "$dir/new"; }
+save() { ! exists "$name" || copy "$name" "$dir/prior"; }
+apply() {
+  if [ "$from" = absent ]; then fill && inherit_label "$dir/new" && install_new -n && restore_label
+  else copy "$name" "$dir/new" && chmod u+w "$dir/new" && fill && install_new -f; fi
+}
+revert() {
+  if [ "$from" != absent ]; then copy "$dir/prior" "$dir/new" && install_new -f
+  else { [ -s "$dir/after" ] || cmp -s "$name" <(render); } && rm -f "$name"; fi && reload_units
+}
+`}`,
+  };
+}
 
 export const buildCreateFilePart = ({ content, owner, mode }: Of<'create-file'>): ScriptPart => ({
   variables: { content, owner, mode: padMode(mode) },

@@ -168,7 +168,7 @@ async function runCommand(
 const hasNotStarted = (exitCode: number, output: string): boolean =>
   exitCode === 126 ||
   exitCode === 127 ||
-  (exitCode === 1 && /^sudo: (a password is required|.*command not found)\s*$/.test(output));
+  (exitCode === 1 && /^sudo: (a password is required|.*command not found|.* at the access level \w+)\s*$/.test(output));
 
 const readCommand: Reader = async (command, request, deps) => {
   const { variant, needs } = request;

@@ -5,6 +5,8 @@
 export type Change =
   /** Replaces text in an existing file. The edits must not overlap. */
   | { readonly kind: 'edit-file'; readonly path: string; readonly edits: readonly TextEdit[] }
+  /** Puts a file or symbolic link back as it is in the node's healthy snapshot. */
+  | { readonly kind: 'restore-file'; readonly path: string }
   | ({ readonly kind: 'create-file'; readonly path: string; readonly content: string } & Permissions)
   | ({ readonly kind: 'create-directory'; readonly path: string } & Permissions)
   /** Never overwrites the destination. Without `to`, the path is moved into Medic's own folder on the host. */

@@ -2,9 +2,10 @@ import type { Step } from '../approval/proposal.js';
 import { describeCall } from '../diagnosis/query.js';
 
 /** A typed change on a host, or a statement, shows its description instead of its long script. */
-export function describeStep(step: Pick<Step, 'call' | 'change' | 'describe' | 'service'>): string {
-  const { call, change, describe, service } = step;
+export function describeStep(step: Pick<Step, 'call' | 'change' | 'describe' | 'service' | 'runsAs'>): string {
+  const { call, change, describe, service, runsAs } = step;
   if (change?.change.kind === 'run-statement') return service ? `${service}: ${describe}` : describe;
-  const text = change?.site ? `${change.site.host}: ${describe}` : describeCall(call);
+  const shown = runsAs && call.kind === 'shell' ? { ...call, host: `${runsAs}@${call.host}` } : call;
+  const text = change?.site ? `${change.site.host}: ${describe}` : describeCall(shown);
   return service ? `${service} on ${text}` : text;
 }

@@ -35,6 +35,8 @@ export function describeChange(change: Change, target = 'the node', unit?: Chang
   switch (change.kind) {
     case 'edit-file':
       return `edit ${change.path}`;
+    case 'restore-file':
+      return `restore ${change.path} to its healthy version`;
     case 'create-file':
       return `create the file ${change.path} (${change.owner}, ${change.mode})`;
     case 'create-directory':

@@ -1,5 +1,5 @@
-import type { Target } from '../ids.js';
-import type { Change, UnitOperation } from './change.js';
+import type { Instant, Target } from '../ids.js';
+import type { Change, Permissions, UnitOperation } from './change.js';
 
 /** A change and the prior state, read before approval. The step's command is built only from these fields. */
 export interface PreparedChange {
@@ -48,6 +48,9 @@ export interface ChangeSite {
   /** The data directories of the host's nodes, as configured and with symbolic links resolved. */
   readonly dataDirs: readonly string[];
   readonly hasUnknownData: boolean;
+  /** The services on the host, the step's own first, so that a refusal can name the one that it protects. */
+  readonly dataOwners?: readonly DataOwner[];
+  readonly restored?: RestoredFile;
   /** The absolute path of the directory on the host in which Medic records the commands that it runs. */
   readonly journal?: string;
   readonly unit?: ChangedUnit;
@@ -80,6 +83,28 @@ export interface ChangeSite {
   /** Set if the change could disturb network traffic, but only restores the host's healthy value. */
   readonly restoresHealthy?: true;
 }
+
+export interface DataOwner {
+  readonly service: string;
+  readonly dataDirs: readonly string[];
+  /** True if one of its nodes has no known data directory, and does not declare that it has none. */
+  readonly isUnknown: boolean;
+}
+
+/** How to rebuild a file. Lines that the host still has are copied there, so that no secret leaves it. */
+export interface RestoredFile extends Permissions {
+  /** The state of the file that the pieces refer to. */
+  readonly from: string;
+  /** Each is a line of text, or a run of the current lines with the line ending to give them. */
+  readonly pieces: readonly (string | { readonly start: number; readonly count: number; readonly isCrlf: boolean })[];
+  readonly sizeBytes: number;
+}
+
+/** `isSuperseded` is set if the snapshot is of an earlier run, because the latest already has the current version. */
+export type Restoration = { readonly at: Instant; readonly isSuperseded?: true } & (
+  | { readonly link: string }
+  | { readonly file: RestoredFile; readonly diff: readonly string[] }
+);
 
 export interface ChangedUnit {
   readonly name: string;

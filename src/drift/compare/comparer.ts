@@ -35,6 +35,7 @@ import { listKnownDependencies, mergeDependencies } from './known-dependencies.j
 import { describeToNeighbours } from './neighbour.js';
 import { translatePeers } from './peers.js';
 import { findRelated, type NodeInCluster, readOutlinesAhead } from './related.js';
+import { planRestoration } from './restoration.js';
 import { limitComparison } from './serialize.js';
 
 /** A start script normally replaces itself with the service's program well within this time. */
@@ -219,6 +220,13 @@ export class NodeComparer {
     if (isReference && (verdict.outcome === 'no-reference' || isUnused)) return { answer: 'same' };
     const reason = verdict.outcome === 'unread' ? `${key} could not be read` : `no healthy value is known for ${key}`;
     return { failure: collection.failure ?? reason };
+  }
+
+  async planRestoration(target: NodeInCluster, path: string, signal?: AbortSignal) {
+    const options = { fact: { kind: 'file', name: path }, patience: 'full', part: 'node' } as const;
+    const { records, snapshot } = (await this.#read(target, signal, options)).collection;
+    const current = { snapshot, realPath: records.all('real').get(path) ?? path, text: records.all('text').get(path) };
+    return planRestoration(path, await this.#deps.store.read(target.node), current);
   }
 
   /** Reads a node's configuration only so that `onSecrets` receives its secrets. */

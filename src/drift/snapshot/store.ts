@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { getDifferenceKey } from '../../domain/drift/comparison.js';
-import type { Target } from '../../domain/ids.js';
+import type { Instant, Target } from '../../domain/ids.js';
 import type { ObjectStore } from '../../evidence/object-store.js';
 import type { NodeDescription } from '../../subject/members.js';
 import { isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
@@ -11,11 +11,17 @@ export interface Baseline {
   readonly atStart: Snapshot;
   /** The latest snapshot after which the node stayed healthy. */
   readonly latest: Snapshot;
+  /** What `atStart` was until the node started with other files, and when that was. */
+  readonly replaced?: { readonly at: Instant; readonly snapshot: Snapshot };
 }
 
-export const mapBaseline = ({ atStart, latest }: Baseline, change: (snapshot: Snapshot) => Snapshot): Baseline => ({
+export const mapBaseline = (
+  { atStart, latest, replaced }: Baseline,
+  change: (snapshot: Snapshot) => Snapshot,
+): Baseline => ({
   atStart: change(atStart),
   latest: change(latest),
+  ...(replaced && { replaced: { ...replaced, snapshot: change(replaced.snapshot) } }),
 });
 
 export interface BaselineStore {
@@ -57,11 +63,22 @@ export function openBaselineStore(objects: ObjectStore, subject: string): Baseli
   };
 }
 
+/** A bad version may break only other services, and so become the baseline. The one before it is kept this long. */
+const SUSPECT_MS = 6 * 3_600_000;
+
 export function advanceBaseline(baseline: Baseline | null, snapshot: Snapshot): Baseline {
   if (!baseline) return { atStart: snapshot, latest: snapshot };
   const { atStart } = baseline;
   const isSameRun = snapshot.process.runId !== null && snapshot.process.runId === atStart.process.runId;
-  return { atStart: isSameRun ? atStart : keepProvenFiles(snapshot, atStart), latest: snapshot };
+  const next = isSameRun ? atStart : keepProvenFiles(snapshot, atStart);
+  const isChanged = (name: string) =>
+    atStart.inodes[name]?.number !== next.inodes[name]?.number ||
+    atStart.lines[name]?.join() !== next.lines[name]?.join();
+  const replaced = atStart.dependencies.startFiles.some(isChanged)
+    ? { at: snapshot.at, snapshot: atStart }
+    : baseline.replaced;
+  const isSuspect = replaced && Date.parse(snapshot.at) - Date.parse(replaced.at) < SUSPECT_MS;
+  return { atStart: next, latest: snapshot, ...(isSuspect && { replaced }) };
 }
 
 /** A startup file that changed after the start keeps its old version: the new one is not known to work. */

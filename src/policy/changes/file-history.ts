@@ -39,6 +39,7 @@ export interface FileOrigin {
   /** True if the steps replace or edit the file, which gives it a new inode. */
   readonly isWritten: boolean;
   readonly isMadeExecutable: boolean;
+  readonly isRestored?: true;
 }
 
 const REPLACING_KINDS: readonly Change['kind'][] = ['create-file', 'create-directory', 'move', 'set-symlink'];
@@ -58,6 +59,9 @@ export function traceFile(realPath: string | undefined, earlier: readonly Placed
     else if (replaces && paths.some((one) => isWithin(path, one)))
       return { replacedBy: change, isWritten: true, isMadeExecutable: origin.isMadeExecutable };
     else if (change.kind === 'edit-file' && paths.includes(path)) origin = { ...origin, isWritten: true };
+    // A restored file may be a script that the host does not have yet.
+    else if (change.kind === 'restore-file' && paths.includes(path))
+      origin = { ...origin, isWritten: true, isRestored: true };
     else if (change.kind === 'set-mode' && paths.includes(path) && allowsExecution(change.mode))
       origin = { ...origin, isMadeExecutable: true };
   }
@@ -71,10 +75,10 @@ export function traceFile(realPath: string | undefined, earlier: readonly Placed
  * @param reported - What the host reports at the file's origin.
  */
 export function predictContent(
-  { replacedBy, isMadeExecutable }: FileOrigin,
+  { replacedBy, isMadeExecutable, isRestored }: FileOrigin,
   reported: ContentKind | undefined,
 ): ContentKind | undefined {
-  if (replacedBy?.kind === 'mount') return 'executable';
+  if (replacedBy?.kind === 'mount' || (isRestored && reported !== 'script')) return 'executable';
   if (replacedBy && replacedBy.kind !== 'create-file') return undefined;
   const content = replacedBy ? getCreatedContent(replacedBy) : reported;
   return content === 'text' && isMadeExecutable ? 'executable' : content;

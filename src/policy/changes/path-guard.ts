@@ -1,4 +1,5 @@
 import { type ChangeSite, isDeep, type PathChange } from '../../domain/changes/prepared.js';
+import { DATA_SOURCES } from '../classifiers/data-guard.js';
 import { isWithin, normalisePath } from '../classifiers/paths.js';
 import { getPathAccess } from '../classifiers/restricted-paths.js';
 import type { SelfScope } from '../classifiers/self.js';
@@ -113,14 +114,23 @@ function checkData(
     (change.kind === 'move' ? findContaining(destinations, site) : findOverlap(destinations, site));
   if (directory !== undefined)
     return forbid(
-      `the step would alter the data directory ${directory}, where only owners, modes and attributes may change`,
+      `the step would alter the data directory ${directory}${nameOwner(directory, site)}, where only owners, modes and attributes may change`,
     );
   // Skip the remaining check until the host has resolved the path, because a symlink could point anywhere.
   if (!site.hasUnknownData || site.realPath === undefined || change.kind === 'create-directory') return null;
   const unknown = [site.realPath, change.kind === 'move' ? site.realTo : undefined].find(
     (path) => path !== undefined && !NOT_DATA.test(path),
   );
-  return unknown === undefined
-    ? null
-    : forbid(`${unknown} might hold service data, and Medic does not know all the data directories on ${site.host}`);
+  if (unknown === undefined) return null;
+  const services = site.dataOwners?.flatMap(({ service, isUnknown }) => (isUnknown ? service : [])).join(', ');
+  return forbid(
+    `${unknown} might hold data of ${services || 'the service'} on ${site.host} (list its data directories in \`dataDirs\`, or set \`dataDirs: []\` if it has none)`,
+  );
+}
+
+/** A directory that was reached through a link is in no service's list, so each service with data is named. */
+function nameOwner(directory: string, { dataOwners = [] }: ChangeSite): string {
+  const exact = dataOwners.filter(({ dataDirs }) => dataDirs.includes(directory));
+  const owners = exact.length > 0 ? exact : dataOwners.filter(({ dataDirs }) => dataDirs.length > 0);
+  return owners.length > 0 ? ` of ${owners.map(({ service }) => service).join(' or ')} ${DATA_SOURCES}` : '';
 }

@@ -4,6 +4,8 @@ import { literal } from '../shell/words.js';
 import { getProgramName } from '../shell/wrappers.js';
 import { getStaticPathPrefix, isWithin, normalisePath } from './paths.js';
 
+export const DATA_SOURCES = '(from `dataDirs` or its own configuration)';
+
 /**
  * Builds the classifier that forbids deleting or overwriting a service's data.
  *
@@ -18,7 +20,7 @@ export const buildDataGuard = (
   classify(argv, host) {
     const directory = findDataDestruction(argv, listDirectories(host));
     if (directory === null) return null;
-    const reason = `the command could delete or overwrite data in ${directory}, a data directory of ${subject}: an operator must do this manually`;
+    const reason = `the command could delete or overwrite data in ${directory}, a data directory of ${subject} ${DATA_SOURCES}: an operator must do this manually`;
     return { kind: 'forbidden', reason };
   },
 });

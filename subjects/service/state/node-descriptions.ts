@@ -19,6 +19,7 @@ export const describeServiceNodes = ({ nodes }: ServiceState): readonly NodeDesc
         runId: getValueOrNull(node.process)?.pid?.toString(),
         addresses: address ? [address] : [],
         dataDirs,
+        ...(node.hasNoData && { hasNoData: true }),
         configFiles,
         logFiles,
       };

@@ -1,0 +1,129 @@
+import { createHash } from 'node:crypto';
+import { diffArrays } from 'diff';
+import type { Restoration, RestoredFile } from '../../domain/changes/prepared.js';
+import { failure, type Result, success } from '../../domain/result.js';
+import { MASK } from '../../domain/text/redact.js';
+import { getDigest, isVerbatim, withoutDigest } from '../snapshot/secrets.js';
+import { getFact, isBelow, type Snapshot } from '../snapshot/snapshot.js';
+import type { Baseline } from '../snapshot/store.js';
+
+interface CurrentFile {
+  readonly snapshot: Snapshot;
+  readonly realPath: string;
+  /** As it is on the host. Nothing from it may be stored or shown. */
+  readonly text: string | undefined;
+}
+
+const LINK = 'symlink to ';
+const SETUID_OR_SETGID = 0o6000;
+const MAX_EDIT_LENGTH = 1_000;
+
+const getEntry = (snapshot: Snapshot, name: string) => getFact(snapshot, { kind: 'entry', name });
+
+/** Works out how to give a file or link the content that it had when its node was healthy. */
+export function planRestoration(path: string, baseline: Baseline | null, current: CurrentFile): Result<Restoration> {
+  if (!baseline) return failure('the node has no healthy snapshot');
+  const { atStart, latest, replaced } = baseline;
+  const own = restoreFrom(getEntry(atStart, path) ? atStart : latest, path, current);
+  const earlier = !own && replaced ? restoreFrom(replaced.snapshot, path, current) : null;
+  if (earlier?.ok) return success({ ...earlier.value, isSuperseded: true });
+  return own ?? earlier ?? failure('its content is the same as in the healthy snapshot');
+}
+
+/** Returns `null` if there is nothing to restore. */
+function restoreFrom(healthy: Snapshot, path: string, current: CurrentFile): Result<Restoration> | null {
+  const { snapshot, realPath } = current;
+  const isRelinked = (name: string) =>
+    getEntry(healthy, name)?.startsWith(LINK) && getEntry(snapshot, name) !== getEntry(healthy, name);
+  const link = Object.keys(healthy.inodes).find((name) => isBelow(path, name) && isRelinked(name));
+  if (link) return failure(`the link ${link} has changed: restore that instead`);
+  const [was, now] = [getEntry(healthy, path), getEntry(snapshot, path)];
+  if (!was) return failure('the healthy snapshot does not have it');
+  if (now === undefined) return failure('it could not be read');
+  if (isRelinked(path)) return success({ at: healthy.at, link: was.slice(LINK.length) });
+  if (was.startsWith(LINK) && !healthy.lines[path]) return null;
+  if (now !== null && now !== was) return failure(`it is now a ${now}: set it aside in a plan of its own`);
+  return restoreText(healthy, { path, file: was === 'file' ? path : realPath }, now === null ? null : current);
+}
+
+function restoreText(
+  healthy: Snapshot,
+  { path, file }: { readonly path: string; readonly file: string },
+  current: CurrentFile | null,
+): Result<Restoration> | null {
+  const stored = healthy.lines[path];
+  const [owner, mode] = (['owner', 'mode'] as const).map((kind) => getFact(healthy, { kind, name: file }));
+  if (!stored || !owner || !mode) return failure('snapshots keep no copy of a directory, key, binary or large file');
+  if (Number.parseInt(mode, 8) & SETUID_OR_SETGID) return failure(`its mode ${mode} lets it run as another user`);
+  const [text, shown] = current ? [current.text, current.snapshot.lines[path]] : ['', []];
+  if (text === undefined || !shown || text.includes('\uFFFD'))
+    return failure('it is no longer readable text: set it aside in a plan of its own');
+  const lines = text === '' ? [] : text.replace(/\n$/, '').split('\n');
+  const wanted = stored.map((line) => (isVerbatim(line) ? line : findMaskedLine(line, lines)));
+  if (!wanted.every((line) => line !== null))
+    return failure(
+      `line ${wanted.indexOf(null) + 1} has changed, and the snapshot masks part of it: edit the other lines`,
+    );
+  // A snapshot does not record whether the last line has a line break, but the file's size shows it.
+  const sizeBytes = healthy.inodes[file]?.sizeBytes ?? -1;
+  const ending = ['', '\n'][sizeBytes - Buffer.byteLength(wanted.join('\n'))];
+  if (ending === undefined) return failure('the snapshot does not have an exact copy of it');
+  if (current && wanted.join('\n') + ending === text) return null;
+  const from = current ? `checksum ${createHash('sha256').update(text).digest('hex').slice(0, 16)}` : 'absent';
+  return success({
+    at: healthy.at,
+    file: { from, pieces: listPieces(wanted, lines), sizeBytes, owner, mode },
+    diff: listChanges({ lines, shown }, { lines: wanted, shown: stored }),
+  });
+}
+
+const withoutReturn = (line: string): string => line.replace(/\r$/, '');
+
+/** A secret is never stored, so its line must still be in the file, with either line ending. */
+function findMaskedLine(stored: string, lines: readonly string[]): string | null {
+  const [start = '', ...visible] = withoutDigest(stored).split(MASK);
+  const isSame = (line: string) =>
+    line.startsWith(start) && visible.every((part) => line.includes(part)) && getDigest(line) === getDigest(stored);
+  const [found, ...others] = new Set(lines.map(withoutReturn).flatMap((line) => [line, `${line}\r`].filter(isSame)));
+  return others.length === 0 ? (found ?? null) : null;
+}
+
+function listPieces(wanted: readonly string[], lines: readonly string[]): RestoredFile['pieces'] {
+  const bare = lines.map(withoutReturn);
+  const pieces: RestoredFile['pieces'][number][] = [];
+  for (const line of wanted) {
+    const [last, text, isCrlf] = [pieces.at(-1), withoutReturn(line), line.endsWith('\r')];
+    if (typeof last === 'object' && last.isCrlf === isCrlf && bare[last.start + last.count] === text)
+      pieces[pieces.length - 1] = { ...last, count: last.count + 1 };
+    else pieces.push(bare.includes(text) ? { start: bare.indexOf(text), count: 1, isCrlf } : line);
+  }
+  return pieces;
+}
+
+type Version = Readonly<Record<'lines' | 'shown', readonly string[]>>;
+
+const MAX_DIFF_LINES = 200;
+const MAX_LINE_CHARS = 500;
+
+function listChanges(now: Version, wanted: Version): readonly string[] {
+  const [before = [], after = []] = [now, wanted].map(({ lines }) => lines.map(withoutReturn));
+  const parts = diffArrays(before, after, { maxEditLength: MAX_EDIT_LENGTH }) ?? [
+    { added: false, removed: true, value: before },
+    { added: true, removed: false, value: after },
+  ];
+  const [crlfNow, crlfWanted] = [now, wanted].map(({ lines }) => lines.filter((line) => line.endsWith('\r')).length);
+  const diff = crlfNow === crlfWanted ? [] : [`lines that end in CRLF: ${crlfNow} → ${crlfWanted}`];
+  let [from, to] = [0, 0];
+  for (const [at, { added, removed, value }] of parts.entries()) {
+    const changed = removed ? now.shown.slice(from) : added ? wanted.shown.slice(to) : [];
+    if (removed || (added && !parts[at - 1]?.removed)) diff.push(`line ${from + 1}:`);
+    for (const line of changed.slice(0, value.length))
+      diff.push(
+        `${added ? '+' : '-'} ${isVerbatim(line) ? withoutReturn(line).slice(0, MAX_LINE_CHARS) : '(a masked line)'}`,
+      );
+    from += added ? 0 : value.length;
+    to += removed ? 0 : value.length;
+  }
+  const more = diff.length - MAX_DIFF_LINES;
+  return more > 0 ? [...diff.slice(0, MAX_DIFF_LINES), `and ${more} more lines`] : diff;
+}

@@ -1,0 +1,139 @@
+import {
+  chmodSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import type { DataOwner } from '../../../src/domain/changes/prepared.js';
+import { planRestoration } from '../../../src/drift/compare/restoration.js';
+import { redactLines } from '../../../src/drift/snapshot/secrets.js';
+import { advanceBaseline } from '../../../src/drift/snapshot/store.js';
+import { createLocalHost } from '../../../src/host/local.js';
+import { createChangeRunner, createHostContext } from '../../support/change-runner.js';
+
+const top = realpathSync(mkdtempSync(join(tmpdir(), 'medic-restore-')));
+afterAll(() => rmSync(top, { recursive: true, force: true }));
+const newPath = () => join(mkdtempSync(join(top, 'app-')), 'current');
+const read = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : null);
+
+function look(path: string) {
+  const stat = lstatSync(path, { throwIfNoEntry: false });
+  const text = stat?.isFile() ? read(path) : undefined;
+  const snapshot = {
+    at: '2026-01-01T00:00:00.000Z',
+    process: { runId: null },
+    dependencies: { startFiles: [path] },
+    facts: {
+      [`entry ${path}`]: stat ? (stat.isFile() ? 'file' : `symlink to ${readlinkSync(path)}`) : null,
+      [`owner ${path}`]: `${stat?.uid}:${stat?.gid}`,
+      [`mode ${path}`]: stat?.mode.toString(8).slice(-4),
+    },
+    lines: text === undefined ? {} : { [path]: redactLines(text, []) },
+    inodes: stat ? { [path]: { sizeBytes: stat.size } } : {},
+  };
+  return { snapshot, realPath: path, text };
+}
+
+/** Takes a healthy snapshot of a service that starts with `path`. */
+function watch(path: string, { hasNoData = true, neighbours = [] as DataOwner[] } = {}) {
+  let baseline = advanceBaseline(null, look(path).snapshot);
+  const context = createHostContext(createLocalHost({ name: 'web-1', path: '/usr/bin:/bin' }));
+  const body = JSON.stringify({ differences: [], dependencies: { dataDirs: [], startFiles: [path] } });
+  const service = {
+    ...context,
+    subject: { ...context.subject, describeNodes: () => [{ name: 'db-1', dataDirs: [], hasNoData }] },
+    observer: { ...context.observer, http: async () => ({ status: 200, body }) },
+    planRestoration: async () => planRestoration(path, baseline, look(path)),
+    listNeighbourData: async () => neighbours,
+  };
+  const staysHealthy = () => {
+    baseline = advanceBaseline(baseline, look(path).snapshot);
+  };
+  return { ...createChangeRunner(service, { home: join(top, 'home') }), staysHealthy };
+}
+
+const SCRIPT = "#!/usr/bin/python3\nc = connect(password='hunter2-x9')\n\nc.close() # é $(id) \\n *\n";
+
+describe('restore-file', () => {
+  it.each([
+    ['a script with a secret', SCRIPT, SCRIPT.replace('c.close()', 'keep(c)')],
+    ['LF line endings', SCRIPT, SCRIPT.replaceAll('\n', '\r\n')],
+    ['CRLF line endings', SCRIPT.replaceAll('\n', '\r\n'), SCRIPT],
+    ['a last line without a break', 'a\né', 'a\nb\n'],
+    ['an emptied file', 'a\n\n\n', ''],
+    ['an empty file', '', 'a\n'],
+    ['a deleted file', '\na\n', null],
+  ])('restores %s byte for byte, and rolls back', async (_, healthy, broken) => {
+    const path = newPath();
+    writeFileSync(path, healthy, { mode: 0o750 });
+    const runner = watch(path);
+    chmodSync(path, 0o600);
+    if (broken === null) rmSync(path);
+    else writeFileSync(path, broken);
+    const plan = await runner.apply({ kind: 'restore-file', path });
+    expect([read(path), lstatSync(path).mode & 0o777]).toEqual([healthy, 0o750]);
+    expect(JSON.stringify(plan)).not.toContain('hunter2');
+    await runner.undo(plan);
+    expect(read(path)).toBe(broken);
+  });
+
+  it('offers the earlier version of a node that stayed healthy, and leaves a later edit alone', async () => {
+    const path = newPath();
+    writeFileSync(path, 'a\ngood\n');
+    const runner = watch(path);
+    writeFileSync(path, 'a\nbad\n');
+    runner.staysHealthy();
+    const plan = await runner.judge({ kind: 'restore-file', path });
+    expect(plan.proposal.steps[0].change.diff.slice(-3)).toEqual(['line 2:', '- bad', '+ good']);
+    writeFileSync(path, 'newer\n');
+    expect([(await runner.act(plan)).outcome, read(path)]).toEqual(['failed', 'newer\n']);
+  });
+
+  it('refuses if a secret has changed', async () => {
+    const path = newPath();
+    writeFileSync(path, SCRIPT);
+    const runner = watch(path);
+    writeFileSync(path, SCRIPT.replace('x9', 'y8'));
+    expect((await runner.judge({ kind: 'restore-file', path })).ruling.code).toBe('MEDIC_POLICY_PRECONDITION');
+  });
+});
+
+describe('`dataDirs: []`', () => {
+  const neighbours = [
+    { service: 'cache', dataDirs: [], isUnknown: true },
+    { service: 'orders', dataDirs: [join(top, 'orders')], isUnknown: false },
+  ];
+
+  it("lets a release's link go back, which is refused without it", async () => {
+    const path = newPath();
+    mkdirSync(`${path}-41`);
+    symlinkSync('current-41', path);
+    const [stateless, unknown] = [true, false].map((hasNoData) => watch(path, { hasNoData, neighbours }));
+    rmSync(path);
+    symlinkSync('current-42', path);
+    expect((await unknown.judge({ kind: 'restore-file', path })).ruling.reason).toMatch(/of db .*`dataDirs: \[\]`/);
+    await stateless.apply({ kind: 'restore-file', path });
+    expect(readlinkSync(path)).toBe('current-41');
+  });
+
+  it.each([
+    ['orders', { kind: 'change', change: { kind: 'move', path: join(top, 'orders/table') } }],
+    ['orders', { kind: 'call', call: { kind: 'shell', host: 'web-1', command: `rm ${top}/orders/table` } }],
+    ['cache', { kind: 'change', change: { kind: 'move', path: join(top, 'dump') } }],
+  ])('does not expose the data of %s on the same host', async (service, draft) => {
+    const { ruling } = await watch(newPath(), { neighbours }).judgeDrafts([
+      { ...draft, describe: 'x', target: 'db-1' },
+    ]);
+    expect(ruling).toMatchObject({ code: 'MEDIC_POLICY_FORBIDDEN', reason: expect.stringContaining(`of ${service} `) });
+  });
+});
