@@ -38,6 +38,18 @@ export function listResidents(contexts: SubjectContexts, places: readonly string
   return [...new Set(places.flatMap((place) => index.get(place) ?? []).map(({ resident }) => resident))];
 }
 
+/** A shared tool such as Prometheus may run on a production host, which must not become a known host of staging. */
+export function omitHiddenToolHosts(contexts: SubjectContexts, from: string, owner: SubjectContext): SubjectContext {
+  const isHidden = (endpoint: string) => {
+    const names = listResidents(contexts, [toPlace(getEndpointHost(endpoint))]).map((one) => one.context.subject.name);
+    return !names.includes(from) && names.some((name) => !findVisibleService(contexts, from, name));
+  };
+  const kept = Object.entries(owner.endpoints()).filter(
+    ([at, api]) => !owner.subject.tools?.includes(api) || !isHidden(at),
+  );
+  return { ...owner, endpoints: () => Object.fromEntries(kept) };
+}
+
 /** Says who else runs on the hosts that a ticket reaches through other services. Create one for each query. */
 export function surveyHosts(contexts: SubjectContexts, from: string) {
   // A service such as Redis can have nodes on machines that it does not list as hosts.

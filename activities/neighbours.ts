@@ -1,4 +1,4 @@
-import { type Call, ESTATE_API, type HttpCall } from '../src/domain/diagnosis/query.js';
+import { type Call, ESTATE_API, type HttpCall, QUERIES_API } from '../src/domain/diagnosis/query.js';
 import { instant, type TicketId } from '../src/domain/ids.js';
 import type { HostSettings } from '../src/host/settings.js';
 import { type HttpResult, noResponse } from '../src/subject/observer.js';
@@ -18,6 +18,7 @@ export interface NeighbourDeps {
 
 const MAX_NEIGHBOURS = 15;
 const MAX_HOSTS_PER_LINE = 4;
+const MAX_QUERIES_PER_LINE = 10;
 const MAX_NAMES = 30;
 
 export const formatNames = (names: readonly string[], max = MAX_NAMES): string =>
@@ -57,7 +58,7 @@ export async function listNeighbours(deps: NeighbourDeps, own: SubjectContext, m
     .map((one) => ({ ...one, health: deps.getHealth?.(one.name) ?? 'unknown' }))
     .filter(({ name, hosts }) => [name, ...hosts].some(isMatch))
     .sort((a, b) => a.distance - b.distance || Number(b.health === 'failing') - Number(a.health === 'failing'));
-  const lines = found.slice(0, MAX_NEIGHBOURS).map(async ({ name, relations, hosts, health }) => {
+  const lines = found.slice(0, MAX_NEIGHBOURS).map(async ({ name, relations, hosts, health, queries }) => {
     const tickets = ((await deps.listOpenTickets?.(name)) ?? []).map(({ ticket }) => ticket);
     const shown = hosts.toSorted((a, b) => Number(isMatch(b)) - Number(isMatch(a)));
     const facts = [
@@ -65,6 +66,7 @@ export async function listNeighbours(deps: NeighbourDeps, own: SubjectContext, m
       hosts.length > 0 && `on ${formatNames(shown, MAX_HOSTS_PER_LINE)}`,
       { healthy: 'checks pass', failing: 'checks FAIL', unknown: 'health unknown' }[health],
       tickets.length > 0 && `open ticket ${formatNames(tickets, MAX_HOSTS_PER_LINE)}`,
+      queries.length > 0 && `API ${QUERIES_API} has ${formatNames(queries, MAX_QUERIES_PER_LINE)}`,
     ];
     return `${name}: ${facts.filter(Boolean).join('; ')}`;
   });
@@ -103,6 +105,8 @@ async function relateServices(contexts: SubjectContexts, own: SubjectContext) {
     return {
       name,
       hosts: other.hostSettings?.map(formatHost) ?? [],
+      // With these, a model can query a dependency without first spending a turn on its description.
+      queries: upstream.includes(name) ? (other.queryNames ?? []).map((query) => `/${query}`) : [],
       relations: nearestFirst.filter(Boolean),
       distance: [...nearestFirst, true].findIndex(Boolean),
     };

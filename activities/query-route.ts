@@ -4,7 +4,7 @@ import { DIFF_API } from '../src/domain/drift/comparison.js';
 import { parseDiffPath } from '../src/drift/diff-api.js';
 import { classify, parseCommand } from '../src/policy/classify.js';
 import { explainUnknownService, findVisibleService, listVisibleServices, SEARCH_ADVICE } from './estate.js';
-import { listPlaces, listResidents, type Resident, surveyHosts } from './host-sight.js';
+import { listPlaces, listResidents, omitHiddenToolHosts, type Resident, surveyHosts } from './host-sight.js';
 import { formatNames, getDescribedService, hasNeighbours, listApis } from './neighbours.js';
 import { getClassifierRules, getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
@@ -36,7 +36,12 @@ export function routeQuery(deps: RouteDeps, from: string, call: Call): Route {
   const named = findVisibleService(contexts, from, name);
   if (!named) return refuse(own, explainUnknownService(contexts, from, name));
   if (call.kind === 'http') return routeHttp(contexts, own, named, call);
-  if (named !== own) return routeElsewhere(deps, own, [named], call);
+  const route = named === own ? routeShell(deps, own, call) : routeElsewhere(deps, own, [named], call);
+  return { ...route, owner: omitHiddenToolHosts(contexts, from, route.owner) };
+}
+
+function routeShell(deps: RouteDeps, own: SubjectContext, call: ShellCall): Route {
+  const [contexts, from] = [deps.subjectContexts, own.subject.name];
   if (!own.hosts.has(call.host)) return routeByHost(deps, own, call);
   const residents = listResidents(contexts, listPlaces(own, call.host));
   if (!hasNeighbours(own) || deps.getRefusalReason(own, call) === null) return { owner: own, residents };
@@ -115,7 +120,8 @@ function routeElsewhere(
   if (logsInElsewhere(call)) return refuse(own, `the command logs in to another host: give that host as \`host\``);
   const residents = survey.listServices(owner, host);
   const [veto] = residents.flatMap((resident) => findVeto(resident, call) ?? []);
-  return veto ? refuse(own, veto) : { owner: allowNetworkTests(contexts, from, owner, call), residents };
+  const advice = owner.queryNames && `${ESTATE_API} /services/${owner.subject.name} lists that service's own queries`;
+  return veto ? refuse(own, veto) : { owner: allowNetworkTests(contexts, from, owner, call), residents, advice };
 }
 
 const logsInElsewhere = ({ command }: ShellCall): boolean =>

@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import pTimeout from 'p-timeout';
 import { listVisibleServices } from '../../activities/estate.js';
+import { surveyHosts } from '../../activities/host-sight.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
 import type { Neighbour, NextDoor } from '../../src/domain/drift/comparison.js';
 import type { Instant } from '../../src/domain/ids.js';
@@ -25,6 +26,7 @@ export async function lookNextDoor(
   const own = getSubjectContext(contexts, service);
   const related = await listRelated(contexts, graph, { service, host, since });
   if (related.length === 0) return undefined;
+  const { isOpen } = surveyHosts(contexts, service);
   const limit = pLimit(LIMITS.atOnce);
   const signal = AbortSignal.timeout(LIMITS.waitMs);
   const inTime = async <T>(read: () => Promise<T> | undefined) =>
@@ -43,7 +45,7 @@ export async function lookNextDoor(
     if (all.length === 0) unread.push(name);
     if (nodes.length > LIMITS.nodesEach) unread.push(`${nodes.length - LIMITS.nodesEach} more of ${name}`);
     await limit.map(nodes.slice(0, LIMITS.nodesEach), async (node) => {
-      const found = await inTime(() => context.readChanges?.(node.name));
+      const found = isOpen(context, node.host) && (await inTime(() => context.readChanges?.(node.name)));
       if (!found) return void unread.push(`${name}/${node.name}`);
       const isSameHost = context.machines?.get(node.host) === own.machines?.get(host);
       const startedAt = found.startedAt && found.startedAt >= since ? found.startedAt : null;

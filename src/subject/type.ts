@@ -80,6 +80,8 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   onSample?(state: P, results: readonly CheckResult[]): void;
   /** Returns a costly query's latest response, if it is no older than the policy allows a cluster state to be. */
   recallResponse?(call: HttpCall): HttpResult | null;
+  /** The names of the declared queries. */
+  readonly queryNames?: readonly string[];
   readonly fileRepairs?: FileRepairs;
   planRestoration?(node: Target, path: string, signal?: AbortSignal): Promise<Result<Restoration>>;
   /** Lists the service's data on these hosts, from its settings and stored snapshots. */

@@ -60,6 +60,7 @@ export function openQueries(
 
   return attach(open, {
     contribution: contributeQueries(listUsage),
+    queryNames: [...queries.keys()],
     async observe(...args) {
       const state = await open.observer.observe(...args);
       nodes = open.subject.nodes?.(state) ?? [];
