@@ -19,13 +19,6 @@ export interface ServiceHosts {
   stop(): Promise<void>;
 }
 
-export interface ServiceHostsOptions {
-  /** The only sudoers rules that the login user gets. */
-  readonly sudoers: readonly string[];
-  /** SQL to run on the PostgreSQL primary. */
-  readonly sql: readonly string[];
-}
-
 export const SERVICE_PACKAGES = ['etcd-server', 'etcd-client', 'postgresql', 'nginx', 'patroni', 'python3-etcd'];
 
 const MACHINES = [1, 2, 3];
@@ -33,16 +26,16 @@ const MACHINES = [1, 2, 3];
 /** etcd's storage quota, set low enough for a test to reach it. */
 const ETCD_QUOTA_BYTES = 4 * 1024 * 1024;
 
-export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHostsOptions): Promise<ServiceHosts> {
+export async function startServiceHosts(dir: string): Promise<ServiceHosts> {
   // A Redis from a Debian package would need libraries that the machines lack, so PATH is not searched.
   const { server } = await resolveRedisProgram({ env: { ...process.env, PATH: '' } });
-  const hosts = await startEtcdHosts(dir, sudoers, (prefix, machine) => ({
+  const hosts = await startEtcdHosts(dir, [], (prefix, machine) => ({
     mounts: [{ source: dirname(dirname(server)), target: '/opt/redis' }],
     files: [{ path: '/etc/systemd/system/redis-server.service', text: buildRedisUnit(prefix, machine) }],
   }));
   const { prefix, run, stop } = hosts;
   try {
-    await run(1, buildPrimaryScript(prefix, sql));
+    await run(1, buildPrimaryScript(prefix));
     await run(2, buildReplicaScript(prefix));
     await Promise.all([1, 2].map((machine) => run(machine, 'systemctl enable --now nginx redis-server')));
     return hosts;
@@ -115,10 +108,9 @@ WantedBy=multi-user.target
 const START_POSTGRESQL = `echo "listen_addresses = '*'" > /etc/postgresql/15/main/conf.d/listen.conf
 systemctl enable --now postgresql@15-main`;
 
-const buildPrimaryScript = (prefix: string, sql: readonly string[]): string => `
+const buildPrimaryScript = (prefix: string): string => `
 echo 'host replication postgres ${prefix}.12/32 trust' >> /etc/postgresql/15/main/pg_hba.conf
-${START_POSTGRESQL}
-runuser -u postgres -- psql -v ON_ERROR_STOP=1 -c '${sql.join(' ')}'`;
+${START_POSTGRESQL}`;
 
 const buildReplicaScript = (prefix: string): string => `rm -r /var/lib/postgresql/15/main
 runuser -u postgres -- pg_basebackup -h ${prefix}.11 -D /var/lib/postgresql/15/main -R --checkpoint=fast --no-sync

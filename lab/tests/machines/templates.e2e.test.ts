@@ -20,9 +20,6 @@ const POSTGRESQL_UNIT = 'postgresql@15-main';
 const FILL_ETCD = `until etcdctl alarm list | grep -q NOSPACE; do head -c 500000 /dev/zero | tr '\\0' x | etcdctl put big || true; done
 etcdctl compact --physical "$(etcdctl get big --keys-only -w fields | sed -n 's/^"Revision" : //p')"`;
 
-const FIREWALL_SUDOERS =
-  'medic ALL=(root) NOPASSWD: /usr/sbin/iptables-save -c, /usr/sbin/nft -a list ruleset, /usr/sbin/iptables';
-
 const buildRedisSubject = (prefix: string): string => `
   - name: cache
     type: redis
@@ -44,15 +41,13 @@ describeMachines('the service packs and Redis, with the real programs', () => {
     mkdirSync(folder);
     for (const name of TEMPLATES) await runCli(folder, {}, ['init', '--template', name, '--append']);
     const text = readFileSync(join(folder, 'medic.yaml'), 'utf8');
-    // Grant only the sudo and SQL permissions that the entries' comments list.
-    const instructions = [...text.matchAll(/^ *# {3}(.*)$/gm)].map(([, line = '']) => line);
-    hosts = await startServiceHosts(join(root, 'lab'), {
-      sudoers: [...instructions.filter((line) => line.includes('NOPASSWD')), FIREWALL_SUDOERS],
-      sql: instructions.filter((line) => line.endsWith(';')),
-    });
+    hosts = await startServiceHosts(join(root, 'lab'));
     // Whether a bad file is reverted or escalated must not depend on when the first snapshot was taken.
     const entries = text.replaceAll('192.0.2', hosts.prefix).replace('use: nginx', '$&\n    snapshotInterval: off');
     writeFileSync(join(folder, 'medic.yaml'), `${entries}${buildRedisSubject(hosts.prefix)}`);
+    // The hosts get no permissions but those of the printed script.
+    const { stdout: script } = await runCli(folder, {}, ['access', '--user', 'medic']);
+    for (const machine of [1, 2, 3]) await hosts.run(machine, script);
     medic = await startServicesMedic(folder, { env: { PATH: hosts.path } });
   }, 2 * START_TIMEOUT_MS);
 
@@ -100,8 +95,6 @@ describeMachines('the service packs and Redis, with the real programs', () => {
     const readProcess = () =>
       hosts.run(2, 'systemctl show -p MainPID -p ActiveState -p ExecMainStartTimestampMonotonic etcd');
     const before = await readProcess();
-    // Allow the command in sudoers. Otherwise, the test could not tell whether Medic or sudo refused it.
-    await hosts.run(2, "echo 'medic ALL=(root) NOPASSWD: /usr/bin/systemctl stop etcd' > /etc/sudoers.d/stop");
     expect(await amendToStop(medic, { folder, ticket, node: 'etcd-2', unit: 'etcd' })).toEqual({
       exitCode: 5,
       output: expect.stringContaining('MEDIC_POLICY_QUORUM'),
