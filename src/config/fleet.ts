@@ -26,7 +26,7 @@ export const DependsOn = z
   .array(z.string())
   .max(MAX_DEPENDENCIES)
   .optional()
-  .describe('The services that this one needs. While one of them is down, only that one is repaired and pages.');
+  .describe('The services that this one needs. Their failures and its own are investigated as one incident.');
 
 type Services = readonly { readonly name: string; readonly dependsOn?: readonly string[] }[];
 

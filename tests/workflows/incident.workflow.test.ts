@@ -122,7 +122,7 @@ describe('an incident', () => {
     const estate = createEstate({ db });
     await estate.run(async () => {
       await estate.fail('db', DOWN);
-      await estate.fail('cache', DOWN);
+      await estate.fail('cache');
       await estate.waitFor('cache/1', ({ effectOf }) => effectOf === 'db/1');
       await estate.waitFor('cache/1', isResolved);
       expect(estate.acted).toEqual(db === 'pre-approved' ? ['db/1', 'cache/1'] : ['cache/1']);

@@ -49,11 +49,12 @@ export function canWaitBehind(own: Applicant, other: Applicant, link: Link): boo
   return compareAsLead(other, own) <= 0 || (other.stage === 'planned' && own.sign !== 'down' && other.sign !== 'risk');
 }
 
-/** A peer needs a repair of its own if the other node's ticket has none for it. */
-export const isLeftOut = (own: Applicant, { stage, planned }: Applicant, link: Link): boolean =>
-  link === 'peer' &&
-  own.sign === 'down' &&
-  (stage === 'handed-over' || (stage === 'planned' && !overlap(own.nodes, planned)));
+/** A dead process needs a repair of its own if its peer or neighbour has none for it. */
+export function isLeftOut(own: Applicant, { stage, planned }: Applicant, link: Link): boolean {
+  if (own.sign !== 'down' || (link !== 'peer' && link !== 'host')) return false;
+  const nodes = own.nodes.map((node) => `${getTicketSubject(own.ticket)}/${node}`);
+  return stage === 'planned' ? !overlap(nodes, planned) : stage === 'handed-over' && link === 'peer';
+}
 
 export function isDoubtful(own: Applicant, other: Applicant, link: Link): boolean {
   if (own.sign === 'alert') return false;

@@ -14,8 +14,8 @@ export interface Presence {
   readonly nodes: readonly Target[];
   /** Only an `open` ticket can become an effect. One is `directed` once a person has told Medic to investigate it. */
   readonly stage: 'open' | 'directed' | 'planned' | 'handed-over';
-  /** The nodes that its plan changes. */
-  readonly planned: readonly Target[];
+  /** The nodes that its plan changes, as `SERVICE/NODE`. */
+  readonly planned: readonly string[];
   /** The title of the plan that has run and is still in effect. */
   readonly repair?: string;
   readonly hasRecovered: boolean;

@@ -17,6 +17,7 @@ export function describePresence(ticket: Ticket, unitMs: number): Presence & { r
   const { violations, pending, applied, proposals, proof, phase } = ticket;
   const symptoms = listAllViolations(ticket);
   const onNodes = symptoms.flatMap(({ target, host }) => (target && target !== CLUSTER ? { target, host } : []));
+  const steps = [...(pending?.proposal.steps ?? []), ...applied];
   const ran =
     phase === 'verifying' || phase === 'resolved' ? proposals.findLast(({ end }) => end === 'ran') : undefined;
   return {
@@ -30,7 +31,7 @@ export function describePresence(ticket: Ticket, unitMs: number): Presence & { r
     nodes: toNames(onNodes.map(({ target }) => target)),
     hosts: toNames(onNodes.map(({ target, host }) => host ?? target)),
     stage: getStage(ticket),
-    planned: toNames([...(pending?.proposal.steps ?? []), ...applied].map(({ target }) => target)),
+    planned: toNames(steps.map(({ service = ticket.subject, target }) => `${service}/${target}`)),
     ...(ran && { repair: truncateText(ran.title, MAX_TEXT_CHARACTERS) }),
     hasRecovered: violations.length === 0 || proof?.result === 'healthy',
     unitMs,

@@ -42,6 +42,22 @@ describe('alerts', () => {
     ]);
   });
 
+  it.each([
+    ['web-1:8405', 'production', ['cache']],
+    ['web-1:8405', 'staging', []],
+    ['web-9:8405', 'production', []],
+  ])('about a shared host go to one service, within one environment (%s, %s)', (instance, environment, services) => {
+    const isOnHost = (address: string) => address.startsWith('web-1:');
+    const shared = new Map([
+      ['shop', { isOnHost, environment }],
+      ['cache', { isOnHost, environment: 'production' }],
+    ]);
+    for (const status of ['firing', 'resolved'] as const) {
+      const { reports } = groupAlertsBySubject([alert({ alertname: 'InstanceDown', instance }, { status })], shared);
+      expect(reports.map(({ subject }) => subject)).toEqual(services);
+    }
+  });
+
   it('go to the only service of their type, and have no target if the node is unknown', () => {
     const { reports } = groupAlertsBySubject([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], SINGLE_SUBJECT);
     expect(reports[0]).toMatchObject({

@@ -72,7 +72,13 @@ describe('an effect', () => {
 
   it('goes on at once if the plan for its peer leaves it out', () => {
     const plan = (planned: string[]) => listLeads(join([deadA, deadB, { ...deadA, stage: 'planned', planned }]));
-    expect([plan(['a', 'b']), plan(['a'])]).toEqual([['shop/2'], ['shop/2', 'shop/3']]);
+    expect([plan(['shop/a', 'shop/b']), plan(['shop/a', 'db/b'])]).toEqual([['shop/2'], ['shop/2', 'shop/3']]);
+  });
+
+  it('goes on at once if it is dead, and the plan for its neighbour leaves it out', () => {
+    const state = join([cache, { ...deadA, upstream: [] }]);
+    expect(listLeads(state)).toEqual(['cache/1']);
+    expect(listLeads(join([{ ...cache, stage: 'planned' }], state))).toEqual(['cache/1', 'shop/2']);
   });
 
   it('is listed under its lead, or by itself once that has closed', () => {
