@@ -26,9 +26,9 @@ import { NAMESPACE } from '../instance/instance-handle.js';
 import { readRunningSettings } from '../instance/running-settings.js';
 import { buildWorkerSettings } from '../instance/start-worker.js';
 import { runInActivityContext } from '../replay/whatif/activity-context.js';
+import { protectConfiguredFiles } from '../worker/protected-files.js';
 import { buildSelfScope, createReadOnlyCheck } from '../worker/self-scope.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { protectSlackFiles } from '../worker/slack.js';
 import { openSubjectContexts } from '../worker/subject-contexts.js';
 
 export interface InquiryOptions {
@@ -75,7 +75,7 @@ export async function withInquiry<T>(
   useInquiry: (inquiry: Inquiry) => Promise<T>,
 ): Promise<T> {
   const { reasoner, claude, budget } = options.thinking ?? RULES_REASONER_SETUP;
-  const settings = await protectSlackFiles(await loadSettings(options));
+  const settings = await protectConfiguredFiles(await loadSettings(options));
   const stateDir = await copyStateDir(settings);
   try {
     const evidence = createOverlayStore({});

@@ -106,6 +106,8 @@ export interface MedicConfig {
   readonly subjects: readonly FleetSubject[];
   /** Every known host, including those without a service. */
   readonly hosts: readonly KnownHost[];
+  /** The absolute path of the Ansible inventory. */
+  readonly inventoryPath?: string;
   /** Settings of the HTTP endpoint that receives alerts. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
   /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of services. */
@@ -157,6 +159,9 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     waits: toWaitsConfig(waits),
     subjects,
     hosts: listKnownHosts(hosts, subjects),
+    ...(value.inventory && {
+      inventoryPath: resolveFilePaths({ file: value.inventory.ansible }, text.path).value.file,
+    }),
     ...(value.repairs && { repairs: value.repairs }),
     ...(value.claude && { claude: value.claude }),
     ...(intake ? { intake } : {}),

@@ -3,11 +3,11 @@ import { dieWithParent, waitForRelease } from '../instance/process/die-with-pare
 import { startBackgroundTasks } from './background-tasks.js';
 import { openComponents } from './components.js';
 import { startMonitors } from './monitors.js';
+import { protectConfiguredFiles } from './protected-files.js';
 import { connectQueues, createMainWorker, createWatchWorker } from './queues.js';
 import { openWorkerRuntime } from './runtime.js';
 import { startHealthServer, startIntakeServer, startListServer, startWebServer } from './servers.js';
 import { readWorkerSettings } from './settings.js';
-import { protectSlackFiles } from './slack.js';
 
 /**
  * Entry point of a worker process. Runs the workflows and activities of the main queue. The `watch` activity has its
@@ -19,7 +19,7 @@ import { protectSlackFiles } from './slack.js';
 dieWithParent();
 const { values } = parseArgs({ options: { settings: { type: 'string' }, preload: { type: 'boolean' } } });
 if (values.preload) await waitForRelease();
-const settings = await protectSlackFiles(await readWorkerSettings(values.settings ?? ''));
+const settings = await protectConfiguredFiles(await readWorkerSettings(values.settings ?? ''));
 const stopped = new AbortController();
 
 const runtime = await openWorkerRuntime(settings);

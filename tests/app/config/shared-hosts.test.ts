@@ -1,5 +1,8 @@
+import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { loadWithFiles, MIXED_INVENTORY } from './inventory-files.js';
+import { protectConfiguredFiles } from '../../../app/worker/protected-files.js';
+import { withHome } from '../../src/evidence/home.js';
+import { loadWithFiles, MIXED_INVENTORY, writeFiles } from './inventory-files.js';
 
 const INVENTORY = 'inventory: { ansible: hosts }';
 const service = (settings: string) => `\nsubjects: [{ name: shop, type: service, unit: shop, ${settings} }]`;
@@ -129,6 +132,13 @@ hosts: [{ name: c, sudo: false, ssh: { port: 23 } }]${service('hosts: { group: q
     expect(hosts[0]?.ssh).toEqual({ jump: 'j', config: '/c' });
     expect(warnings).toEqual([expect.stringContaining('vault.yml')]);
   });
+
+  it('is among the files that no command may touch', () =>
+    withHome(async (folder) => {
+      writeFiles(folder, { hosts: 'a', 'medic.yaml': `version: 1\n${INVENTORY}` });
+      const { ownPaths } = await protectConfiguredFiles({ configFile: join(folder, 'medic.yaml'), ownPaths: [] });
+      expect(ownPaths).toEqual(['hosts', 'group_vars', 'host_vars'].map((name) => join(folder, name)));
+    }));
 
   it('gives every host its own name', async () => {
     const { hosts } = await loadWithFiles(INVENTORY, { hosts: 'db.eu\ndb.us\nA_1\na-1' });

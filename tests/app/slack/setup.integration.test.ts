@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { slackFindings } from '../../../app/cli/doctor/installation.js';
 import { testNotify } from '../../../app/cli/notify.js';
 import { loadMedicConfig } from '../../../app/config/medic.js';
-import { protectSlackFiles } from '../../../app/worker/slack.js';
+import { protectConfiguredFiles } from '../../../app/worker/protected-files.js';
 import { APP_TOKEN, BOT_TOKEN, CHANNEL } from '../../support/slack.js';
 import { createMockScreen } from '../cli/mock-screen.js';
 import { ENV, withMockSlack } from './fixtures.js';
@@ -48,7 +48,7 @@ describe('the slack section of medic.yaml', () => {
 
   it('puts the key and token files out of reach of commands', async () => {
     const configFile = await writeConfig({ botToken: { file: 'bot-token' } });
-    const { ownPaths } = await protectSlackFiles({ configFile, ownPaths: ['/opt/medic'] });
+    const { ownPaths } = await protectConfiguredFiles({ configFile, ownPaths: ['/opt/medic'] });
     expect(ownPaths).toEqual(['/opt/medic', setup.app.identity, join(setup.home, 'bot-token')]);
   });
 });
