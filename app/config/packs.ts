@@ -128,7 +128,7 @@ const matchUnit = ({ detects }: Pack, unit: string): PackParams | null => {
 };
 
 /** Finds the shipped pack for a systemd unit, and the parameters that the unit's name implies. */
-export function detectPack(unit: string): { readonly name: string; readonly params: PackParams } | null {
+function detectPack(unit: string): { readonly name: string; readonly params: PackParams } | null {
   for (const name of listPacks()) {
     const params = matchUnit(readPack(join(packsFolder(), name)), unit);
     if (params) return { name, params };

@@ -154,7 +154,7 @@ async function checkSubject(
 }
 
 /** Takes one sample as the worker would. The service stays open while `use` runs. */
-export async function withSample<T>(
+async function withSample<T>(
   subject: FleetSubject,
   configFile: string | null,
   use: (open: OpenSubject, state: unknown, checks: CheckSet) => T | Promise<T>,
@@ -226,7 +226,7 @@ const listUnreadSources = (state: unknown) =>
   getChecksState(state)?.reach?.gaps.filter(({ isUnread }) => isUnread) ?? [];
 
 /** Finds a critical check that fails, or a source that cannot run. On a service that runs, Medic then usually lacks access. */
-export function findCriticalFailure(state: unknown): string | null {
+function findCriticalFailure(state: unknown): string | null {
   const critical = getChecksState(state)?.results.filter(({ severity }) => severity === 'critical') ?? [];
   const unread = critical.some(({ uncovered }) => uncovered?.reason) ? listUnreadSources(state) : [];
   return critical.flatMap(({ failing = [] }) => failing)[0]?.message ?? unread[0]?.reason ?? null;
