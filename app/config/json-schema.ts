@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { ConsoleSchema } from '../../src/checks/console/schema.js';
 import { QUERY_FIELDS, QuerySchema, SqlSchema } from '../../src/checks/queries/schema.js';
 import {
   buildChecksFileSchema,
@@ -30,6 +31,7 @@ const SCHEMAS: Readonly<Record<SchemaName, () => z.ZodType>> = {
 const DEFERRED = new Map<z.core.$ZodType, z.ZodType>([
   [QUERY_FIELDS.queries, z.record(z.string(), QuerySchema)],
   [QUERY_FIELDS.sql, SqlSchema],
+  [QUERY_FIELDS.console, ConsoleSchema.partial().describe('a console')],
   [CHECK_FIELDS.sources, ChecksFileSchema.shape.sources],
   [CHECK_FIELDS.checks, z.union([z.string(), z.array(z.union([z.string(), CheckSchema]))])],
 ]);

@@ -57,6 +57,16 @@ queries:
     command: "{{pack.prepare}} {{pack.etcdctl}} endpoint hashkv --cluster --rev={{revision}} {{pack.connection}}"
     parameters: { revision: integer }
     timeout: 10s
+console:
+  language: commands
+  enabled: repair-hosts
+  description: >-
+    It is etcdctl, and takes `defrag`, `move-leader ID` (on the leader) and `member promote ID`. To compact or to disarm an
+    alarm, use the listed actions.
+  command: "{{pack.prepare}} {{pack.login}} xargs etcdctl --command-timeout=90s {{pack.connection}}"
+  allow: ["(move-leader|member promote) [0-9a-f]+"]
+  # A member serves nothing while it is defragmented.
+  stops: [defrag]
 sources:
   metrics:
     prometheus: "{{pack.scheme}}://{{address}}/metrics"

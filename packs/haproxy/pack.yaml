@@ -18,13 +18,18 @@ snippets:
     out=$({ {{pack.show}}; } 2>&1) ||
       out=$(if grep -qsF {{pack.configFile}} {{pack.reader}}; then sudo -n {{pack.reader}}; else sudo -n bash -c '{{pack.show}}'; fi 2>&1) ||
       { code=$?; echo "$out" | tail -n 1; exit $code; }
+  shows: show (info|stat|backend|pools|peers|resolvers|activity|table|servers (state|conn))( [A-Za-z0-9_.:-]+)*
+  # It checks the statement itself, because the login user may run it as root.
+  showOne: head -n 1 | grep -Eix "{{pack.shows}}" | socat -t 3 - "UNIX:$({{pack.findSocket}}" {{pack.configFile}})"
+  showScript: /usr/local/sbin/medic-haproxy-show
 access:
-  read: ["{{pack.reader}}", "/usr/sbin/haproxy -c {{pack.configFlags}}"]
+  read: ["{{pack.reader}}", "{{pack.showScript}}", "/usr/sbin/haproxy -c {{pack.configFlags}}"]
   # Whoever can open the socket can take servers out, so the login user gets only a script that reads it.
   script: |
     command -v socat > /dev/null || if command -v apt-get > /dev/null; then apt-get install -y socat; else dnf install -y socat; fi
     printf '%s\n' '#!/bin/sh' 'PATH=/usr/bin:/bin' '{{pack.show}}' > {{pack.reader}}
-    chmod 755 {{pack.reader}}
+    printf '%s\n' '#!/bin/sh' 'PATH=/usr/bin:/bin' '{{pack.showOne}}' > {{pack.showScript}}
+    chmod 755 {{pack.reader}} {{pack.showScript}}
 
 # There is no `port`: a TCP frontend passes a bare probe on to its servers, and a TLS frontend logs it.
 unit: haproxy
@@ -33,6 +38,27 @@ dataDirs: []
 operations:
   validate: { run: "sudo -n /usr/sbin/haproxy -c {{pack.configFlags}}" }
   reload: { run: "sudo -n systemctl reload {{unit}}" }
+
+console:
+  language: commands
+  enabled: repair-hosts
+  description: >-
+    It is HAProxy's admin socket, and a reload undoes its changes. It takes `set server BACKEND/SERVER` with state, weight,
+    health, agent, addr or fqdn, enable, disable, set maxconn, set rate-limit, clear table and shutdown session(s).
+  user: root
+  command: socat -t 5 - "UNIX:{{pack.adminSocket}}"
+  allow:
+    - set server \S+ (state|weight|health|agent|addr|fqdn|check-port) \S+( port \d+)?
+    - (enable|disable) (server|health|agent) \S+|enable frontend \S+
+    - set (weight|maxconn|rate-limit) .+
+    - clear (table .+|counters)
+    - shutdown (session|sessions server) \S+
+  stops: ['(disable|shutdown) frontend \S+', 'set maxconn (global|frontend \S+) 0+']
+  # HAProxy has no status for a failure. It answers most successful commands with an empty line.
+  success: changed (from|its)|^no need to change|^nothing changed|port updated
+  read:
+    allow: ["{{pack.shows}}"]
+    command: if grep -qsF {{pack.configFile}} {{pack.showScript}}; then sudo -n {{pack.showScript}}; else sudo -n bash -c '{{pack.showOne}}'; fi
 
 sources:
   # The socket answers even at `maxconn`. A server is `parked` if it was set to maint (1) or drain (8) at run time.

@@ -116,7 +116,45 @@ sources:
       timeout 3 {{pack.client}} -BNe 'show binary logs' 2>/dev/null |
         awk '{ all = $1 " " all; sum += $2 } END { if (NR) printf "logs:%s\nlog_kib:%.0f\n", all, sum / 1024 }'
 
+sql:
+  # The statement reaches the server as a string, so the client cannot act on it. PREPARE takes exactly one statement.
+  command: &sql |
+    hex=$(printf %s "$MEDIC_SQL" | od -An -v -tx1 | tr -d ' \n')
+    echo "database: ${MEDIC_DATABASE:-information_schema}"; echo "format: tsv"
+    {{pack.client}} -B --quick --connect-timeout=3 --default-character-set=utf8mb4 --database="${MEDIC_DATABASE:-information_schema}" -e "
+      set @statement = convert(x'$hex' using utf8mb4), lock_wait_timeout = 3, sql_select_limit = $MEDIC_MAX_ROWS
+        /*M! , max_statement_time = $MEDIC_TIMEOUT_MS / 1000 */ /*!80000 , max_execution_time = $MEDIC_TIMEOUT_MS */;
+      start transaction read only; prepare medic from @statement; execute medic"
+  free:
+    command: *sql
+    # Any account may change its own password and end its own sessions, and a comment can lift the time limit.
+    allow: ['(?!.*/\*)(select|with|show|explain|describe)\b.*']
+    check: show grants
+    # The database `mysql` has the password hashes, so SELECT must not cover it.
+    harmless:
+      - 'GRANT ((USAGE|PROCESS|SHOW DATABASES|SHOW VIEW|REPLICATION CLIENT|(BINLOG|SLAVE|REPLICA) MONITOR),? )+ON \S+ TO (?!.*GRANT OPTION).*'
+      - 'GRANT ((SELECT( \([^)]*\))?|SHOW VIEW),? )+ON `(?![m_][y_][s_][q_][l_]`)[^`%]+`\.\S+ TO \S+'
+    setup: |
+      -- `medic` is the account that Medic logs in with. It may have only monitoring rights, and SELECT outside `mysql`.
+      GRANT PROCESS ON *.* TO medic@localhost;
+      -- For each database whose rows Claude may read: GRANT SELECT ON app.* TO medic@localhost;
+
+console:
+  language: sql
+  enabled: repair-hosts
+  description: >-
+    It is the MySQL client, as root. SET GLOBAL lasts until a restart. Before PURGE BINARY LOGS, find the oldest log that
+    a replica still needs. START SLAVE succeeds even if replication then stops again.
+  user: root
+  # Binary mode turns off the client's own commands.
+  command: '{{pack.client}} -B --binary-mode --show-warnings --skip-reconnect --local-infile=0 --connect-timeout=5 --init-command="set lock_wait_timeout = 30" --database="${CONSOLE_DATABASE:-information_schema}"'
+  # OPTIMIZE TABLE and ANALYZE TABLE report a failure as a row.
+  error: '[[:space:]](optimize|analyze|check)[[:space:]][Ee]rror[[:space:]]'
+
 queries:
+  databases:
+    description: The databases that free SQL may read
+    sql: show databases
   sessions:
     description: Sessions by user, client and state, with the longest time in that state
     command: |

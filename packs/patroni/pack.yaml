@@ -82,6 +82,11 @@ operations:
     stops: false
     run: "{{pack.patronictl}} resume {{cluster}} | awk '1; /^Success/ { ok = 1 } END { exit !ok }'"
 
+console:
+  # These would override what Patroni sets.
+  refuse:
+    - alter system set "?(synchronous_standby_names|primary_\w+|hot_standby|wal_level|listen_addresses|port|max_(connections|wal_senders|replication_slots))\b.*
+
 access:
   checks: [scope-differs, wrong-config-file]
   sudo:

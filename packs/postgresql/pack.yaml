@@ -182,14 +182,18 @@ sql:
   free:
     command: |
       export PGCLIENTENCODING=UTF8 PGAPPNAME=medic PGCONNECT_TIMEOUT=3
-      {{pack.psql}} -XAtqw -v ON_ERROR_STOP=1 -v SHOW_CONTEXT=never -v statement="$MEDIC_SQL" <<END
+      {{pack.psql}} -XAtqw -v ON_ERROR_STOP=1 -v SHOW_CONTEXT=never -v statement="$MEDIC_SQL" -v database="$MEDIC_DATABASE" <<END
+      ${MEDIC_DATABASE:+\connect :database}
       begin read only;
+      set local search_path = pg_catalog;
       set local statement_timeout = $MEDIC_TIMEOUT_MS;
-      select to_regproc('public.medic_read') is not null as installed \gset
+      select exists(select from pg_proc where oid = to_regproc('public.medic_read') and prosecdef
+        and proowner = to_regrole('medic_read')) as installed \gset
       \if :installed
+      \echo database: :DBNAME
       select translate(public.medic_read(:'statement', $MEDIC_MAX_ROWS)::text, chr(10), ' ');
       \else
-      \echo the function medic_read is missing
+      \echo the function medic_read is missing here: run the setup from medic doctor
       \endif
       rollback;
       END
@@ -205,15 +209,23 @@ sql:
       union all (select distinct 'it may execute', proname::text from pg_proc p join pg_language l on l.oid = prolang
         where has_function_privilege(p.oid, 'execute') and prorettype not in ('trigger'::regtype, 'event_trigger'::regtype)
           and proname !~ '^pg_(ls_\w+dir|current_logfile|stat_statements(_info)?|get_aios|get_\w+_(contexts|allocations(_numa)?))$'
+          and coalesce(probin, '') !~ '^([$]libdir/)?(pgcrypto|uuid-ossp|pg_trgm)$' and not 'internal'::regtype = any(proargtypes)
           and (prosecdef and pg_get_userbyid(proowner) <> current_user
             or proname in ('pg_logical_emit_message', 'lo_creat', 'lo_create', 'lo_from_bytea')
             or provolatile = 'v' and case when pronamespace = 'pg_catalog'::regnamespace and p.oid < 16384
               then not has_function_privilege('public', p.oid, 'execute') else not lanpltrusted end))
     setup: |
-      -- As a superuser, in the database `postgres` on the primary. `medic` is the role that Medic logs in with.
+      -- In psql, as a superuser on the primary. `medic` is the role that Medic logs in with.
+      -- It sets up every database that `medic` may connect to. Run it again after you add one.
       DO $$ BEGIN
         IF to_regrole('medic_read') IS NULL THEN CREATE ROLE medic_read NOLOGIN IN ROLE pg_read_all_stats; END IF;
+        IF to_regrole('medic_exempt') IS NULL THEN CREATE ROLE medic_exempt NOLOGIN; END IF;
       END $$;
+      ALTER ROLE medic SET temp_file_limit = '256MB';
+      SELECT $setup$
+      BEGIN;
+      SET LOCAL search_path = pg_catalog;
+      SET LOCAL client_min_messages = warning;
       CREATE OR REPLACE FUNCTION public.medic_read(statement text, max_rows integer) RETURNS SETOF json
       LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, public AS $$
       DECLARE found_row record; line json; bytes bigint := 0;
@@ -230,10 +242,37 @@ sql:
       ALTER FUNCTION public.medic_read OWNER TO medic_read;
       REVOKE ALL ON FUNCTION public.medic_read FROM PUBLIC;
       GRANT EXECUTE ON FUNCTION public.medic_read TO medic;
-      ALTER ROLE medic SET temp_file_limit = '256MB';
-      -- These write WAL even in a read-only transaction. Other databases keep them. Their arguments differ by version.
-      DO $$ BEGIN
-        EXECUTE (SELECT format('REVOKE EXECUTE ON FUNCTION %s FROM PUBLIC', string_agg(oid::regprocedure::text, ', '))
-          FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace
-            AND proname IN ('pg_logical_emit_message', 'lo_creat', 'lo_create', 'lo_from_bytea'));
+      -- These functions write WAL even in a read-only transaction, so PUBLIC loses them. Existing roles keep them.
+      -- Grant medic_exempt to any later role that creates large objects or logical messages.
+      DO $$ DECLARE f regprocedure; r record; BEGIN
+        FOR f IN SELECT oid FROM pg_proc WHERE oid < 16384 AND has_function_privilege('public', oid, 'execute')
+          AND proname IN ('pg_logical_emit_message', 'lo_creat', 'lo_create', 'lo_from_bytea') LOOP
+          EXECUTE format('REVOKE EXECUTE ON FUNCTION %s FROM PUBLIC; GRANT EXECUTE ON FUNCTION %1$s TO medic_exempt', f);
+          FOR r IN SELECT * FROM pg_roles WHERE rolname !~ '^(pg_|medic_exempt$)' AND NOT rolsuper AND NOT pg_has_role('medic_read', oid, 'member') LOOP
+            EXECUTE format('GRANT %s TO %I', CASE WHEN r.rolinherit THEN 'medic_exempt' ELSE 'EXECUTE ON FUNCTION ' || f END, r.rolname);
+          END LOOP;
+        END LOOP;
       END $$;
+      COMMIT;
+      $setup$ AS setup \gset
+      \set script `mktemp`
+      \pset format unaligned
+      \pset tuples_only on
+      SELECT format(E'\\connect %I\n:setup', datname) FROM pg_database WHERE datallowconn AND NOT datistemplate
+        AND datname ~ '^\w[\w .@-]*$' AND has_database_privilege('medic', oid, 'connect') \g :script
+      \include :script
+      \set script `rm :'script'`
+
+console:
+  language: sql
+  enabled: repair-hosts
+  description: >-
+    It is psql, as the superuser, with 8 minutes for a statement. End a session with `select pg_terminate_backend(PID)`.
+    After ALTER SYSTEM, add a step with `select pg_reload_conf()`.
+  user: postgres
+  timeout: 10m
+  # psql sends the text of -c to the server as it is. A statement that waits for a lock blocks all those behind it.
+  command: >-
+    PGCLIENTENCODING=UTF8 PGAPPNAME=medic {{pack.psql}} -XAtqw -v ON_ERROR_STOP=1 -c "\\connect \"${CONSOLE_DATABASE:-postgres}\""
+    -c "set statement_timeout = $CONSOLE_TIMEOUT_MS; set lock_timeout = '30s'; set default_transaction_read_only = off" -c "$(cat)"
+  error: "^WARNING: +(.*skipping|PID [0-9]+ is not)"

@@ -88,7 +88,6 @@ export interface RequestVariant
   readonly arguments?: Readonly<Record<string, string>>;
   /** For `sql`, the shell command that runs the statement. */
   readonly client?: string;
-  readonly rowFormat?: SqlSettings['format'];
   /** For `sql`, the database to use in place of the client's default. */
   readonly database?: string;
   /** By default, the source is read once in this many polls. If omitted, that depends on its kind. */

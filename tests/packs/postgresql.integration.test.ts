@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { resolvePack } from '../../app/config/packs.js';
+import type { ConsoleSettings } from '../../src/checks/console/schema.js';
 import type { SqlSettings } from '../../src/checks/queries/schema.js';
-import { openService } from '../src/checks/query-helpers.js';
+import { openService, runStatement } from '../src/checks/query-helpers.js';
 import { type Build, isAvailable, startPostgresql } from '../support/postgresql.js';
 import { until } from '../support/until.js';
 import { openPack } from './open-pack.js';
@@ -18,6 +19,7 @@ function testPack(build: Build) {
   let beforeSetup: { prompt: string; free: unknown; declared: unknown };
 
   const admin = (input: string) => server.admin(input);
+  const inShop = (input: string) => admin(`\\connect "My shop"\n${input}`);
   const open = () => openService({ sql, queries: { one: { description: 'One.', sql: 'select 1 as n -- one' } } });
   const run = (statement: string, { ask } = service) =>
     ask(`queries a GET /sql?statement=${encodeURIComponent(statement)}`);
@@ -26,6 +28,8 @@ function testPack(build: Build) {
     server = await startPostgresql(build);
     admin(`create role medic login in role pg_monitor; grant execute on function pg_switch_wal to medic;
       create table jobs as select 1 as id; grant all on jobs to medic`);
+    admin('create database "My shop"; create role app login');
+    inShop('create table orders as select 1 as id');
     sql = resolvePack({ use: 'postgresql', params: server.params })?.defaults.sql as SqlSettings;
     const early = await open();
     beforeSetup = {
@@ -90,6 +94,31 @@ function testPack(build: Build) {
     const found = await run('select 1');
     admin(`revoke ${grant} from medic_read`);
     expect(found).toMatchObject({ exit: null, unavailable: true, failure: expect.stringContaining('not read-only') });
+  });
+
+  it('reads the chosen database, says which, and checks the role there', async () => {
+    const statement = 'select relname from pg_stat_user_tables';
+    const read = (database: string) => service.ask(`queries a GET /sql?database=${database}&statement=${statement}`);
+    expect(await read('My shop')).toMatchObject({ body: 'database My shop: 1 row\n{"relname":"orders"}' });
+    for (const other of ['missing', 'template1', 'dbname=postgres']) expect((await read(other)).exit).toBeNull();
+    inShop('grant delete on orders to medic_read');
+    const found = [await read('My shop'), await run(statement)];
+    inShop('revoke delete on orders from medic_read');
+    expect(found).toMatchObject([{ unavailable: true }, { body: 'database postgres: 1 row\n{"relname":"jobs"}' }]);
+  });
+
+  it("takes nothing from the application's roles in its setup", () => {
+    expect(inShop('set role app; select lo_create(0) > 0')).toBe('t');
+  });
+
+  it('vacuums in the chosen database through the console, and fails if the server skips the table', () => {
+    const vacuum = (role: string, database?: string) => {
+      const params = { psql: `${server.params.psql} -U ${role}` };
+      const client = resolvePack({ use: 'postgresql', params })?.defaults.console as ConsoleSettings;
+      return runStatement(client, 'VACUUM (ANALYZE) orders', database).exit;
+    };
+    expect([vacuum('postgres'), vacuum('app', 'My shop'), vacuum('postgres', 'My shop')]).toEqual([1, 1, 0]);
+    expect(inShop("select reltuples from pg_class where relname = 'orders'")).toBe('1');
   });
 
   it('can apply the setup again, as after one that failed halfway', async () => {

@@ -3,9 +3,8 @@ import { forbid, reject } from '../../policy/changes/refusal.js';
 import { classifyStatement, trimStatement } from '../../policy/changes/statement.js';
 import type { Contribution } from '../../subject/contribution.js';
 import type { ServiceDefinition } from '../../subject/definition.js';
-import { canChooseDatabase } from '../sources/sql.js';
 import type { ConsoleSettings } from './schema.js';
-import { buildConsoleScript } from './script.js';
+import { buildConsoleScript, canChooseDatabase } from './script.js';
 
 /** A console, and the hosts on which it is on. The cluster state has it, so that a ticket can be replayed. */
 export interface RecordedConsole extends ConsoleSettings {

@@ -20,7 +20,7 @@ export const ConsoleSchema = z
   .strictObject({
     language: z.enum(['sql', 'commands']).describe('Medic knows which SQL statements are administrative.'),
     command: Command.describe(
-      'A shell command that runs the statement on its standard input. It gets $MEDIC_DATABASE and $MEDIC_TIMEOUT_MS.',
+      'A shell command that runs the statement on its standard input. It gets $CONSOLE_DATABASE and $CONSOLE_TIMEOUT_MS.',
     ),
     description: z.string().min(1).max(600).optional().describe('What the console is for. Claude reads it.'),
     user: z

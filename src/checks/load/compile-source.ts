@@ -101,9 +101,7 @@ export function compileVariant(
   const filled = fillTemplate(variant, buildExampleValues(kind, [...context.placeholders, ...parameters]));
   if (filled.kind !== 'filled') rejectEntry(entry, [kind], 'A placeholder in a PromQL query must be inside quotes.');
   VALIDATORS[kind](filled.text, { entry, settings, kind: key, context });
-  return kind === 'sql'
-    ? { ...variant, client: context.sql?.command, rowFormat: context.sql?.format, on: on ?? context.sql?.on }
-    : variant;
+  return kind === 'sql' ? { ...variant, client: context.sql?.command, on: on ?? context.sql?.on } : variant;
 }
 
 /** Finds the one key that names the source's kind, and checks that the other settings apply to that kind. */

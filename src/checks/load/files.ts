@@ -72,8 +72,15 @@ function addQueries({ declared, mistakes }: Entries, mapping: Entry): void {
     const value = settings[key];
     if (value === undefined) continue;
     const [own, base] = [selectEntry(mapping, [key]), declared[key]?.yaml.value];
+    // A console with its own command is the team's, so it does not take the pack's user or wait for `access: repair`.
+    const isOwnConsole = key === 'console' && isMapping(value) && 'command' in value;
+    const reset = isOwnConsole && { user: undefined, enabled: undefined };
     declared[key] =
-      value === null ? undefined : isMapping(value) && isMapping(base) ? withValue(own, { ...base, ...value }) : own;
+      value === null
+        ? undefined
+        : isMapping(value) && isMapping(base)
+          ? withValue(own, { ...base, ...reset, ...value })
+          : own;
   }
   if (queries === null) declared.queries.clear();
   else if (isMapping(queries))

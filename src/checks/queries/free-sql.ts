@@ -4,7 +4,6 @@ import type { SubjectNode } from '../../subject/members.js';
 import { EVERYTHING } from '../sources/parse-body.js';
 import { type ReadDeps, readSource } from '../sources/read.js';
 import { failed, type SourceResult } from '../sources/reading.js';
-import { canChooseDatabase } from '../sources/sql.js';
 import type { SqlSettings } from './schema.js';
 
 /** What the service's `sql.free.check` found on one node. */
@@ -23,7 +22,7 @@ export class FreeSql {
   private readonly closing = new AbortController();
 
   constructor(
-    private readonly settings: NonNullable<SqlSettings['free']> & Pick<SqlSettings, 'on' | 'format'>,
+    private readonly settings: NonNullable<SqlSettings['free']> & Pick<SqlSettings, 'on'>,
     private readonly deps: ReadDeps,
   ) {}
 
@@ -32,7 +31,7 @@ export class FreeSql {
   }
 
   get canChooseDatabase(): boolean {
-    return canChooseDatabase(this.settings.command);
+    return this.settings.command.includes('MEDIC_DATABASE');
   }
 
   checkRole(node: SubjectNode, maxAgeMs = 0): Promise<RoleVerdict> {
@@ -67,8 +66,8 @@ export class FreeSql {
   }
 
   private read(statement: string, node: SubjectNode, signal: AbortSignal, database?: string): Promise<SourceResult> {
-    const { command: client, on, format: rowFormat } = this.settings;
-    const variant = { kind: 'sql', template: statement, isLiteral: true, client, on, rowFormat, database } as const;
+    const { command: client, on } = this.settings;
+    const variant = { kind: 'sql', template: statement, isLiteral: true, client, on, database } as const;
     const limits = { timeoutMs: QUERY_TIMEOUT_MS, maxShownRows: MAX_SHOWN_ROWS };
     return readSource({ variant, node, needs: EVERYTHING, signal, ...limits }, this.deps);
   }

@@ -39,11 +39,9 @@ const script = (description: string) => z.string().trim().min(1).max(8_000).desc
 
 export const SqlSchema = z
   .strictObject({
-    command: script('A shell command that runs the statement in $MEDIC_SQL, and prints one JSON object for each row.'),
-    format: z
-      .enum(['json', 'tsv'])
-      .optional()
-      .describe('Set to `tsv` if the commands print a header and rows instead, as `mysql --batch` does.'),
+    command: script(
+      'A shell command that runs the statement in $MEDIC_SQL, and prints one JSON object for each row, or `format: tsv` and then what `mysql --batch` prints.',
+    ),
     on: SourceSchema.shape.on,
     free: z
       .strictObject({

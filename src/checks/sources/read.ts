@@ -196,7 +196,7 @@ const readSql: Reader = async (statement, request, deps) => {
       text: needs.needsText ? body : undefined,
     } as const;
     if (problem !== undefined) return { ...response, value: undefined, problem };
-    const { lines, database = variant.database } = splitRows(body, variant.rowFormat);
+    const { lines, database = variant.database } = splitRows(body);
     const isCut = lines.length > maxRows;
     if (isCut && maxShownRows === undefined)
       return { ...failed(`there are more than ${maxRows} rows`), isTooLarge: true };

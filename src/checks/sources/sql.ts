@@ -1,5 +1,5 @@
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import { quote, quoteIfNeeded } from '../../util/quote.js';
+import { quote } from '../../util/quote.js';
 import { isMapping } from '../expression/value.js';
 
 export interface SqlOptions {
@@ -11,13 +11,7 @@ export interface SqlOptions {
 /** The database gives up this much earlier than Medic, so that its error arrives and no statement is left running. */
 const SERVER_TIMEOUT_SHARE = 0.8;
 
-export const listClientVariables = (timeoutMs: number, database?: string): string[] => [
-  `MEDIC_TIMEOUT_MS=${Math.ceil(timeoutMs * SERVER_TIMEOUT_SHARE)}`,
-  `MEDIC_DATABASE=${database ? quoteIfNeeded(database) : ''}`,
-];
-
-/** A command that ignores the choice would silently use another database. */
-export const canChooseDatabase = (command: string): boolean => command.includes('MEDIC_DATABASE');
+export const getServerTimeoutMs = (timeoutMs: number): number => Math.ceil(timeoutMs * SERVER_TIMEOUT_SHARE);
 
 /**
  * Builds the script that runs a statement with the command from a service's `sql` setting. The statement is passed in
@@ -32,17 +26,18 @@ export function buildSqlScript(
     `MEDIC_SQL=${quote(statement.trim().replace(/;$/, ''))}`,
     // One more than the limit, to tell a full result from one that was cut.
     `MEDIC_MAX_ROWS=${maxRows + 1}`,
-    ...listClientVariables(timeoutMs, database),
+    `MEDIC_TIMEOUT_MS=${getServerTimeoutMs(timeoutMs)}`,
+    `MEDIC_DATABASE=${quote(database ?? '')}`,
   ];
   const run = `{ errors=$(sh -c ${quote(command)} 2>&1 >&3); } 3>&1`;
   return `export ${variables.join(' ')}; ${run} || { code=$?; printf '%s\\n' "$errors"; exit $code; }`;
 }
 
-/** Splits a client's output into one JSON text for each row, and the database that its first line may name. */
-export function splitRows(output: string, format: 'json' | 'tsv' = 'json'): { database?: string; lines: string[] } {
-  const [heading = '', database] = /^database: (.*)\n/.exec(output) ?? [];
+/** Splits a client's output into one JSON text for each row. Its first lines may name its database and format. */
+export function splitRows(output: string): { database?: string; lines: string[] } {
+  const [heading = '', database, tsv] = /^(?:database: (.*)\n)?(format: tsv\n)?/.exec(output) ?? [];
   const lines = output.slice(heading.length).replace(/\n$/, '').split('\n');
-  if (format === 'json') return { database, lines: lines.filter((line) => line.trim() !== '') };
+  if (!tsv) return { database, lines: lines.filter((line) => line.trim() !== '') };
   const [header = [], ...rows] = lines.map((line) => line.split('\t'));
   const names = header.map((name, at) => (header.indexOf(name) === at ? name : `${name}_${at + 1}`));
   const toRow = (cells: string[]) => Object.fromEntries(cells.map((cell, at) => [names[at], parseCell(cell)]));

@@ -1,7 +1,10 @@
+import { spawnSync } from 'node:child_process';
 import { createQueryActivities } from '../../../activities/query.js';
 import type { SubjectContext } from '../../../activities/subject-context.js';
 import { runInActivityContext } from '../../../app/replay/whatif/activity-context.js';
 import { createReadOnlyCheck } from '../../../app/worker/self-scope.js';
+import type { ConsoleSettings } from '../../../src/checks/console/schema.js';
+import { buildConsoleScript } from '../../../src/checks/console/script.js';
 import { openQueries } from '../../../src/checks/queries/open.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';
@@ -11,6 +14,15 @@ import { extendService } from '../../../src/subject/definition.js';
 import type { OpenSubject } from '../../../src/subject/type.js';
 import { createServiceSubject } from '../../../subjects/service/subject.js';
 import { loadChecks, NO_SELF } from './fixtures.js';
+
+/** Runs a console's script on this machine, as the current user. */
+export function runStatement(client: Omit<ConsoleSettings, 'language'>, statement: string, database?: string) {
+  const node = { name: 'a', role: 'primary', parameters: {} };
+  const script = buildConsoleScript({ ...client, user: undefined, timeoutMs: 20_000 }, { statement, database }, node);
+  if (!script.ok) throw new Error(script.why);
+  const { status, stdout } = spawnSync('bash', ['-c', script.value], { encoding: 'utf8' });
+  return { exit: status, output: stdout };
+}
 
 /** Opens a service with the node `a` on this machine. `ask` runs a query through a worker's activity and policy. */
 export async function openService(settings: object) {
