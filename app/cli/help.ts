@@ -58,7 +58,6 @@ function formatProgramHelp(program: Command): string {
     '',
     'Or: medic GROUP COMMAND [options]    `medic GROUP` lists its commands',
     ...groups.slice(0, half).map((left, row) => `${left.padEnd(COLUMN_WIDTH)}${groups[half + row] ?? ''}`.trimEnd()),
-    '',
     `More: medic help ${['COMMAND', ...HELP_TOPICS.keys(), 'completion'].join(' | ')}   or --version`,
   ].join('\n');
 }

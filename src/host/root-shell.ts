@@ -17,8 +17,8 @@ export -f sudo`;
  */
 export const withRootShell = (command: string): string => `${SUDO}\n${command}`;
 
-/** The command gets a time limit of its own, because the login user cannot end root's processes. */
+/** The login user may be unable to end root's processes, so a second time limit follows the step's own. */
 export function asRoot(command: string, timeoutMs: number): string {
-  const limited = `exec timeout -k 1 ${Math.ceil(timeoutMs / 1_000)} bash --noprofile --norc -c "$0"`;
+  const limited = `exec timeout -k 1 ${Math.ceil(timeoutMs / 1_000) + 1} bash --noprofile --norc -c "$0"`;
   return `sudo -n bash -c ${quote(limited)} ${quote(command)}`;
 }

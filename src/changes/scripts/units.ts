@@ -8,8 +8,8 @@ import { bash, type ScriptPart } from './frame.js';
  *
  * A unit that systemd restarted within the last 5 s counts as failing, because a crash-looping unit is briefly `active`
  * after each restart. A unit that is waiting for an automatic restart is started with `systemctl restart`, because
- * `systemctl start` would wait too. A node's unit is named without `.service`, to match the sudoers rules in
- * docs/hosts.md.
+ * `systemctl start` would wait too. A node's unit is named without `.service`, to match the sudoers rules of
+ * `medic access`.
  */
 const SYSTEMD = bash`
 short=$unit; [ -z "$member" ] || short=#{unit%.service}
