@@ -139,6 +139,14 @@ it("reads a node's secrets before the first query after Medic restarts", async (
   expect(await until('the password is known', isKnown, { deadlineMs: 20_000 })).toBe(true);
 });
 
+it('reads the files of a folder that the configuration includes with `!includedir`', async () => {
+  fs.mkdirSync(at('extra'));
+  fs.writeFileSync(at('extra/client.cnf'), '[client]\npassword = battery-staple\n');
+  fs.appendFileSync(at('conf/redis.conf'), `!includedir ${at('extra')}/\n`);
+  await nodes.compare('cache', { isUp: true });
+  expect(await nodes.readSecrets('here')).toContain('battery-staple');
+});
+
 it('treats a path with no recorded healthy value as healthy only in a peer check', async () => {
   const fact = { kind: 'mode', name: at('unrelated') } as const;
   fs.writeFileSync(fact.name, '');
