@@ -19,6 +19,7 @@ import { findDataDestruction } from '../src/policy/classifiers/data-guard.js';
 import { isWithin } from '../src/policy/classifiers/paths.js';
 import type { SelfScope } from '../src/policy/classifiers/self.js';
 import { classify, parseCommand } from '../src/policy/classify.js';
+import { isLoopback } from '../src/policy/inventory.js';
 import { findUnitControls } from '../src/policy/unit-commands.js';
 import { reuseRecentResponses } from '../src/subject/attach.js';
 import { findAction } from '../src/subject/plan.js';
@@ -56,10 +57,15 @@ export async function findAffectedServices(
   own: SubjectContext,
   step: Step,
 ): Promise<AffectedService[]> {
-  const { call, change, isCheck, patch } = step;
+  const { call, change, inverse, isCheck, patch } = step;
   if (isCheck || patch || call.kind !== 'shell' || subjectContexts.size === 1) return [];
+  // A statement is data for the service's own console.
+  if (change?.change.kind === 'run-statement') return [];
   const survey = { subjectContexts, self, own, ...limitSurvey(SURVEY_MS) };
-  const contacts = await (change?.site ? traceChange(survey, change, change.site) : traceCommand(survey, step, call));
+  const calls = inverse.kind === 'restore' && inverse.call.kind === 'shell' ? [call, inverse.call] : [call];
+  const contacts = change?.site
+    ? await traceChange(survey, change, change.site)
+    : (await Promise.all(calls.map((one) => traceCommand(survey, step, one)))).flat();
   const names = [...new Set(contacts.map(({ service }) => service.subject.name))].sort();
   return names.map((name) => {
     const all = contacts.filter(({ service }) => service.subject.name === name);
@@ -238,7 +244,7 @@ async function traceCommand(survey: Survey, step: Step, call: ShellCall): Promis
   const traceNamed = async (): Promise<Contact[]> =>
     (await listExposed(survey, call.host)).filter(isNamed).map((one) => ({ ...one, effect: 'touches' }));
 
-  const named = isFreeForm && unexplainedOn.length > 0 ? words : [];
+  const named = isFreeForm && unexplainedOn.length > 0 ? words.filter((word) => !isLoopback(word)) : [];
   const hosts = new Set(isFreeForm || isHostWide ? [...unexplainedOn, ...named] : []);
   const namesUnits = isFreeForm || (!step.change && words.some((word) => STOPPING_WORD.test(word)));
   const found = await Promise.all([

@@ -83,8 +83,9 @@ export async function prepareChanges(
     );
     const built = await prepareChange(change, { ...plan, target: node, index, earlier, action }, options);
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
+    const owner = draft.service ? ` on ${draft.service}` : '';
     if ('code' in result)
-      return { ...result, reason: `step ${index + 1} (${describeChange(change, node)}): ${result.reason}` };
+      return { ...result, reason: `step ${index + 1}${owner} (${describeChange(change, node)}): ${result.reason}` };
     steps.set(
       index,
       action ? nameStep(await markRestore(result, plan.comparisons, options), action, draft.target) : result,
@@ -161,7 +162,9 @@ async function prepareChange(
   const host = placements.find(({ node }) => node === target)?.host;
   if (!host) {
     const nodes = placements.map(({ node }) => node).slice(0, 20);
-    return reject(`the target must be a node whose host Medic can access: ${nodes.join(', ') || 'there is none'}`);
+    return reject(
+      `the target must be a node whose host Medic can access: ${nodes.join(', ') || 'there is none'}. For a node of another service, set the step's \`service\``,
+    );
   }
   const here = placements.filter((placement) => placement.host === host);
   const needsData = isPathChange(change) || change.kind === 'signal-process';
