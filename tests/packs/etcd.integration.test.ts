@@ -5,9 +5,11 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { execa, type ResultPromise } from 'execa';
 import { parse } from 'yaml';
 import { resolvePack } from '../../app/config/packs.js';
+import type { ConsoleSettings } from '../../src/checks/console/schema.js';
 import { fillPackParams } from '../../src/checks/load/packs.js';
 import { fillPlaceholders } from '../../src/playbooks/fill.js';
 import { packageRoot } from '../../src/util/package-root.js';
+import { runStatement } from '../src/checks/query-helpers.js';
 import { installCondaPrograms } from '../support/conda.js';
 import { findFreePort } from '../support/free-port.js';
 import { until } from '../support/until.js';
@@ -87,6 +89,12 @@ if (process.arch !== 'x64') process.stderr.write('NOT RUN: the tests of the etcd
     ['cluster_id', expect.stringMatching(/^"ClusterID" : \d+$/)],
   ])("reads %s, although the login exports etcdctl's options", async (source, value) => {
     expect(await (await open(params)).read(source)).toMatchObject({ value });
+  });
+
+  it('runs a statement in the console', () => {
+    const client = resolvePack({ use: 'etcd', params })?.defaults.console as ConsoleSettings;
+    const command = `PATH=${bin}:$PATH; ${fillPlaceholders(client.command, { address: `127.0.0.1:${port}` })}`;
+    expect(['defrag', 'member promote a1'].map((one) => runStatement({ command }, one).exit === 0)).toEqual([true, false]);
   });
 
   it.each(['database-nearly-full', 'history-fills-quota'])(

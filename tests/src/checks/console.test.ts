@@ -5,6 +5,8 @@ import { prepareChanges } from '../../../src/changes/prepare.js';
 import { getChangeFacts } from '../../../src/changes/verify-step.js';
 import { openConsole } from '../../../src/checks/console/open.js';
 import { ConsoleSchema } from '../../../src/checks/console/schema.js';
+import { collectEntries } from '../../../src/checks/load/files.js';
+import { parseYamlSource } from '../../../src/config/yaml-source.js';
 import { parseRows, splitRows } from '../../../src/checks/sources/sql.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 import { summariseStep } from '../../../src/domain/summary/repair.js';
@@ -98,6 +100,16 @@ it.each(listPacks().filter(getConsole))('keeps the console of the pack %s off un
     expect(step).not.toHaveProperty('reason');
     expect(decide(step)).toEqual({ kind: 'needs-approval', reason: expect.any(String) });
   }
+});
+
+it.each([
+  [{ timeout: '5s' }, { enabled: 'repair-hosts', user: 'postgres' }],
+  [{ command: 'client' }, { enabled: undefined, user: undefined }],
+])("lays an entry's %j over the pack's console", async (console, expected) => {
+  const yaml = parseYamlSource({ path: 'medic.yaml', text: JSON.stringify({ console }) });
+  const root = { file: 'medic.yaml', origin: 'config', yaml } as const;
+  const { declared } = await collectEntries(root, [], resolvePack({ use: 'postgresql' }));
+  expect(declared.console?.yaml.value).toMatchObject({ language: 'sql', ...expected });
 });
 
 it('reads tab-separated rows, and the database that they came from', () => {
