@@ -94,7 +94,10 @@ if (process.arch !== 'x64') process.stderr.write('NOT RUN: the tests of the etcd
   it('runs a statement in the console', () => {
     const client = resolvePack({ use: 'etcd', params })?.defaults.console as ConsoleSettings;
     const command = `PATH=${bin}:$PATH; ${fillPlaceholders(client.command, { address: `127.0.0.1:${port}` })}`;
-    expect(['defrag', 'member promote a1'].map((one) => runStatement({ command }, one).exit === 0)).toEqual([true, false]);
+    expect(['defrag', 'member promote a1'].map((one) => runStatement({ command }, one).exit === 0)).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it.each(['database-nearly-full', 'history-fills-quota'])(

@@ -21,6 +21,9 @@ export async function checkFreeSql(
   const problems = verdicts.filter((one) => one.kind !== 'read-only');
   const problem = problems.find(({ kind }) => kind === 'can-write') ?? (free.isOffered ? undefined : problems[0]);
   if (!problem) return [ok(check, 'its role cannot write, so Claude may run its own statements')];
+  // Without a role of its own, free SQL uses Medic's account, which a team may have given more rights on purpose.
+  if (problem.kind === 'can-write' && sql.free.command === sql.command)
+    return [{ check, state: 'absent', seen: `optional, and off on ${problem.node}, because ${problem.reason}` }];
   return [{ check, ...explainWhyOff(problem, sql.free.setup, usesClaude) }];
 }
 
