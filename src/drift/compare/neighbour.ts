@@ -16,7 +16,9 @@ export function describeToNeighbours(
     .filter(({ basis }) => basis === 'snapshot')
     .map((difference) => ({
       text: describeDifference(difference),
-      lines: listChangedLines(difference).slice(0, LIMITS.lines),
+      lines: listChangedLines(difference)
+        .slice(0, LIMITS.lines + 1)
+        .fill('and more', LIMITS.lines),
       at: difference.changedAt,
       ...(NETWORK_KINDS.includes(difference.kind) && { isHostWide: true as const }),
     }));
@@ -28,7 +30,14 @@ export function describeToNeighbours(
       return inode ? { text: `${path} was written`, lines: [], at: instant(inode.changedAtMs - clock.offsetMs) } : [];
     })
     .sort((a, b) => b.at.localeCompare(a.at));
-  const changes = [changed, written].flatMap((list): NeighbourChanges['changes'] => list.slice(0, LIMITS.changes));
+  const changes = [changed, written].flatMap((list): NeighbourChanges['changes'] => {
+    const omitted = list.slice(LIMITS.changes);
+    const at = omitted
+      .map((one) => one.at)
+      .sort()
+      .at(-1);
+    return omitted.length > 0 ? [...list.slice(0, LIMITS.changes), { text: 'and more', lines: [], at }] : list;
+  });
   return {
     isFailing: process === 'failing',
     startedAt,

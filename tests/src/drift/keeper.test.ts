@@ -23,6 +23,7 @@ function createRig() {
   const rig = {
     nowMs: 0,
     taken: 0,
+    hostFactsAfterMs: 0,
     areTicketsLate: false,
     onHost: buildSnapshot({ files: { '/app.conf': 'first' } }) as Snapshot | null,
     stored: null as Baseline | null,
@@ -45,7 +46,8 @@ function createRig() {
         rig.stored = baseline;
       },
     },
-    takeSnapshot: async () => {
+    takeSnapshot: async (_, hostFactsAfterMs) => {
+      rig.hostFactsAfterMs = hostFactsAfterMs;
       rig.taken += 1;
       return rig.onHost;
     },
@@ -213,4 +215,11 @@ it('keeps the baseline of a node for an hour after a node that depends on it has
   expect(rig.read()).toEqual(['first', 'first']);
   await rig.pass(1_200, { others: [client], failing: ['b'] });
   expect(rig.read()).toEqual(['first', 'bans b']);
+});
+
+it('accepts no facts that a neighbour read from the host before the node recovered', async () => {
+  const rig = createRig();
+  await rig.pass(30, { node: { ...NODE, isUp: false } });
+  await rig.pass(5);
+  expect([rig.taken, rig.hostFactsAfterMs]).toEqual([1, 30_000]);
 });

@@ -1,3 +1,4 @@
+import { expect, it } from '@jest/globals';
 import type { Host } from '../../../src/host/host.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createLoginPool } from '../../../src/host/logins.js';
