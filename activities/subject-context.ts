@@ -26,7 +26,6 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly physicalMachines?: ReadonlyMap<string, string>;
   /** The service's type and pack. Only services of one kind can have the same fault. */
   readonly kind?: string;
-  readonly dependsOn?: readonly string[];
   /** The services that this one uses: those in `dependsOn`, and those that it was seen to connect to. May form cycles. */
   listDependencies?(): Promise<readonly { readonly service: string; readonly isObserved: boolean }[]>;
   /** The service's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */

@@ -167,7 +167,6 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       machines: new Map(config?.hosts.map((host) => [host.name, getMachineAddress(host)])),
       physicalMachines: mapPhysicalMachines(config?.hosts ?? []),
       kind: `${type.name} ${config?.use ?? 'none'}`,
-      dependsOn: config?.dependsOn,
       times: getTimings(watch, settings.waits),
     };
   }

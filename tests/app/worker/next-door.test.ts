@@ -32,7 +32,7 @@ async function look(service: string, host: string) {
     const listNodes = async () => [{ name: host, host, isUp: true }];
     const readChanges = async () => read.push(name) && found;
     const context = { environment: 'production', ...rest, subject: { name }, machines, physicalMachines: machines };
-    return [name, { ...context, listNodes, readChanges } as unknown as SubjectContext] as const;
+    return [name, { ...context, listNodes, readChanges, endpoints: () => ({}) } as unknown as SubjectContext] as const;
   });
   const memory = { read: async () => null, write: async () => {} };
   const graph = new DependencyGraph(

@@ -218,7 +218,7 @@ it('keeps the baseline of a node for an hour after a node that depends on it has
 });
 
 it('accepts no facts that a neighbour read from the host before the node recovered', async () => {
-  const rig = createRig();
+  const { rig } = createRig();
   await rig.pass(30, { node: { ...NODE, isUp: false } });
   await rig.pass(5);
   expect([rig.taken, rig.hostFactsAfterMs]).toEqual([1, 30_000]);
