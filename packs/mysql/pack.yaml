@@ -149,7 +149,7 @@ console:
   # Binary mode turns off the client's own commands.
   command: '{{pack.client}} -B --binary-mode --show-warnings --skip-reconnect --local-infile=0 --connect-timeout=5 --init-command="set lock_wait_timeout = 30" --database="${CONSOLE_DATABASE:-information_schema}"'
   # OPTIMIZE TABLE and ANALYZE TABLE report a failure as a row.
-  error: '[[:space:]](optimize|analyze|check)[[:space:]][Ee]rror[[:space:]]'
+  error: "[[:space:]](optimize|analyze|check)[[:space:]][Ee]rror[[:space:]]"
 
 queries:
   databases:
@@ -172,7 +172,7 @@ queries:
     command: "{{pack.client}} -Ee '{{pack.replicaStatus}}'"
   binlogs:
     description: The binary logs with their sizes, path and expiry
-    command: "{{pack.client}} -Be \"show global variables where variable_name rlike 'expire_logs|log_bin_basename'; show binary logs\""
+    command: '{{pack.client}} -Be "show global variables where variable_name rlike ''expire_logs|log_bin_basename''; show binary logs"'
   accounts:
     description: Each account, whether it is locked, and when its password expires or expired (1970 if by hand)
     command: |
