@@ -92,7 +92,7 @@ function toIndexed(record: ArchivedSummary): IndexedTicket {
     listed: toTicketSummary(archivedStatus(record)),
     keywords: [...new Set([cause?.name, cause?.target, outcome?.text, ...checks])].join(' '),
     outcome,
-    isIncident: !ticket.agentRun && ticket.phase !== 'duplicate',
+    isIncident: !ticket.agentRun && ticket.phase !== 'duplicate' && !ticket.incident?.lead,
     usd: ticket.spent.usd,
   };
 }

@@ -9,9 +9,11 @@ import type { TicketRun } from './run.js';
 
 /* Only a ticket whose recorded settings have `joinsIncidents` has an `incident`, so older histories need no patch. */
 
-/** The symptom is left out, because its measured values change all the time. */
-const serializePresence = (run: TicketRun): string =>
-  JSON.stringify({ ...describePresence(run.ticket, run.times.stabilityMs), symptom: '' });
+/** Leaves out the symptom, whose measured values change all the time, and a hint, unless it frees an effect. */
+function serializePresence({ ticket, times }: TicketRun): string {
+  const { symptom: _symptom, stage, ...rest } = describePresence(ticket, times.stabilityMs);
+  return JSON.stringify([rest, stage === 'directed' && !ticket.incident?.lead ? 'open' : stage]);
+}
 
 export const isPlaceOutdated = (run: TicketRun): boolean =>
   run.ticket.incident !== undefined && (run.gateNews.has('regrouped') || run.presence !== serializePresence(run));
@@ -36,6 +38,10 @@ export async function updatePlace(run: TicketRun): Promise<void> {
   const { expected, ...place } = given ?? { ...(isOverdue ? ALONE : before), expected: undefined };
   run.expected = expected;
   run.updateState(takePlace(run.ticket, place));
+  const joined = place.effects.flatMap(({ ticket }) =>
+    before.effects.some((old) => old.ticket === ticket) ? [] : ticket,
+  );
+  if (joined.length > 0) run.recordEvent({ type: 'related', text: `${formatNames(joined)} joined this incident.` });
   if (JSON.stringify(run.ticket.incident) !== JSON.stringify(before)) run.publishSymptoms();
 }
 

@@ -16,7 +16,7 @@ export const renderTicketList = (tickets: readonly TicketSummary[], { now }: Vie
       openedAt,
       headline,
       effectOf,
-    }) => html`<li id="ticket-${ticket}"${effectOf && html` class="effect"`}>
+    }) => html`<li id="ticket-${ticket}"${tickets.some((lead) => lead.ticket === effectOf) && html` class="effect"`}>
 <span class="badges">${renderBadge(status)} ${severity && renderBadge(severity)}</span>
 <a href="${getTicketPath(ticket)}">${renderSentence(headline)}</a>
 <span class="dim">${ticket} · ${formatTimeSince(openedAt, now)}</span></li>`,
