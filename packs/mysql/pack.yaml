@@ -5,6 +5,7 @@ params:
   unit: mysql
   client: mysql # add --socket=PATH for another instance
   dataDir: /var/lib/mysql
+  binDir: /usr/sbin
 # Only MariaDB runs /*M! ... */, and only MySQL runs /*!80000 ... */.
 snippets:
   # Prints the result of $sql, and exits. Only an administrator gets the one connection beyond `max_connections`, and clients race for it.
@@ -52,8 +53,8 @@ unsafeStart:
 operations:
   validate:
     run: >-
-      export PATH="$PATH:/usr/sbin:/usr/libexec"; if command -v mariadbd > /dev/null;
-      then mariadbd --help --verbose > /dev/null; else mysqld --validate-config; fi
+      if test -x {{pack.binDir}}/mariadbd; then {{pack.binDir}}/mariadbd --help --verbose > /dev/null;
+      else {{pack.binDir}}/mysqld --validate-config; fi
   start-replication:
     description: start the replication threads, without skipping anything
     roles: [replica]
