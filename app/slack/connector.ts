@@ -104,7 +104,15 @@ export interface SlackConnector {
   close(): Promise<void>;
 }
 
-const SHOWN_EVENTS: readonly TimelineEvent['type'][] = ['moved', 'asked', 'decided', 'sighted', 'cleared', 'closed'];
+const SHOWN_EVENTS: readonly TimelineEvent['type'][] = [
+  'moved',
+  'asked',
+  'decided',
+  'sighted',
+  'cleared',
+  'related',
+  'closed',
+];
 const MAX_RESPONSE_ATTEMPTS = 3;
 
 /** Starts connecting in the background, so that a Slack outage never delays or stops the worker. */
