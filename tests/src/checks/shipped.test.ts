@@ -10,8 +10,10 @@ import { evaluateSamples, runCheckTest } from '../../../src/checks/run-test.js';
 import { CheckTestsSchema } from '../../../src/checks/samples.js';
 import { parseYamlSource } from '../../../src/config/yaml-source.js';
 import { contributePlaybooks } from '../../../src/playbooks/actions.js';
+import { classify } from '../../../src/policy/classify.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { getSubjectType } from '../../../subjects/registry.js';
+import { RULES } from '../policy/rules.js';
 import { REDACTOR } from './fixtures.js';
 
 function readTests(path: string) {
@@ -44,6 +46,14 @@ describe.each(listOwners())('the checks that ship with $name', ({ owner, folders
 
   it('load without mistakes', async () => {
     expect((await loading).mistakes).toEqual([]);
+  });
+
+  it('have no repair or operation that the policy forbids', async () => {
+    const steps = (await loading).checks.flatMap(({ playbook }) => playbook?.steps ?? []);
+    const operations = 'subject' in owner ? Object.values(owner.subject.operations ?? {}) : [];
+    const commands = [...steps, ...operations].flatMap(({ run }) => run?.replace(/\{\{\w+\}\}/g, 'a') ?? []);
+    const getClass = (command: string) => classify({ kind: 'shell', host: 'a', command }, RULES).worst.kind;
+    expect(commands.filter((command) => getClass(command) === 'forbidden')).toEqual([]);
   });
 
   it('each have a sample on which they fail', async () => {
