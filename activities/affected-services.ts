@@ -39,13 +39,26 @@ import { getClassifierRules, type SubjectContext, type SubjectContexts } from '.
 
 interface Survey extends HostSurvey {
   readonly self: SelfScope;
+  readonly files: FileCache;
+}
+
+/** Listing a node's files takes seconds, so the steps of a plan share the result. */
+export type FileCache = Map<string, Promise<NodeFiles>>;
+
+interface NodeFiles {
+  readonly paths: readonly string[];
+  /** Other programs may use these too. */
+  readonly shared: readonly string[];
+  readonly hasUnknownData?: boolean;
+  /** False if only the declared paths could be listed. */
+  readonly isKnown: boolean;
 }
 
 /** `host` is the neighbour's own name for the host. */
 type Neighbour = Resident & { readonly host: string };
 type Contact = Neighbour & Pick<AffectedService, 'effect' | 'isInUnit'> & { readonly hasUnknownData?: boolean };
 
-const SURVEY_MS = 12_000;
+const SURVEY_MS = 30_000;
 const EFFECTS = ['stops', 'may-stop', 'touches'] as const;
 
 /**
@@ -56,12 +69,13 @@ export async function findAffectedServices(
   { subjectContexts, self }: { readonly subjectContexts: SubjectContexts; readonly self: SelfScope },
   own: SubjectContext,
   step: Step,
+  files: FileCache,
 ): Promise<AffectedService[]> {
   const { call, change, inverse, isCheck, patch } = step;
   if (isCheck || patch || call.kind !== 'shell' || subjectContexts.size === 1) return [];
   // A statement is data for the service's own console.
   if (change?.change.kind === 'run-statement') return [];
-  const survey = { subjectContexts, self, own, ...limitSurvey(SURVEY_MS) };
+  const survey = { subjectContexts, self, own, files, ...limitSurvey(SURVEY_MS) };
   const calls = inverse.kind === 'restore' && inverse.call.kind === 'shell' ? [call, inverse.call] : [call];
   const contacts = change?.site
     ? await traceChange(survey, change, change.site)
@@ -152,8 +166,14 @@ async function traceUnit(survey: Survey, use: UnitUse): Promise<Contact[]> {
   });
 }
 
-/** `isKnown` is false if only the declared paths could be listed. */
-async function readFiles(survey: Survey, { service, node }: Resident) {
+function readFiles(survey: Survey, resident: Resident): Promise<NodeFiles> {
+  const key = `${resident.service.subject.name} ${resident.node?.name}`;
+  const files = survey.files.get(key) ?? listFiles(survey, resident);
+  survey.files.set(key, files);
+  return files;
+}
+
+async function listFiles(survey: Survey, { service, node }: Resident): Promise<NodeFiles> {
   const observer = cacheResponses(reuseRecentResponses(service).observer);
   const readData = async () => {
     const placements = listPlacements(service, await service.observer.observe('vitals', survey.signal));
@@ -173,7 +193,6 @@ async function readFiles(survey: Survey, { service, node }: Resident) {
   const declared = [...(node?.configFiles ?? []), ...(node?.logFiles ?? []), ...(unit ? [unit, `${unit}.d`] : [])];
   return {
     paths: [...declared, ...startFiles, ...dataDirs],
-    /** Other programs may use these too. */
     shared: [...(comparison?.dependencies?.paths ?? []), workingDirectory ?? ''].filter((one) => /^\/.+\/./.test(one)),
     hasUnknownData: data?.isUnknown,
     isKnown: comparison?.dependencies !== undefined,

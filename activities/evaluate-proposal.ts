@@ -25,7 +25,7 @@ import {
 } from '../src/subject/action-fit.js';
 import { buildActionStep, findAction } from '../src/subject/plan.js';
 import type { PolicyActivities, PolicyEvaluation, PolicyEvaluationInput } from '../workflows/activity-contract.js';
-import { findAffectedServices } from './affected-services.js';
+import { type FileCache, findAffectedServices } from './affected-services.js';
 import { hashApprovalFacts, withCardHash } from './approval-facts-hash.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listUpstreamCauses } from './capacity.js';
@@ -222,13 +222,13 @@ async function decideSteps(
 
 async function consultOtherServices(
   deps: PolicyActivityDeps,
-  owners: PlanOwners,
+  { files, ...owners }: PlanOwners & { readonly files: FileCache },
   input: PolicyEvaluationInput,
   one: DecidedStep,
 ): Promise<DecidedStep> {
   const { ruling } = one.decision;
   const isSettled = ruling.kind === 'forbidden' || ruling.kind === 'read';
-  const affects = isSettled ? [] : await findAffectedServices(deps, getOwner(owners, one.step), one.step);
+  const affects = isSettled ? [] : await findAffectedServices(deps, getOwner(owners, one.step), one.step, files);
   const step = { ...one.step, ...(affects.length > 0 && { affects }) };
   const request = { own: getActionSubject(input), step, phase: input.phase as Phase, agent: input.agent };
   const decision = { ...one.decision, ruling: await addServiceConsent(deps, request, ruling) };
@@ -243,7 +243,8 @@ async function combineShares(
 ): Promise<PolicyEvaluation> {
   const own = getActionSubject(input);
   const ordered = shares.flatMap(({ decided = [] }) => decided).sort((a, b) => a.at - b.at);
-  const decided = await Promise.all(ordered.map((one) => consultOtherServices(deps, owners, input, one)));
+  const files: FileCache = new Map();
+  const decided = await Promise.all(ordered.map((one) => consultOtherServices(deps, { ...owners, files }, input, one)));
   const [steps, decisions] = [decided.map(({ step }) => step), decided.map(({ decision }) => decision)];
   const { ruling, approvalFacts } = combineStepEvaluations(decided.map((one) => ({ ...one, ...one.decision })));
   const empty = input.isUnderway || ruling.kind === 'forbidden' ? null : checkEmptyPlan(steps, decisions);
