@@ -52,7 +52,7 @@ export function omitHiddenToolHosts(contexts: SubjectContexts, from: string, own
 
 /** Says who else runs on the hosts that a ticket reaches through other services. Create one for each query. */
 export function surveyHosts(contexts: SubjectContexts, from: string) {
-  // A service such as Redis can have nodes on machines that it does not list as hosts.
+  // A service that discovers its members can have nodes on machines that it does not list as hosts.
   const endpoints = [...contexts.values()].flatMap((context) =>
     Object.entries(context.endpoints()).flatMap(([endpoint, api]) =>
       context.subject.tools?.includes(api) ? [] : { context, place: toPlace(getEndpointHost(endpoint)) },
