@@ -8,7 +8,7 @@ import type { GateMessage } from '../../src/domain/fleet/gate.js';
 import type { Applicant } from '../../src/domain/fleet/members.js';
 import type { PageClaim } from '../../src/domain/fleet/pages.js';
 import type { FleetLimits, SlotRequest } from '../../src/domain/fleet/state.js';
-import type { Report, Violation } from '../../src/domain/monitor/violation.js';
+import type { AlertFacts, Report, Violation } from '../../src/domain/monitor/violation.js';
 import { truncateText } from '../../src/domain/text/plain-text.js';
 import { MAX_NOTE_LENGTH } from '../../src/domain/ticket/interventions.js';
 import type {
@@ -125,6 +125,13 @@ const keptEvidence = objectOf<Evidence>({
   connection: optional(objectOf({ kind: text })),
 });
 
+const alertFacts = objectOf<AlertFacts>({
+  labels: must('an object of texts', (value) => isRecord(value) && texts(Object.values(value)) === null),
+  source: optional(text),
+  expression: optional(text),
+  runbook: optional(text),
+});
+
 export const violation = objectOf<Violation>({
   invariant: text,
   fingerprint: text,
@@ -149,6 +156,7 @@ export const violation = objectOf<Violation>({
   host: optional(text),
   isDown: optional(flag),
   details: optional(text),
+  alert: optional(alertFacts),
   kept: optional(keptEvidence),
 });
 const violations = listOf(violation);

@@ -9,6 +9,7 @@ import { instant } from '../../domain/ids.js';
 import { type KnownSecrets, maskSecrets } from '../../domain/text/clean.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine, truncateText } from '../../domain/text/plain-text.js';
+import { readAlertOrigin } from './alert-origin.js';
 import type { ParsedEvent } from './parsed-event.js';
 
 const Labels = z.record(z.string(), z.string());
@@ -27,6 +28,7 @@ const Webhook = z.object({
         // Go encodes an empty map as `null` if it was never allocated.
         annotations: Labels.nullish().transform((annotations) => annotations ?? {}),
         startsAt: time,
+        generatorURL: z.string().catch(''),
       }),
     )
     .min(1),
@@ -109,7 +111,16 @@ function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], mask: Mask, i
   const key = getAlertKey(labels);
   const details = status === 'firing' && index < MAX_DETAILED_ALERTS && formatDetails(annotations, clean, mask);
   const since = instant(Date.parse(startsAt));
-  return { key, status, labels: clean, text: toOneLine(alertText, MAX_TEXT), ...(details && { details }), since };
+  const origin = readAlertOrigin(alert, mask);
+  return {
+    key,
+    status,
+    labels: clean,
+    text: toOneLine(alertText, MAX_TEXT),
+    ...(details && { details }),
+    ...(origin && { origin }),
+    since,
+  };
 }
 
 function formatDetails(annotations: Alert['labels'], labels: Alert['labels'], mask: Mask): string {

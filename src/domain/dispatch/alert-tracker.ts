@@ -33,7 +33,7 @@ export const MAX_FIRING = 20_000;
 /** A group is a combination of severity and node. Alerts without a node are grouped by severity alone. */
 const MAX_REPORTED_PER_GROUP = 10;
 const MAX_REPORTED = 100;
-/** Further alerts keep only their one-line message, so that a storm fits in a workflow's history. */
+/** Further alerts keep only their one-line message and labels, so that a storm fits in a workflow's history. */
 const MAX_WITH_DETAILS = 20;
 const MAX_NAMES = 5;
 
@@ -50,7 +50,8 @@ export function applyAlertReport(tracker: AlertTracker, { firing, over }: AlertR
   for (const { key, violation } of firing) {
     const isKnown = next.has(violation.fingerprint);
     if (!isKnown && next.size >= MAX_FIRING) continue;
-    const { details: _, ...short } = violation;
+    const { details: _, alert, ...rest } = violation;
+    const short = { ...rest, ...(alert && { alert: { labels: alert.labels, source: alert.source } }) };
     if (!isKnown)
       next.set(violation.fingerprint, { violation: next.size < MAX_WITH_DETAILS ? violation : short, keys: [] });
     getKeys(violation.fingerprint).add(key);

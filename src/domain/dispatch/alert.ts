@@ -1,5 +1,5 @@
 import type { Instant, Target } from '../ids.js';
-import { ALERT_PREFIX, fingerprint, type Severity, type Violation } from '../monitor/violation.js';
+import { ALERT_PREFIX, type AlertOrigin, fingerprint, type Severity, type Violation } from '../monitor/violation.js';
 import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
 
 export interface Alert {
@@ -11,6 +11,7 @@ export interface Alert {
   readonly text: string;
   /** All of its annotations and labels, in at most `MAX_ALERT_DETAILS` characters. */
   readonly details?: string;
+  readonly origin?: AlertOrigin;
   readonly since: Instant;
   /** Set if the status is `resolved` only because the sender has not repeated the alert for too long. */
   readonly expired?: true;
@@ -158,6 +159,20 @@ function getReasonToIgnore(alert: Alert): string | null {
 
 export const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
 
+const MAX_LABEL_CHARACTERS = 1_000;
+
+/** Drops the longest labels if they do not all fit, because violations are stored in workflow histories. */
+function limitLabels(labels: Alert['labels']): Alert['labels'] {
+  let left = MAX_LABEL_CHARACTERS;
+  const bySize = Object.entries(labels).sort((a, b) => a.join().length - b.join().length);
+  return Object.fromEntries(
+    bySize.filter((pair) => {
+      left -= pair.join().length;
+      return left >= 0;
+    }),
+  );
+}
+
 function toViolation(alert: Alert, subject: string, target: Target | null): Violation {
   const checkName = `${ALERT_PREFIX}${getAlertName(alert)}`;
   return {
@@ -166,6 +181,7 @@ function toViolation(alert: Alert, subject: string, target: Target | null): Viol
     severity: getAlertSeverity(alert),
     message: alert.text,
     ...(alert.details && { details: alert.details }),
+    alert: { ...alert.origin, labels: limitLabels(alert.labels) },
     fingerprint: fingerprint(subject, checkName, target ?? listAlertAddresses(alert)[0] ?? null),
     since: alert.since,
   };

@@ -88,6 +88,20 @@ export interface CheckFailure {
 /** Nothing takes the place of a `permanent` node, such as a store, when it is removed. */
 export type NodeKind = 'permanent' | 'replaceable';
 
+/** What an alert says about its own rule. All of it is untrusted text. */
+export interface AlertOrigin {
+  /** What the alert's `generatorURL` points to. Omitted if it has none. */
+  readonly source?: 'prometheus' | 'grafana' | 'other';
+  /** The PromQL in that URL. The URL itself is not kept, so that nothing can fetch it. */
+  readonly expression?: string;
+  /** The runbook's URL or name. */
+  readonly runbook?: string;
+}
+
+export interface AlertFacts extends AlertOrigin {
+  readonly labels: Readonly<Record<string, string>>;
+}
+
 /** A health check that kept failing throughout its grace period. */
 export interface Violation extends CheckFailure {
   readonly invariant: string;
@@ -115,6 +129,8 @@ export interface Violation extends CheckFailure {
   readonly isGone?: true;
   /** An external alert's whole text, for the model. */
   readonly details?: string;
+  /** If several alerts share the fingerprint, this describes the first. */
+  readonly alert?: AlertFacts;
   /** Details that do not fit in a one-line message. The ticket stores them as evidence and assigns the ID. */
   readonly kept?: Omit<Evidence, 'id'>;
 }
