@@ -20,7 +20,10 @@ import { stopOnSignals } from './stop-on-signals.js';
 import { printTicketLog } from './ticket-log.js';
 
 export interface FleetUpOptions
-  extends Pick<InstanceOptions, 'home' | 'profile' | 'reasoner' | 'claude' | 'configFile' | 'hosts' | 'intake'> {
+  extends Pick<
+    InstanceOptions,
+    'home' | 'profile' | 'reasoner' | 'claude' | 'configFile' | 'hosts' | 'tools' | 'environment' | 'intake'
+  > {
   readonly temporalPort?: number;
   readonly uiPort?: number;
   readonly metricsPort?: number;

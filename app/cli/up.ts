@@ -1,5 +1,6 @@
 import { findStandaloneLab, getLabType } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { watchesEstate } from '../config/implicit-subjects.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { bringUp, type RunningMedic } from '../instance/bring-up.js';
 import type { InstanceOptions } from '../instance/instance-handle.js';
@@ -30,9 +31,9 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const printLine = createLinePrinter(screen);
   const options = { ...flags, ...(await selectReasoner(flags)) };
   const configFile = await resolveValidatedConfig(options.config, screen);
-  const { subjects, hosts, intake } = await loadMedicConfig(configFile);
-  if (subjects.length > 0)
-    return runFleet(subjects, { ...options, profile: 'real', configFile, hosts, intake }, screen);
+  const { subjects, hosts, tools, environment, intake } = await loadMedicConfig(configFile);
+  if (watchesEstate({ subjects, hosts, tools }))
+    return runFleet(subjects, { ...options, profile: 'real', configFile, hosts, tools, environment, intake }, screen);
   const standalone = await findLabToMonitor(options);
   const { profile, why } = chooseTimingProfile(standalone ?? options);
   printHeading({ ...options, profile, reasoner: describeReasoner(options, process.env) }, screen);

@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
+import { type Estate, watchesEstate } from '../config/implicit-subjects.js';
 import { loadMedicConfig } from '../config/medic.js';
-import type { FleetSubject } from '../config/subject.js';
 import { configureSharedStore } from '../instance/shared-home.js';
 import type { CliOptions } from './cli-options.js';
 import { resolveValidatedConfig } from './config-file.js';
@@ -19,24 +19,30 @@ export interface WorkerOptions
 /** Implements `medic server worker`. Runs one of several workers for the services in medic.yaml, until Ctrl-C. */
 export async function worker({ store, config, ...options }: WorkerOptions, screen: Screen): Promise<number> {
   const configFile = await resolveValidatedConfig(config, screen);
-  const { subjects, hosts, intake } = await loadMedicConfig(configFile);
-  assertMultiWorkerSetup(subjects);
+  const { subjects, hosts, tools, environment, intake } = await loadMedicConfig(configFile);
+  assertMultiWorkerSetup({ subjects, hosts, tools });
   await configureSharedStore(options.home, store);
   const choice = await selectReasoner({ ...options, config });
-  return runFleet(subjects, { ...options, ...choice, profile: 'real', configFile, hosts, intake }, screen);
+  return runFleet(
+    subjects,
+    { ...options, ...choice, profile: 'real', configFile, hosts, tools, environment, intake },
+    screen,
+  );
 }
 
 /** Rejects configurations that only work with a single worker. */
-function assertMultiWorkerSetup(subjects: readonly FleetSubject[]): void {
+function assertMultiWorkerSetup(estate: Estate): void {
   if (!readTemporalEndpoint(process.env))
     throw workerSetupError('multiple workers must share one Temporal cluster: set TEMPORAL_ADDRESS');
-  if (subjects.length === 0)
+  if (!watchesEstate(estate))
     throw workerSetupError(
-      'medic.yaml defines no services, so Medic would monitor a local lab, which workers cannot share',
+      'medic.yaml defines no services, tools or hosts, so Medic would monitor a local lab, which workers cannot share',
     );
-  const local = subjects.flatMap(({ name, hosts }) =>
+  const ofServices = estate.subjects.flatMap(({ name, hosts }) =>
     hosts.filter(({ transport }) => transport === 'local').map((host) => `${host.name} of ${name}`),
   );
+  const shared = estate.hosts.flatMap(({ name, transport }) => (transport === 'local' ? name : []));
+  const local = ofServices.length > 0 ? ofServices : shared;
   if (local.length > 0)
     throw workerSetupError(
       `\`transport: local\` means a different machine on each worker: use \`ssh\` for ${local.join(', ')}`,

@@ -129,6 +129,10 @@ export const SharedHost = z
     ...HOST_FIELDS,
     groups: z.array(z.string().min(1)).default([]).describe('The groups by which services select the host.'),
     environment: Environment.describe('The environment of the host and its services.'),
+    autonomy: z
+      .enum(['observe', 'ask'])
+      .optional()
+      .describe('With `ask`, approved repairs may run for alerts that belong to no service. The default is `observe`.'),
     alias: z.string().min(1).optional().describe("Another name, such as the host's full name in an inventory."),
   })
   .check(...HOST_RULES)

@@ -11,12 +11,12 @@ interface Service {
  * `hosts` and never through this list.
  */
 export function listKnownHosts(shared: readonly KnownHost[], services: readonly Service[]): KnownHost[] {
-  const seen = new Set(shared.map(getKey));
+  const seen = new Set(shared.map(getHostKey));
   const inline = services.flatMap(({ hosts, environment }) =>
     hosts.map((host) => ({ ...host, environment, groups: [] })),
   );
-  return [...shared, ...inline.filter((host) => !seen.has(getKey(host)) && seen.add(getKey(host)))];
+  return [...shared, ...inline.filter((host) => !seen.has(getHostKey(host)) && seen.add(getHostKey(host)))];
 }
 
-const getKey = ({ environment, address, ssh, container }: KnownHost): string =>
+export const getHostKey = ({ environment, address, ssh, container }: KnownHost): string =>
   [environment, ssh?.address ?? address, ssh?.port ?? 22, ssh?.jump, container].join(' ').toLowerCase();

@@ -72,14 +72,16 @@ export const buildMedicConfigSchema = () =>
       ),
       ...AUTHORITY,
       ...ESTATE_FIELDS,
-      subjects: buildSubjectsSchema().describe('The services to monitor. Without any, Medic monitors the lab.'),
+      subjects: buildSubjectsSchema().describe(
+        'The services to monitor. With no services, `tools` or hosts, Medic monitors the lab.',
+      ),
       intake: Intake.describe('The server for incoming alerts, webhooks and files. Read at startup.'),
       heartbeatInterval: HeartbeatInterval.optional().describe(
         "The time between a worker's heartbeats to Temporal, from `3s` to `10m`. Read at startup.",
       ),
       retention: RetentionSection.optional().describe('How long data is kept. By default, nothing is deleted.'),
       knowledge: KnowledgeConfigSchema.describe('Runbooks and post-mortems.'),
-      tools: Tools.optional().describe('Read-only sources for the investigations of every service.'),
+      tools: Tools.optional().describe('Read-only sources for the investigations of every service and alert.'),
       deploys: Deploys.describe('The objectives that a service must meet after a deploy.'),
       web: Web.describe('The web page and HTTP API. Read at startup, except for `tokens`.'),
       // Top-level `sources` and `checks`. They apply to the local practice cluster (the lab), which Medic monitors if
@@ -102,10 +104,12 @@ export interface MedicConfig {
   readonly repairs?: FleetLimits;
   /** If omitted, Medic uses environment variables and the bundled files. */
   readonly claude?: ClaudeConfig;
-  /** The monitored clusters. If empty, Medic monitors its local practice cluster (the lab). */
+  /** The declared services. */
   readonly subjects: readonly FleetSubject[];
   /** Every known host, including those without a service. */
   readonly hosts: readonly KnownHost[];
+  /** The top-level setting. */
+  readonly environment?: string;
   /** The absolute path of the Ansible inventory. */
   readonly inventoryPath?: string;
   /** Settings of the HTTP endpoint that receives alerts. If omitted, no alerts are accepted. */
@@ -159,6 +163,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     waits: toWaitsConfig(waits),
     subjects,
     hosts: listKnownHosts(hosts, subjects),
+    ...(value.environment && { environment: value.environment }),
     ...(value.inventory && {
       inventoryPath: resolveFilePaths({ file: value.inventory.ansible }, text.path).value.file,
     }),
@@ -215,13 +220,10 @@ function validateMedicConfig(text: YamlText, known: KnownNames): ResolvedConfig<
 }
 
 function listUnusedSettings(config: Settings): readonly string[] {
-  const { tools, deploys = [], subjects, checks, sources } = config;
+  const { deploys = [], subjects, checks, sources } = config;
   return [
     ...((checks ?? sources) && subjects.length > 0
       ? ['`checks` and `sources` at the top level apply only to a lab: move them into an entry under `subjects`']
-      : []),
-    ...(tools && subjects.length === 0 && deploys.length === 0
-      ? ['`tools` is set, but `subjects` lists no service that could use it']
       : []),
     ...(listMeasurableDeploys(config).length === deploys.length
       ? []

@@ -90,7 +90,7 @@ function resolveService(entry: Settings, path: YamlPath, context: Context): Sett
     const selector = typeof item === 'string' ? { host: item } : parseSelector(itemPath, context);
     if (!selector) return [];
     return findHosts(selector, itemPath, context).flatMap((host) => {
-      const { groups: _groups, environment: _environment, alias: _alias, ...own } = host;
+      const { groups: _groups, environment: _environment, alias: _alias, autonomy: _autonomy, ...own } = host;
       // A host can be in two selected groups, such as those of PD and TiKV.
       const earlier = selected.get(host);
       const services = [earlier?.services ?? [], selector.services ?? (isPlain ? [] : own.services)].flat();

@@ -28,6 +28,8 @@ export interface InstanceOptions {
   readonly configFile?: string | null;
   /** The hosts in medic.yaml and its inventory. The services' own hosts are known even if this is omitted. */
   readonly hosts?: Readonly<WorkerSettings['hosts']>;
+  readonly tools?: WorkerSettings['tools'];
+  readonly environment?: string;
   /** Configuration of the HTTP endpoint that receives alerts. If omitted, no alerts are received. */
   readonly intake?: IntakeConfig;
   /** Configuration of the web page. If omitted, there is no page. */

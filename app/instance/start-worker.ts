@@ -45,7 +45,17 @@ const WORKER_START_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 export function buildWorkerSettings(
   options: Pick<
     InstanceOptions,
-    'profile' | 'reasoner' | 'claude' | 'content' | 'configFile' | 'hosts' | 'intake' | 'waits' | 'knowledgeDir'
+    | 'profile'
+    | 'reasoner'
+    | 'claude'
+    | 'content'
+    | 'configFile'
+    | 'hosts'
+    | 'tools'
+    | 'environment'
+    | 'intake'
+    | 'waits'
+    | 'knowledgeDir'
   >,
   where: {
     readonly home: string;
@@ -66,6 +76,8 @@ export function buildWorkerSettings(
     labDir,
     subjects,
     hosts: listKnownHosts(options.hosts ?? [], subjects),
+    tools: options.tools,
+    environment: options.environment,
     profile: options.profile,
     reasoner: options.reasoner,
     claude: options.claude,

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { ClaudeSection } from '../../src/config/claude.js';
 import { IntakeConfigSchema } from '../../src/config/intake.js';
+import { Tools } from '../../src/config/tools.js';
 import { WebSettingsSchema } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { KnownHost } from '../../src/host/settings.js';
@@ -31,6 +32,9 @@ const buildSettingsSchema = () =>
     subjects: buildSubjectsSchema(),
     /** Every known host, including those without a service. */
     hosts: z.array(SharedHost as z.ZodType<KnownHost>).default([]),
+    /** The top-level `tools` and `environment`, for alerts that belong to no service. */
+    tools: Tools.optional(),
+    environment: z.string().optional(),
     /** `null` disables intake. Read at startup, so that a later error in medic.yaml does not stop a worker. */
     intake: IntakeConfigSchema.nullable(),
     web: WebSettingsSchema.optional(),

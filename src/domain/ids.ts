@@ -30,11 +30,14 @@ export const getTicketSubject = (ticket: TicketId): string => ticket.slice(0, ti
 export const getActionSubject = (action: { readonly ticket: TicketId; readonly subject?: string }): string =>
   action.subject ?? getTicketSubject(action.ticket);
 
+/** Checks for the subject of alerts that belong to no service, such as `host.db-1`. A service's name has no dot. */
+export const isImplicitSubject = (subject: string): boolean => /^(host|alerts)\./.test(subject);
+
 export const ticketWorkflowId = (ticket: TicketId): string => `ticket/${ticket}`;
 
 /** Splits an ID such as `tikv/42`. Returns `null` if the text has another form. */
 export function parseTicketId(text: string): { subject: string; number: number } | null {
-  const match = /^([a-z][a-z0-9-]*)\/([1-9][0-9]*)$/.exec(text);
+  const match = /^([a-z][a-z0-9-]*(?:\.[a-z0-9-]+)*)\/([1-9][0-9]*)$/.exec(text);
   return match?.[1] && match[2] ? { subject: match[1], number: Number(match[2]) } : null;
 }
 

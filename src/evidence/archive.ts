@@ -282,7 +282,7 @@ const indexLatestEarlierRuns = (earlier: readonly string[]): ReadonlyMap<string,
 
 /** The number follows the last hyphen, because service names may contain hyphens. */
 function parseIdFromFileName(name: string): TicketId[] {
-  const match = /^([a-z][a-z0-9-]*)-([1-9][0-9]*)\.json$/.exec(name);
+  const match = /^([a-z][a-z0-9.-]*)-([1-9][0-9]*)\.json$/.exec(name);
   return match?.[1] && match[2] ? [ticketId(match[1], Number(match[2]))] : [];
 }
 

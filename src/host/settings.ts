@@ -39,6 +39,8 @@ export interface KnownHost extends HostSettings {
   readonly groups: readonly string[];
   /** The host's name in the inventory, if that is not a valid `name`. */
   readonly alias?: string;
+  /** For the tickets of alerts that belong to no service. The default is `observe`. */
+  readonly autonomy?: 'observe' | 'ask';
 }
 
 /** SSH connection settings for a host that supplement the user's SSH configuration. */

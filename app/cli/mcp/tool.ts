@@ -23,7 +23,7 @@ export const tool = <Input extends z.ZodRawShape>(definition: MedicTool<Input>):
 
 export const Ticket = z
   .string()
-  .regex(/^([a-z][a-z0-9-]*\/)?[1-9][0-9]*$/, { error: 'must be a ticket ID such as `tikv/7` or `7`' })
+  .regex(/^([a-z][a-z0-9.-]*\/)?[1-9][0-9]*$/, { error: 'must be a ticket ID such as `tikv/7` or `7`' })
   .describe('Ticket ID: `tikv/7`, or just `7` if Medic monitors only one service');
 
 export const Page = z.int().min(1).max(1_000).optional().describe('Page number of a long result (default: 1)');

@@ -46,7 +46,7 @@ export interface BudgetPort {
 
 /** Pattern for reservation IDs. Their length is limited to keep the budget ledger small. */
 const ID = /^[\w.-]{1,64}$/;
-const TICKET = /^(?=.{1,40}$)[a-z][a-z0-9-]*\/[1-9][0-9]*$/;
+const TICKET = /^(?:(?=.{1,40}$)[a-z][a-z0-9-]*|(?=.{1,64}$)(?:host|alerts)\.[a-z0-9.-]+)\/[1-9][0-9]*$/;
 export const AGENT_NAME = /^(?=.{1,40}$)[a-z][a-z0-9-]*$/;
 export const MODEL_NAME = /^[\w.:@/-]{1,100}$/;
 /** Maximum amount. Anything above a million dollars is a caller error. */
