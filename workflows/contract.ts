@@ -112,6 +112,8 @@ export interface TicketInput {
   readonly times: TicketTimes;
   /** Set if the ticket tracks an agent's task, such as verifying a deploy. Omitted for a service incident. */
   readonly errand?: AgentRun;
+  /** Set if a person asked only for an explanation. The ticket then runs no step and notifies no one. */
+  readonly inquiry?: { readonly by: string; readonly question?: string };
   /** State passed on from the previous workflow run by Temporal's continue-as-new. */
   readonly carried?: { readonly v: 1; readonly ticket: StoredTicket };
 }

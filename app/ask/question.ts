@@ -12,6 +12,7 @@ import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Impact } from '../../src/domain/monitor/health.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { MAX_STATE_AGE_SAMPLES } from '../../src/domain/profile.js';
+import { MAX_INQUIRY_WAIT_MS } from '../../src/domain/ticket/inquiry.js';
 import { parseState } from '../../src/subject/definition.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { buildAssumedViolations, findNamedTarget } from './assumed-violations.js';
@@ -60,7 +61,6 @@ const MAX_TURNS = 6;
  */
 const RESERVED_TURNS = 3;
 const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
-const MAX_WAIT_MS = 10_000;
 
 /**
  * Investigates a user's question in the same way as a ticket, but never makes a repair. If the user reports a problem
@@ -177,7 +177,7 @@ async function applyNextStep(questionState: QuestionState, step: NextStep): Prom
   const { inquiry, question, subjectContext, queries } = questionState;
   const before = new Set(queries.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   const calls = step.kind === 'look' ? step.calls : [];
-  if (step.kind === 'wait') await pause(Math.min(step.forMs, MAX_WAIT_MS));
+  if (step.kind === 'wait') await pause(Math.min(step.forMs, MAX_INQUIRY_WAIT_MS));
   // If every query has already been run, wait one sample interval so that the results have time to change.
   else if (calls.every((call) => before.has(serializeCall(call)))) await pause(subjectContext.watch.sampleMs);
   queries.push(...(await runQueries(inquiry, question.subject, calls)));

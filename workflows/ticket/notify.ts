@@ -1,4 +1,5 @@
 import { describeIncident } from '../../src/domain/fleet/incident.js';
+import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { isPage } from '../../src/domain/ticket/notification.js';
 import type { TicketNotice } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
@@ -14,6 +15,7 @@ type Notice = Pick<TicketNotice, 'kind' | 'text' | 'to'>;
  * @param summary - The activity's row in the Temporal UI.
  */
 export async function notify(run: TicketRun, summary: string, given: Notice): Promise<void> {
+  if (isInquiry(run.ticket.id)) return;
   if (run.openPhase && isPlaceOutdated(run)) await updatePlace(run);
   const { id: ticket, severity, agentRun, withheldPage, taken } = run.ticket;
   const isRepeat = withheldPage !== undefined && given.kind === 'reminder';

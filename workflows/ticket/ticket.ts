@@ -13,6 +13,7 @@ import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { resumeTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { getHeadline } from '../../src/domain/summary/diagnosis.js';
+import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { describeManualFix, findLastHandover } from '../../src/domain/ticket/manual-fix.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
 import { isRetryDue } from '../../src/domain/ticket/retry.js';
@@ -30,6 +31,7 @@ import { evaluateProposal } from './evaluate-policy.js';
 import { leaveGateIfDone, releaseTicketLease } from './gate.js';
 import { tryAutoClose, waitWhileEscalated } from './idle.js';
 import type { Inbox } from './inbox.js';
+import { createInquiryStages } from './inquiry.js';
 import { merge } from './merge.js';
 import { registerHandlers } from './messages.js';
 import { mustReopen, reopen } from './new-symptoms.js';
@@ -70,7 +72,11 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
     input.times,
     input.admission.temporalUi,
   );
-  const stages = input.errand ? { ...STAGES, ...AGENT_RUN_STAGES } : STAGES;
+  const stages = {
+    ...STAGES,
+    ...(input.errand && AGENT_RUN_STAGES),
+    ...(input.inquiry && createInquiryStages(input.inquiry)),
+  };
   const inbox = registerHandlers(run);
   if (!input.carried) recordTicketOpened(run, input);
   else if (hasPatch('shown-in-each-run')) run.publishStatus(`continuing: ${describeWaitReason(run.ticket)}`);
@@ -228,7 +234,7 @@ async function finish(run: TicketRun): Promise<TicketResult> {
     ...(ticket.proof?.isEarly && { isEarly: true }),
   };
   // Only incidents need these steps. Skip them if the ticket tracks an agent's task, such as verifying a deploy.
-  if (!ticket.agentRun) {
+  if (!ticket.agentRun && !isInquiry(ticket.id)) {
     await signalWorkflow(getDispatcherId(ticket.subject), MESSAGES.closed, closed);
     await draftTicketPostMortem(run);
   }

@@ -2,6 +2,7 @@ import { condition } from '@temporalio/workflow';
 import { MAX_WAIT_MS, type NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { trackWait } from '../../src/domain/diagnosis/progress.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { isInquiry, MAX_INQUIRY_WAIT_MS } from '../../src/domain/ticket/inquiry.js';
 import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { addMs } from '../../src/domain/ticket/waits.js';
 import type { Inbox } from './inbox.js';
@@ -19,7 +20,8 @@ export async function runWaitStep(run: TicketRun, inbox: Inbox, wait: Wait): Pro
 export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forMs }: Wait): Promise<void> {
   const { limits, spent } = run.ticket;
   const { symptomChanges } = run;
-  const waitMs = Math.max(1, Math.min(forMs, MAX_WAIT_MS, getRemainingLimits(limits, spent).wallMs));
+  const mostMs = isInquiry(run.ticket.id) ? MAX_INQUIRY_WAIT_MS : MAX_WAIT_MS;
+  const waitMs = Math.max(1, Math.min(forMs, mostMs, getRemainingLimits(limits, spent).wallMs));
   const until = addMs(run.now(), waitMs);
   run.recordEvent({ type: 'waited', why, until });
   run.publishStatus(`waiting until ${until}: ${why}`);

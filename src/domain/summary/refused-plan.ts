@@ -1,7 +1,7 @@
 import type { ManualStep } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
 import { toSentence } from '../render/format-values.js';
-import { isClosed } from '../ticket/phases.js';
+import { isAdviceOver } from '../ticket/inquiry.js';
 import { listCurrentProposals } from '../ticket/retry.js';
 import type { Ticket } from '../ticket/ticket.js';
 
@@ -16,7 +16,7 @@ export interface RefusedPlan {
 
 /** Returns the latest refused plan, unless a later plan got past the policy or its cause has been ruled out. */
 export function findRefusedPlan(ticket: Ticket): RefusedPlan | null {
-  if (ticket.pending || isClosed(ticket.phase)) return null;
+  if (ticket.pending || isAdviceOver(ticket)) return null;
   const last = listCurrentProposals(ticket).findLast(
     ({ byHand, end }) => byHand || (end !== 'refused' && end !== 'returned'),
   );

@@ -6,6 +6,7 @@ import { sortBySeverity } from '../monitor/violation.js';
 import { formatUtcTime } from '../render/format-time.js';
 import { canHintHelp, describeInterruptedPlan } from '../render/next-commands.js';
 import { describeRemoval, listRemovedNodes, REMOVAL_ADVICE } from '../ticket/gone-nodes.js';
+import { isAdviceOver } from '../ticket/inquiry.js';
 import { findLastHandover } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
 import { getTicketTarget, type PendingProposal, type Ticket } from '../ticket/ticket.js';
@@ -42,15 +43,15 @@ function findEscalation(ticket: Ticket) {
   return escalation?.reason === findLastHandover(ticket)?.because ? escalation : undefined;
 }
 
-const findHandoverReason = (ticket: Ticket): string | undefined =>
+export const findHandoverReason = (ticket: Ticket): string | undefined =>
   findEscalation(ticket)?.summary || findLastHandover(ticket)?.because;
 
 /** A closed ticket has no advice. A plan, or advice from what was found, replaces built-in advice but not the team's. */
 export function listAdvice(ticket: Ticket): readonly string[] {
   const { hypotheses, violations, phase, pending } = ticket;
-  if (isClosed(phase)) return [];
+  if (isAdviceOver(ticket)) return [];
   const refused = findRefusedPlan(ticket);
-  const handedOver = phase === 'escalated' ? findEscalation(ticket)?.advice : undefined;
+  const handedOver = phase === 'escalated' || isClosed(phase) ? findEscalation(ticket)?.advice : undefined;
   const found = refused ? describeRefusedPlan(refused) : handedOver;
   const [worst, ...others] = sortBySeverity(violations);
   const leading = getLeadingHypothesis(hypotheses);
