@@ -37,27 +37,30 @@ export function listHostSetups(
   options: AccessOptions,
 ): readonly HostSetup[] {
   const atLevel = (host: HostSettings): HostSettings => ({ ...host, access: level ?? host.access });
-  const uses = [
+  const uses: HostUse[] = [
     ...hosts.map((host) => ({ host: atLevel(host), alias: host.alias, scripts: [] })),
     ...subjects.flatMap((subject) => {
       const scripts = resolvePack(subject)?.access.scripts ?? [];
       const granted = listGrantedHosts({ ...subject, hosts: subject.hosts.map(atLevel) });
-      return granted.map((host) => ({ host, alias: undefined, scripts: host.container ? [] : scripts }));
+      return granted.map((host) => ({ host, scripts: host.container ? [] : scripts }));
     }),
   ].filter(({ host }) => host.transport !== 'none' && host.access);
-  const logins = groupBy(uses, ({ host }) => `${host.ssh?.user} ${mapPhysicalMachines([host]).get(host.name)}`);
-  const setups = [...logins.values()].flatMap((same): HostSetup[] => {
-    const collect = (pick: (use: (typeof uses)[number]) => readonly string[]) => [...new Set(same.flatMap(pick))];
-    const names = collect(({ host, alias }) => [alias ?? host.name, host.name, host.ssh?.address ?? host.address]);
-    if (!same[0] || (options.host !== undefined && !names.includes(options.host))) return [];
-    const user = options.user ?? findLoginUser(same[0].host);
-    if (!/^\w[\w.@-]*$/.test(user) || user === 'ALL')
-      throw new MedicError('MEDIC_USAGE', `\`${user}\` cannot be the login on ${names[0]}`, 'Name it with --user.');
-    // User units are controlled without sudo, whatever the level.
-    const needs = (one: AccessLevel) => same.some(({ host }) => host.access === one && host.systemd !== 'user');
-    const grants = collect(({ host }) => host.grants ?? listHostGrants(host));
-    const scripts = collect((use) => use.scripts).map((script) => script.replaceAll('{{user}}', user));
-    return [{ names, user, level: ACCESS_LEVELS.findLast(needs) ?? 'read', grants, scripts }];
+  const machines = [...groupBy(uses, ({ host }) => identifyMachine(host)).values()].filter(
+    (same) => options.host === undefined || listNames(same).includes(options.host),
+  );
+  const namesakes = groupBy(machines.flatMap(listNames), (name) => name);
+  const setups = machines.flatMap((same) => {
+    // By a name that another machine has too, a host could get that machine's level.
+    const names = listNames(same).filter((name) => namesakes.get(name)?.length === 1);
+    if (names.length === 0)
+      throw new MedicError(
+        'MEDIC_USAGE',
+        `several machines are named ${listNames(same)[0]}`,
+        'Give each its own `name`.',
+      );
+    const logins = [...groupBy(same, ({ host }) => `${host.ssh?.user} ${host.ssh?.config}`).values()];
+    const byUser = groupBy(logins, ([first]) => options.user ?? (first ? findLoginUser(first.host) : ''));
+    return [...byUser].map(([user, own]) => mergeUses(own.flat(), { names, user }));
   });
   if (setups.length > 0) return setups;
   throw new MedicError(
@@ -65,6 +68,33 @@ export function listHostSetups(
     `medic.yaml has no host${options.host ? ` named ${options.host}` : ''} with a transport${level ? '' : ' and `access`'}`,
     level ? 'See docs/hosts.md.' : 'Name a level, as in `medic access read`.',
   );
+}
+
+interface HostUse {
+  readonly host: HostSettings;
+  readonly alias?: string;
+  readonly scripts: readonly string[];
+}
+
+/** Networks behind different jump hosts often reuse addresses. */
+const identifyMachine = (host: HostSettings): string =>
+  `${host.ssh?.jump} ${mapPhysicalMachines([host]).get(host.name)}`;
+
+const collect = (uses: readonly HostUse[], pick: (use: HostUse) => readonly string[]) => [
+  ...new Set(uses.flatMap(pick)),
+];
+
+const listNames = (uses: readonly HostUse[]): string[] =>
+  collect(uses, ({ host, alias }) => [alias ?? host.name, host.name, host.ssh?.address ?? host.address]);
+
+function mergeUses(uses: readonly HostUse[], { names, user }: Pick<HostSetup, 'names' | 'user'>): HostSetup {
+  if (!/^\w[\w.@-]*$/.test(user) || user === 'ALL')
+    throw new MedicError('MEDIC_USAGE', `\`${user}\` cannot be the login on ${names[0]}`, 'Name it with --user.');
+  // User units are controlled without sudo, whatever the level.
+  const needs = (one: AccessLevel) => uses.some(({ host }) => host.access === one && host.systemd !== 'user');
+  const grants = collect(uses, ({ host }) => host.grants ?? listHostGrants(host));
+  const scripts = collect(uses, (use) => use.scripts).map((script) => script.replaceAll('{{user}}', user));
+  return { names, user, level: ACCESS_LEVELS.findLast(needs) ?? 'read', grants, scripts };
 }
 
 /** `ssh -G` prints the settings that it would use, without connecting. */

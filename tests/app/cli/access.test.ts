@@ -37,3 +37,20 @@ it.each(listPacks())('prints a script for %s that grants no shell, and that mask
 it.each([{ user: "o'ps" }, { user: 'ALL' }, { host: 'c' }])('rejects %j', (options) => {
   expect(() => listHostSetups(config, 'read', options)).toThrow(expect.objectContaining({ code: 'MEDIC_USAGE' }));
 });
+
+it.each([
+  ['an address', { name: 'b', ssh: { jump: 'other.test' } }, ['a', 'b']],
+  ['a name', { address: 'b.test' }, ['a.test', 'b.test']],
+])("does not grant one machine's level to another that shares %s", (_, other, [first, second]) => {
+  const twins = load(service('live', host('a', 'read')), service('trial', { ...host('a', 'repair'), ...other }));
+  expect(listHostSetups(twins, undefined, { user: 'ops' })).toMatchObject([
+    { names: [first], level: 'read' },
+    { names: [second], level: 'repair' },
+  ]);
+});
+
+it('writes one set of rules for a login, however its services name the user', () => {
+  const named = { ...host('a', 'read'), ssh: { user: 'ops' } };
+  const mixed = load(service('shop', host('a', 'restart')), service('links', named));
+  expect(listHostSetups(mixed, undefined, { user: 'ops' })).toMatchObject([{ level: 'restart' }]);
+});
