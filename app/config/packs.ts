@@ -241,6 +241,12 @@ function selectDefaults({ defaults, isDetected }: ResolvedPack, { container, kub
   return Object.fromEntries(Object.entries(defaults).filter(([key]) => isKept(key)));
 }
 
+/** A program whose pack lists data always has some. Earlier versions of `medic init` wrote `[]` if it was elsewhere. */
+function keepDataUnknown({ defaults }: ResolvedPack, { dataDirs }: Settings): Settings {
+  const isEmpty = (list: unknown) => Array.isArray(list) && list.length === 0;
+  return isEmpty(dataDirs) && !isEmpty(defaults.dataDirs ?? []) ? { dataDirs: undefined } : {};
+}
+
 /** Adds each pack's defaults to the entries of a medic.yaml that has not been validated yet, in place. */
 export function applyPacks(source: YamlSource, configFile: string): readonly ConfigIssue[] {
   const { subjects } = (source.value ?? {}) as Settings;
@@ -261,7 +267,7 @@ export function applyPacks(source: YamlSource, configFile: string): readonly Con
       if (!pack && own.params !== undefined) reject('`params` needs a pack: set `use`.');
       if (!pack) return [];
       const use = typeof own.use === 'string' && isPackPath(own.use) && { use: pack.folders.at(-1) };
-      subjects[index] = { ...overlay(selectDefaults(pack, own), own), ...use };
+      subjects[index] = { ...overlay(selectDefaults(pack, own), own), ...use, ...keepDataUnknown(pack, own) };
       return [];
     } catch (error) {
       const { code, message } = keepError(error);

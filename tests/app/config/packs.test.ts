@@ -206,3 +206,11 @@ describe('an entry whose unit a pack detects', () => {
     expect(await getVerdicts('use: postgresql')).toEqual(['pending', 'failing', 'passing', 'pending', 'failing']);
   });
 });
+
+it.each([
+  ['use: postgresql', undefined],
+  ['type: service, unit: postgresql@15-main', undefined],
+  ['use: nginx', []],
+])('takes `dataDirs: []` for no data only if the pack has none: %s', async (keys, expected) => {
+  expect((await load(`${keys}, dataDirs: []`)).subject.dataDirs).toEqual(expected);
+});
