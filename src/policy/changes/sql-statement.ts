@@ -39,7 +39,7 @@ const SETTING = matchWhole(
 
 /** These settings decide who may log in, or which changes a replica applies. */
 const GUARDED_SETTING =
-  /^(all|role)$|password|conninfo|ssl|tls|secure|auth|privileges|encrypt|skip_|gtid|exec_mode|^replicate_|replication_role|^recovery_target|^wsrep_(?!desync)|^group_replication/;
+  /^(all|role)$|password|conninfo|ssl|tls|secure|auth|privileges|encrypt|skip_|gtid|exec_mode|\breplicate_|replication_role|^recovery_target|^wsrep_(?!desync)|^group_replication/;
 /** These run code, overwrite a file or risk the data, so they may only be reset. */
 const RESET_ONLY_SETTING =
   /command$|librar|^init_|provider|(file|filename|file_name|dir|directory|directories)$|debug|^ignore_|^allow_|zero_damaged|^fsync$|full_page_writes|_checks$/;

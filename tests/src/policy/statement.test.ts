@@ -40,6 +40,7 @@ describe('a SQL statement', () => {
     'with gone as (delete from t returning 1) select 1',
     'ALTER TABLE t SET (fillfactor = 50), DROP COLUMN c',
     'RESET MASTER',
+    "SET GLOBAL eu.replicate_ignore_db = 'shop'",
     'SET GLOBAL sql_slave_skip_counter = 1',
     "SET GLOBAL `slave_exec_mode` = 'IDEMPOTENT'",
     'SET GLOBAL max_connections = 9, GLOBAL sql_slave_skip_counter = 1',
