@@ -17,6 +17,7 @@ import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { checkSetting, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
 import { buildStepCommand } from './host-access.js';
+import { listPlaces, listResidents } from './host-sight.js';
 import { getRefusalReason } from './permission.js';
 import {
   buildPolicyInput,
@@ -25,6 +26,7 @@ import {
   type PolicyDecisionDeps,
   scopeToOwner,
 } from './policy-decision.js';
+import { readSecrets } from './query-route.js';
 import { getCurrentRunId, journalKey } from './run-id.js';
 import { addServiceConsent } from './service-consent.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
@@ -104,12 +106,8 @@ const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): bool
 /** Runs a step at most once. The function that it resolves to throws if the outcome is uncertain. */
 type Command = () => Promise<() => ActionOutcome>;
 
-function buildCommand(
-  step: Step,
-  key: JournalKey,
-  { observer, hosts, readSecrets }: SubjectContext,
-  deps: ActDeps,
-): Result<Command> {
+function buildCommand(step: Step, key: JournalKey, owner: SubjectContext, deps: ActDeps): Result<Command> {
+  const { observer, hosts } = owner;
   const { call, timeoutMs, isCheck, patch, change } = step;
   const journal = formatJournalKey(key);
   if (patch)
@@ -129,7 +127,8 @@ function buildCommand(
     const limits = { timeoutMs, ignoresDetached: change !== undefined };
     const once = await onHost.runOnce({ key, command: command.value, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
-    const known = (await readSecrets?.()) ?? [];
+    const residents = listResidents(deps.subjectContexts, listPlaces(owner, call.host));
+    const known = await readSecrets({ owner, residents }, null);
     const printed = isWanted && (await storeOutput(once.outcome, call, known, deps));
     return () => ({ ...toShellOutcome(once, { journal, host, known }), ...(printed && { printed }) });
   });

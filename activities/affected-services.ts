@@ -162,7 +162,9 @@ async function traceUnit(survey: Survey, use: UnitUse): Promise<Contact[]> {
   const isUnclear = isSystemd ? !units || HOST_WIDE_UNIT.test(name) : inUnit.length === 0;
   return neighbours.flatMap((one): Contact | [] => {
     if (inUnit.includes(one)) return { ...one, effect: stops ? 'stops' : 'touches', isInUnit: true };
-    return stops && !isOwn && (isUnclear || hasUnknownUnit(one)) ? { ...one, effect: 'may-stop' } : [];
+    if (isOwn) return [];
+    if (!stops) return one.node ? [] : { ...one, effect: 'touches' };
+    return isUnclear || hasUnknownUnit(one) ? { ...one, effect: 'may-stop' } : [];
   });
 }
 

@@ -1,3 +1,4 @@
+import { checkLevel } from '../src/changes/permission.js';
 import type { Patch } from '../src/domain/approval/patch.js';
 import {
   getStrictestDecision,
@@ -58,6 +59,8 @@ export async function withDryRun(
     ?.playbookStep?.preview?.(step.target, clusterState);
   const host = tried?.kind === 'shell' ? hosts.get(tried.host) : undefined;
   if (tried?.kind !== 'shell' || !host || ruled.ruling.kind === 'forbidden') return ruled;
+  // A service that only observes is shown steps beyond its level too.
+  if (checkLevel(step, hosts)) return ruled;
   const { outcome, output } = await runAndCollect(
     host,
     { command: tried.command, timeoutMs: DRY_RUN_TIMEOUT_MS, maxBytes: MAX_OUTPUT_BYTES },

@@ -1,10 +1,11 @@
 import type { Step, StepDraft } from '../src/domain/approval/proposal.js';
 import { getActionSubject } from '../src/domain/ids.js';
-import type { Refusal } from '../src/policy/changes/refusal.js';
+import { forbid, type Refusal } from '../src/policy/changes/refusal.js';
 import { reuseRecentResponses } from '../src/subject/attach.js';
 import { expandPlan, findAction, findDetachedStep } from '../src/subject/plan.js';
 import type { PolicyEvaluationInput } from '../workflows/activity-contract.js';
 import { findVisibleService, listVisibleServices } from './estate.js';
+import { hasNeighbours } from './neighbours.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface PlanOwners {
@@ -60,18 +61,21 @@ function refuseUnseen(contexts: SubjectContexts, own: string, service: string): 
   );
 }
 
-function checkStepNames(
-  { subject, patches, hosts }: SubjectContext,
-  drafts: readonly StepDraft[],
-  isUnderway: boolean,
-): Refusal | null {
+function checkStepNames(owner: SubjectContext, drafts: readonly StepDraft[], isUnderway: boolean): Refusal | null {
+  const { subject, patches, hosts, machines } = owner;
   for (const draft of drafts) {
     const { kind, service } = draft;
     const has = (names: Iterable<string>) => (service ? ` (${service} has: ${listSome(names)})` : '');
     if (kind === 'action' ? !findAction(subject, draft.action) : kind === 'patch' && (!patches || service))
       return refuse(`unknown action: ${getDraftName(draft)}${has(subject.actions.map(({ name }) => name))}`);
-    if (service && kind === 'call' && draft.call.kind === 'shell' && !hosts.has(draft.call.host))
-      return refuse(`unknown host: ${draft.call.host}${has(hosts.keys())}`);
+    if (kind !== 'call' || draft.call.kind !== 'shell' || hosts.has(draft.call.host)) continue;
+    const { host } = draft.call;
+    if (service) return refuse(`unknown host: ${host}${has(hosts.keys())}`);
+    // A query finds any host in sight by its name, but a step runs only through its own service.
+    if (hasNeighbours(owner) && machines?.has(host) === false)
+      return forbid(
+        `${host} is not a host of ${subject.name}: set the step's \`service\` to one that runs there, or run it by hand`,
+      );
   }
   const detached = findDetachedStep(subject, drafts, isUnderway);
   return detached ? refuse(`${getDraftName(detached)} must follow the action's previous step`) : null;

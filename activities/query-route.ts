@@ -144,3 +144,17 @@ function allowNetworkTests(contexts: SubjectContexts, from: string, owner: Subje
   );
   return { ...owner, configuredHosts: [...(owner.configuredHosts ?? []), ...known] };
 }
+
+/**
+ * Lists the secrets of every service on the host. A neighbour's password may be a word such as `postgres`. If the
+ * owner's prompt has that word anyway, masking it would only hide the owner's paths and names.
+ */
+export async function readSecrets({ owner, residents }: Route, call: Call | null): Promise<string[]> {
+  const isShell = call?.kind === 'shell';
+  const [own = [], ...others] = await Promise.all([
+    owner.readSecrets?.(isShell ? call.host : undefined),
+    ...residents.map(({ context, host }) => context.readSecrets?.(isShell ? host : undefined)),
+  ]);
+  const { promptContext } = owner.subject;
+  return [...new Set([...own, ...others.flatMap((one) => one ?? []).filter((one) => !promptContext.includes(one))])];
+}

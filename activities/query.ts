@@ -19,7 +19,7 @@ import type { QueryActivities, StateObservation } from '../workflows/activity-co
 import { getCancellationSignal } from './cancellation.js';
 import { listUnknownChecks, listViolations, observeImpact } from './health.js';
 import { answerEstateQuery, hasNeighbours, listNeighbours, type NeighbourDeps } from './neighbours.js';
-import { type Route, type RouteDeps, routeQuery } from './query-route.js';
+import { type Route, type RouteDeps, readSecrets, routeQuery } from './query-route.js';
 import { getCurrentRunId } from './run-id.js';
 import { withStorageErrors } from './storage-errors.js';
 import { getSubjectContext, type SubjectContext } from './subject-context.js';
@@ -135,20 +135,6 @@ function chooseInitialQueries(
 function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {
   if (exit === null || failure !== undefined) return false;
   return call.kind === 'shell' ? exit === 0 : exit >= 200 && exit < 300;
-}
-
-/**
- * Lists the secrets of every service on the host. A neighbour's password may be a word such as `postgres`. If the
- * owner's prompt has that word anyway, masking it would only hide the owner's paths and names.
- */
-async function readSecrets({ owner, residents }: Route, call: Call | null): Promise<string[]> {
-  const isShell = call?.kind === 'shell';
-  const [own = [], ...others] = await Promise.all([
-    owner.readSecrets?.(isShell ? call.host : undefined),
-    ...residents.map(({ context, host }) => context.readSecrets?.(isShell ? host : undefined)),
-  ]);
-  const { promptContext } = owner.subject;
-  return [...new Set([...own, ...others.flatMap((one) => one ?? []).filter((one) => !promptContext.includes(one))])];
 }
 
 /** Hides customer data, which in a command's output may be that of any service on the host, and adds the advice. */

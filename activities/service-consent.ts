@@ -6,7 +6,7 @@ import {
 } from '../src/domain/approval/proposal.js';
 import { listOtherServices, viewStepFrom } from '../src/domain/approval/services.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
-import { evaluateStepPolicy } from '../src/policy/evaluate.js';
+import { evaluateQueryPolicy, evaluateStepPolicy } from '../src/policy/evaluate.js';
 import { checkFailover, checkLeaders } from '../src/policy/failover.js';
 import { checkQuorum } from '../src/policy/quorum.js';
 import { getCancellationSignal } from './cancellation.js';
@@ -18,7 +18,8 @@ import {
   type ObservedState,
   type PolicyDecisionDeps,
 } from './policy-decision.js';
-import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
+import { routeQuery } from './query-route.js';
+import { getClassifierRules, getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 type ConsentDeps = PolicyDecisionDeps & { readonly subjectContexts: SubjectContexts };
 
@@ -41,6 +42,8 @@ export async function addServiceConsent(
 ): Promise<PolicyDecision> {
   const { own, step, phase } = request;
   const { service, affects = [] } = step;
+  const unseen = checkSight(deps, request, ruling);
+  if (unseen) return { kind: 'forbidden', code: 'MEDIC_POLICY_SCOPE', reason: unseen };
   if (service === undefined && affects.length === 0) return ruling;
   if (service !== undefined && !findVisibleService(deps.subjectContexts, own, service))
     return { kind: 'forbidden', code: 'MEDIC_POLICY_SCOPE', reason: `${service} is no longer visible from ${own}` };
@@ -61,6 +64,16 @@ export async function addServiceConsent(
     ...(await Promise.all(affects.map((affected) => askAffected(deps, request, affected)))),
   ]);
   return observed === undefined || strictest.kind === 'forbidden' ? strictest : { ...strictest, ...observeOnly };
+}
+
+/** The output of a query step becomes evidence, so the step may see only what the ticket's other queries may. */
+function checkSight({ subjectContexts, self }: ConsentDeps, { own, step }: ConsentRequest, { kind }: PolicyDecision) {
+  const { service, call, isCheck, action } = step;
+  if (!isCheck || action !== null || kind === 'forbidden' || subjectContexts.size === 1) return null;
+  const { owner, refusal } = routeQuery({ subjectContexts, getRefusalReason: () => null }, own, { ...call, service });
+  if (refusal) return service && refusal.failure;
+  const asQuery = evaluateQueryPolicy(call, getClassifierRules(owner, self));
+  return kind === 'read' && asQuery.kind !== 'read' ? asQuery.reason : null;
 }
 
 /** A reason describes the service's state, which the ticket may not be allowed to read. */

@@ -45,8 +45,6 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
   if (ticket.fixedBy) return null;
   if (ticket.phase !== 'resolved' || !past?.probe || !past.changes || past.playbook !== undefined) return null;
   const { cause, probe, changes } = past;
-  if ([cause, ...changes].some(({ service = ticket.subject }) => service !== ticket.subject))
-    return unsuitable('the cause or a step is in another service');
   if ([cause, probe.call, ...changes].some(({ service }) => service))
     return unsuitable('the cause, its probe or the repair is in another service');
   const state = ticket.evidence.findLast(({ call, host }) => call === null && host === 'picture');

@@ -158,6 +158,21 @@ describe('an action', () => {
     expect(readFileSync(join(folder, 'ran'), 'utf8')).toBe('on lamp\n');
   });
 
+  it("masks the secrets of the host's other services in its output", async () => {
+    const lampContext = createTestContext();
+    const own = {
+      ...lampContext,
+      hostSettings: [...lampContext.hosts.keys()].map((name) => ({ name, address: 'a.test' })),
+    };
+    const subjectContexts = new Map(
+      Object.entries({ lamp: own, fan: { ...own, readSecrets: async () => ['alpha-7f3k'] } }),
+    );
+    writeFileSync(join(folder, 'switch'), '#!/bin/sh\necho saw alpha-7f3k\n');
+    const input = buildActionInput(await evaluateAction());
+    const { tail } = await inActivity(() => createActActivities({ ...deps(), subjectContexts }).act(input));
+    expect(tail).toMatch(/^saw (?!alpha)/);
+  });
+
   it('returns the journaled result when repeated with the same key, without running again', async () => {
     const input = buildActionInput(await evaluateAction());
     const first = await act(input);

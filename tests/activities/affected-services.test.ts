@@ -108,6 +108,11 @@ describe('a step on a shared host', () => {
     expect(judged.map(({ proposal }) => proposal.steps[0]?.affects?.length ?? 0)).toEqual([1, 1, 0, 0]);
   });
 
+  it("may change an unreadable neighbour's unit without stopping it", async () => {
+    estate.configure('cache', { listNodes: async () => [] });
+    expect((await judge(control('mask', 'cache'))).proposal.steps[0]?.affects).toMatchObject([{ service: 'cache' }]);
+  });
+
   it.each([{ isPrivate: true }, { environment: 'staging' }])('is refused by a hidden service: %j', async (hidden) => {
     estate.configure('cache', hidden);
     estate.down.add('cache-2');
@@ -124,6 +129,13 @@ describe('a step on another service', () => {
     expect(basis).toContainEqual({ fact: 'step 1: service', value: 'links', compare: 'equal' });
     expect(listPlanActions(proposal.steps).actions).toEqual([]);
     expect((await judge(bounce('tikv'))).basisHash).toBe((await judge(bounce())).basisHash);
+  });
+
+  it("is not offered for approval if it names only that service's host", async () => {
+    estate.configure('tikv', { subject: { ...estate.deps.subjectContexts.get('tikv')!.subject, tools: ['estate'] } });
+    const call = { kind: 'shell', host: 'cache-host', command: 'systemctl reload cache' } as const;
+    const { ruling, manualSteps } = await judge({ kind: 'call', describe: 'x', target: 'tikv-1', call });
+    expect([ruling.kind, manualSteps?.length]).toEqual(['forbidden', 1]);
   });
 
   it('keeps its service on the card, in an amendment and in the verification', async () => {

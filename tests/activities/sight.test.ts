@@ -2,10 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import { createProbeActivities, createProbeRunner } from '../../activities/probe.js';
 import { createQueryActivities, type QueryDeps } from '../../activities/query.js';
 import { createSampleActivities } from '../../activities/sample.js';
+import { addServiceConsent } from '../../activities/service-consent.js';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { getMachineAddress, mapPhysicalMachines } from '../../app/config/hosts.js';
 import { runInActivityContext } from '../../app/replay/whatif/activity-context.js';
 import { createReadOnlyCheck } from '../../app/worker/self-scope.js';
+import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { evidenceId, instant, ticketId } from '../../src/domain/ids.js';
 import { formatEvidenceLine } from '../../src/domain/render/narrative.js';
@@ -13,6 +15,7 @@ import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import { EMPTY_OUTCOME, type Host } from '../../src/host/host.js';
 import type { HostSettings } from '../../src/host/settings.js';
 import { createLampContext } from './lamp-subject.js';
+import { createSharedHost } from './shared-host.js';
 
 /* Every host and API here is a mock that only records who was asked. */
 
@@ -271,4 +274,28 @@ describe('a cause in another service', () => {
       });
     },
   );
+});
+
+describe('a query that is a step of a plan', () => {
+  const ledger = { on: [DB], environment: 'production' };
+  const shop = { subject: { tools: ['estate', 'prometheus'] }, endpoints: () => ({ 'db.test:9090': 'prometheus' }) };
+
+  it.each<[string, Record<string, Service>, Call, string]>([
+    ['an open host', {}, shell('db-1', 'uptime', 'orders'), 'read'],
+    ['a production host', { ledger }, shell('db-1', 'uptime', 'orders'), 'forbidden'],
+    [
+      "a private service's host",
+      { ledger: { on: [DB], isPrivate: true } },
+      shell('db-1', 'uptime', 'orders'),
+      'forbidden',
+    ],
+    ["a tool's open host", { shop }, shell('web-1', 'ssh db.test uptime'), 'read'],
+    ["a tool's production host", { shop, ledger }, shell('web-1', 'ssh db.test uptime'), 'forbidden'],
+  ])('sees as much of %s as any other query', async (_, services, { service, ...call }, kind) => {
+    const { subjectContexts } = openEstate({ orders: { on: [DB] }, ...services }).deps;
+    const deps = { ...createSharedHost({} as Host).deps, subjectContexts };
+    const step = { service, call, action: null, isCheck: true } as Step;
+    const request = { own: 'shop', step, phase: 'proposing', agent: 'triage' } as const;
+    expect(await addServiceConsent(deps, request, { kind: 'read', reason: '' })).toMatchObject({ kind });
+  });
 });
