@@ -59,7 +59,7 @@ export class DependencyLearner {
       const table = node.isUp && (await this.#readTable(node, Math.max(READ_MS, nodes.length * READ_MS_PER_NODE)));
       if (!table || table.addresses.length === 0) return false;
       await this.#findListeners(node, table, seen);
-      await this.#findServers(node, table, seen);
+      await this.#findServers(node, table, seen, declared);
       return true;
     });
     // A service that is down or cannot be read makes no visible connections, which is no reason to forget any.
@@ -135,7 +135,7 @@ export class DependencyLearner {
         seen.accepted.push(`${from} ${formatAddress(address)}`);
   }
 
-  async #findServers(node: NodeDescription, table: SocketTable, seen: Seen): Promise<void> {
+  async #findServers(node: NodeDescription, table: SocketTable, seen: Seen, peers: readonly Address[]): Promise<void> {
     const { name, graph, hosts } = this.#deps;
     const index = await graph.readIndex();
     const identify = (address: Address) => {
@@ -154,9 +154,11 @@ export class DependencyLearner {
       ...table.addresses.flatMap(index.listAcceptedFrom).map(parseAddress),
     ].flatMap(identify);
     const remotes = unowned.filter(({ host }) => !isLocal(host, table));
+    // A replica's configuration names its primary's host, which is no sign that it uses anything else there.
+    const candidates = [...remotes, ...owned, ...peers];
     for (const server of unowned.filter(isOther)) {
       const config = await this.#readConfig(node);
-      if (config && namesServer(config.mentions, server, remotes)) seen.uses.push(server.service);
+      if (config && namesServer(config.mentions, server, candidates)) seen.uses.push(server.service);
       else if (remotes.includes(server)) seen.hostUses.push(server.service);
     }
   }

@@ -34,7 +34,7 @@ const MENTION = /(?:\[([\da-f]*:[\da-f:]+)\]|([\w.-]+))(?:(?:(:)|['"]?,? )(\d+)(
 /**
  * Checks whether a node's configuration names a server to which its host has connected.
  *
- * @param remotes - All the known servers on other hosts to which it has connected. Half of an address is enough if it
+ * @param remotes - All the servers on other hosts that the configuration could mean. Half of an address is enough if it
  *   fits only one of them.
  */
 export function namesServer({ addresses, ports }: Mentions, server: Address, remotes: readonly Address[]): boolean {

@@ -19,6 +19,7 @@ interface Scene {
   db?: string;
   /** The application's startup file. */
   config?: string;
+  peers?: string[];
   node?: Partial<NodeDescription>;
 }
 
@@ -67,7 +68,7 @@ function createEstate(scene: Scene) {
         machines: new Map(['web', 'db'].map((one) => [one, one])),
         store: { read: async () => buildBaseline({ ...snapshot, lines }) },
         now,
-      }).learn(host ? [{ ...node, host }] : [], host ? [] : ['10.0.0.7:6379']);
+      }).learn(host ? [{ ...node, host }] : [], host ? (name === 'app' && scene.peers) || [] : ['10.0.0.7:6379']);
     }
     const graph = openGraph();
     expect(await graph.listDependencies('cache')).toEqual([]);
@@ -90,6 +91,13 @@ it.each<[string, Scene, string[], string[]]>([
   ['a closed connection that nothing names', { web: CLOSED, config: '# db.internal' }, [], ['db']],
   ['a closed connection to a named host', { web: CLOSED, config: 'DB_HOST=db.internal' }, ['db'], []],
   ['a closed connection to a named port', { web: CLOSED, config: 'url: mysql://sql.test:3306/a' }, ['db'], []],
+  ["the name of a peer's host", { web: CLOSED, config: 'db.internal', peers: ['10.0.0.2:80'] }, [], ['db']],
+  [
+    'a name that an open connection explains',
+    { web: `${CLOSED}\nout 10.0.0.2:25 ${unit('app')}`, config: 'db.internal' },
+    [],
+    ['db'],
+  ],
   ['another port of a named host', { web: CLOSED, config: 'db.internal:9100' }, [], ['db']],
   ['a connection that the server closed', { db: 'in 10.0.0.2:3306 10.0.0.1', config: '10.0.0.2' }, ['db'], []],
   ['a local connection', { web: 'in 127.0.0.1:11211 127.0.0.1', config: "('localhost', 11211)" }, ['cache'], []],
