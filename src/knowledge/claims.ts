@@ -21,6 +21,11 @@ const CITATION = /\be[1-9]\d*\b/g;
 /** Matches a link or a named person as the source of a claim. */
 const ATTRIBUTION = /https?:\/\/\S+|\((?:seen|checked|confirmed) by [^)]+\)/i;
 
+/** Like a code block, inline code quotes a program and claims nothing. */
+const INLINE_CODE = /(?<![`\\])(`+)(?!`).*?(?<!`)\1(?!`)/g;
+
+export const statesCause = (text: string): boolean => CAUSAL_PHRASE.test(text);
+
 /** A cause must cite ticket evidence, a link or a witness. `known` has the IDs of the existing evidence. */
 export function findUnsupportedClaims(markdown: string, known: ReadonlySet<string>): UnsupportedClaim[] {
   let section = '';
@@ -30,6 +35,7 @@ export function findUnsupportedClaims(markdown: string, known: ReadonlySet<strin
     const heading = /^#{1,6}\s+(.*?)\s*#*$/.exec(text)?.[1];
     if (heading !== undefined) section = heading;
     if (isCode || heading !== undefined || EXEMPT_SECTION.test(section)) return [];
+    if (!CAUSAL_SECTION.test(section) && !statesCause(text.replace(INLINE_CODE, ''))) return [];
     return splitSentences(text).flatMap((sentence) => {
       const why = checkClaim(sentence, CAUSAL_SECTION.test(section), known);
       return why === null ? [] : [{ line: at + 1, sentence, why }];
@@ -48,7 +54,7 @@ const splitSentences = (line: string): string[] =>
     .filter((sentence) => /\p{L}/u.test(sentence) && !EMPTY_PLACEHOLDER.test(sentence));
 
 function checkClaim(sentence: string, isCausal: boolean, known: ReadonlySet<string>): string | null {
-  if (!isCausal && !CAUSAL_PHRASE.test(sentence)) return null;
+  if (!isCausal && !statesCause(sentence)) return null;
   const cited = sentence.match(CITATION) ?? [];
   const unknown = cited.filter((id) => !known.has(id));
   if (unknown.length > 0)

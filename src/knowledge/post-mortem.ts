@@ -14,7 +14,7 @@ import { describeManualFix } from '../domain/ticket/manual-fix.js';
 import { getIncidentStart, getTicketTarget, listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
 import { listClientSummaries } from '../domain/ticket/timeline.js';
-import { findUnsupportedClaims } from './claims.js';
+import { findUnsupportedClaims, statesCause } from './claims.js';
 import { EMPTY_SECTION } from './document.js';
 
 export interface PostMortemDraft {
@@ -138,6 +138,9 @@ const formatSection = (title: string, lines: readonly string[]): string[] => [
   '',
 ];
 
+/** A check's title or a program's error may name a cause, which the draft only quotes. */
+const formatObserved = (text: string): string => (statesCause(text) ? formatInlineCode(text) : escapeMarkdown(text));
+
 function describeImpact(ticket: Ticket): string[] {
   const { events } = ticket.trail;
   const from = getIncidentStart(ticket);
@@ -145,9 +148,9 @@ function describeImpact(ticket: Ticket): string[] {
   const clients = listClientSummaries(ticket.trail);
   return [
     `${from} to ${to}: ${formatAge(msBetween(from, to))}, severity ${ticket.severity}.`,
-    ...listAllViolations(ticket).map(({ invariant, message }) => `${invariant}: ${escapeMarkdown(message)}`),
-    ...(clients[0] ? [`Client status at the start: ${escapeMarkdown(clients[0])}`] : []),
-    ...(clients.length > 1 ? [`Client status at the end: ${escapeMarkdown(clients.at(-1) ?? '')}`] : []),
+    ...listAllViolations(ticket).map(({ invariant, message }) => `${invariant}: ${formatObserved(message)}`),
+    ...(clients[0] ? [`Client status at the start: ${formatObserved(clients[0])}`] : []),
+    ...(clients.length > 1 ? [`Client status at the end: ${formatObserved(clients.at(-1) ?? '')}`] : []),
   ];
 }
 
@@ -180,7 +183,7 @@ function formatNotes({ trail, fixedBy }: Ticket): string[] {
 
 function listRollbacks({ trail }: Ticket): string[] {
   return trail.events.flatMap((event) =>
-    event.type === 'undid' ? [`${event.at} ${formatInlineCode(event.command)}: ${escapeMarkdown(event.outcome)}`] : [],
+    event.type === 'undid' ? [`${event.at} ${formatInlineCode(event.command)}: ${formatObserved(event.outcome)}`] : [],
   );
 }
 

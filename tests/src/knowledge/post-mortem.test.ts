@@ -168,3 +168,8 @@ describe('a manual edit to a draft', () => {
       ]);
     }));
 });
+
+it('drafts a post-mortem for a symptom that names a cause', () => {
+  const message = 'etcd rejects writes because its database reached the quota';
+  expect(draftPostMortem(buildResolvedTicket({ violations: [{ ...violation(), message }] })).text).toContain(message);
+});
