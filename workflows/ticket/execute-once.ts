@@ -122,6 +122,7 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
     case 'failed':
       // An ad hoc read-only command is run only for its output, so a non-zero exit status does not fail the step.
       if (step.isCheck && step.action === null) return { kind: 'applied' };
+      if (isScripted(step) && !at.undoes) updateProposalRecord(run, { hasFailedScript: true });
       return { kind: 'not-run', reason: `${step.describe} failed: ${outcome.reason} ${outcome.tail}`.trim() };
     case 'refused':
       return {
@@ -132,6 +133,10 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
       };
   }
 }
+
+/** The action of a playbook's step is `PLAYBOOK/STEP`. */
+const isScripted = ({ change, action, isCheck }: Step): boolean =>
+  change ? change.change.kind === 'run-statement' : !isCheck && action?.includes('/') === true;
 
 /** If the plan does not help, what its steps printed may tell the model why. */
 function recordOutput(

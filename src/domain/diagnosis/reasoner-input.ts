@@ -94,6 +94,8 @@ export interface PastProposal {
   /** For a `refused` proposal that a person could carry out, its steps and the policy's reason. */
   readonly byHand?: { readonly reason: string; readonly steps: readonly ManualStep[] };
   readonly hasPartlyRun?: true;
+  /** Set if a console statement or a playbook's step ran and failed. It may have had part of its effect, and would fail again. */
+  readonly hasFailedScript?: true;
   readonly deniedBy?: string;
   /** The reason why verification did not find the service healthy after the proposal ran. */
   readonly verification?: string;

@@ -233,7 +233,7 @@ function getReasonNotToPropose<P>(
 }
 
 /** A proposal that was left unanswered or was amended may be repeated. */
-function getReasonNotToRepeat({ number, by, end, note, isKept }: PastProposal): string | null {
+function getReasonNotToRepeat({ number, by, end, note, isKept, hasFailedScript }: PastProposal): string | null {
   // The note comes last, because screens cut a long one.
   const state = (what: string) => `plan #${number} ${what}${note === '' ? '' : `: ${note}`}`;
   switch (end) {
@@ -250,9 +250,10 @@ function getReasonNotToRepeat({ number, by, end, note, isKept }: PastProposal): 
     case 'returned':
     case 'expired':
     case 'amended':
-    case 'not-run':
     case null:
       return null;
+    case 'not-run':
+      return hasFailedScript && by === undefined ? state('failed') : null;
   }
 }
 

@@ -73,6 +73,11 @@ describe('the rules engine after earlier proposals', () => {
     });
   });
 
+  it('does not repeat a statement or playbook that failed', async () => {
+    const proposals = [{ ...past('not-run'), hasFailedScript: true } as const];
+    expect(await getNextStep(burnt, buildInput({ proposals }))).toMatchObject({ kind: 'escalate' });
+  });
+
   it('retries a plan that could not be run, twice', async () => {
     const tries = [past('not-run', 1), past('not-run', 2)];
     expect(await getNextStep(burnt, buildInput({ proposals: tries }))).toMatchObject({ kind: 'propose' });
