@@ -17,12 +17,16 @@ function findDeclaredImpact(state: unknown, results: readonly CheckResult[]): St
     const broken = results.find(({ invariant }) => invariant === id)?.broken ?? [];
     const impacts = failing.flatMap((one) => (broken.some(({ target }) => target === one.target) && one.impact) || []);
     const [first, ...others] = new Set(impacts);
-    return first ? { severity, first, others: others.length } : [];
+    return first ? { id, severity, first, others: others.length } : [];
   });
   const [worst] = declared.sort(
     (a, b) => Number(isMoreSevere(b.severity, a.severity)) - Number(isMoreSevere(a.severity, b.severity)),
   );
   if (!worst) return null;
   const more = worst.others > 0 ? ` The same is true of ${formatCountWithNoun(worst.others, 'other node')}.` : '';
-  return { tone: isMoreSevere(worst.severity, 'medium') ? 'bad' : 'warning', text: toSentence(worst.first) + more };
+  return {
+    tone: isMoreSevere(worst.severity, 'medium') ? 'bad' : 'warning',
+    text: toSentence(worst.first) + more,
+    check: worst.id,
+  };
 }

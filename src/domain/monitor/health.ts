@@ -7,6 +7,8 @@ export interface Statement {
   readonly tone: Tone;
   /** One short sentence, with a capital letter and a full stop. */
   readonly text: string;
+  /** The failing check that declares this impact. */
+  readonly check?: string;
 }
 
 /** What a fault means for the users of a service at one moment. */

@@ -4,7 +4,7 @@ import type { ObservedImpact } from '../monitor/health.js';
 import { formatUtcTime } from '../render/format-time.js';
 import { toSentence } from '../render/format-values.js';
 import { isClosed } from '../ticket/phases.js';
-import type { Ticket } from '../ticket/ticket.js';
+import { listAllViolations, type Ticket } from '../ticket/ticket.js';
 import { type Diagnosis, getHeadline, summariseDiagnosis } from './diagnosis.js';
 import { type IncidentSummary, summariseIncident } from './incident.js';
 import { listNotes, type Note } from './notes.js';
@@ -56,7 +56,7 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
   return {
     headline: getHeadline(ticket),
     symptoms: ticket.agentRun ? [ticket.symptom] : listSymptoms(ticket, now),
-    impact: selectImpact(ticket, impact),
+    impact: attributeImpact(ticket, selectImpact(ticket, impact)),
     ...summariseDiagnosis(ticket),
     incident: summariseIncident(ticket),
     advice: listAdvice(ticket),
@@ -93,6 +93,14 @@ function selectImpact(ticket: Ticket, monitored?: ObservedImpact | null): Observ
   if (isClosed(ticket.phase)) return own[0] ?? null;
   const latest = own.findLast(({ at }) => at >= (ticket.symptomLog?.reopenedAt ?? '')) ?? null;
   return monitored && monitored.at > (latest?.at ?? '') ? monitored : latest;
+}
+
+/** The impact is the whole service's, so it can come from a check that belongs to another ticket. */
+function attributeImpact(ticket: Ticket, impact: ObservedImpact | null): ObservedImpact | null {
+  if (!impact?.clients.check) return impact;
+  const { tone, text, check } = impact.clients;
+  const isOwn = listAllViolations(ticket).some(({ invariant }) => invariant === check);
+  return { ...impact, clients: { tone, text: isOwn ? text : `Another check, ${check}, also fails: ${text}` } };
 }
 
 const listImpacts = ({ trail }: Ticket): ObservedImpact[] =>

@@ -627,7 +627,7 @@ describe('the health that YAML checks report', () => {
     );
     expect((await sample()).clients.tone).toBe('unknown');
     world.values.a = 3;
-    expect((await sample()).clients).toEqual({ tone: 'warning', text: 'Requests are slow.' });
+    expect((await sample()).clients).toEqual({ tone: 'warning', text: 'Requests are slow.', check: 'warm' });
     world.values.a = 9;
     expect(await sample()).toMatchObject({
       clients: { tone: 'bad', text: 'Requests to a are failing.' },
