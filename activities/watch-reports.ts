@@ -91,13 +91,15 @@ function locateViolations(service: SubjectContext['subject'], state: unknown, vi
   if (violations.length === 0) return violations;
   const hosts = new Map(service.nodes?.(state).map(({ name, parameters }) => [name, parameters.host]));
   const down = new Set(listDownNodes(service, state));
+  const stopped = new Set(service.quorum(state).members.flatMap(({ id, isDown }) => (isDown ? id : [])));
   return violations.map((violation): Violation => {
     const node = violation.target ?? '';
     const host = hosts.get(node);
     return {
       ...violation,
       ...(host && { host }),
-      ...(down.has(node) && !needsOwnTicket(violation) && { isDown: true }),
+      ...(down.has(node) &&
+        !needsOwnTicket(violation) && { isDown: true, ...(stopped.has(node) && { isStopped: true }) }),
     };
   });
 }

@@ -15,7 +15,7 @@ import { createActivityCalls, createMockActivities, ticketInput, violation } fro
 
 const temporal = withVirtualTemporal();
 const USES: Record<string, string[]> = { proxy: ['shop'], shop: ['db'], db: [], cache: [] };
-const DOWN = { isDown: true } as const;
+const DOWN = { isDown: true, isStopped: true } as const;
 
 /** Four services on one host. The gate, the dispatchers and the grouping are real. */
 function createEstate(rulings: Record<string, PolicyDecisionKind> = {}) {

@@ -1,7 +1,7 @@
 import { getTicketSubject, type Instant, msBetween, type TicketId } from '../ids.js';
 import { isMoreSevere, sortBySeverity } from '../monitor/violation.js';
 import { addMs } from '../ticket/waits.js';
-import { canWaitBehind, compareAsLead, findLink, getDistance, isDoubtful, isLeftOut } from './links.js';
+import { canWaitBehind, compareAsLead, findLink, getDistance, hasOwnFault, isDoubtful, isLeftOut } from './links.js';
 import type { Applicant, Effect, Member, Place, Wait } from './members.js';
 import type { GateNews, GateState, Page } from './state.js';
 
@@ -39,7 +39,7 @@ export function joinIncident(
   const { wait, hasWaited } = members.get(ticket) ?? {};
   const known = { ...applicant, hasWaited, wait: applicant.stage === 'open' ? wait : undefined };
   const isOverdue = known.wait && !known.hasRecovered && getDeadline(members, known, known.wait) <= now;
-  const own = isOverdue ? release(known) : known;
+  const own = isOverdue || (known.wait && hasOwnFault(known, known.wait.link)) ? release(known) : known;
   members.set(ticket, own);
   const linked = [...members.values()].filter((other) => findLink(own, other));
   // It takes its effects first. Otherwise it could end up behind one of them, with which it shares a host.
@@ -175,6 +175,6 @@ export function findIncidentPage(state: GateState, ticket: TicketId, now: Instan
     const other = members.get(page.ticket);
     if (!other || other.hasRecovered || other.repair || isMoreSevere(own.severity, other.severity)) return false;
     const link = findLink(own, other);
-    return link === 'upstream' || (link !== null && isRecent);
+    return link === 'upstream' || (link !== null && isRecent && !hasOwnFault(own, link));
   });
 }

@@ -25,7 +25,9 @@ function findLinkInService(a: Applicant, b: Applicant): Link | null {
   if (a.relatesOwnChecks && !signs.includes('alert')) return null;
   const isServiceWide = a.nodes.length === 0 || b.nodes.length === 0;
   if (overlap(a.nodes, b.nodes) || (isServiceWide && overlap(signs, ['alert', 'down']))) return 'service';
-  return overlap(a.checks, b.checks) ? 'peer' : null;
+  if (overlap(a.checks, b.checks)) return 'peer';
+  // A replica's checks fail when its primary dies.
+  return signs.includes('check') && (a.isStopped || b.isStopped) ? 'service' : null;
 }
 
 /** In one place, any check says more than an alert. Along a dependency, an alert is a failure like another. */
@@ -49,9 +51,17 @@ export function canWaitBehind(own: Applicant, other: Applicant, link: Link): boo
   return compareAsLead(other, own) <= 0 || (other.stage === 'planned' && own.sign !== 'down' && other.sign !== 'risk');
 }
 
-/** A dead process needs a repair of its own if its peer or neighbour has none for it. */
-export function isLeftOut(own: Applicant, { stage, planned }: Applicant, link: Link): boolean {
-  if (own.sign !== 'down' || (link !== 'peer' && link !== 'host')) return false;
+/** A process that has stopped on a working host is a fault in itself, whatever else fails there. */
+export const hasOwnFault = (own: Applicant, link: Link): boolean => link === 'host' && own.isStopped === true;
+
+/** A ticket needs a repair of its own if its peer or neighbour has none for it. */
+export function isLeftOut(own: Applicant, other: Applicant, link: Link): boolean {
+  if (hasOwnFault(own, link)) return true;
+  if (link !== 'peer' && link !== 'host') return false;
+  // A stopped neighbour may be a dependency that Medic has not learned yet.
+  const mayRecoverToo = other.isStopped || !isDoubtful(own, other, link);
+  if (own.sign !== 'down' && mayRecoverToo) return false;
+  const { stage, planned } = other;
   const nodes = own.nodes.map((node) => `${getTicketSubject(own.ticket)}/${node}`);
   return stage === 'planned' ? !overlap(nodes, planned) : stage === 'handed-over' && link === 'peer';
 }
@@ -59,6 +69,7 @@ export function isLeftOut(own: Applicant, { stage, planned }: Applicant, link: L
 export function isDoubtful(own: Applicant, other: Applicant, link: Link): boolean {
   if (own.sign === 'alert') return false;
   if (link === 'host') return own.sign === 'down' || !overlap(own.checks, other.checks);
+  if (link === 'service') return own.nodes.length > 0 && other.nodes.length > 0 && !overlap(own.nodes, other.nodes);
   return link === 'downstream' && other.sign === 'down';
 }
 

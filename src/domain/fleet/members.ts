@@ -10,6 +10,8 @@ export interface Presence {
   readonly symptom: string;
   /** Its most telling symptom: a node that is `down`, another failing `check`, a `risk`, or only an `alert`. */
   readonly sign: 'down' | 'check' | 'risk' | 'alert';
+  /** Set if a process was seen not to run. A node is also `down` if its whole host is. */
+  readonly isStopped?: true;
   readonly checks: readonly string[];
   readonly nodes: readonly Target[];
   /** Only an `open` ticket can become an effect. One is `directed` once a person has told Medic to investigate it. */

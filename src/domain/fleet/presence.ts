@@ -27,6 +27,7 @@ export function describePresence(ticket: Ticket, unitMs: number): Presence & { r
     severity: ticket.severity,
     symptom: truncateText(ticket.symptom, MAX_TEXT_CHARACTERS),
     sign: getSign(violations.length > 0 ? violations : symptoms),
+    ...(symptoms.some(({ isStopped }) => isStopped) && { isStopped: true }),
     checks: toNames(symptoms.map(({ invariant }) => invariant)),
     nodes: toNames(onNodes.map(({ target }) => target)),
     hosts: toNames(onNodes.map(({ target, host }) => host ?? target)),

@@ -125,6 +125,8 @@ export interface Violation extends CheckFailure {
   readonly host?: string;
   /** Set if this is one of the node's own checks, and its process was dead or did not do its job. */
   readonly isDown?: true;
+  /** Set with `isDown` if the host answered, and said that the process was not running. */
+  readonly isStopped?: true;
   /** Set on a cleared violation whose node no longer exists. */
   readonly isGone?: true;
   /** An external alert's whole text, for the model. */

@@ -21,7 +21,7 @@ const page = applicant('shop/1', { ...WEB, nodes: ['a', 'b'], upstream: ['db', '
 const dead = (ticket: string, node: string) =>
   applicant(ticket, { ...WEB, sign: 'down', checks: ['running'], nodes: [node], upstream: page.upstream });
 const [deadA, deadB] = [dead('shop/2', 'a'), dead('shop/3', 'b')];
-const cache = applicant('cache/1', { ...WEB, sign: 'down' });
+const cache = applicant('cache/1', { ...WEB, sign: 'down', isStopped: true });
 const db = applicant('db/1', { sign: 'alert', machines: ['db-1'] });
 const hostAlert = applicant('links/1', { ...WEB, sign: 'alert' });
 const disk = (ticket: string) => applicant(ticket, { ...WEB, sign: 'risk', checks: ['disk'] });
@@ -33,6 +33,8 @@ describe('in whichever order tickets open', () => {
     ['two dead nodes and their page', [proxy, page, deadA, deadB, db], /shop\/[23]/],
     ['a shared disk', [disk('a/1'), disk('b/1'), disk('c/1'), hostAlert], /^[abc]\//],
     ['an alert and a check', [db, applicant('db/2', { nodes: ['db-1'] })], /db\/2/],
+    ['a dead primary', [{ ...cache, nodes: ['a'] }, applicant('cache/2', { nodes: ['b'] })], /cache\/1/],
+    ['a dead host', [dead('a/1', 'a'), dead('b/1', 'b')], /./],
     ['a cycle', ['a', 'b', 'c'].map((name) => applicant(`${name}/1`, { upstream: ['a', 'b', 'c'] })), /./],
   ])('one leads for %s', (_, tickets, lead) => {
     for (const order of listOrders(tickets)) expect(listLeads(join(order))).toEqual([expect.stringMatching(lead)]);
@@ -41,6 +43,11 @@ describe('in whichever order tickets open', () => {
   it.each([
     ['of two environments', [page, { ...cache, environment: 'staging' }]],
     ['that began far apart', [page, { ...cache, since: at(3) }]],
+    ['for two stopped processes on a host', [cache, { ...cache, ticket: db.ticket }]],
+    [
+      'on a host, where the plan of one is only for itself',
+      [applicant('x/1', WEB), applicant('y/1', { ...WEB, stage: 'planned' })],
+    ],
     ['with no link', [db, cache]],
     ['for two stores', [deadA, deadB].map((one) => ({ ...one, relatesOwnChecks: true }))],
     ['for different risks', [disk('a/1'), { ...disk('b/1'), checks: ['certificate'] }]],
@@ -90,6 +97,7 @@ describe('an effect', () => {
 it.each([
   ['a handover on its host', {}, 3, 'cache/1'],
   ['no such handover for ever', {}, 30, undefined],
+  ['no other stopped process', { sign: 'down', isStopped: true }, 3, undefined],
   ['no plan', { stage: 'planned' }, 3, undefined],
   ['nothing more urgent', { severity: 'critical' }, 3, undefined],
 ] as const)("an incident's page covers %s", (_, part, minutes, cover) => {
