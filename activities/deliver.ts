@@ -2,6 +2,7 @@ import { ApplicationFailure } from '@temporalio/common';
 import type { NotifyTarget } from '../src/config/notify.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
 import { shouldOpenAlert, shouldPageAgain } from '../src/notify/pagerduty.js';
+import { addNotes } from '../src/notify/pagerduty-notes.js';
 import { type Delivery, postNotification } from '../src/notify/post.js';
 import { buildNotifyRequest, type RequestOptions } from '../src/notify/request.js';
 import type { DeliverActivities } from '../workflows/activity-contract.js';
@@ -59,6 +60,11 @@ export async function attemptDelivery(
   signal: AbortSignal,
 ): Promise<Delivery> {
   if (target.type === 'slack-app') return deliverToSlack?.(notification, target.channel) ?? NO_SLACK_APP;
+  if (target.type === 'pagerduty-notes') {
+    const { findings } = notification;
+    if (!findings) return { outcome: 'skipped', why: 'the notification has no findings' };
+    return addNotes({ ...notification, findings }, { ...target, token: await secret(target.token), signal }, now());
+  }
   const request = await buildNotifyRequest({ target, notification, secret, now: now() });
   return postNotification({ request, withinMs: DELIVERY_TIMEOUT_MS, signal });
 }
@@ -69,6 +75,8 @@ async function send(deps: DeliverDeps, target: NotifyTarget, notification: Notif
   switch (delivery.outcome) {
     case 'delivered':
       return `delivered (HTTP ${delivery.status})`;
+    case 'skipped':
+      return `not sent: ${delivery.why}`;
     case 'refused':
       throw ApplicationFailure.nonRetryable(`${name}: ${delivery.why}`, 'MEDIC_NOTIFY_REFUSED');
     case 'again':

@@ -1,4 +1,5 @@
 import { activityInfo } from '@temporalio/activity';
+import pTimeout from 'p-timeout';
 import { viewGate } from '../src/domain/fleet/gate.js';
 import { type Incident, toSigns } from '../src/domain/fleet/incident.js';
 import { claimPage, type PageClaim } from '../src/domain/fleet/pages.js';
@@ -7,18 +8,21 @@ import { getTicketSubject, type TicketId } from '../src/domain/ids.js';
 import { formatNames } from '../src/domain/monitor/self-monitor.js';
 import { formatCountWithNoun } from '../src/domain/render/format-values.js';
 import { shortHash } from '../src/domain/text/short-hash.js';
-import { isPage } from '../src/domain/ticket/notification.js';
+import { type Findings, isPage } from '../src/domain/ticket/notification.js';
+import { listAlertReferences } from '../src/domain/ticket/second-responder.js';
 import type { NoticeAnswer, NotifyActivities, TicketNotice } from '../workflows/activity-contract.js';
-import type { GatePort } from '../workflows/contract.js';
+import type { DispatcherPort, GatePort } from '../workflows/contract.js';
 import { getCurrentEventId } from './run-id.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
-type Notice = Omit<TicketNotice, 'incident' | 'isRepeat'>;
+type Notice = Omit<TicketNotice, 'incident' | 'isRepeat' | 'alertCover'> & { readonly isNoteOnly?: true };
 type PageGate = Pick<GatePort, 'tell' | 'claimPage' | 'read'>;
 
 export interface NotifyDeps {
   readonly subjectContexts: SubjectContexts;
   readonly gate: PageGate;
+  readonly dispatcher: Pick<DispatcherPort, 'read'>;
+  readonly pagesForAlerts: () => Promise<boolean>;
   readonly now: () => number;
   /** `event` is the same across all attempts of one activity. */
   readonly sendNotice: (notice: Notice & { readonly event: string }) => Promise<void>;
@@ -28,24 +32,37 @@ export interface NotifyDeps {
 const MAX_GATE_ATTEMPTS = 4;
 const GATE_PATIENCE_MS = 90_000;
 const MAX_REMEMBERED_PAGES = 100;
+const EFFECT_TIMEOUT_MS = 3_000;
 
 export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
   const { subjectContexts } = deps;
   const { remembering, standIn } = rememberPages(deps.gate);
   return {
-    async notify({ incident, isRepeat, ...notice }) {
+    async notify({ incident, isRepeat, alertCover, ...notice }) {
       const { attempt, scheduledTimestampMs } = activityInfo();
       const isGateLost = attempt > MAX_GATE_ATTEMPTS && deps.now() - scheduledTimestampMs > GATE_PATIENCE_MS;
       const gate = isGateLost ? standIn : remembering;
       const { ticket, kind } = notice;
-      const send = (part: Partial<Notice> = {}) => deps.sendNotice({ ...notice, ...part, event: getCurrentEventId() });
+      const findings = notice.findings && (await addEffectAlerts(notice.findings, deps));
+      const send = (part: Partial<Notice> = {}) =>
+        deps.sendNotice({ ...notice, ...(findings && { findings }), ...part, event: getCurrentEventId() });
+      const isQuiet = alertCover !== undefined && !(await deps.pagesForAlerts());
+      async function sendQuietly(): Promise<NoticeAnswer> {
+        const text = `${ticket} has findings for an alert\n\n${findings?.text ?? notice.text}`;
+        await send({ kind: 'filed', text, ...(isRepeat && { isNoteOnly: true }) });
+        return { isLeftToAlert: true, related: 'Medic has paged no one, and leaves that to the alert.' };
+      }
       if (!incident || (subjectContexts.size < 2 && !incident.isMember)) {
+        if (isQuiet) return sendQuietly();
         await send();
         return undefined;
       }
       const { page, isMember: _isMember, ...facts } = incident;
       await gate.tell(kind === 'closed' ? { kind, ticket } : { kind: 'open', ticket, ...facts });
+      // An alert that may have paged no one must not stand for the pages of other tickets.
+      if (isQuiet && alertCover === 'routed') return sendQuietly();
       const answer = page && (await claim({ gate, subjectContexts }, notice, { ...facts, page }));
+      if (isQuiet) return sendQuietly();
       if (answer?.coveredBy) {
         if (!isRepeat)
           await send({ kind: 'filed', text: `${ticket} needs a person too. ${answer.related}\n\n${notice.text}` });
@@ -56,6 +73,15 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
       return answer;
     },
   };
+}
+
+/** The alert that paged is often an effect's. A page does not wait long for it. */
+async function addEffectAlerts(findings: Findings, { dispatcher }: NotifyDeps): Promise<Findings> {
+  const symptoms = findings.effects.map(async (ticket) => {
+    const reading = pTimeout(dispatcher.read(getTicketSubject(ticket)), { milliseconds: EFFECT_TIMEOUT_MS });
+    return (await reading.catch(() => null))?.tickets.find(({ id }) => id === ticket)?.active ?? [];
+  });
+  return { ...findings, alerts: [...findings.alerts, ...listAlertReferences((await Promise.all(symptoms)).flat())] };
 }
 
 /**

@@ -123,6 +123,8 @@ export interface NotifyActivities {
 export interface NoticeAnswer {
   /** The ticket that has paged for the same fault. This one's page was withheld. */
   readonly coveredBy?: TicketId;
+  /** Set if the page was withheld because of `alertCover`. */
+  readonly isLeftToAlert?: true;
   /** Says how the ticket is related to other services. */
   readonly related?: string;
 }
@@ -166,6 +168,9 @@ export interface TicketNotice {
   readonly incident?: Incident;
   /** Set if this page was withheld before, and the ticket has already said so. */
   readonly isRepeat?: boolean;
+  /** Set on a handover of which the team's own alerts have told it. See `findAlertCover`. */
+  readonly alertCover?: 'paged' | 'routed';
+  readonly findings?: Notification['findings'];
 }
 
 export interface TurnOpened {

@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import type { HttpTarget, NotifyTarget } from '../../src/config/notify.js';
+import type { HttpTarget, NotesTarget, NotifyTarget } from '../../src/config/notify.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import type { SlackAppConfig } from '../../src/config/slack.js';
 import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
+import { checkNotesAccess } from '../../src/notify/pagerduty-notes.js';
 import { postNotification } from '../../src/notify/post.js';
 import { buildNotifyRequest } from '../../src/notify/request.js';
 import { loadMedicConfig } from '../config/medic.js';
@@ -55,10 +56,14 @@ async function postTestMessage(app: SlackAppConfig | undefined, channel: string)
   return checkChannel({ app, channel, env: process.env, notification: buildTestNotification(Date.now()) });
 }
 
-async function sendTestNotification(target: HttpTarget): Promise<Pick<NotifyTestResult, 'state' | 'seen'>> {
+async function sendTestNotification(
+  target: HttpTarget | NotesTarget,
+): Promise<Pick<NotifyTestResult, 'state' | 'seen'>> {
   try {
     const now = Date.now();
     const secret = (source: Parameters<typeof readSecret>[0]) => readSecret(source, process.env);
+    if (target.type === 'pagerduty-notes')
+      return await checkNotesAccess({ ...target, token: await secret(target.token) });
     const request = await buildNotifyRequest({ target, notification: buildTestNotification(now), secret, now });
     const delivery = await postNotification({ request, withinMs: TIMEOUT_MS, signal: new AbortController().signal });
     if (delivery.outcome === 'delivered') return { state: 'ok', seen: `responded with ${delivery.status}` };

@@ -20,7 +20,19 @@ export interface OutboxOptions {
   readonly deliver?: (notification: Notification, target: NotifyTarget) => Promise<Delivery>;
 }
 
-type Notice = Omit<Notification, 'title' | 'next'> & { readonly to?: readonly string[] };
+type Notice = Omit<Notification, 'title' | 'next'> & {
+  readonly to?: readonly string[];
+  /** Set if people have had this notice, and only the incidents of further alerts lack it. */
+  readonly isNoteOnly?: true;
+};
+
+export function isListening({ name, type, on }: NotifyTarget, { kind, to, findings, isNoteOnly }: Notice): boolean {
+  if (type === 'pagerduty-notes' ? !findings : isNoteOnly) return false;
+  if (to) return to.includes(name);
+  // A webhook may lead to a pager, so it does not get the findings that take the place of a handover.
+  const takesFindings = type !== 'webhook' && type !== 'pagerduty' && on.includes('escalated');
+  return on.includes(kind) || (kind === 'filed' && findings !== undefined && takesFindings);
+}
 
 /** Queues notifications. Each target is notified by its own workflow, which outlives this process. */
 export interface Outbox {
@@ -51,14 +63,15 @@ export function createOutbox({ client, taskQueue, targets, webUrl, deliver }: Ou
     }
   }
 
-  async function address({ to, ...content }: Notice) {
+  async function address(notice: Notice) {
+    const { to: _to, isNoteOnly: _isNoteOnly, ...content } = notice;
     const notification = {
       ...content,
       title: formatNotificationTitle(content),
       next: getSuggestedCommand(content),
       ...(webUrl && { url: getPageUrl(webUrl, content.ticket) }),
     };
-    const listening = (await targets()).filter(({ name, on }) => (to ? to.includes(name) : on.includes(content.kind)));
+    const listening = (await targets()).filter((target) => isListening(target, notice));
     return { notification, listening };
   }
 

@@ -143,12 +143,13 @@ function buildFooter(ticket: Ticket): KnownBlock {
   return { type: 'context', elements: [toLabel(`${replies}Details: ${MEDIC} show ${ticket.id}`)] };
 }
 
-/** For a ticket, only the title is shown, because the thread's first message has the details. */
+/** For a ticket, the thread's first message has the details. Only findings that replace a page are repeated. */
 export function buildNotificationMessage(unsanitized: Notification): SlackMessage {
   const notification = sanitizeForDisplay(unsanitized);
   const { ticket, title, next, url } = notification;
   const text = withCommandName(truncate(getTextAfterTitle(notification), MAX_NOTIFICATION_CHARACTERS));
-  const details = ticket ? [] : [...(text ? [toParagraph(text)] : []), toCode(withCommandName(next))];
+  const findings = notification.findings && notification.kind === 'filed' ? [toCode(text)] : [];
+  const details = ticket ? findings : [...(text ? [toParagraph(text)] : []), toCode(withCommandName(next))];
   return { text: buildSummary(title), blocks: [toRichText([toParagraph(title), ...details, ...toLink(url)])] };
 }
 

@@ -166,6 +166,8 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       subjectContexts,
       gate: deps.gate,
       now,
+      dispatcher,
+      pagesForAlerts: async () => (await deps.getConfig()).waits.pageForAlerts === true,
       sendNotice: async ({ severity = 'medium', ...notice }) => {
         log.info({ ticket: notice.ticket, kind: notice.kind }, notice.text);
         await outbox.enqueue({ ...notice, severity, at: instant(now()) });

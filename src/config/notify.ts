@@ -65,11 +65,23 @@ const PagerDuty = z
   })
   .describe('a PagerDuty service');
 
-export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty, SlackChannel]);
+const PagerDutyNotes = z
+  .strictObject({
+    name: Name,
+    type: z.literal('pagerduty-notes'),
+    token: SecretSource.meta({ markdownDescription: 'A REST API key that may write.' }),
+    from: z.email().describe('The email address of the PagerDuty user who adds the notes.'),
+    url: Url.default('https://api.pagerduty.com').describe('The address of the REST API.'),
+    on: Kinds.optional(),
+  })
+  .describe('notes on existing PagerDuty incidents');
+
+export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty, SlackChannel, PagerDutyNotes]);
 
 export type NotifyTarget = WithNotificationKinds<z.infer<typeof Target>>;
 /** A destination that receives each notification as one HTTP request. */
-export type HttpTarget = Exclude<NotifyTarget, { type: 'slack-app' }>;
+export type HttpTarget = Exclude<NotifyTarget, { type: 'slack-app' } | NotesTarget>;
+export type NotesTarget = Extract<NotifyTarget, { type: 'pagerduty-notes' }>;
 type WithNotificationKinds<T> = T extends unknown
   ? Omit<T, 'on'> & { readonly on: readonly NotificationKind[] }
   : never;

@@ -21,6 +21,12 @@ export const Waits = z
     gateGiveUp: Duration.optional().describe(
       'When Medic stops those attempts and notifies a person. The default is `10m`.',
     ),
+    pageForAlerts: z
+      .boolean()
+      .optional()
+      .describe(
+        'Whether Medic pages when it hands over an alert. Set it if your alerts reach only Medic. The default is `false`.',
+      ),
     escalation: z.array(Step).default([]).describe('Who else is notified if nobody answers.'),
   })
   .describe('the waits section');
@@ -31,6 +37,7 @@ export interface WaitsConfig {
   readonly expireMs?: number;
   readonly gateRetryMs?: number;
   readonly gateGiveUpMs?: number;
+  readonly pageForAlerts?: boolean;
   /** The escalation steps, earliest first. */
   readonly escalation: readonly EscalationLevel[];
 }
@@ -42,6 +49,7 @@ export function toWaitsConfig(waits: z.infer<typeof Waits> | undefined): WaitsCo
   const chain = escalation.map(({ after, tell }) => ({ afterMs: after, tell }));
   return {
     ...Object.fromEntries(Object.entries(set).filter(([, ms]) => ms !== undefined)),
+    ...(waits?.pageForAlerts && { pageForAlerts: true }),
     escalation: chain.sort((a, b) => a.afterMs - b.afterMs),
   };
 }

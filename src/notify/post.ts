@@ -5,10 +5,12 @@ import type { NotifyRequest } from './request.js';
 export type Delivery =
   | { readonly outcome: 'delivered'; readonly status: number }
   | { readonly outcome: 'again'; readonly why: string; readonly afterMs: number | null }
+  | { readonly outcome: 'skipped'; readonly why: string }
   | { readonly outcome: 'refused'; readonly why: string };
 
 export interface PostOptions {
-  readonly request: NotifyRequest;
+  /** Without a body, it is a GET request. */
+  readonly request: Omit<NotifyRequest, 'body'> & { readonly body?: string };
   readonly withinMs: number;
   readonly signal: AbortSignal;
 }
@@ -16,8 +18,15 @@ export interface PostOptions {
 const MAX_RESPONSE_CHARACTERS = 200;
 const RETRYABLE_STATUSES = [408, 425, 429];
 
+export const postNotification = async (options: PostOptions): Promise<Delivery> =>
+  (await sendRequest(options)).delivery;
+
 /** Sends one request without retrying. Redirects are not followed, because they could leak a secret. */
-export async function postNotification({ request, withinMs, signal }: PostOptions): Promise<Delivery> {
+export async function sendRequest({
+  request,
+  withinMs,
+  signal,
+}: PostOptions): Promise<{ delivery: Delivery; text: string }> {
   const { url, headers, body } = request;
   // Do not use `AbortSignal.timeout()` here. Node 20 garbage-collects that signal when it is passed to
   // `AbortSignal.any()`, so the timeout never fires.
@@ -25,12 +34,13 @@ export async function postNotification({ request, withinMs, signal }: PostOption
   const timer = setTimeout(() => timeout.abort(), withinMs);
   try {
     const limit = AbortSignal.any([signal, timeout.signal]);
-    const answer = await fetchExternal(url, { method: 'POST', headers, body, redirect: 'manual', signal: limit });
-    const responseText = (await answer.text()).slice(0, MAX_RESPONSE_CHARACTERS);
-    return classifyResponse(answer, responseText);
+    const method = body === undefined ? 'GET' : 'POST';
+    const answer = await fetchExternal(url, { method, headers, body, redirect: 'manual', signal: limit });
+    const text = await answer.text();
+    return { delivery: classifyResponse(answer, text.slice(0, MAX_RESPONSE_CHARACTERS)), text };
   } catch (error) {
     const why = timeout.signal.aborted ? 'the request timed out' : describeFailure(error);
-    return { outcome: 'again', why, afterMs: null };
+    return { delivery: { outcome: 'again', why, afterMs: null }, text: '' };
   } finally {
     clearTimeout(timer);
   }

@@ -6,7 +6,7 @@ import { withCommandName } from '../util/command-name.js';
 import { buildPagerDutyBody } from './pagerduty.js';
 import { buildSlackBody } from './slack.js';
 
-export const buildWebhookBody = (notification: Notification): string =>
+export const buildWebhookBody = ({ findings: _findings, ...notification }: Notification): string =>
   JSON.stringify({ apiVersion: 'medic/v1', kind: 'notification', value: separateSummary(notification) });
 
 /** Receivers compare the text of `closed` with a status, so the summary that follows it has a key of its own. */

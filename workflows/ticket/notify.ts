@@ -1,6 +1,7 @@
 import { describeIncident } from '../../src/domain/fleet/incident.js';
 import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { isPage } from '../../src/domain/ticket/notification.js';
+import { describeFindings, findAlertCover } from '../../src/domain/ticket/second-responder.js';
 import type { TicketNotice } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
@@ -10,7 +11,7 @@ type Notice = Pick<TicketNotice, 'kind' | 'text' | 'to'>;
 
 /**
  * Sends a notice about the ticket. The fleet's gate withholds a page if another ticket has paged for the same fault.
- * In place of each reminder, the ticket then offers that page again.
+ * In place of each reminder, the ticket then offers that page again. A handover is also withheld if an alert covers it.
  *
  * @param summary - The activity's row in the Temporal UI.
  */
@@ -18,17 +19,24 @@ export async function notify(run: TicketRun, summary: string, given: Notice): Pr
   if (isInquiry(run.ticket.id)) return;
   if (run.openPhase && isPlaceOutdated(run)) await updatePlace(run);
   const { id: ticket, severity, agentRun, withheldPage, taken } = run.ticket;
-  const isRepeat = withheldPage !== undefined && given.kind === 'reminder';
+  const cover = findAlertCover(run.ticket);
+  if (taken && cover && withheldPage?.isLeftToAlert && given.kind === 'reminder') return;
+  const isRepeat = withheldPage !== undefined && given.kind === 'reminder' && !taken;
   const notice = isRepeat ? { kind: withheldPage.kind, text: withheldPage.text, isRepeat } : given;
   // Whoever has taken a ticket or is named by the escalation chain is told in any case.
   const mayBeShared = isPage(notice.kind) && !given.to && !taken;
   const incident = agentRun ? undefined : describeIncident(run.ticket, mayBeShared);
+  const alertCover = notice.kind === 'escalated' && !given.to ? cover : undefined;
+  const findings = given.to ? undefined : describeFindings(run.ticket, notice.kind);
   const answer = await bookkeepingActivities.notify.executeWithOptions({ summary }, [
-    { ticket, ...notice, severity, incident },
+    { ticket, ...notice, severity, incident, alertCover, findings },
   ]);
   if (!mayBeShared) return;
-  run.updateState({ withheldPage: answer?.coveredBy ? { kind: notice.kind, text: notice.text } : undefined });
-  const text = answer?.related ?? (withheldPage && 'No other ticket covers this one any more, so it has paged.');
+  const { coveredBy, isLeftToAlert } = answer ?? {};
+  const page = { kind: notice.kind, text: notice.text, ...(isLeftToAlert && { isLeftToAlert }) };
+  run.updateState({ withheldPage: coveredBy || isLeftToAlert ? page : undefined });
+  const former = withheldPage?.isLeftToAlert ? 'alert covers this ticket' : 'other ticket covers this one';
+  const text = answer?.related ?? (withheldPage && `No ${former} any more, so it has paged.`);
   const last = run.ticket.trail.events.findLast((event) => event.type === 'related');
   if (text && text !== last?.text) run.recordEvent({ type: 'related', text });
 }

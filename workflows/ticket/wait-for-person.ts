@@ -1,7 +1,9 @@
 import { condition } from '@temporalio/workflow';
 import { type Instant, msBetween } from '../../src/domain/ids.js';
-import { isUrgent } from '../../src/domain/monitor/violation.js';
+import { isAlert, isUrgent } from '../../src/domain/monitor/violation.js';
+import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
+import { findAlertCover, listUrgentAlerts } from '../../src/domain/ticket/second-responder.js';
 import { addMs, listUpcomingWaitEvents, type ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import { isHistoryTooLong } from './next-run.js';
 import { notify } from './notify.js';
@@ -33,7 +35,8 @@ export async function waitForPerson(run: TicketRun, awaited: WaitForPersonOption
 
 async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions): Promise<void> {
   const { what, expiresAt, isWoken, shouldKeepWaiting = async () => false, remind, notice } = awaited;
-  const since = run.now();
+  let since = run.now();
+  const noted = new Set(listUrgentAlerts(run.ticket));
   const nextReminder = () => addMs(run.now(), run.times.remindMs);
   let chain = run.waitsOn ? [] : (run.times.escalation ?? []);
   let remindAt = nextReminder();
@@ -48,6 +51,12 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
       continue;
     }
     const { withheldPage } = run.ticket;
+    if (withheldPage?.isLeftToAlert && !run.ticket.taken) {
+      await waitBehindAlert(run, isWoken, noted);
+      since = run.now();
+      remindAt = nextReminder();
+      continue;
+    }
     if (run.gateNews.delete('uncovered') && withheldPage) {
       await remind();
       continue;
@@ -74,10 +83,32 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
   }
 }
 
+/**
+ * Waits without reminders or escalation, which the alert's own route provides. Pages once no alert covers the ticket.
+ *
+ * @param noted - The alerts for which the findings have been sent.
+ */
+async function waitBehindAlert(run: TicketRun, isWoken: () => boolean, noted: Set<string>): Promise<void> {
+  const isInterrupted = () => isWoken() || isHistoryTooLong() || isPlaceOutdated(run);
+  const isUncovered = () => !findAlertCover(run.ticket);
+  const listNew = () => listUrgentAlerts(run.ticket).filter((alert) => !noted.has(alert));
+  run.ahead = [];
+  await condition(() => isInterrupted() || isUncovered() || listNew().length > 0);
+  // After a fix, the alert may resolve a little sooner than Medic's own check passes.
+  if (!isInterrupted() && isUncovered() && !run.ticket.violations.some(isAlert))
+    await condition(isWoken, run.times.stabilityMs, { summary: 'the alert has ended: waiting for the checks to pass' });
+  if (isInterrupted()) return;
+  for (const alert of listNew()) noted.add(alert);
+  const text = refreshHandoffSummary(run.ticket);
+  if (isUncovered()) await notify(run, 'ask a person for help: no alert covers this', { kind: 'escalated', text });
+  else await notify(run, 'add the findings to a further alert', { kind: 'reminder', text });
+}
+
 /** A request that was not urgent may have woken no one, so it is sent again if an effect makes it urgent. */
 async function followIncident(run: TicketRun, notice: WaitForPersonOptions['notice']): Promise<void> {
   const wasUrgent = isUrgent(run.ticket.severity);
   await updatePlace(run);
+  if (run.ticket.withheldPage?.isLeftToAlert) return;
   if (!wasUrgent && isUrgent(run.ticket.severity)) await notify(run, 'announce that the incident is urgent', notice);
 }
 

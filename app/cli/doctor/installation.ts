@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import type { HttpTarget } from '../../../src/config/notify.js';
+import type { HttpTarget, NotesTarget } from '../../../src/config/notify.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../../src/domain/finding.js';
 import { describePortFailure, probePort } from '../../../src/host/probe-port.js';
+import { checkNotesAccess } from '../../../src/notify/pagerduty-notes.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import type { Env } from '../../../src/util/env.js';
 import { openKeyring } from '../../client/payload-keys.js';
@@ -37,7 +38,18 @@ export async function installationFindings({
     )),
     ...(await slackFindings(config, env, reach)),
     ...(config.intake ? [await secretFinding('intake', config.intake.token, env, reach)] : []),
+    ...alertPagingFindings(config),
   ];
+}
+
+/** Tells a team that uses PagerDuty if nothing that Medic finds out about an alert would get there. */
+function alertPagingFindings({ intake, tools, notify, waits }: MedicConfig): Finding[] {
+  const types = notify.map(({ type }) => type);
+  const isRelevant = (intake || tools?.alertmanager) && (intake?.pagerduty || types.includes('pagerduty'));
+  if (!isRelevant || waits.pageForAlerts || types.includes('pagerduty-notes')) return [];
+  const seen =
+    'findings about alerts do not reach PagerDuty: add a `notify` target with `type: pagerduty-notes`, or set `waits.pageForAlerts` if your alerts reach only Medic';
+  return [{ check: 'PagerDuty notes', state: 'absent', seen }];
 }
 
 async function evidenceFinding(home: string): Promise<Finding> {
@@ -76,7 +88,7 @@ const secretFinding = (name: string, source: SecretSource, env: Env, reach: Chec
     return `the token is in ${source.env ?? source.file}`;
   });
 
-async function targetFinding(target: HttpTarget, env: Env, reach: CheckScope): Promise<Finding> {
+async function targetFinding(target: HttpTarget | NotesTarget, env: Env, reach: CheckScope): Promise<Finding> {
   const name = `notify ${target.name}`;
   if (reach === 'files')
     return checkSecret(name, reach, async () => {
@@ -84,6 +96,8 @@ async function targetFinding(target: HttpTarget, env: Env, reach: CheckScope): P
       return "the notification target's secret is readable";
     });
   try {
+    if (target.type === 'pagerduty-notes')
+      return { check: name, ...(await checkNotesAccess({ ...target, token: await readSecret(target.token, env) })) };
     const address = await resolveTargetAddress(target, env);
     if (!URL.canParse(address)) return fix(name, "the notification target's secret is not a valid URL");
     const url = new URL(address);
@@ -99,12 +113,15 @@ async function targetFinding(target: HttpTarget, env: Env, reach: CheckScope): P
 }
 
 /** Reads the target's secret even if the address does not need it, so that a missing secret is detected. */
-async function resolveTargetAddress(target: HttpTarget, env: Env): Promise<string> {
+async function resolveTargetAddress(target: HttpTarget | NotesTarget, env: Env): Promise<string> {
   switch (target.type) {
     case 'slack':
       return readSecret(target.address, env);
     case 'webhook':
       await readSecret(target.secret, env);
+      return target.url;
+    case 'pagerduty-notes':
+      await readSecret(target.token, env);
       return target.url;
     case 'pagerduty':
       await readSecret(target.routingKey, env);

@@ -135,11 +135,12 @@ function getPlace(members: Members, own: Member): Place {
   return { path, effects: effects.map(toEffect) };
 }
 
-const toEffect = ({ ticket, severity, symptom, hasRecovered }: Member): Effect => ({
+const toEffect = ({ ticket, severity, symptom, hasRecovered, sign }: Member): Effect => ({
   ticket,
   severity,
   symptom,
   state: hasRecovered ? 'recovered' : 'waiting',
+  ...(sign === 'alert' && { isAlert: true }),
 });
 
 function getPath(members: Members, from: Member): readonly string[] {
@@ -153,7 +154,8 @@ function getPath(members: Members, from: Member): readonly string[] {
 export function listRegrouped(before: GateState, after: GateState): readonly GateNews[] {
   if (before.members === after.members) return [];
   const [old, current] = [index(before), index(after)];
-  const describe = (one?: Member) => one?.wait && `${one.wait.lead} ${one.severity} ${one.hasRecovered}`;
+  const describe = (one?: Member) =>
+    one?.wait && `${one.wait.lead} ${one.severity} ${one.sign === 'alert'} ${one.hasRecovered}`;
   const woken = [...new Set([...old.keys(), ...current.keys()])].flatMap((ticket) => {
     const [was, is] = [old.get(ticket), current.get(ticket)];
     const leads = describe(was) === describe(is) ? [] : [was, is].flatMap((one) => one?.wait?.lead ?? []);

@@ -61,6 +61,8 @@ export interface Member extends Applicant {
 export interface Effect extends Pick<Presence, 'ticket' | 'severity' | 'symptom'> {
   /** A `separate` ticket has left the incident without recovering. */
   readonly state: 'waiting' | 'recovered' | 'separate';
+  /** Set if all of its symptoms are alerts. */
+  readonly isAlert?: true;
 }
 
 /** A ticket's place in its incident. */

@@ -21,6 +21,21 @@ export const NOTIFICATION_KINDS = [
 
 export type NotificationKind = (typeof NOTIFICATION_KINDS)[number];
 
+/** Identifies an alert to PagerDuty: by the incident that it came from, or by its labels. */
+export type AlertReference =
+  | { readonly incident: string }
+  | { readonly labels: Readonly<Record<string, string>>; readonly since: Instant };
+
+/** What Medic has found, for the people whom an alert has already reached. */
+export interface Findings {
+  /** The same for as long as the conclusion is. */
+  readonly id: string;
+  readonly text: string;
+  readonly alerts: readonly AlertReference[];
+  /** The tickets whose alerts these findings explain too. */
+  readonly effects: readonly TicketId[];
+}
+
 export interface Notification {
   /** Idempotency key. It is the same on every retry, so that receivers can deduplicate. */
   readonly event: string;
@@ -39,6 +54,8 @@ export interface Notification {
   readonly next: string;
   /** The ticket's web page, or the overview if there is no ticket. Omitted if Medic serves no web page. */
   readonly url?: string;
+  /** Not part of a webhook's body. */
+  readonly findings?: Findings;
 }
 
 const KIND_LABELS: Readonly<Record<NotificationKind, string>> = {

@@ -49,8 +49,8 @@ export interface Ticket {
   readonly dependsOn?: readonly string[];
   /** The service whose outage this ticket is, or was, taken to be a symptom of. */
   readonly upstream?: Upstream;
-  /** The page that was not sent, because another ticket has paged for the same fault. */
-  readonly withheldPage?: { readonly kind: NoticeKind; readonly text: string };
+  /** The page that was not sent, because an alert or another ticket has paged for the same fault. */
+  readonly withheldPage?: { readonly kind: NoticeKind; readonly text: string; readonly isLeftToAlert?: true };
   /** The message of the worst violation, used as the incident's title. */
   readonly symptom: string;
   readonly severity: Severity;
