@@ -12,26 +12,26 @@ import { toOneLine, truncateText } from '../../domain/text/plain-text.js';
 import { readAlertOrigin } from './alert-origin.js';
 import type { ParsedEvent } from './parsed-event.js';
 
-const Labels = z.record(z.string(), z.string());
-const time = z.iso.datetime({ offset: true });
+/** Go encodes an empty map as `null` if it was never allocated. */
+const Labels = z
+  .record(z.string(), z.string())
+  .nullish()
+  .transform((labels) => labels ?? {});
+
+export const SentAlert = z.object({
+  status: z.enum(['firing', 'resolved']),
+  labels: Labels,
+  annotations: Labels,
+  startsAt: z.iso.datetime({ offset: true }),
+  generatorURL: z.string().catch(''),
+});
+
+export type SentAlert = z.infer<typeof SentAlert>;
 
 /** Alertmanager and Grafana send the same fields, labelled as version 4 and version 1 respectively. */
 const Webhook = z.object({
   version: z.enum(['4', '1']),
-  alerts: z
-    .array(
-      z.object({
-        status: z.enum(['firing', 'resolved']),
-        labels: Labels.refine(({ alertname }) => alertname !== undefined && alertname !== '', {
-          error: 'need `alertname`',
-        }),
-        // Go encodes an empty map as `null` if it was never allocated.
-        annotations: Labels.nullish().transform((annotations) => annotations ?? {}),
-        startsAt: time,
-        generatorURL: z.string().catch(''),
-      }),
-    )
-    .min(1),
+  alerts: z.array(SentAlert).min(1),
   truncatedAlerts: z.number().catch(0),
 });
 
@@ -63,15 +63,19 @@ export function parseAlertmanagerWebhook(body: string, secrets: KnownSecrets): P
 
 const ALERTS_PER_BATCH = 200;
 
-/** Yields between batches. Parsing 20,000 alerts at once would make the worker miss its heartbeats. */
+/** Yields between batches. Masking 20,000 alerts at once would make the worker miss its heartbeats. */
+export async function readAlerts(sent: readonly SentAlert[], secrets: KnownSecrets): Promise<readonly Alert[]> {
+  const mask = createMask(secrets);
+  const alerts: Alert[] = [];
+  for (const alert of sent)
+    if (alerts.push(toAlert(alert, mask, alerts.length)) % ALERTS_PER_BATCH === 0) await setImmediate();
+  return alerts;
+}
+
 export async function parseWebhookInBatches(body: string, secrets: KnownSecrets): Promise<ParseAlertsResult> {
   const read = readWebhook(body);
   if ('why' in read) return { ok: false, why: read.why };
-  const mask = createMask(secrets);
-  const alerts: Alert[] = [];
-  for (const alert of read.alerts)
-    if (alerts.push(toAlert(alert, mask, alerts.length)) % ALERTS_PER_BATCH === 0) await setImmediate();
-  return { ok: true, alerts, truncated: read.truncatedAlerts };
+  return { ok: true, alerts: await readAlerts(read.alerts, secrets), truncated: read.truncatedAlerts };
 }
 
 function readWebhook(body: string): z.infer<typeof Webhook> | { readonly why: string } {
@@ -99,16 +103,16 @@ function createMask(secrets: KnownSecrets): Mask {
 /** Masking is slow, and few alerts of a storm keep their details anyway. */
 const MAX_DETAILED_ALERTS = 200;
 
-function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], mask: Mask, index: number): Alert {
+function toAlert(alert: SentAlert, mask: Mask, index: number): Alert {
   const { status, labels, annotations, startsAt } = alert;
   // Redact before truncating, because a truncated secret would not be recognised.
   const clean = Object.fromEntries(
     Object.entries(labels).map(([name, value]) => [name, toOneLine(mask(name, value), MAX_NAME)]),
   );
   const annotationText = mask('summary', annotations.summary ?? annotations.message ?? annotations.description ?? '');
-  const alertText =
-    annotationText.trim() === '' ? `alert ${labels.alertname}` : `alert ${labels.alertname}: ${annotationText}`;
-  const key = getAlertKey(labels);
+  const title = `alert ${clean.alertname || 'without a name'}`;
+  const alertText = annotationText.trim() === '' ? title : `${title}: ${annotationText}`;
+  const key = getAlertKey(Object.keys(labels).length > 0 ? labels : { annotationText });
   const details = status === 'firing' && index < MAX_DETAILED_ALERTS && formatDetails(annotations, clean, mask);
   const since = instant(Date.parse(startsAt));
   const origin = readAlertOrigin(alert, mask);

@@ -1,0 +1,25 @@
+import type { SubjectContexts } from '../../activities/subject-context.js';
+import { type AlertEstate, type AlertMatcher, indexHosts } from '../../src/domain/dispatch/resolve-alert.js';
+import { type Estate, planImplicitSubjects } from '../config/implicit-subjects.js';
+
+/** Without `contexts`, the nodes of services are unknown, so an alert about one resolves to its host. */
+export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new Map()): AlertEstate {
+  const { placeHost, placeWorkload, placeOther } = planImplicitSubjects(estate);
+  const services = new Map<string, AlertMatcher>();
+  for (const config of estate.subjects) {
+    const declared = 'unit' in config ? [String(config.unit)] : [];
+    const onHosts = config.hosts.flatMap((host) => host.container ?? host.services);
+    const units = [config.name, ...declared, ...onHosts].map((unit) => unit.replace(/\.service$/, ''));
+    services.set(config.name, { units, kubernetes: config.kubernetes });
+  }
+  for (const [name, { findNodeAt, subject }] of contexts)
+    services.set(name, { ...services.get(name), findNodeAt, alertNames: subject.alertNames });
+  const hosts = estate.hosts.map((host) => ({
+    // A container can have the address of the machine that runs it.
+    names: [host.name, host.alias, ...(host.container ? [] : [host.address, host.ssh?.address])].flatMap(
+      (one) => one ?? [],
+    ),
+    placement: placeHost(host),
+  }));
+  return { services, findHost: indexHosts(hosts), placeWorkload, catchAll: placeOther().subject };
+}

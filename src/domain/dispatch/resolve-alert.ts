@@ -1,0 +1,132 @@
+import type { Target } from '../ids.js';
+import {
+  listHostLabels,
+  listUnitLabels,
+  parseHost,
+  readInstance,
+  readWorkload,
+  type Workload,
+} from './alert-labels.js';
+
+type Labels = Readonly<Record<string, string>>;
+
+interface Placement {
+  readonly subject: string;
+  readonly target: Target | null;
+}
+
+export interface ResolvedAlert extends Placement {
+  readonly kind: 'service' | 'workload' | 'host' | 'nothing';
+}
+
+export interface AlertMatcher {
+  /** Returns the node at an address, or `null` if no node or several nodes match. */
+  readonly findNodeAt?: (address: string) => Target | null;
+  /** Matches the names of the usual alerts for this type of service. */
+  readonly alertNames?: RegExp;
+  /** The names of its systemd units and containers. */
+  readonly units?: readonly string[];
+  /** Each workload is `KIND/NAME`. */
+  readonly kubernetes?: { readonly namespace: string; readonly workloads: readonly string[] };
+}
+
+interface AlertHost {
+  /** Every name and address that the configuration has for the host. */
+  readonly names: readonly string[];
+  readonly placement: Placement;
+}
+
+/** Everything that an alert can be about. */
+export interface AlertEstate {
+  readonly services: ReadonlyMap<string, AlertMatcher>;
+  readonly findHost: (label: string) => AlertHost | null;
+  readonly placeWorkload: (workload: Workload) => Placement;
+  readonly catchAll: string;
+}
+
+const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster', 'service', 'job'] as const;
+
+/** Finds what an alert is about, from its labels alone: a service, else a workload, else a known host, else nothing. */
+export function resolveAlert({ labels }: { readonly labels: Labels }, estate: AlertEstate): ResolvedAlert {
+  const workload = readWorkload(labels);
+  const hostLabels = listHostLabels(labels);
+  const host = hostLabels.map(estate.findHost).find(Boolean);
+  // The machine under a pod does not make the pod a part of the service that runs on that machine.
+  const addresses = workload?.name
+    ? [workload.pod, ...(/kubelet|cadvisor/.test(labels.job ?? '') ? [] : readInstance(labels))]
+    : [...readInstance(labels), labels.address, labels.store, ...(host?.names ?? hostLabels.map(parseHost))];
+  const findNode = ({ findNodeAt }: AlertMatcher = {}) =>
+    [labels.medic_target, ...addresses].map((address) => address && findNodeAt?.(address)).find(Boolean) ?? null;
+
+  const service = findService({ labels, workload, findNode }, estate.services);
+  if (service) return { kind: 'service', subject: service, target: findNode(estate.services.get(service)) };
+  const isOfNamespace = hostLabels.length === 0 || labels.persistentvolumeclaim;
+  if (workload && (workload.name || isOfNamespace)) return { kind: 'workload', ...estate.placeWorkload(workload) };
+  if (host) return { kind: 'host', ...host.placement };
+  // Nearly every alert of a host has `instance`, so that label keeps the alerts of an unknown host together.
+  const unknownHost = [...readInstance(labels), ...hostLabels].map(parseHost).find(Boolean);
+  return { kind: 'nothing', subject: estate.catchAll, target: unknownHost ?? null };
+}
+
+interface Clues {
+  readonly labels: Labels;
+  readonly workload: Workload | null;
+  readonly findNode: (service: AlertMatcher) => Target | null;
+}
+
+/** If the labels name no service, matches by workload, node or alert name, provided that exactly one service fits. */
+function findService({ labels, workload, findNode }: Clues, services: AlertEstate['services']): string | null {
+  const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && services.has(name));
+  if (named !== undefined) return named;
+  // A `medic_subject` label that matches none of the configured services refers to another cluster.
+  if (labels.medic_subject !== undefined) return null;
+  const { alertname = '' } = labels;
+  const list = (fits: (service: AlertMatcher, name: string) => unknown) =>
+    [...services].flatMap(([name, service]) => (fits(service, name) ? name : []));
+  const isElsewhere = ({ kubernetes }: AlertMatcher) =>
+    workload?.name && kubernetes && kubernetes.namespace !== workload.namespace;
+  const byNode = list((service) => !isElsewhere(service) && findNode(service));
+  const byName = list(({ alertNames }, name) => startsWithName(alertname, name) || alertNames?.test(alertname));
+  const units = listUnitLabels(labels);
+  return (
+    getOnly(list((service) => workload && ownsWorkload(service, workload))) ??
+    // If several services share the alert's host, its name or unit decides between them.
+    getOnly(byNode.filter((name) => byName.includes(name))) ??
+    getOnly(byNode.filter((name) => services.get(name)?.units?.some((unit) => units.includes(unit)))) ??
+    getOnly(byName.length > 0 ? byName : byNode)
+  );
+}
+
+function ownsWorkload({ kubernetes }: AlertMatcher, { namespace, kind, name = '' }: Workload): boolean {
+  const owner = kind === 'pod' ? `statefulset/${name.replace(/-\d+$/, '')}` : `${kind}/${name}`;
+  const cluster = owner.replace(/^statefulset(.+)-(pd|tikv)$/, 'tidbcluster$1');
+  return kubernetes?.namespace === namespace && kubernetes.workloads.some((one) => one === owner || one === cluster);
+}
+
+/** Compares whole words. For example, `PostgreSQLDown` matches `postgresql`. */
+function startsWithName(alertName: string, subject: string): boolean {
+  const [prefix] = new RegExp(`^${subject.split(/[\W_]+/).join('[-_]?')}`, 'i').exec(alertName) ?? [];
+  return prefix !== undefined && !/[a-z]/.test(alertName.charAt(prefix.length));
+}
+
+const getOnly = <T>(items: readonly T[]): T | null => (items.length === 1 ? (items[0] ?? null) : null);
+
+const isFullName = (name: string): boolean => /\.[a-z][^.]*$/.test(name);
+const shorten = (name: string): string => (isFullName(name) ? name.replace(/\..*/, '') : name);
+const normalize = (text: string) => parseHost(text)?.replace(/^(localhost|::1)$/, '127.0.0.1');
+
+/** A short name matches a full one, but two full names must be equal. A label that fits several hosts finds none. */
+export function indexHosts(hosts: readonly AlertHost[]): AlertEstate['findHost'] {
+  const index = new Map<string, { readonly host: AlertHost; readonly names: readonly string[] }[]>();
+  for (const host of hosts) {
+    const names = host.names.flatMap((name) => normalize(name) ?? []);
+    for (const short of new Set(names.map(shorten))) index.set(short, [...(index.get(short) ?? []), { host, names }]);
+  }
+  return (label) => {
+    const name = normalize(label) ?? '';
+    const isOtherDomain = (known: string) => isFullName(name) && known.startsWith(`${shorten(name)}.`);
+    const similar = index.get(shorten(name)) ?? [];
+    const exact = similar.filter(({ names }) => names.includes(name));
+    return getOnly(exact.length > 0 ? exact : similar.filter(({ names }) => !names.some(isOtherDomain)))?.host ?? null;
+  };
+}
