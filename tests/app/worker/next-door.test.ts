@@ -25,9 +25,9 @@ const SERVICES = [
   { name: 'preview', host: 'web-1', dependsOn: ['db'], found: deployed(1), environment: 'staging' },
 ];
 
-async function look(service: string, host: string) {
+async function look(service: string, host: string, services = SERVICES) {
   const read: string[] = [];
-  const contexts = SERVICES.map(({ name, host, found, ...rest }) => {
+  const contexts = services.map(({ name, host, found, ...rest }) => {
     const machines = new Map([[host, host]]);
     const listNodes = async () => [{ name: host, host, isUp: true }];
     const readChanges = async () => read.push(name) && found;
@@ -50,6 +50,11 @@ it("reads only the visible services on a node's host, its dependencies and their
     unread: ['cache/web-1'],
   });
   expect(read.sort()).toEqual(['cache', 'db', 'links']);
+});
+
+it('does not read a visible service on a host that also runs a hidden one', async () => {
+  const placed = SERVICES.map((one) => ({ ...one, hostSettings: [{ name: one.host, address: one.host }] }));
+  expect((await look('db', 'db-1', placed)).read).toEqual(['links']);
 });
 
 it("shows a server its client's deploy, which the rules do not revert", async () => {

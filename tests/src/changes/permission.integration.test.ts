@@ -76,6 +76,14 @@ describe('before anyone is asked', () => {
     expect([ruling.kind, proposal.steps[0].runsAs]).toEqual(['needs-approval', undefined]);
   });
 
+  it.each(['timeout 5 sudo -n cat /etc/db.conf', "sh -c 'sudo -n cat /etc/db.conf'"])(
+    'keeps the query step `%s` within the level',
+    async (command) => {
+      const step = { ...call(command), action: null, isCheck: true, inverse: { kind: 'none' } };
+      expect(await checkPermission(step, openHost('restart', '*').hosts)).toHaveProperty('refusal');
+    },
+  );
+
   it('refuses an Ansible play for a host below `repair`', async () => {
     const play = {
       kind: 'shell',
