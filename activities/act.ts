@@ -128,7 +128,7 @@ function buildCommand(step: Step, key: JournalKey, owner: SubjectContext, deps: 
     const once = await onHost.runOnce({ key, command: command.value, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
     const residents = listResidents(deps.subjectContexts, listPlaces(owner, call.host));
-    const known = await readSecrets({ owner, residents }, null);
+    const known = await readSecrets({ owner, residents });
     const printed = isWanted && (await storeOutput(once.outcome, call, known, deps));
     return () => ({ ...toShellOutcome(once, { journal, host, known }), ...(printed && { printed }) });
   });

@@ -5,7 +5,9 @@ import { reuseRecentResponses } from '../src/subject/attach.js';
 import { expandPlan, findAction, findDetachedStep } from '../src/subject/plan.js';
 import type { PolicyEvaluationInput } from '../workflows/activity-contract.js';
 import { findVisibleService, listVisibleServices } from './estate.js';
+import { listPlaces, listResidents } from './host-sight.js';
 import { hasNeighbours } from './neighbours.js';
+import { readSecrets } from './query-route.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface PlanOwners {
@@ -25,8 +27,12 @@ export function resolveOwners(
   input: PolicyEvaluationInput,
 ): PlanOwners & { readonly drafts: readonly StepDraft[]; readonly refusal: Refusal | null } {
   const name = getActionSubject(input);
-  const open = (context: SubjectContext) =>
-    input.applied || input.appliedBefore ? context : reuseRecentResponses(context);
+  const open = (owner: SubjectContext): SubjectContext => ({
+    ...(input.applied || input.appliedBefore ? owner : reuseRecentResponses(owner)),
+    // A signal shows its process's command line, which may be another service's.
+    readSecrets: (host) =>
+      readSecrets({ owner, residents: listResidents(contexts, listPlaces(owner, host ?? '')) }, host),
+  });
   const owners = { own: open(getSubjectContext(contexts, name)), others: new Map<string, SubjectContext>() };
   const given = input.drafts.map((draft) => normaliseService(draft, name));
   for (const service of new Set(given.flatMap((draft) => draft.service ?? []))) {

@@ -149,11 +149,10 @@ function allowNetworkTests(contexts: SubjectContexts, from: string, owner: Subje
  * Lists the secrets of every service on the host. A neighbour's password may be a word such as `postgres`. If the
  * owner's prompt has that word anyway, masking it would only hide the owner's paths and names.
  */
-export async function readSecrets({ owner, residents }: Route, call: Call | null): Promise<string[]> {
-  const isShell = call?.kind === 'shell';
+export async function readSecrets({ owner, residents }: Route, onHost?: string): Promise<string[]> {
   const [own = [], ...others] = await Promise.all([
-    owner.readSecrets?.(isShell ? call.host : undefined),
-    ...residents.map(({ context, host }) => context.readSecrets?.(isShell ? host : undefined)),
+    owner.readSecrets?.(onHost),
+    ...residents.map(({ context, host }) => context.readSecrets?.(onHost && host)),
   ]);
   const { promptContext } = owner.subject;
   return [...new Set([...own, ...others.flatMap((one) => one ?? []).filter((one) => !promptContext.includes(one))])];

@@ -34,7 +34,10 @@ const QUERY_TIMEOUT_MS = 10_000;
 
 /** A non-zero exit, a refusal or an unresponsive port is recorded as evidence and fails no activity. */
 export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'look' | 'lookAtPicture'> {
-  const listSecrets = async (route: Route, call: Call | null) => [...deps.secrets, ...(await readSecrets(route, call))];
+  const listSecrets = async (route: Route, call: Call | null) => [
+    ...deps.secrets,
+    ...(await readSecrets(route, call?.kind === 'shell' ? call.host : undefined)),
+  ];
   // The secrets are listed again after a query, because a comparison that ran meanwhile may have found a new one.
   const describe = async (route: Route, seen: Parameters<typeof describeEvidence>[0]) =>
     withStorageErrors(describeEvidence(seen, { store: deps.evidence, known: await listSecrets(route, seen.call) }));

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { resolveOwners } from '../../activities/plan-owners.js';
 import { createProbeActivities, createProbeRunner } from '../../activities/probe.js';
 import { createQueryActivities, type QueryDeps } from '../../activities/query.js';
 import { createSampleActivities } from '../../activities/sample.js';
@@ -14,6 +15,7 @@ import { formatEvidenceLine } from '../../src/domain/render/narrative.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import { EMPTY_OUTCOME, type Host } from '../../src/host/host.js';
 import type { HostSettings } from '../../src/host/settings.js';
+import type { PolicyEvaluationInput } from '../../workflows/activity-contract.js';
 import { createLampContext } from './lamp-subject.js';
 import { createSharedHost } from './shared-host.js';
 
@@ -298,4 +300,10 @@ describe('a query that is a step of a plan', () => {
     const request = { own: 'shop', step, phase: 'proposing', agent: 'triage' } as const;
     expect(await addServiceConsent(deps, request, { kind: 'read', reason: '' })).toMatchObject({ kind });
   });
+});
+
+it('prepares a plan with the secrets of every service on the host', async () => {
+  const { deps } = openEstate({ vault: { on: [WEB], isPrivate: true, readSecrets: async () => ['alpha-7f3k'] } });
+  const { own } = resolveOwners(deps.subjectContexts, { ticket, drafts: [] } as unknown as PolicyEvaluationInput);
+  expect(await own.readSecrets?.('web-1')).toEqual(['alpha-7f3k']);
 });
