@@ -1,4 +1,5 @@
 import { ESTATE_API } from '../src/domain/diagnosis/query.js';
+import { isImplicitSubject } from '../src/domain/ids.js';
 import { findClosestMatch } from '../src/util/closest.js';
 import type { SubjectContext, SubjectContexts } from './subject-context.js';
 
@@ -14,6 +15,7 @@ export function listVisibleServices(contexts: SubjectContexts, from: string): Su
 
 /** Returns the service `name` if a ticket of the service `from` may query it. A service always sees itself. */
 export function findVisibleService(contexts: SubjectContexts, from: string, name: string): SubjectContext | undefined {
+  if (isImplicitSubject(name) && !isImplicitSubject(from)) return undefined;
   const [own, other] = [contexts.get(from), contexts.get(name)];
   return own && other && canSee(own, other) ? other : undefined;
 }

@@ -13,7 +13,7 @@ import type { SubjectContext } from './subject-context.js';
 
 export interface ReasoningDeps {
   /** The model or rules to use, keyed by service name, or by agent name for an agent run. */
-  readonly subjectContexts: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
+  readonly subjectContexts: { get(name: string): Pick<SubjectContext, 'reasoner'> | undefined };
   readonly evidence: EvidenceStore;
   readonly onFailure?: (failure: ModelFailureNote) => void;
 }

@@ -34,6 +34,7 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
 
 export type HostAccess = Pick<SubjectContext, 'hosts' | 'hostSettings' | 'physicalMachines'>;
 
+/** Lists the declared services. A worker's `get` and `has` also find the implicit subjects. */
 export type SubjectContexts = ReadonlyMap<string, SubjectContext>;
 
 /** Throws if this worker is not configured for the service. A retry on another worker may succeed. */

@@ -1,8 +1,10 @@
 import type { SourceProtocol } from '../src/checks/definition.js';
+import { isImplicitSubject } from '../src/domain/ids.js';
 import type { KnownType, SubjectType } from '../src/subject-type/type.js';
 import { RATE_LIMITER_TYPE } from './rate-limiter/type.js';
 import { REDIS_TYPE } from './redis/type.js';
 import { SERVICE_TYPE } from './service/type.js';
+import { IMPLICIT_TYPE } from './shared/implicit/type.js';
 import { TIKV_TYPE } from './tikv/type.js';
 
 const subjectTypes: [SubjectType, ...SubjectType[]] = [
@@ -32,7 +34,8 @@ export function getSubjectType(name: string): SubjectType {
 }
 
 /** Guesses a service's type from its name, for records such as old tickets that have no type. Defaults to TiKV. */
-export const inferSubjectType = (subject: string): KnownType => findKnownType(subject) ?? SUBJECT_TYPES[0];
+export const inferSubjectType = (subject: string): KnownType =>
+  isImplicitSubject(subject) ? IMPLICIT_TYPE : (findKnownType(subject) ?? SUBJECT_TYPES[0]);
 
 /** A YAML health check on any type of service can read data through any of these protocols. */
 export const listSourceProtocols = (): readonly SourceProtocol[] =>

@@ -21,6 +21,7 @@ import { getProcessIdentity } from '../../src/util/process-identity.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { listOwnSecrets } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
+import { watchesEstate } from '../config/implicit-subjects.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { NAMESPACE } from '../instance/instance-handle.js';
 import { readRunningSettings } from '../instance/running-settings.js';
@@ -147,10 +148,10 @@ function createInquiry(
 async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
   const running = await readRunningSettings(home);
   if (running) return running;
-  const { subjects, hosts, claude } = await loadMedicConfig(configFile);
-  if (subjects.length > 0)
+  const { subjects, hosts, tools, environment, claude } = await loadMedicConfig(configFile);
+  if (watchesEstate({ subjects, hosts, tools }))
     return buildWorkerSettings(
-      { profile: 'real', reasoner: { kind: 'rules' }, claude, configFile, hosts },
+      { profile: 'real', reasoner: { kind: 'rules' }, claude, configFile, hosts, tools, environment },
       {
         home: resolve(home),
         stage: resolve(home),

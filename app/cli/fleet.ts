@@ -22,7 +22,16 @@ import { printTicketLog } from './ticket-log.js';
 export interface FleetUpOptions
   extends Pick<
     InstanceOptions,
-    'home' | 'profile' | 'reasoner' | 'claude' | 'configFile' | 'hosts' | 'tools' | 'environment' | 'intake'
+    | 'home'
+    | 'profile'
+    | 'reasoner'
+    | 'claude'
+    | 'configFile'
+    | 'hosts'
+    | 'tools'
+    | 'environment'
+    | 'pollsAlerts'
+    | 'intake'
   > {
   readonly temporalPort?: number;
   readonly uiPort?: number;

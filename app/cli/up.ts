@@ -31,9 +31,13 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const printLine = createLinePrinter(screen);
   const options = { ...flags, ...(await selectReasoner(flags)) };
   const configFile = await resolveValidatedConfig(options.config, screen);
-  const { subjects, hosts, tools, environment, intake } = await loadMedicConfig(configFile);
+  const { subjects, hosts, tools, environment, pollsAlerts, intake } = await loadMedicConfig(configFile);
   if (watchesEstate({ subjects, hosts, tools }))
-    return runFleet(subjects, { ...options, profile: 'real', configFile, hosts, tools, environment, intake }, screen);
+    return runFleet(
+      subjects,
+      { ...options, profile: 'real', configFile, hosts, tools, environment, pollsAlerts, intake },
+      screen,
+    );
   const standalone = await findLabToMonitor(options);
   const { profile, why } = chooseTimingProfile(standalone ?? options);
   printHeading({ ...options, profile, reasoner: describeReasoner(options, process.env) }, screen);

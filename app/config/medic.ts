@@ -45,6 +45,14 @@ const HeartbeatInterval = Duration.refine((ms) => ms >= 3_000 && ms <= 600_000, 
   error: 'must be between `3s` and `10m`',
 });
 
+const Alerts = z.strictObject({
+  poll: z
+    .boolean()
+    .describe(
+      'Investigates every alert in `tools.alertmanager`, or else in `tools.prometheus`. The default is `true` if there are no `subjects`.',
+    ),
+});
+
 const RetentionPeriod = Duration.refine((ms) => ms >= 86_400_000, { error: 'must be at least `1d`' });
 const RetentionSection = z.strictObject({
   evidence: RetentionPeriod.optional().describe(
@@ -76,6 +84,7 @@ export const buildMedicConfigSchema = () =>
         'The services to monitor. With no services, `tools` or hosts, Medic monitors the lab.',
       ),
       intake: Intake.describe('The server for incoming alerts, webhooks and files. Read at startup.'),
+      alerts: Alerts.optional().describe('How Medic learns of alerts without a webhook. Read at startup.'),
       heartbeatInterval: HeartbeatInterval.optional().describe(
         "The time between a worker's heartbeats to Temporal, from `3s` to `10m`. Read at startup.",
       ),
@@ -114,6 +123,7 @@ export interface MedicConfig {
   readonly inventoryPath?: string;
   /** Settings of the HTTP endpoint that receives alerts. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
+  readonly pollsAlerts?: boolean;
   /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of services. */
   readonly heartbeatIntervalMs?: number;
   /** How long each kind of data is kept. If omitted, nothing is deleted. */
@@ -169,6 +179,9 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     }),
     ...(value.repairs && { repairs: value.repairs }),
     ...(value.claude && { claude: value.claude }),
+    ...((value.alerts?.poll ?? (subjects.length === 0 && (tools?.alertmanager ?? tools?.prometheus))) && {
+      pollsAlerts: true,
+    }),
     ...(intake ? { intake } : {}),
     ...(value.heartbeatInterval && { heartbeatIntervalMs: value.heartbeatInterval }),
     ...(value.retention && { retention: value.retention }),

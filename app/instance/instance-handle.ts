@@ -30,6 +30,7 @@ export interface InstanceOptions {
   readonly hosts?: Readonly<WorkerSettings['hosts']>;
   readonly tools?: WorkerSettings['tools'];
   readonly environment?: string;
+  readonly pollsAlerts?: boolean;
   /** Configuration of the HTTP endpoint that receives alerts. If omitted, no alerts are received. */
   readonly intake?: IntakeConfig;
   /** Configuration of the web page. If omitted, there is no page. */

@@ -53,6 +53,7 @@ export function buildWorkerSettings(
     | 'hosts'
     | 'tools'
     | 'environment'
+    | 'pollsAlerts'
     | 'intake'
     | 'waits'
     | 'knowledgeDir'
@@ -78,6 +79,7 @@ export function buildWorkerSettings(
     hosts: listKnownHosts(options.hosts ?? [], subjects),
     tools: options.tools,
     environment: options.environment,
+    pollsAlerts: options.pollsAlerts,
     profile: options.profile,
     reasoner: options.reasoner,
     claude: options.claude,

@@ -1,6 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { KnownType } from '../../src/subject-type/type.js';
 import { findKnownType } from '../../subjects/registry.js';
+import { IMPLICIT_TYPE } from '../../subjects/shared/implicit/type.js';
 import { getDefaultConfigFile, loadMedicConfig } from '../config/medic.js';
 
 /**
@@ -10,6 +11,7 @@ import { getDefaultConfigFile, loadMedicConfig } from '../config/medic.js';
  * @throws `MEDIC_CONFIG_MODULE` if medic.yaml does not define the type.
  */
 export async function loadRecordedType(name: string): Promise<KnownType> {
+  if (name === IMPLICIT_TYPE.name) return IMPLICIT_TYPE;
   if (!findKnownType(name)) await loadMedicConfig(getDefaultConfigFile());
   const type = findKnownType(name);
   if (type) return type;

@@ -229,7 +229,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       ),
     ),
     ...createReasoningActivities({
-      subjectContexts: new Map([...deps.agents, ...subjectContexts]),
+      subjectContexts: { get: (name) => subjectContexts.get(name) ?? deps.agents.get(name) },
       evidence,
       onFailure: metrics.recordModelFailure,
     }),

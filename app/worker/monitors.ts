@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import pLimit from 'p-limit';
-import { getTicketSubject } from '../../src/domain/ids.js';
+import { getTicketSubject, isImplicitSubject } from '../../src/domain/ids.js';
 import { buildProblem } from '../../src/domain/monitor/self-monitor.js';
 import { getMonitorId, getTaskQueues, WORKFLOWS } from '../../workflows/contract.js';
 import { listSubjects } from '../client/dispatcher-states.js';
@@ -77,7 +77,9 @@ export function checkRemovedServices({ client, taskQueue, subjects, isOnlyWorker
       if (!known && checkedMs > 0 && (isOnlyWorker || now() - checkedMs < CHECK_INTERVAL_MS)) return null;
       const { main } = getTaskQueues(taskQueue);
       const kept = new Set([...subjects, ...(isOnlyWorker ? [] : await listMonitoredSubjects(client, taskQueue))]);
-      const removed = (await listSubjects(client)).filter((subject) => !kept.has(subject));
+      const removed = (await listSubjects(client)).filter(
+        (subject) => !kept.has(subject) && !isImplicitSubject(subject),
+      );
       const running = removed.length > 0 ? await listRunningIds(client, WORKFLOWS.ticket, main) : [];
       const tickets = running
         .flatMap((id) => toTicketId(id) ?? [])

@@ -35,6 +35,7 @@ const buildSettingsSchema = () =>
     /** The top-level `tools` and `environment`, for alerts that belong to no service. */
     tools: Tools.optional(),
     environment: z.string().optional(),
+    pollsAlerts: z.boolean().optional(),
     /** `null` disables intake. Read at startup, so that a later error in medic.yaml does not stop a worker. */
     intake: IntakeConfigSchema.nullable(),
     web: WebSettingsSchema.optional(),

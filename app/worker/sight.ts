@@ -23,6 +23,7 @@ const ESTATE: Contribution<unknown> = {
 - A cause in another service always needs a probe, and that service's policy decides steps there. Another service's ticket is never a duplicate.`,
 };
 
+type Viewer = Pick<FleetSubject, 'hosts' | 'private'> & { readonly environment?: string };
 type Sighted = OpenSubject & Pick<SubjectContext, 'isPrivate' | 'hostSettings' | 'otherHosts'>;
 
 /** Returns a function that gives a service its view of the environment. One that is alone there gets no new API. */
@@ -37,9 +38,9 @@ export function openSight({ subjects, hosts }: Pick<WorkerSettings, 'subjects' |
       physicalMachines: mapPhysicalMachines(list),
     });
 
-  return (open: OpenSubject, config?: FleetSubject): Sighted => {
+  return (open: OpenSubject, config?: Viewer): Sighted => {
     if (!config) return open;
-    const otherHosts = byEnvironment.get(config.environment);
+    const otherHosts = byEnvironment.get(config.environment ?? '');
     const isVisible = (one: FleetSubject) => one !== config && one.environment === config.environment && !one.private;
     const subject = otherHosts || subjects.some(isVisible) ? extendService(open.subject, ESTATE) : open.subject;
     return { ...open, subject, otherHosts, hostSettings: config.hosts, isPrivate: config.private };

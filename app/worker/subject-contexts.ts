@@ -34,6 +34,7 @@ import { getMachineAddress, mapPhysicalMachines, openHosts } from '../config/hos
 import { attachPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
 import { openDependencies } from './dependencies.js';
+import { EstateContexts } from './implicit-contexts.js';
 import { openJsonStore } from './json-store.js';
 import { lookNextDoor } from './next-door.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
@@ -72,7 +73,14 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   const addSight = openSight(settings, env);
   const shareReads = createLoginPool();
   const dependencies = openDependencies(subjects, { ...deps, stateDir: snapshotDir });
-  const subjectContexts = new Map<string, SubjectContext>();
+  const subjectContexts = new EstateContexts(settings, {
+    ...deps,
+    addSight,
+    objects: openHomeStore(snapshotDir),
+    limit: limitSnapshots,
+    watch: DEFAULT_WATCH[profile],
+    times: getTimings(DEFAULT_WATCH[profile], settings.waits),
+  });
   const openMemory = (name: string) => openJsonStore(stateDir, `${name}.json`);
 
   async function openLab(dir: string): Promise<SubjectContext> {
@@ -176,8 +184,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   return {
     subjectContexts,
     graphs: dependencies.graphs,
-    close: async () =>
-      void (await Promise.all([dependencies.close(), ...contexts.map(({ observer }) => observer.close())])),
+    close: async () => void (await Promise.all([dependencies.close(), subjectContexts.close()])),
   };
 }
 

@@ -1,22 +1,37 @@
 import { loadPolicy } from '../../src/config/policy.js';
+import { isImplicitSubject } from '../../src/domain/ids.js';
 import { getEffectiveAutonomy, type PolicyFile } from '../../src/policy/policy-file.js';
 import { reloadMedicConfig } from '../config/config-reloader.js';
+import { type Estate, planImplicitSubjects } from '../config/implicit-subjects.js';
 import { knownNames } from '../config/known-names.js';
+import { DEFAULT_ENVIRONMENT } from '../config/shared-hosts.js';
 import type { FleetSubject } from '../config/subject.js';
 import type { WorkerSettings } from './settings.js';
+
+type Settings = Pick<WorkerSettings, 'policyFile' | 'configFile' | 'subjects'> & Partial<Omit<Estate, 'subjects'>>;
 
 /**
  * Returns a cluster's current policy. A cluster that has been removed from medic.yaml is only observed.
  *
  * @throws MedicError `MEDIC_CONFIG_*` if the configuration is invalid. No policy decision is made until it is fixed.
  */
-export async function loadSubjectPolicy(
-  name: string,
-  settings: Pick<WorkerSettings, 'policyFile' | 'configFile' | 'subjects'>,
-): Promise<PolicyFile> {
+export async function loadSubjectPolicy(name: string, settings: Settings): Promise<PolicyFile> {
+  if (isImplicitSubject(name)) return loadImplicitPolicy(name, settings);
   const started = settings.subjects.find((subject) => subject.name === name);
   if (!started) return (await loadPolicy(settings.policyFile, await knownNames())).policy;
   return buildPolicy(await reloadSubject(started, settings));
+}
+
+/** As for a service, lowering a host's autonomy applies at once, and raising it needs a restart. */
+async function loadImplicitPolicy(name: string, settings: Settings): Promise<PolicyFile> {
+  const find = (estate: Estate) => planImplicitSubjects(estate).byName.get(name);
+  const started = find({ hosts: [], ...settings });
+  const current =
+    started?.host?.autonomy === 'ask'
+      ? find(await reloadMedicConfig(settings.configFile, await knownNames()))
+      : started;
+  const environment = (current ?? started)?.environment ?? DEFAULT_ENVIRONMENT;
+  return { version: 1, environment, autonomy: current?.host?.autonomy ?? 'observe', preApproved: [] };
 }
 
 async function reloadSubject(

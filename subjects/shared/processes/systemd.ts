@@ -56,7 +56,7 @@ export function createSystemdRunner(programs: readonly string[], options: System
 }
 
 /** Before version 235, systemd omits `NRestarts`. Before version 240, it omits unset timestamps. */
-const PROPERTIES = [
+export const PROPERTIES = [
   'Id',
   'LoadState',
   'ActiveState',

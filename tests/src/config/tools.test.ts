@@ -10,7 +10,7 @@ it('applies top-level tools to each service that does not override them', () => 
     prometheus: { url: 'http://b:9090/prom' },
     alertmanager: { url: 'http://a:9093' },
   });
-  expect(read(top).warnings).toEqual(['medic.yaml: `tools` is set, but `subjects` lists no service that could use it']);
+  expect(read(top).warnings).toBeUndefined();
 });
 
 it.each([

@@ -1,0 +1,97 @@
+import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
+import { takeSnapshot } from '../../src/drift/snapshot/collect.js';
+import { advanceBaseline, openBaselineStore } from '../../src/drift/snapshot/store.js';
+import { openHomeStore } from '../../src/evidence/home.js';
+import type { OpenSubject } from '../../src/subject/type.js';
+import { pause } from '../../src/util/pause.js';
+import { nullIfNotFound } from '../client/open-run.js';
+import { type ImplicitSubject, planImplicitSubjects } from '../config/implicit-subjects.js';
+import type { ActivityDeps } from './activities.js';
+import { openImplicitSubject } from './implicit-contexts.js';
+import { openJsonStore } from './json-store.js';
+import type { WorkerSettings } from './settings.js';
+
+const MIN_INTERVAL_MS = 3_600_000;
+/** Lengthens the interval in a large estate, to 17 hours for 2,000 hosts. */
+const INTERVAL_PER_HOST_MS = 30_000;
+/** Lets the alerts that are already firing arrive first. */
+const FIRST_ROUND_MS = 20_000;
+const ROUND_PAUSE_MS = 10 * 60_000;
+
+/** Lists the hosts that an alert could open a ticket for. */
+function listHosts(settings: WorkerSettings): ImplicitSubject[] {
+  if (settings.subjects.length > 0 && !settings.intake && !settings.pollsAlerts) return [];
+  return [...planImplicitSubjects(settings).byName.values()].filter(({ host }) => host && host.transport !== 'none');
+}
+
+const getPendingName = (subject: string): string => `${subject}.pending`;
+
+export const listHostSnapshotFolders = (settings: WorkerSettings): string[] =>
+  listHosts(settings).flatMap(({ name }) => [name, getPendingName(name)]);
+
+/** Visits the hosts without a service, one at a time. Their snapshots are all that they cost until an alert fires. */
+export async function keepHostSnapshots(deps: ActivityDeps, signal: AbortSignal): Promise<void> {
+  const { settings, subjectContexts, dispatcher, secrets, log, now } = deps;
+  const hosts = listHosts(settings);
+  const intervalMs = Math.max(MIN_INTERVAL_MS, hosts.length * INTERVAL_PER_HOST_MS);
+  for (let waitMs = FIRST_ROUND_MS; hosts.length > 0 && !signal.aborted; waitMs = ROUND_PAUSE_MS) {
+    await pause(waitMs, signal);
+    for (const host of hosts) {
+      if (signal.aborted || deps.areTicketsLate()) break;
+      await visitHost(host.name, {
+        stateDir: settings.stateDir,
+        intervalMs,
+        secrets,
+        signal,
+        now,
+        open() {
+          const { open, isShared } = openImplicitSubject(host, subjectContexts, { env: process.env, now });
+          return isShared ? null : open;
+        },
+        readTickets: () => dispatcher.read(host.name).catch(nullIfNotFound),
+      }).catch((error) => log.warn({ subject: host.name, error: String(error) }, 'failed to take a snapshot'));
+    }
+  }
+}
+
+interface Visit extends Pick<ActivityDeps, 'secrets' | 'now'> {
+  readonly stateDir: string;
+  readonly intervalMs: number;
+  readonly signal?: AbortSignal;
+  /** Returns `null` if a service runs on the host, and so takes the snapshots. */
+  open(): OpenSubject | null;
+  /** Returns `null` if no alert has ever named the host. */
+  readTickets(): Promise<Pick<DispatcherState, 'tickets' | 'nextNumber'> | null>;
+}
+
+/**
+ * An alert may fire long after its fault began. So, except for the first, a snapshot becomes the healthy state only at
+ * the next visit, and only if the host has had no ticket in between.
+ */
+export async function visitHost(name: string, visit: Visit): Promise<void> {
+  const { stateDir, intervalMs, secrets, signal, now } = visit;
+  const memory = openJsonStore(stateDir, `host-visits/${name}.json`);
+  const last = (await memory.read()) as { readonly atMs: number; readonly nextNumber: number } | null;
+  if (last && now() - last.atMs < intervalMs) return;
+  const open = visit.open();
+  const { tickets = [], nextNumber = 0 } = (open && (await visit.readTickets())) ?? {};
+  if (tickets.length > 0) return;
+  await memory.write({ atMs: now(), nextNumber });
+  if (!open) return;
+  const objects = openHomeStore(stateDir);
+  const [healthy, pending] = [openBaselineStore(objects, name), openBaselineStore(objects, getPendingName(name))];
+  const nodes = open.subject.describeNodes?.(await open.observer.observe('vitals', signal)) ?? [];
+  for (const node of nodes.filter(({ isUp }) => isUp)) {
+    const snapshot = await takeSnapshot(
+      node,
+      { hosts: open.hosts, http: open.observer.http, secrets, now },
+      { signal },
+    );
+    if (!snapshot) continue;
+    const [baseline, waiting] = await Promise.all([healthy.read(node), pending.read(node)]);
+    if (!baseline) await healthy.write(node, advanceBaseline(null, snapshot));
+    else if (waiting && last?.nextNumber === nextNumber && Date.parse(waiting.latest.at) >= last.atMs)
+      await healthy.write(node, advanceBaseline(baseline, waiting.latest));
+    await pending.write(node, advanceBaseline(null, snapshot));
+  }
+}

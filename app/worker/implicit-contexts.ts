@@ -1,0 +1,142 @@
+import { listNeighbourData } from '../../activities/host-access.js';
+import { surveyHosts } from '../../activities/host-sight.js';
+import type { SubjectContext, SubjectContexts } from '../../activities/subject-context.js';
+import type { ToolsConfig } from '../../src/config/tools.js';
+import { describeAccess } from '../../src/host/access.js';
+import { type DriftDeps, openDrift } from '../../src/lasting/open-drift.js';
+import type { Reasoner } from '../../src/reasoner/reasoner.js';
+import { attach } from '../../src/subject/attach.js';
+import { attachTools } from '../../src/tools/contribution.js';
+import { openTools } from '../../src/tools/open.js';
+import type { Tool } from '../../src/tools/tool.js';
+import type { Env } from '../../src/util/env.js';
+import { openImplicit } from '../../subjects/shared/implicit/open.js';
+import type { ImplicitLayout } from '../../subjects/shared/implicit/state.js';
+import { getMachineAddress, mapPhysicalMachines, openHosts } from '../config/hosts.js';
+import { type ImplicitSubject, planImplicitSubjects } from '../config/implicit-subjects.js';
+import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
+import type { WorkerSettings } from './settings.js';
+import type { openSight } from './sight.js';
+
+type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> &
+  Pick<DriftDeps, 'objects' | 'limit' | 'warn'> &
+  Pick<SubjectContext, 'watch' | 'times'> & { readonly env: Env; readonly addSight: ReturnType<typeof openSight> };
+
+/** Lists only the declared services. An implicit subject is found by name, and opened when it is first needed. */
+export class EstateContexts extends Map<string, SubjectContext> {
+  readonly #implicit: ReadonlyMap<string, ImplicitSubject>;
+  readonly #opened = new Map<string, SubjectContext>();
+  /** Hosts share their tools, because an MCP server may be a process. */
+  readonly #tools = new Map<ToolsConfig, readonly Tool[]>();
+
+  constructor(
+    private readonly settings: WorkerSettings,
+    private readonly deps: Deps,
+  ) {
+    super();
+    this.#implicit = planImplicitSubjects(settings).byName;
+  }
+
+  override has(name: string): boolean {
+    return super.has(name) || this.#implicit.has(name);
+  }
+
+  override get(name: string): SubjectContext | undefined {
+    const implicit = this.#implicit.get(name);
+    if (implicit && !this.#opened.has(name)) this.#opened.set(name, this.#open(implicit));
+    return super.get(name) ?? this.#opened.get(name);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.values(), ...this.#opened.values()].map(({ observer }) => observer.close()));
+  }
+
+  #open(implicit: ImplicitSubject): SubjectContext {
+    const { settings, deps } = this;
+    const { name, environment } = implicit;
+    const { open: own, isClosed } = openImplicitSubject(implicit, this, deps);
+    const hosts = implicit.host ? [implicit.host] : [];
+    const tools = this.#tools.get(implicit.tools) ?? openTools(implicit.tools, deps.env);
+    this.#tools.set(implicit.tools, tools);
+    const access = { name: 'access', promptContext: isClosed ? undefined : describeAccess(hosts) };
+    const compared = openDrift(attach(own, { contribution: access }), { ...deps, onWarnings: undefined });
+    const open = deps.addSight(attachTools(compared, tools), { environment, hosts, private: isClosed });
+    let reasoner: Promise<Reasoner> | undefined;
+    return {
+      ...open,
+      reasoner: {
+        name: settings.reasoner.kind,
+        async reason(...args) {
+          reasoner ??= chooseReasoner(settings.reasoner, {
+            ...deps,
+            subject: open.subject,
+            hosts: [...open.hosts.keys()],
+          });
+          return (await reasoner).reason(...args);
+        },
+      },
+      watch: deps.watch,
+      times: deps.times,
+      environment,
+      listNeighbourData: (host, signal) =>
+        listNeighbourData([...this.values(), this.get(name) ?? []].flat(), { service: name, host }, signal),
+      configuredHosts: isClosed ? [] : hosts.flatMap((host) => [host.name, host.address]),
+      machines: new Map(hosts.map((host) => [host.name, getMachineAddress(host)])),
+      physicalMachines: mapPhysicalMachines(hosts),
+      kind: 'implicit',
+    };
+  }
+}
+
+/** A host is closed, and gets no login, if it runs a service that is private or in another environment. */
+export function openImplicitSubject(
+  implicit: ImplicitSubject,
+  contexts: SubjectContexts,
+  { env, now }: Pick<Deps, 'env' | 'now'>,
+) {
+  const { name, host, environment, hasWorkloads, tools } = implicit;
+  const hostSettings = host ? [host] : [];
+  const access = {
+    hosts: openHosts(hostSettings, env),
+    hostSettings,
+    physicalMachines: mapPhysicalMachines(hostSettings),
+  };
+  const residents = host ? surveyHosts(contexts, name).listServices(access, host.name) : [];
+  const isClosed = residents.some(({ context }) => context.isPrivate || context.environment !== environment);
+  const layout = {
+    name,
+    host: host && { name: host.name, address: host.address, sudo: host.sudo && !host.container, systemd: host.systemd },
+    isShared: residents.length > 0,
+    hasKubernetes: hasWorkloads && tools.kubernetes !== undefined,
+    lack: findLack(implicit, isClosed),
+  };
+  const open = openImplicit(layout, host && !isClosed ? access.hosts.get(host.name) : undefined, now);
+  return { open, isClosed, isShared: layout.isShared };
+}
+
+function findLack({ host, hasWorkloads, tools }: ImplicitSubject, isClosed: boolean): ImplicitLayout['lack'] {
+  if (hasWorkloads)
+    return tools.kubernetes
+      ? undefined
+      : {
+          name: 'the pods, their events and their logs',
+          reason: 'no Kubernetes cluster is configured for this namespace',
+          advice: 'Set `tools.kubernetes` in medic.yaml, so that Medic can read the workload.',
+        };
+  const name = "the host's units, disks and logs";
+  if (!host)
+    return {
+      name,
+      reason: "the alert's labels name no host or workload that Medic may read",
+      advice: 'Add its host to `inventory` or `hosts` in medic.yaml, or name its service in the label `medic_subject`.',
+    };
+  if (isClosed)
+    return {
+      name,
+      reason: `${host.name} runs a service that is private or in another environment`,
+      advice: "Name that service in the alert's label `medic_subject`, or read the host yourself.",
+    };
+  return host.transport === 'none'
+    ? { name, reason: `Medic has no login to ${host.name}`, advice: `Set \`transport: ssh\` for ${host.name}.` }
+    : undefined;
+}

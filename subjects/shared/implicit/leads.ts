@@ -1,0 +1,147 @@
+import type { Call } from '../../../src/domain/diagnosis/query.js';
+import { pickQuote } from '../../../src/domain/diagnosis/quote.js';
+import { msBetween, type Target } from '../../../src/domain/ids.js';
+import { sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
+import type { CandidateCause, QueryResponse } from '../../../src/subject/candidate.js';
+import type { Inquiry } from '../../../src/subject/failure-mode.js';
+import { KUBERNETES } from '../../../src/tools/kubernetes.js';
+import { describeProcessStatus } from '../processes/status.js';
+import { getUserFlag } from '../processes/systemd.js';
+import { type Clue, supported, withFacts } from '../verdicts/assessment.js';
+import { describeDisk, getFill, HIGH_PERCENT } from './disk-full.js';
+import { getSurvey, type ImplicitState, isDown, listUnits } from './state.js';
+import { listLabelledUnits, listNamedUnits } from './units.js';
+
+/** A query that is worth running for any alert, and what a person should hear of its response. */
+interface Lead {
+  readonly call: Call;
+  read(response: QueryResponse): Omit<Clue, 'id'> | null;
+}
+
+const RECENT_MS = 3_600_000;
+const TROUBLE = 'error|fail|fatal|panic|denied|refused|killed|stopped|exiting|timed out|no space|out of memory';
+/** Each of Medic's logins starts and stops a session, and a user's own systemd. */
+const LOGINS =
+  ' (sudo|sshd|sshd-session|systemd-logind|.sd-pam.)[[:]| systemd.([2-9]|1[0-9])|user@|user-runtime-dir|session-|User (Manager|Runtime)';
+
+const listSome = (items: readonly string[], max = 3): string =>
+  items.slice(0, max).join(', ') + (items.length > max ? ` and ${items.length - max} more` : '');
+
+function quoteLog(text: string, lines: readonly string[]): ReturnType<Lead['read']> {
+  const patterns = [/\b(ERROR|FATAL|PANIC)\b/, new RegExp(TROUBLE, 'i')];
+  const [line] = patterns.flatMap((pattern) => lines.findLast((one) => pattern.test(one)) ?? []);
+  return line ? { text, quote: pickQuote(line) } : null;
+}
+
+function listHostLeads(state: ImplicitState, violations: readonly Violation[]): Lead[] {
+  const { host } = state;
+  if (!host || !getSurvey(state)) return [];
+  const on = (command: string): Call => ({ kind: 'shell', host: host.name, command });
+  const readJournal = (source: string, options: string): Lead => ({
+    call: on(`journalctl -q --no-pager -o short-iso ${options}`),
+    read: ({ body }) => quoteLog(`${source} logged`, body.match(/^\d{4}-.*/gm) ?? []),
+  });
+  const [unit] = [...listNamedUnits(state, violations).map(({ name }) => name), ...listLabelledUnits(violations)];
+  return [
+    ...(unit ? [readJournal(unit, `--since=-1d -n 30${getUserFlag(host)} -u ${unit}`)] : []),
+    readJournal(host.name, `--since=-1h -n 2000 | grep -aiE '${TROUBLE}' | grep -avE '${LOGINS}' | tail -n 30`),
+    {
+      call: on(`find /etc -xdev -type f -mmin -1440 -printf '%TY-%Tm-%Td %TH:%TM %p\\n' | sort -r | head -n 20`),
+      read({ body }) {
+        const files = [...body.matchAll(/^\d\S+ (\d\S+) (\/.*)$/gm)].map(([, time, path]) => `${path} at ${time}`);
+        return files.length > 0 ? { text: `changed in the last day: ${listSome(files)}` } : null;
+      },
+    },
+  ];
+}
+
+const NAME = '[a-z0-9][a-z0-9.-]{0,252}';
+const WORKLOAD = new RegExp(`^(${NAME})(?:/([a-z]+)/(${NAME}))?$`);
+const API_ROOTS = new Map([
+  ...['pod', 'persistentvolumeclaim', 'service'].map((kind) => [kind, '/api/v1'] as const),
+  ...['deployment', 'statefulset', 'daemonset', 'replicaset'].map((kind) => [kind, '/apis/apps/v1'] as const),
+  ...['job', 'cronjob'].map((kind) => [kind, '/apis/batch/v1'] as const),
+]);
+
+/** A label that is not a valid Kubernetes name is never put into a path. */
+function listWorkloadLeads(target: Target, { pod: labelled, container }: Readonly<Record<string, string>>): Lead[] {
+  const [, namespace, kind = '', name = ''] = WORKLOAD.exec(target) ?? [];
+  if (!namespace) return [];
+  const isName = (text = '') => new RegExp(`^${NAME}$`).test(text);
+  const get = (path: string, root = '/api/v1'): Call => ({
+    kind: 'http',
+    api: KUBERNETES,
+    method: 'GET',
+    path: `${root}/namespaces/${namespace}/${path}`,
+  });
+  const readRow = (text: string, call: Call): Lead => ({
+    call,
+    read({ body }) {
+      const row = body.split('\n').find((line, at) => at > 0 && line.includes(name));
+      return row ? { text, quote: pickQuote(row) } : null;
+    },
+  });
+  // In kube-state-metrics' series about other objects, `pod` is the exporter's own.
+  const pod = kind === 'pod' ? name : name && isName(labelled) && labelled?.startsWith(name) && labelled;
+  const log = `pods/${pod}/log?tailLines=50${isName(container) ? `&container=${container}` : ''}`;
+  const root = API_ROOTS.get(kind);
+  return [
+    ...(root ? [readRow(`the ${kind}`, get(`${kind}s/${name}`, root))] : []),
+    ...(pod ? [`${log}&previous=true`, log] : []).map(
+      (path): Lead => ({ call: get(path), read: ({ body }) => quoteLog(`${pod} logged`, body.split('\n')) }),
+    ),
+    readRow('Kubernetes warns', get('events?fieldSelector=type%3DWarning&limit=50')),
+    { call: get('pods'), read: ({ evidence }) => ({ text: `in ${namespace}: ${evidence.line}` }) },
+  ];
+}
+
+export function listLeads(state: ImplicitState, violations: readonly Violation[]): Lead[] {
+  const [first] = sortBySeverity(violations);
+  return state.hasKubernetes
+    ? listWorkloadLeads(first?.target ?? '', first?.alert?.labels ?? {})
+    : listHostLeads(state, violations);
+}
+
+/** Lists what stands out on the host. None of it need be related to the alert. */
+export function listFindings(state: ImplicitState): string[] {
+  const units = listUnits(state);
+  const started = units.filter((unit) => !isDown(unit) && msBetween(unit.process.startedAt, state.at) < RECENT_MS);
+  return [
+    listSome(units.filter(isDown).map(({ name, process }) => `${name} ${describeProcessStatus(process)}`)),
+    listSome((getSurvey(state)?.disks ?? []).filter((disk) => getFill(disk) >= HIGH_PERCENT).map(describeDisk)),
+    started.length > 0 ? `started in the last hour: ${listSome(started.map(({ name }) => name))}` : '',
+  ].filter(Boolean);
+}
+
+function advise({ lack, survey, host }: ImplicitState): string {
+  if (lack) return lack.advice;
+  return survey?.known === false
+    ? `Check that ${host?.name} is up, from its console if need be. \`medic doctor\` tests Medic's login.`
+    : "These are leads, and none is confirmed as the cause. Declare the service under `subjects`, and Medic can also read the program's own state.";
+}
+
+/** Restates the alert with what was seen around it. Any cause that the evidence supports comes before it. */
+export function restateAlert({ state, target, violations }: Inquiry<ImplicitState>): CandidateCause<ImplicitState> {
+  const leads = listLeads(state, violations);
+  const claim = sortBySeverity(violations)[0]?.message ?? target;
+  return {
+    cause: { class: 'alert', target },
+    claim,
+    isSymptom: true,
+    advice: advise(state),
+    queries: leads.map(({ call }) => call),
+    assess({ getResponse, stateId }) {
+      const read = leads.flatMap(({ call, read }): Clue | [] => {
+        const response = getResponse(call);
+        const clue = response && (call.kind === 'shell' || response.evidence.exit === 200) && read(response);
+        return clue ? { ...clue, id: response.evidence.id } : [];
+      });
+      const clues = read.filter(({ quote }, at) => !quote || read.findIndex((one) => one.quote === quote) === at);
+      const { survey, lack, host } = state;
+      const unread = survey?.known === false ? `Medic cannot read ${host?.name}: ${survey.reason}` : lack?.reason;
+      const text = unread ?? listFindings(state).join('; ');
+      if (text) clues.splice(1, 0, { text, id: stateId });
+      return withFacts(supported(0.3, claim, { for: [stateId] }), ...clues);
+    },
+  };
+}
