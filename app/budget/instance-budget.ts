@@ -1,4 +1,5 @@
 import type { Client } from '@temporalio/client';
+import pLimit from 'p-limit';
 import { loadBudget } from '../../src/config/budget.js';
 import { type BudgetView, buildBudgetView } from '../../src/domain/budget/budget-view.js';
 import type { Ceilings } from '../../src/domain/budget/ceilings.js';
@@ -89,7 +90,10 @@ export function createOfflineBudget({ home, budgetFile, now }: BudgetFiles): Bud
     },
     settle: async () => {},
   };
-  return createJournaledBudget({ budget: decided, journal, now });
+  const { reserve, settle } = createJournaledBudget({ budget: decided, journal, now });
+  // Each decision must see the reservations before it, also if several tickets ask at once.
+  const oneByOne = pLimit(1);
+  return { reserve: (reservation) => oneByOne(() => reserve(reservation)), settle };
 }
 
 /**

@@ -20,6 +20,7 @@ const EXIT_BY_ERROR_CODE: Partial<Record<ErrorCode, number>> = {
   MEDIC_INSTANCE_NOT_RUNNING: EXIT.connection,
   MEDIC_TEMPORAL_UNREACHABLE: EXIT.connection,
   MEDIC_WORKER_SILENT: EXIT.connection,
+  MEDIC_ALERTS_UNREADABLE: EXIT.connection,
   MEDIC_PD_UNREADABLE: EXIT.connection,
   MEDIC_SERVICE_UNREADABLE: EXIT.connection,
   MEDIC_LAB_NOT_RUNNING: EXIT.connection,

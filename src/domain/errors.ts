@@ -283,6 +283,10 @@ export const ERRORS = {
     what: "Medic cannot read from the cluster's PD.",
     next: "Check the PD endpoints, TLS settings and network connectivity. `./medic doctor` shows each endpoint's response.",
   },
+  MEDIC_ALERTS_UNREADABLE: {
+    what: 'Medic cannot read the firing alerts from Alertmanager or Prometheus.',
+    next: 'Check `--prometheus` and `--alertmanager`, or `tools` in medic.yaml, which also takes credentials.',
+  },
   MEDIC_SERVICE_UNREADABLE: {
     what: 'Medic cannot read from the service at the given address.',
     next: "Check the address, TLS settings, user and network connectivity. `./medic doctor` shows each endpoint's response.",

@@ -6,6 +6,7 @@ import type { Instant, TicketId } from '../domain/ids.js';
 import { parseTicketId, ticketId } from '../domain/ids.js';
 import { toStoredTicket } from '../domain/stored-keys.js';
 import type { TicketGraph } from '../domain/summary/graph.js';
+import { isInquiry } from '../domain/ticket/inquiry.js';
 import { isClosed, type Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
@@ -223,7 +224,10 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     },
 
     async nextNumber(subject) {
-      const numbers = (await allIds()).map(parseTicketId).filter((id) => id?.subject === subject);
+      const numbers = (await allIds())
+        .filter((id) => !isInquiry(id))
+        .map(parseTicketId)
+        .filter((id) => id?.subject === subject);
       return 1 + Math.max(0, ...numbers.map((id) => id?.number ?? 0));
     },
   };

@@ -4,6 +4,7 @@ import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { getHeadline } from '../summary/diagnosis.js';
 import { getIncidentFields } from '../summary/incident.js';
 import { REPAIRED_NOT_VERIFIED } from './alerts.js';
+import { isInquiry } from './inquiry.js';
 import type { Ticket } from './ticket.js';
 
 /** Builds the part of a ticket's status that is the same whether it comes from the workflow or from the archive. */
@@ -39,6 +40,9 @@ export function getLeadingCause({
 }
 
 interface StatusFacts {
+  /** A ticket has its ID in `id`, and a row of a list in `ticket`. */
+  readonly id?: string;
+  readonly ticket?: string;
   readonly phase: string;
   readonly taken?: object;
   readonly isStuck?: true;
@@ -51,12 +55,21 @@ interface StatusFacts {
 export const SERVICE_RESTORED = 'service restored';
 
 /** Describes a ticket's phase in terms of what it needs from the reader, such as `needs approval`. */
-export function describeStatus({ phase, taken, isStuck, proof, restoredAt, effectOf }: StatusFacts): string {
+export function describeStatus({
+  id,
+  ticket,
+  phase,
+  taken,
+  isStuck,
+  proof,
+  restoredAt,
+  effectOf,
+}: StatusFacts): string {
   if (isStuck) return 'stuck';
   if (phase === 'verifying' && proof?.blockedBy === 'alert') return REPAIRED_NOT_VERIFIED;
   if (phase === 'verifying' && restoredAt) return SERVICE_RESTORED;
   if (phase === 'investigating' && effectOf) return `effect of ${effectOf}`;
   if (phase === 'awaiting-approval') return 'needs approval';
   if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
-  return phase;
+  return phase === 'closed-by-person' && isInquiry(id ?? ticket ?? '') ? 'investigated' : phase;
 }
