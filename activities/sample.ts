@@ -58,6 +58,7 @@ export function createSampleActivities({
       changedPaths,
       withoutRepair,
       awaits,
+      alerts: questions,
     }) {
       const context = getSubjectContext(subjectContexts, getActionSubject({ ticket, subject }));
       const owner = diagnosed.service ? getSubjectContext(subjectContexts, diagnosed.service) : context;
@@ -69,7 +70,11 @@ export function createSampleActivities({
         const at = instant(now());
         return { at, state: await context.observer.observe('placement', getCancellationSignal(), verified) };
       };
-      const [{ at, state }, probed] = await Promise.all([observe(), probe && runProbe?.(ticket, probe.id, probe)]);
+      const [{ at, state }, probed, alerts = []] = await Promise.all([
+        observe(),
+        probe && runProbe?.(ticket, probe.id, probe),
+        questions && context.checkAlerts?.(questions, getCancellationSignal()),
+      ]);
       const site = owner === context ? verified : { ...diagnosed, since, targets: [diagnosed.target] };
       const ownerState =
         owner === context ? state : await owner.observer.observe('placement', getCancellationSignal(), site);
@@ -81,7 +86,15 @@ export function createSampleActivities({
         (check) => !check.unavailable || symptoms.some((symptom) => isUnjudged(check, symptom)),
       );
       const repaired = owner === context ? [cause.target] : concern.targets;
-      const lingering = listLingeringSymptoms(context, state, { ...concern, targets: repaired });
+      const lingering = [
+        ...listLingeringSymptoms(context, state, { ...concern, targets: repaired }).map(
+          (name) => `the health check \`${name}\` has not passed yet`,
+        ),
+        // Prometheus also resolves an alert whose exporter has died.
+        ...alerts
+          .filter((one) => one.state === 'target-down')
+          .map((one) => `Prometheus cannot scrape the target of ${one.fingerprint}`),
+      ];
       const consequences = broken.flatMap((one) =>
         isLateEffect(context.subject, one, { cause, before: concern.before }) ? one.fingerprint : [],
       );
@@ -115,6 +128,7 @@ export function createSampleActivities({
         ...(probeFault && { probeFault }),
         ...(isRollbackFutile && { isRollbackFutile }),
         ...(exit && { exit }),
+        ...(alerts.length > 0 && { alerts }),
         ...(consequences.length > 0 && { consequences }),
         ...(broken.length > 0 && !withoutRepair && { violations: broken.slice(0, MAX_VIOLATIONS) }),
         broken: broken.map((v) => v.fingerprint),
@@ -122,7 +136,7 @@ export function createSampleActivities({
         reason: [
           ...broken.map((v) => v.message),
           ...unknown.map(({ invariant }) => `the result of the health check \`${invariant}\` is unknown`),
-          ...(broken.length > 0 ? [] : lingering.map((name) => `the health check \`${name}\` has not passed yet`)),
+          ...(broken.length > 0 ? [] : lingering),
           gone.reason,
           ...wanted.map((reason) => `${reason}, which is intentional`),
         ].join('; '),

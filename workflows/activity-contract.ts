@@ -13,6 +13,7 @@ import type {
 import type { ServiceNode, TouchedService } from '../src/domain/approval/services.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { PreparedChange } from '../src/domain/changes/prepared.js';
+import type { AlertQuestion } from '../src/domain/diagnosis/alert-reading.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { Expectation } from '../src/domain/diagnosis/expectation.js';
@@ -230,6 +231,7 @@ export interface QueryActivities {
       /** Set for a recovery without a repair by Medic. Only the ticket's own violations are then considered. */
       readonly withoutRepair?: true;
       readonly awaits?: AwaitedRecovery;
+      readonly alerts?: readonly AlertQuestion[];
       /** The other services that the repair has touched. Their earlier problems are in `concern.before`. */
       readonly touched?: readonly TouchedService[];
     },

@@ -1,3 +1,4 @@
+import { parseAlertReading } from '../domain/diagnosis/alert-reading.js';
 import type { Evidence, QueryFailure } from '../domain/diagnosis/evidence.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import { DIFF_API, MAX_COMPARISON_EXCERPT_BYTES } from '../domain/drift/comparison.js';
@@ -48,6 +49,7 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
   const failure = seen.failure === undefined ? null : clean(seen.failure);
   const cleanSummary = seen.says === undefined ? undefined : clean(seen.says).text;
   const call = seen.call && redactCall(seen.call, clean);
+  const alert = parseAlertReading(seen.call, body.text);
   return {
     id: seen.id,
     at: seen.at,
@@ -70,6 +72,7 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     // typed data from Medic's own clients.
     tainted: seen.call !== null,
     ...(seen.seenAt && { seenAt: clean(seen.seenAt).text.slice(0, MAX_LINK) }),
+    ...(alert && { alert }),
     ...(failure && { failure: failure.text }),
     ...(seen.unavailable && { unavailable: true }),
     ...(seen.connection && { connection: seen.connection }),

@@ -40,6 +40,7 @@ interface Match {
   readonly cause: KnownCause | null;
   readonly isSameSymptom: boolean;
   readonly isSameNode: boolean;
+  readonly isAlertRunbook?: boolean;
   /** Text similarity relative to the best match, from 0 to 1. It only orders matches, and is never shown. */
   readonly textSimilarity: number;
   /** The words that appear in both the symptoms and the document. */
@@ -80,6 +81,7 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
   const symptoms = new Set(violations.map(({ invariant }) => invariant));
   const nodes = new Set(violations.flatMap(({ target }) => target ?? []));
   const classes = causes.map((cause) => cause.class);
+  const runbooks = new Set(violations.flatMap(listRunbookNames));
   return documents.flatMap((document) => {
     if (isLeftOut(document, question)) return [];
     const match = {
@@ -87,12 +89,31 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
       cause: getDocumentCause(document, classes),
       isSameSymptom: (document.facts.symptoms ?? []).some((one) => symptoms.has(one)),
       isSameNode: isAboutNodes(getDocumentNodes(document), nodes),
+      isAlertRunbook:
+        runbooks.size > 0 &&
+        !document.facts.ticket &&
+        [getPageName(document.path), simplify(document.title)].some((name) => runbooks.has(name)),
       textSimilarity: similarity.get(document) ?? 0,
       words: sharedWords.get(document) ?? [],
     };
-    return match.isSameSymptom || match.textSimilarity >= MIN_SIMILARITY ? [match] : [];
+    return match.isAlertRunbook || match.isSameSymptom || match.textSimilarity >= MIN_SIMILARITY ? [match] : [];
   });
 }
+
+const simplify = (name: string): string => name.toLowerCase().replace(/%20|[^\p{L}\p{N}]/gu, '');
+
+/** Returns the last part of a path or URL, without its extension. An index page is named after its folder. */
+const getPageName = (path: string): string =>
+  simplify(
+    path
+      .replace(/[?#].*/, '')
+      .replace(/(\/(readme|_?index))?(\.\w+|\/)?$/i, '')
+      .split('/')
+      .at(-1) ?? '',
+  );
+
+const listRunbookNames = ({ alert }: Violation): string[] =>
+  [simplify(alert?.labels.alertname ?? ''), getPageName(alert?.runbook ?? '')].filter(Boolean);
 
 /** Finds further documents about the most likely cause, whatever symptoms they list. These are mainly runbooks. */
 function findMatchesByCause(
@@ -123,8 +144,12 @@ const isAboutNodes = (written: readonly Target[], nodes: ReadonlySet<Target>): b
 const getDocumentNodes = ({ facts }: KnowledgeDocument): readonly Target[] =>
   (facts.node ?? []).flatMap((text) => text.split(/[,\s]+/));
 
-const scoreMatch = ({ isSameSymptom, isSameNode, textSimilarity, cause }: Match): number =>
-  (isSameSymptom ? 2 : 0) + (isSameNode ? 1 : 0) + (cause?.isSure ? 0.5 : 0) + textSimilarity;
+const scoreMatch = ({ isAlertRunbook, isSameSymptom, isSameNode, textSimilarity, cause }: Match): number =>
+  (isAlertRunbook ? 5 : 0) +
+  (isSameSymptom ? 2 : 0) +
+  (isSameNode ? 1 : 0) +
+  (cause?.isSure ? 0.5 : 0) +
+  textSimilarity;
 
 const byDate = (a: Match, b: Match): number => (a.document.at ?? '').localeCompare(b.document.at ?? '');
 
@@ -182,6 +207,7 @@ function toHit(match: Match, now: Instant, against: string | undefined): Knowled
     cause: toOneLine(cause ? formatCause(cause) : written, 160),
     ...getDetails(document),
     because: describeMatch(match),
+    ...(match.isAlertRunbook && { isAlertRunbook: true }),
     ...(against ? { contradicted: toOneLine(against, 120) } : {}),
     ...(cause?.corrected ? { corrected: `corrected by a person; Medic had diagnosed ${cause.corrected}` } : {}),
     excerpt: getExcerpt(document),
@@ -197,7 +223,8 @@ function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | '
 }
 
 /** If the same check failed in the document and the ticket, this warns that the cause may still differ. */
-function describeMatch({ isSameSymptom, isSameNode, textSimilarity, words }: Match): string {
+function describeMatch({ isAlertRunbook, isSameSymptom, isSameNode, textSimilarity, words }: Match): string {
+  if (isAlertRunbook) return 'the alert names it';
   if (isSameSymptom) return `the same check failed${isSameNode ? ' on the same node' : ''}, but the cause may differ`;
   if (textSimilarity === 0) return 'the same cause';
   const shared = words.toSorted((a, b) => b.length - a.length).slice(0, MAX_SHARED_WORDS);

@@ -1,6 +1,7 @@
 import type { Patch } from '../domain/approval/patch.js';
 import type { Step } from '../domain/approval/proposal.js';
 import type { DataOwner, Restoration } from '../domain/changes/prepared.js';
+import type { AlertCheck, AlertQuestion } from '../domain/diagnosis/alert-reading.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { NeighbourChanges } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
@@ -114,6 +115,8 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   readSecrets?(host?: string): Promise<readonly string[]>;
   /** Returns where an operator can view the result of a query, or `null` if there is no such place. */
   getViewLink?(call: Call): string | null;
+  /** Runs the alerts' own expressions. Omitted if no Prometheus is configured. */
+  readonly checkAlerts?: (alerts: readonly AlertQuestion[], signal?: AbortSignal) => Promise<readonly AlertCheck[]>;
   /** Location of the source code of a service in a test lab. For other services, the location is in medic.yaml. */
   readonly source?: SourceSettings;
   /** Support for patching the source code. Omitted if the source is not accessible. */

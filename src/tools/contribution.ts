@@ -5,6 +5,7 @@ import type { HttpClientRules } from '../policy/classifiers/curl.js';
 import { attach } from '../subject/attach.js';
 import type { TicketFacts } from '../subject/failure-mode.js';
 import type { OpenSubject } from '../subject/type.js';
+import { buildAlertQueries } from './alert-rules/query.js';
 import { findSignals } from './signals.js';
 import type { Tool } from './tool.js';
 
@@ -13,13 +14,17 @@ export function attachTools(open: OpenSubject, tools: readonly Tool[]): OpenSubj
   if (tools.length === 0) return open;
   const named = new Map(tools.map((tool) => [tool.name, tool]));
   const findTool = (call: Call): Tool | undefined => (call.kind === 'http' ? named.get(call.api) : undefined);
+  const checkAlerts = tools.find((tool) => tool.checkAlerts)?.checkAlerts;
   return attach<unknown>(open, {
     contribution: {
       name: 'tools',
       rulesVersion: 'signs-1',
       httpClassifiers: tools.flatMap(buildToolClassifiers),
       tools: [...named.keys()],
-      leadingQueries: (ticket) => buildInitialQueries(tools, getTemplateValues(ticket)).slice(0, MAX_INITIAL_QUERIES),
+      leadingQueries: (ticket) => [
+        ...(checkAlerts ? buildAlertQueries(ticket.violations) : []),
+        ...buildInitialQueries(tools, getTemplateValues(ticket)).slice(0, MAX_INITIAL_QUERIES),
+      ],
       findFallback: (candidate, ticket) => findSignals(candidate, ticket, new Set(named.keys())),
       ownsCall: (call) => findTool(call) !== undefined,
       describeResponse: (call, body) => findTool(call)?.describe(call as HttpCall, body) ?? null,
@@ -28,6 +33,7 @@ export function attachTools(open: OpenSubject, tools: readonly Tool[]): OpenSubj
         return [TOOLS_PROMPT, ...tools.map((tool) => `- ${tool.usage()}`)].join('\n');
       },
     },
+    ...(checkAlerts && { checkAlerts }),
     endpoints: () => ({ ...mapToolEndpoints(tools), ...open.endpoints() }),
     getViewLink: (call) => findTool(call)?.getViewLink(call as HttpCall) ?? open.getViewLink?.(call) ?? null,
     answer: (call, signal) => (named.get(call.api) as Tool).request(call, signal),

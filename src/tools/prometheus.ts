@@ -1,4 +1,5 @@
 import type { WebTool } from '../config/tools.js';
+import { describeAlertReading, isAlertQuery, parseAlertReading } from '../domain/diagnosis/alert-reading.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Instant } from '../domain/ids.js';
 import { formatCountWithNoun } from '../domain/render/format-values.js';
@@ -6,6 +7,9 @@ import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { READ } from '../policy/classifier.js';
 import { joinUrl } from '../util/http-request.js';
+import { checkAlerts } from './alert-rules/check.js';
+import { connectPrometheus } from './alert-rules/client.js';
+import { answerAlertQuery } from './alert-rules/query.js';
 import {
   findPartialWarning,
   formatPromSeries,
@@ -28,10 +32,14 @@ const MAX_SERIES = 500;
 export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Tool => ({
   name: PROMETHEUS,
   endpoint: new URL(settings.url).host,
-  reads: [{ api: PROMETHEUS, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
-  request: ({ path }, signal) => requestWebTool(settings, env, { path: addQueryLimits(path), signal }),
-  describe: (_, body) => describeResponse(body),
-  condense: (_, body) => condenseResponse(body),
+  reads: [READ_ONLY_PATHS, /^\/alert$/].map((path) => ({ api: PROMETHEUS, method: 'GET', path, classify: () => READ })),
+  request: (call, signal) =>
+    isAlertQuery(call)
+      ? answerAlertQuery(connectPrometheus(settings, env, limitTime(signal)), call, Date.now())
+      : requestWebTool(settings, env, { path: addQueryLimits(call.path), signal }),
+  checkAlerts: (alerts, signal) => checkAlerts(connectPrometheus(settings, env, limitTime(signal)), alerts, Date.now()),
+  describe: (call, body) => describeAlert(call, body)?.[0] ?? describeResponse(body),
+  condense: (call, body) => describeAlert(call, body)?.join('\n') ?? condenseResponse(body),
   getViewLink: (call) => buildGraphUrl(settings, call),
   async checkStatus() {
     const { path } = buildPromQuery('count(up)');
@@ -43,6 +51,17 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
   usage: () =>
     `\`${PROMETHEUS}\` runs PromQL: GET /api/v1/query?query=EXPRESSION. For values over time, use a subquery such as \`EXPRESSION[30m:2m]\`. No data does not mean 0.`,
 });
+
+/** For all the requests about an alert together. */
+const ALERT_TIMEOUT_MS = 15_000;
+
+const limitTime = (signal?: AbortSignal): AbortSignal =>
+  AbortSignal.any([AbortSignal.timeout(ALERT_TIMEOUT_MS), ...(signal ? [signal] : [])]);
+
+function describeAlert(call: HttpCall, body: string): readonly string[] | undefined {
+  const reading = parseAlertReading(call, body);
+  return reading && describeAlertReading(reading);
+}
 
 export const buildPromQuery = (expression: string): HttpCall => ({
   kind: 'http',

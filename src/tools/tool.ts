@@ -1,12 +1,13 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { HttpClassifier } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/observer.js';
+import type { OpenSubject } from '../subject/type.js';
 
 /**
  * An external system that can be queried about a service. Queries address it like one of the service's APIs, so they
  * are checked by policy, capped, redacted, stored and displayed like any other query.
  */
-export interface Tool {
+export interface Tool extends Pick<OpenSubject, 'checkAlerts'> {
   /** The name used in queries, such as `prometheus`. */
   readonly name: string;
   /** The `host:port`, used to recognize shell commands that contact the tool. Omitted if none can reach it. */

@@ -120,6 +120,7 @@ const keptEvidence = objectOf<Evidence>({
   redactions: number,
   tainted: flag,
   seenAt: optional(text),
+  alert: must('left out', (value) => value === undefined),
   failure: optional(text),
   unavailable: optional(flag),
   connection: optional(objectOf({ kind: text })),

@@ -3,6 +3,7 @@ import { msBetween } from '../../src/domain/ids.js';
 import { isAlert, type Violation } from '../../src/domain/monitor/violation.js';
 import { describeUnclearedAlerts, listUnclearedAlerts, REPAIRED_NOT_VERIFIED } from '../../src/domain/ticket/alerts.js';
 import { getNewSymptoms, markHandled } from '../../src/domain/ticket/reopening.js';
+import type { VerificationSample } from '../../src/domain/ticket/verification.js';
 import { hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
 import { notify } from './notify.js';
@@ -15,11 +16,32 @@ export function listBlockingAlerts(run: TicketRun): readonly Violation[] {
   return alerts.length > 0 && hasPatch('alerts-must-clear') ? alerts : [];
 }
 
-/** Turns a healthy result into an unknown one if the ticket has an alert that has not cleared. */
+/** Prometheus itself resolves an alert after a single evaluation. */
+const SAMPLES_TO_CLEAR = 2;
+
+const showsAllOver = (sample: VerificationSample, alerts: readonly Violation[]): boolean =>
+  alerts.every(({ fingerprint }) =>
+    sample.alerts?.some((one) => one.fingerprint === fingerprint && one.state === 'over'),
+  );
+
+/** Turns a healthy result into an unknown one, unless each alert has been resolved or its expression shows it to be over. */
 export function requireClearedAlerts(run: TicketRun, verification: SampledVerification): SampledVerification {
   const alerts = verification.result === 'healthy' ? listBlockingAlerts(run) : [];
   if (alerts.length === 0) return verification;
+  if (verification.samples.slice(-SAMPLES_TO_CLEAR).every((sample) => showsAllOver(sample, alerts))) {
+    clearAlerts(run, alerts);
+    return { ...verification, reason: `${verification.reason}; the alert's own expression no longer matches` };
+  }
   return { ...verification, result: 'unknown', reason: describeBlock(alerts), blockedBy: 'alert' };
+}
+
+function clearAlerts(run: TicketRun, alerts: readonly Violation[]): void {
+  const violations = alerts.map(({ expired: _, ...violation }) => violation);
+  run.updateState({
+    violations: run.ticket.violations.filter((one) => !isAlert(one)),
+    cleared: [...run.ticket.cleared, ...violations.map((violation) => ({ violation, at: run.now() }))],
+  });
+  run.recordEvent({ type: 'cleared', violations });
 }
 
 const describeBlock = (alerts: readonly Violation[]): string =>
@@ -30,12 +52,16 @@ const describeBlock = (alerts: readonly Violation[]): string =>
  * minutes, which covers a rule over a 5-minute rate and Alertmanager's default `group_interval` of 5 minutes.
  */
 const ALERT_WAIT_DEADLINES = 4;
+/** How often the expressions are run meanwhile, in sample intervals. That is normally 30 seconds. */
+const POLL_SAMPLES = 6;
 
 /**
  * Waits for the alerts to clear after a repair has passed Medic's own checks, and escalates if they do not. If they
  * clear, or a health check starts to fail, the phase stays `verifying`, so that the repair is verified afresh.
+ *
+ * @param takeSample - Given if the alerts have expressions, which show a recovery sooner than Alertmanager reports it.
  */
-export async function awaitAlerts(run: TicketRun): Promise<void> {
+export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<VerificationSample>): Promise<void> {
   const started = run.now();
   const known = new Set(run.ticket.violations.map(({ fingerprint }) => fingerprint));
   const isFiring = () => run.ticket.violations.some(isAlert);
@@ -50,8 +76,9 @@ export async function awaitAlerts(run: TicketRun): Promise<void> {
     const text = describeWait(run);
     run.publishStatus(text);
     await notify(run, REPAIRED_NOT_VERIFIED, { kind: 'filed', text });
-    await condition(isOver, leftMs, { summary: 'waiting for the alerts to resolve' });
+    const hasRecovered = await watchAlerts(run, { leftMs, isOver, takeSample });
     run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
+    if (hasRecovered && !isOver()) return;
   }
 
   if (run.stopRequest) return;
@@ -63,6 +90,25 @@ export async function awaitAlerts(run: TicketRun): Promise<void> {
   // The handover lists every alert, so none of them needs to reopen the ticket and page a second time.
   run.updateState({ symptomLog: markHandled(run.ticket, left) });
   await escalate(run, describeWait(run));
+}
+
+interface AlertWait {
+  readonly leftMs: number;
+  readonly isOver: () => boolean;
+  readonly takeSample?: () => Promise<VerificationSample>;
+}
+
+/** Returns true if the wait ended because the alerts' expressions no longer match. */
+async function watchAlerts(run: TicketRun, { leftMs, isOver, takeSample }: AlertWait): Promise<boolean> {
+  const everyMs = takeSample ? POLL_SAMPLES * run.times.proof.sampleMs : leftMs;
+  for (let waitMs = leftMs; waitMs > 0; waitMs = getWaitLeftMs(run)) {
+    const isWoken = await condition(isOver, Math.min(waitMs, everyMs), {
+      summary: 'waiting for the alerts to resolve',
+    });
+    if (isWoken || !takeSample) break;
+    if (showsAllOver(await takeSample(), listUnclearedAlerts(run.ticket))) return true;
+  }
+  return false;
 }
 
 const describeWait = ({ ticket }: TicketRun): string =>

@@ -1,5 +1,6 @@
 import { patched } from '@temporalio/workflow';
 import { listTouchedServices } from '../../src/domain/approval/services.js';
+import { listAlertQuestions } from '../../src/domain/diagnosis/alert-reading.js';
 import { type Cause, formatCause, formatTarget } from '../../src/domain/diagnosis/cause.js';
 import { confirmCause, restoreHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { showsEffectAtOnce } from '../../src/domain/diagnosis/probe.js';
@@ -15,6 +16,7 @@ import {
   type RepairOutcome,
 } from '../../src/domain/ticket/failed-repair.js';
 import { queueSymptoms } from '../../src/domain/ticket/reopening.js';
+import { listAllViolations } from '../../src/domain/ticket/ticket.js';
 import { getCheckScope, listSymptomKeys, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import { listNewViolations, type VerificationSample } from '../../src/domain/ticket/verification.js';
 import type { QueryActivities } from '../activity-contract.js';
@@ -80,7 +82,12 @@ export async function verify(run: TicketRun): Promise<void> {
     case 'unknown':
       if (!blockedBy) return escalate(run, `the repair could not be verified: ${reason}`);
       updateLastRepair(run, { isKept: true });
-      return awaitAlerts(run);
+      return awaitAlerts(
+        run,
+        sampled.samples.some(({ alerts }) => alerts)
+          ? () => takeSample(run, "run the alerts' expressions", { cause: getCauseBeingVerified(run) })
+          : undefined,
+      );
     case 'unhealthy':
       return handleFailedVerification(run, verification, last.violations ?? []);
   }
@@ -88,6 +95,9 @@ export async function verify(run: TicketRun): Promise<void> {
 
 type SampleResult = Awaited<ReturnType<QueryActivities['sample']>>;
 type SampleInput = Parameters<QueryActivities['sample']>[0];
+
+/** Each costs several queries in every sample. Further alerts must be resolved by their sender. */
+const MAX_CHECKED_ALERTS = 5;
 
 export function takeSample(
   run: TicketRun,
@@ -105,6 +115,7 @@ export function takeSample(
     ({ call }) => call?.kind === 'http' && call.path === path && call.service === cause.service,
   );
   const touched = listTouchedServices(run.ticket.applied, run.place.subject ?? run.ticket.subject);
+  const alerts = listAlertQuestions(listAllViolations(run.ticket)).slice(0, MAX_CHECKED_ALERTS);
   return queryActivities.sample.executeWithOptions({ summary }, [
     {
       ticket: id,
@@ -116,6 +127,7 @@ export function takeSample(
       ...(probe && { probe, failingBeforePlan, comparisonBeforePlan: comparison?.sha256 }),
       ...(touched.length > 0 && { touched }),
       ...(awaits && { awaits }),
+      ...(alerts.length > 0 && { alerts }),
       ...(changedPaths && { changedPaths }),
     },
   ]);

@@ -23,6 +23,7 @@ export const StructuredSummary = named(
     .object({
       headline: z.string(),
       symptoms: Lines,
+      alert: Lines,
       impact: z.object({ clients: Statement, quorum: Statement, at: Time }).nullable(),
       cause: Cause.extend({ certainty: z.enum(['confirmed', 'supported', 'suspected']) }).nullable(),
       facts: listOf(

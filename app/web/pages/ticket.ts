@@ -52,6 +52,7 @@ ${summary.stages.length > 0 && html`<ol class="stages">${summary.stages.map(({ t
 <div id="card" data-card="${detail.card && `${detail.card.proposal} ${detail.card.basisHash}`}">${renderNow(detail, viewer)}</div>
 ${renderIncident(detail)}
 ${renderReasons(detail)}
+${summary.alert.length > 0 && renderCard('Alert', html`<ul class="plain text-break">${summary.alert.map((line) => html`<li>${line}</li>`)}</ul>`)}
 </div>
 <div class="stack side">${!isClosed && renderNodes(ticket, nodes)}${renderGraph(detail)}</div>
 <div class="stack">${!isClosed && renderActions(detail)}${renderDetails(detail)}</div>

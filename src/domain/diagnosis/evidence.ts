@@ -1,4 +1,5 @@
 import type { EvidenceId, Instant } from '../ids.js';
+import type { AlertReading } from './alert-reading.js';
 import type { Call } from './query.js';
 
 /**
@@ -30,6 +31,8 @@ export interface Evidence extends QueryFailure {
   readonly tainted: boolean;
   /** Link to view the same data in its source system, if there is one. */
   readonly seenAt?: string;
+  /** The redacted result, if the query ran an alert's own expression. */
+  readonly alert?: AlertReading;
 }
 
 /** Why a query got no response. All fields are omitted if there was one. */

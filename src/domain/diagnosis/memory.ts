@@ -19,6 +19,8 @@ export interface KnowledgeHit {
   readonly repair?: string;
   /** What the document and the ticket have in common, such as `the same check failed on the same node`. */
   readonly because: string;
+  /** Set if the document has the name of one of the ticket's alerts, or of the page that the alert links to. */
+  readonly isAlertRunbook?: true;
   /** The person or source that contradicts the document, if any. */
   readonly contradicted?: string;
   /** Medic's original diagnosis, if a user has corrected the cause. */

@@ -82,6 +82,7 @@ function buildDiagnosis(
     ['Advice', advice],
     ...(summary.refusedPlan?.steps.map(buildManualStep) ?? []),
     ['Evidence', evidence, { id: 'evidence' }],
+    ['Alert', summary.alert],
     [
       'Also found',
       repair || outcome ? [] : alsoSupported.map(({ claim, evidence: ids }) => `${ids.join(' ')} ${claim}`),

@@ -2,9 +2,10 @@ import { type Instant, instant, type Target } from '../ids.js';
 import type { Series, ValueHistory } from '../monitor/value-history.js';
 import { sortBySeverity } from '../monitor/violation.js';
 import { getIncidentStart, listAllViolations, type Ticket } from '../ticket/ticket.js';
+import { listShownAlerts } from './alerts.js';
 import { summariseDiagnosis } from './diagnosis.js';
 
-/** A ticket's part of its service's history of values. */
+/** The values of a ticket's alerts, and its part of its service's history of values. */
 export interface TicketGraph {
   readonly charts: readonly Chart[];
   readonly marks: readonly Mark[];
@@ -41,9 +42,42 @@ export function buildTicketGraph(ticket: Ticket, history: ValueHistory, now: num
   );
   const series = [...new Set([...own, ...history.series.filter(({ checks }) => checks === 'any')])];
   const targets = violations.map(({ target }) => target);
-  const charts = buildCharts({ times: history.times, series }, { from, to: ended, targets });
+  const charts = [
+    ...buildAlertCharts(ticket),
+    ...buildCharts({ times: history.times, series }, { from, to: ended, targets }),
+  ];
   return charts.length > 0 ? { charts: charts.slice(0, MAX_TICKET_CHARTS), marks } : null;
 }
+
+/** Continues each alert's graph with the values that verification has measured since. */
+const buildAlertCharts = (ticket: Ticket): Chart[] =>
+  listShownAlerts(ticket).flatMap(({ name, evidence }) => {
+    if (!evidence?.alert?.graph) return [];
+    const { fingerprint, graph } = evidence.alert;
+    const { fromMs, stepMs, term = -1, threshold } = graph;
+    const points = graph.values.map((value, index) => ({ at: fromMs + index * stepMs, value }));
+    for (const { sample } of ticket.trail.events.filter((event) => event.type === 'sampled')) {
+      const value = sample.alerts?.find((one) => one.fingerprint === fingerprint)?.values?.[term];
+      const [at, lastAt = 0] = [Date.parse(sample.at), points.at(-1)?.at];
+      if (value === undefined || at <= lastAt) continue;
+      if (at - lastAt > 2 * stepMs) points.push({ at: lastAt + stepMs, value: null });
+      points.push({ at, value });
+    }
+    const shown = points
+      .map((point, index) => ({ ...point, index }))
+      .slice(points.findIndex(({ value }) => value !== null));
+    const fixed = new Set(threshold?.values).size === 1 ? threshold?.values[0] : null;
+    const limits = shown.map(({ index }) => threshold?.values[index] ?? fixed ?? null);
+    return {
+      title: name,
+      unit: '',
+      times: shown.map(({ at }) => at),
+      series: [
+        { name: graph.series, values: shown.map(({ value }) => value) },
+        ...(threshold ? [{ name: `threshold (${threshold.operator})`, values: limits }] : []),
+      ],
+    };
+  });
 
 interface ChartScope {
   readonly from: number;

@@ -5,6 +5,7 @@ import { formatUtcTime } from '../render/format-time.js';
 import { toSentence } from '../render/format-values.js';
 import { isClosed } from '../ticket/phases.js';
 import { listAllViolations, type Ticket } from '../ticket/ticket.js';
+import { summariseAlerts } from './alerts.js';
 import { type Diagnosis, getHeadline, summariseDiagnosis } from './diagnosis.js';
 import { type IncidentSummary, summariseIncident } from './incident.js';
 import { listNotes, type Note } from './notes.js';
@@ -24,6 +25,8 @@ export interface TicketSummary extends Diagnosis, Progress {
   /** The cause in one sentence or, until the evidence supports one, the worst symptom. */
   readonly headline: string;
   readonly symptoms: readonly string[];
+  /** The value, expression, related alerts and runbook of the ticket's main alerts. */
+  readonly alert: readonly string[];
   /** The latest impact. For a closed ticket, the impact when the investigation began. */
   readonly impact: ObservedImpact | null;
   /** `null` for a ticket that stands alone. */
@@ -58,6 +61,7 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     symptoms: ticket.agentRun ? [ticket.symptom] : listSymptoms(ticket, now),
     impact: attributeImpact(ticket, selectImpact(ticket, impact)),
     ...summariseDiagnosis(ticket),
+    alert: summariseAlerts(ticket, now),
     incident: summariseIncident(ticket),
     advice: listAdvice(ticket),
     refusedPlan: findRefusedPlan(ticket),

@@ -1,7 +1,7 @@
 import { isAlert, type Violation } from '../monitor/violation.js';
 import type { Ticket } from './ticket.js';
 
-/** Only its source can clear an alert. One that merely expired is listed too, as it may still be firing. */
+/** Only its source or its own expression can clear an alert. One that merely expired is listed too, as it may still be firing. */
 export function listUnclearedAlerts({ violations, cleared }: Pick<Ticket, 'violations' | 'cleared'>): Violation[] {
   const ended = new Map(cleared.map(({ violation }) => [violation.fingerprint, violation]));
   for (const { fingerprint } of violations) ended.delete(fingerprint);

@@ -1,3 +1,4 @@
+import type { AlertCheck } from '../diagnosis/alert-reading.js';
 import type { Instant } from '../ids.js';
 import { msBetween } from '../ids.js';
 import type { Impact } from '../monitor/health.js';
@@ -19,6 +20,8 @@ export interface VerificationSample {
   /** A one-line summary of the health of the service's clients. Omitted if there is no such data. */
   readonly clients?: string;
   readonly impact?: Impact;
+  /** What the expressions of the ticket's alerts show. Omitted if none could be recovered. */
+  readonly alerts?: readonly AlertCheck[];
   /**
    * True if the only problems are slow responses, and Medic's own machine is so busy that it may be their cause. The
    * sample counts neither for nor against the repair.

@@ -1,0 +1,95 @@
+import { type AlertFacts, sortBySeverity, type Violation } from '../monitor/violation.js';
+import { formatAge } from '../text/age.js';
+import { parseJsonOrUndefined } from '../text/json.js';
+import type { Call } from './query.js';
+
+/** Medic answers this query itself, from several requests to the configured Prometheus. The question follows, as JSON. */
+export const ALERT_QUERY = { kind: 'http', api: 'prometheus', method: 'GET', path: '/alert?of=' } as const;
+
+export const isAlertQuery = (call: Call | null): boolean =>
+  call?.kind === 'http' && call.api === ALERT_QUERY.api && call.path.startsWith(ALERT_QUERY.path);
+
+export interface AlertQuestion extends Pick<Violation, 'fingerprint' | 'since'> {
+  readonly alert: AlertFacts;
+}
+
+/** Lists each alert once, the most severe first. */
+export const listAlertQuestions = (violations: readonly Violation[]): AlertQuestion[] =>
+  sortBySeverity(violations).flatMap(({ fingerprint, since, alert }, index, all) =>
+    alert && all.findIndex((one) => one.fingerprint === fingerprint) === index
+      ? { fingerprint, since, alert: { labels: alert.labels, source: alert.source, expression: alert.expression } }
+      : [],
+  );
+
+/** What the configured Prometheus knows about an alert. */
+export interface AlertReading {
+  readonly fingerprint: string;
+  /** Omitted if it could not be recovered. `isTrue` is also false if the series is missing. */
+  readonly expression?: { readonly text: string; readonly from: 'rule' | 'generatorURL'; readonly isTrue: boolean };
+  /** Omitted if no series has the alert's labels. */
+  readonly graph?: AlertGraph;
+  readonly related: readonly string[];
+}
+
+type Values = readonly (number | null)[];
+
+export interface AlertGraph {
+  /** The part of the expression that is graphed. */
+  readonly of: string;
+  /** Which of the expression's conditions that is. Omitted for the whole expression. */
+  readonly term?: number;
+  readonly series: string;
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly values: Values;
+  readonly threshold?: { readonly operator: string; readonly values: Values };
+}
+
+/** What an alert's expression showed in one verification sample. */
+export interface AlertCheck {
+  readonly fingerprint: string;
+  /** It is `over` only if the series that made it fire still exist. `target-down` means that their scrape fails. */
+  readonly state: 'over' | 'firing' | 'target-down' | 'unknown';
+  /** The value of each of its conditions. */
+  readonly values?: Values;
+}
+
+export const parseAlertReading = (call: Call | null, body: string): AlertReading | undefined =>
+  isAlertQuery(call) ? (parseJsonOrUndefined(body) as AlertReading | undefined) : undefined;
+
+/** The first line gives the value. */
+export function describeAlertReading({ expression, graph, related }: AlertReading): string[] {
+  const others = related.length > 0 ? [`Also firing: ${related.join(', ')}`] : [];
+  if (!expression) return ['no graph, because Prometheus has no matching rule', ...others];
+  const isFalse = !expression.isTrue && typeof graph?.values.at(-1) === 'number';
+  return [
+    graph
+      ? `${describeGraph(graph)}${isFalse ? '; the expression no longer matches' : ''}`
+      : "no graph, because Prometheus has no series with the alert's labels",
+    `${expression.from === 'rule' ? 'Rule' : 'From generatorURL'}: ${expression.text}`,
+    ...(graph?.term ? [`Graphed: ${graph.of}`] : []),
+    ...others,
+  ];
+}
+
+function describeGraph({ values, threshold, stepMs }: AlertGraph): string {
+  const format = (value?: number | null) => (typeof value === 'number' ? Number(value.toPrecision(4)) : 'no data');
+  const shown = values.slice(values.findIndex((value) => value !== null));
+  const limit = threshold?.values.findLast((value) => value !== null);
+  const fires = limit === undefined ? '' : `, fires at ${threshold?.operator} ${format(limit)}`;
+  const start = `${drawSparkline(shown)} in ${formatAge((shown.length - 1) * stepMs)} from ${format(shown[0])} to`;
+  return `${shown.length > 1 ? start : 'value'} ${format(shown.at(-1))}${fires}`;
+}
+
+const BARS = '▁▂▃▄▅▆▇█';
+const MAX_BARS = 20;
+
+function drawSparkline(values: Values): string {
+  const known = values.filter((value) => value !== null);
+  const [low, high] = [Math.min(0, ...known), Math.max(...known)];
+  const every = Math.ceil(values.length / MAX_BARS);
+  return values
+    .filter((_, index) => (values.length - 1 - index) % every === 0)
+    .map((value) => (value === null ? '·' : BARS[Math.round(((value - low) / (high - low || 1)) * (BARS.length - 1))]))
+    .join('');
+}

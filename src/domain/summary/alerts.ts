@@ -1,0 +1,82 @@
+import { describeAlertReading, isAlertQuery } from '../diagnosis/alert-reading.js';
+import type { Evidence } from '../diagnosis/evidence.js';
+import { isSameQuery } from '../diagnosis/query.js';
+import type { Instant } from '../ids.js';
+import { type AlertFacts, sortBySeverity } from '../monitor/violation.js';
+import { listAllViolations, type Ticket } from '../ticket/ticket.js';
+import { withAge } from './symptoms.js';
+
+const MAX_ALERTS = 2;
+
+interface ShownAlert extends AlertFacts {
+  readonly name: string;
+  readonly evidence?: Evidence;
+}
+
+/** Lists a ticket's main alerts, each with the latest reading of its expression. */
+export function listShownAlerts(ticket: Ticket): ShownAlert[] {
+  const violations = new Map(sortBySeverity(listAllViolations(ticket)).map((one) => [one.fingerprint, one]));
+  return [...violations.values()]
+    .flatMap(({ fingerprint, alert }) => {
+      if (!alert) return [];
+      // The first query is Medic's own. A model could repeat it with another expression.
+      const first = ticket.evidence.find((one) => one.alert?.fingerprint === fingerprint)?.call;
+      const evidence = ticket.evidence.findLast(
+        (one) => first && one.alert && one.call && isSameQuery(one.call, first),
+      );
+      return { ...alert, name: alert.labels.alertname ?? 'unnamed', evidence };
+    })
+    .sort((a, b) => Number(!a.evidence) - Number(!b.evidence))
+    .slice(0, MAX_ALERTS);
+}
+
+/** Gives each main alert's value, expression, related alerts and runbook, or says what is missing. */
+export function summariseAlerts(ticket: Ticket, now?: Instant): string[] {
+  const alerts = listShownAlerts(ticket);
+  const lines = alerts.flatMap((alert) => [
+    ...describeValue(ticket, alert, now),
+    ...(Object.keys(alert.labels).every((name) => GENERIC_LABELS.includes(name))
+      ? [`${alert.name} has no label that says what it is about, such as instance or namespace`]
+      : []),
+    ...(alert.runbook ? [`Runbook: ${alert.runbook}`] : []),
+  ]);
+  const documents = ticket.memory?.hits.filter(({ isAlertRunbook }) => isAlertRunbook) ?? [];
+  // Prometheus knows the related alerts only if it evaluates the rules.
+  const listing =
+    alerts.some(({ evidence }) => evidence?.alert?.expression?.from !== 'rule') &&
+    ticket.evidence.findLast(
+      ({ call, exit }) =>
+        exit === 200 && call?.kind === 'http' && call.api === 'alertmanager' && call.path.startsWith('/api/v2/alerts?'),
+    );
+  return [
+    ...new Set(lines),
+    ...documents.map(({ name, title }) => `Local runbook: ${name} (${title})`),
+    ...(listing ? [withAge(`${listing.id} Alertmanager has ${listing.line}`, listing.at, now)] : []),
+  ];
+}
+
+const GENERIC_LABELS = ['alertname', 'severity', 'grafana_folder'];
+
+function describeValue(ticket: Ticket, { name, source, expression, evidence }: ShownAlert, now?: Instant): string[] {
+  const missing = expression ? null : MISSING[source ?? 'none'];
+  if (evidence?.alert) {
+    const [value, ...rest] = describeAlertReading(evidence.alert);
+    const line = `${evidence.id} ${name}: ${value}`;
+    return [evidence.alert.expression ? withAge(line, evidence.at, now) : `${line}, and ${missing}`, ...rest];
+  }
+  const asked = ticket.evidence.filter(({ call }) => isAlertQuery(call));
+  const failed = asked.findLast(({ failure }) => failure);
+  if (failed) return [`${failed.id} ${name}: no graph, because the query failed: ${failed.line}`];
+  // An alert that joined after the first queries has not been looked up yet.
+  const [first] = ticket.trail.events;
+  const isFirst = first?.type === 'filed' && first.violations.some(({ alert }) => alert?.labels.alertname === name);
+  if (asked.length > 0 || !isFirst || ticket.spent.turns === 0 || ticket.cleared.length > 0) return [];
+  return [`${name}: no graph, because ${source === 'grafana' ? missing : '`tools.prometheus` is not set'}`];
+}
+
+const MISSING = {
+  grafana: "Grafana's alerts do not include their query",
+  prometheus: 'the expression in its generatorURL was not kept',
+  other: 'its generatorURL holds no expression',
+  none: 'the alert has no generatorURL',
+} as const;
