@@ -15,6 +15,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import { toStoredInput } from '../../src/domain/stored-keys.js';
 import { createArchive } from '../../src/evidence/archive.js';
+import { createFileStore } from '../../src/evidence/file-store.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { getProcessIdentity } from '../../src/util/process-identity.js';
@@ -22,7 +23,7 @@ import type { StateObservation } from '../../workflows/activity-contract.js';
 import { listOwnSecrets } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { watchesEstate } from '../config/implicit-subjects.js';
-import { loadMedicConfig } from '../config/medic.js';
+import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
 import { NAMESPACE } from '../instance/instance-handle.js';
 import { readRunningSettings } from '../instance/running-settings.js';
 import { buildWorkerSettings } from '../instance/start-worker.js';
@@ -35,6 +36,10 @@ import { openSubjectContexts } from '../worker/subject-contexts.js';
 export interface InquiryOptions {
   readonly home: string;
   readonly configFile: string | null;
+  /** Used in place of `configFile` and of a running instance's settings. */
+  readonly config?: MedicConfig;
+  /** If true, evidence is stored in the home directory, where a ticket can refer to it. */
+  readonly keepsEvidence?: boolean;
   readonly warn: (why: string) => void;
   /** The model or rules that answer questions. Defaults to the built-in rules. */
   readonly thinking?: ReasonerSetup;
@@ -56,9 +61,11 @@ const RULES_REASONER_SETUP: ReasonerSetup = {
 /**
  * A session that answers a user's questions about the monitored services. It works with or without a running Medic
  * instance. Its queries follow the same rules as those of a ticket investigation: they must be read-only, and each
- * result is redacted and used as evidence. Nothing is persisted.
+ * result is redacted and used as evidence. By default, nothing is persisted.
  */
 export interface Inquiry {
+  readonly settings: WorkerSettings;
+  readonly secrets: readonly string[];
   readonly subjectContexts: SubjectContexts;
   readonly evidence: EvidenceStore;
   query(subject: string, call: Call): Promise<Evidence>;
@@ -79,7 +86,7 @@ export async function withInquiry<T>(
   const settings = await protectConfiguredFiles(await loadSettings(options));
   const stateDir = await copyStateDir(settings);
   try {
-    const evidence = createOverlayStore({});
+    const evidence = options.keepsEvidence ? createFileStore(settings) : createOverlayStore({});
     const secrets = await listOwnSecrets(claude ?? settings.claude, process.env);
     const { subjectContexts, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
@@ -127,6 +134,7 @@ function createInquiry(
   const next = (subject: string) => ({ ticket: ticketId(subject, 1), id: evidenceId(++queryCount) });
   return {
     ...deps,
+    settings,
     query: (subject, call) => runInActivityContext(run, () => look({ ...next(subject), call })),
     async observeState(subject) {
       const see = () => runInActivityContext(run, () => lookAtPicture(next(subject)));
@@ -145,10 +153,10 @@ function createInquiry(
 }
 
 /** Uses the running instance's settings. If none is running, derives them from medic.yaml. */
-async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
-  const running = await readRunningSettings(home);
+async function loadSettings({ home, configFile, config }: InquiryOptions): Promise<WorkerSettings> {
+  const running = !config && (await readRunningSettings(home));
   if (running) return running;
-  const { subjects, hosts, tools, environment, claude } = await loadMedicConfig(configFile);
+  const { subjects, hosts, tools, environment, claude } = config ?? (await loadMedicConfig(configFile));
   if (watchesEstate({ subjects, hosts, tools }))
     return buildWorkerSettings(
       { profile: 'real', reasoner: { kind: 'rules' }, claude, configFile, hosts, tools, environment },

@@ -219,5 +219,5 @@ function buildReasonerInput(
   };
 }
 
-const QUESTION_ONLY_NOTE =
+export const QUESTION_ONLY_NOTE =
   '(This is a question, so nothing will be repaired. Finish by calling `escalate`, with your answer as its text.)';

@@ -93,15 +93,24 @@ export interface ActivityDeps {
 /** Tickets that open together list the same neighbours. */
 const NEIGHBOUR_CACHE_MS = 5_000;
 
-export function createMainActivities(deps: ActivityDeps): MainActivities {
-  const { settings, client, dispatcher, outbox, selfMonitor, subjectContexts, evidence, archive, metrics, log, now } =
-    deps;
+/** The optional parts exist only in a worker that monitors. */
+interface DiagnosisDeps
+  extends Pick<ActivityDeps, 'settings' | 'client' | 'subjectContexts' | 'evidence' | 'archive' | 'secrets' | 'now'>,
+    Pick<ActivityDeps, 'getConfig' | 'getKnowledgeFolder'>,
+    Partial<Pick<ActivityDeps, 'health' | 'metrics' | 'agents' | 'settingsTracker' | 'areTicketsLate'>> {
+  readonly dispatcher: Pick<DispatcherPort, 'listOpenTickets' | 'countRecentRuns'>;
+  /** Overrides the autonomy of every service. */
+  readonly autonomy?: 'observe';
+}
+
+function buildSharedDeps(deps: DiagnosisDeps) {
+  const { settings, dispatcher, subjectContexts, evidence, health, metrics, autonomy, now } = deps;
   const self = buildSelfScope(settings);
   const policyDeps: PolicyDecisionDeps = {
     dispatcher,
     self,
     now,
-    policy: (subject) => loadSubjectPolicy(subject, settings),
+    policy: async (subject) => ({ ...(await loadSubjectPolicy(subject, settings)), ...(autonomy && { autonomy }) }),
     agent: (name) => loadAgent(getAgentAnalyzer(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
     authority: async () => (await reloadMedicConfig(settings.configFile, await knownNames())).authority,
   };
@@ -111,15 +120,19 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     secrets: deps.secrets,
     now,
     getRefusalReason: createReadOnlyCheck(self),
-    onQuery: () => metrics.recordQuery(),
-    getHealth: (service) => deps.health.latest.describe(service, now()).state,
+    onQuery: () => metrics?.recordQuery(),
+    getHealth: health && ((service) => health.latest.describe(service, now()).state),
     listOpenTickets: cacheBriefly((service: string) => dispatcher.listOpenTickets(service), NEIGHBOUR_CACHE_MS, now),
   };
+  return { policyDeps, queryDeps, journalDir: join(settings.home, 'journal') };
+}
+
+/** Creates the activities that take a ticket as far as a checked plan. None of them runs a step or notifies anyone. */
+export function createDiagnosisActivities(deps: DiagnosisDeps) {
+  const { settings, client, dispatcher, subjectContexts, evidence, archive, health, metrics, now } = deps;
+  const { policyDeps, queryDeps, journalDir } = buildSharedDeps(deps);
   const hasNeedsAttribute = createNeedsAttributeCheck({ connection: client, namespace: client.options.namespace }, now);
   const options = resolve(settings.home) === resolve('.medic') ? '' : ` --home ${quoteIfNeeded(settings.home)}`;
-  const describeDeps = { store: evidence, known: deps.secrets };
-  const journalDir = join(settings.home, 'journal');
-  const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
   // Checking a whole policy loads every type of service, which would delay the first tickets of an outage.
   const getEnvironment = async (subject: string, started?: FleetSubject) => {
     if (!started) return (await loadSubjectPolicy(subject, settings)).environment;
@@ -156,10 +169,48 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         };
       },
       getWaitTimeouts: async () => (await deps.getConfig()).waits,
-      readValues: async (subject) => (await deps.health.readHistory(subject)).values,
+      readValues: health && (async (subject) => (await health.readHistory(subject)).values),
       areTicketsLate: deps.areTicketsLate,
       fetchHistory: (workflowId, run) => fetchHistoryText(client, workflowId, run),
     }),
+    ...createMemoryActivities({
+      subjectContexts,
+      now,
+      evidence,
+      settings: deps.settingsTracker?.listNonDefault ?? (async () => []),
+      knowledge: createKnowledgeBase(deps.getKnowledgeFolder),
+    }),
+    ...withHeartbeats(
+      withRestarts(
+        {
+          ...createQueryActivities(queryDeps),
+          ...createProbeActivities(queryDeps),
+          ...createPolicyActivities({
+            ...policyDeps,
+            subjectContexts,
+            journalDir,
+            onPolicyDecision: (...decision) => metrics?.recordPolicyDecision(...decision),
+            secrets: deps.secrets,
+          }),
+        },
+        { client, archive },
+      ),
+    ),
+    ...createReasoningActivities({
+      subjectContexts: { get: (name) => subjectContexts.get(name) ?? deps.agents?.get(name) },
+      evidence,
+      onFailure: metrics?.recordModelFailure,
+    }),
+  };
+}
+
+export function createMainActivities(deps: ActivityDeps): MainActivities {
+  const { settings, client, dispatcher, outbox, selfMonitor, subjectContexts, evidence, log, now } = deps;
+  const { policyDeps, queryDeps, journalDir } = buildSharedDeps(deps);
+  const describeDeps = { store: evidence, known: deps.secrets };
+  const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
+  return {
+    ...createDiagnosisActivities(deps),
     ...createGateActivities({ subjectContexts, dispatcher, gate: deps.gate, now }),
     ...createIncidentActivities({ subjectContexts, dispatcher, gate: deps.gate, now }),
     ...createNotifyActivities({
@@ -172,13 +223,6 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         log.info({ ticket: notice.ticket, kind: notice.kind }, notice.text);
         await outbox.enqueue({ ...notice, severity, at: instant(now()) });
       },
-    }),
-    ...createMemoryActivities({
-      subjectContexts,
-      now,
-      evidence,
-      settings: deps.settingsTracker.listNonDefault,
-      knowledge: createKnowledgeBase(deps.getKnowledgeFolder),
     }),
     async tellBudget({ kind, text }) {
       const event = getCurrentEventId();
@@ -197,41 +241,22 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         notice.ticket ? hasEnded(client, notice.ticket) : notice.kind !== 'warning' && selfMonitor.isResolved(notice),
       now,
     }),
-    ...withHeartbeats(
-      withRestarts(
-        {
-          ...createQueryActivities(queryDeps),
-          ...createProbeActivities(queryDeps),
-          ...withTouchedServices(
-            subjectContexts,
-            createSampleActivities({
-              subjectContexts,
-              dispatcher,
-              evidence,
-              now,
-              runProbe: createProbeRunner(queryDeps),
-            }),
-          ),
-          ...createPolicyActivities({
-            ...policyDeps,
-            subjectContexts,
-            journalDir,
-            onPolicyDecision: metrics.recordPolicyDecision,
-            secrets: deps.secrets,
-          }),
-          ...createTargetsActivities(subjectContexts),
-          ...createPlaybookActivities({ subjectContexts, policy: policyDeps.policy }),
-          ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
-          ...createMeasureActivities({ getMedicConfig: deps.getConfig, env: process.env, now, evidence: describeDeps }),
-          ...createSettleActivities({ subjectContexts, journalDir, httpJournal }),
-        },
-        { client, archive },
+    ...withHeartbeats({
+      ...withTouchedServices(
+        subjectContexts,
+        createSampleActivities({
+          subjectContexts,
+          dispatcher,
+          evidence,
+          now,
+          runProbe: createProbeRunner(queryDeps),
+        }),
       ),
-    ),
-    ...createReasoningActivities({
-      subjectContexts: { get: (name) => subjectContexts.get(name) ?? deps.agents.get(name) },
-      evidence,
-      onFailure: metrics.recordModelFailure,
+      ...createTargetsActivities(subjectContexts),
+      ...createPlaybookActivities({ subjectContexts, policy: policyDeps.policy }),
+      ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
+      ...createMeasureActivities({ getMedicConfig: deps.getConfig, env: process.env, now, evidence: describeDeps }),
+      ...createSettleActivities({ subjectContexts, journalDir, httpJournal }),
     }),
     ...createAuthoriseActivities({ ...policyDeps, listServices: () => [...subjectContexts.keys()] }),
     ...createActActivities({ ...policyDeps, subjectContexts, journalDir, httpJournal, evidence: describeDeps }),

@@ -94,7 +94,7 @@ export async function listTargets(options: HostOptions): Promise<Targets> {
   };
 }
 
-function parseTarget(
+export function parseTarget(
   host: string,
   config: string | undefined,
   access: HostOptions['access'],
