@@ -22,7 +22,9 @@ const LIMITS: RenderLimits = { errors: 12, differences: 60, processes: 81, lines
 export async function diff(node: string, options: CliOptions, screen: Screen): Promise<number> {
   const inquiryOptions = { home: options.home, configFile: resolveConfigFile(options.config), warn: screen.err };
   const comparison = await withInquiry(inquiryOptions, async (inquiry) => {
-    const compare = () => compareNode(inquiry, resolveSubject(inquiry, options.subject), node);
+    const named = options.subject ?? (inquiry.subjectContexts.size === 0 ? `host.${node}` : '');
+    const subject = inquiry.subjectContexts.has(named) ? named : resolveSubject(inquiry, options.subject);
+    const compare = () => compareNode(inquiry, subject, node);
     const first = await compare();
     return first.needsMoreTime ? compare() : first;
   });

@@ -10,6 +10,7 @@ import { type ConnectedClient, connectClient } from '../client/connection.js';
 import { loadOrListMistakes } from '../config/all-mistakes.js';
 import { getBudgetFile, hasModelAccess } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
+import { watchesEstate } from '../config/implicit-subjects.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
 import { checkPlaybookReferences } from '../config/playbook-references.js';
@@ -22,6 +23,7 @@ import { resolveConfigFile } from './config-file.js';
 import { buildSubjectFromFlags, type DiscoveryCliOptions, parseDiscoveryTarget } from './discovery-options.js';
 import { approvalFindings } from './doctor/approvals.js';
 import { checkFindings } from './doctor/checks.js';
+import { estateFindings } from './doctor/estate.js';
 import { checkFile, errorFindings, warningsToFindings } from './doctor/files.js';
 import { installationFindings } from './doctor/installation.js';
 import type { ModelCheckScope } from './doctor/model.js';
@@ -72,6 +74,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
     ...(model === undefined
       ? []
       : [await runModelCheck({ home, configFile: read.path, claude: read.config.claude }, model)]),
+    ...(await estateFindings(read.config, reach)),
     ...(await subjectFindings(read.config.subjects, reach, { configFile: read.path, usesClaude })),
     ...(reach === 'files' ? [] : await checkRunningInstance(home)),
   ];
@@ -111,11 +114,11 @@ async function checkMedicConfig(
 ): Promise<{ config: MedicConfig; path?: string | null; findings: Finding[] }> {
   const entered = parseDiscoveryTarget('doctor', options);
   const subject = entered && (await buildSubjectFromFlags(entered.type.name, entered, 'doctor'));
-  const given = (config: MedicConfig) => (subject ? { ...config, subjects: [subject] } : config);
+  const given = (config: MedicConfig) => (subject ? { ...config, subjects: [subject], hosts: [] } : config);
   try {
     const path = resolveConfigFile(options.config);
     const config = await loadOrListMistakes(path);
-    const isNone = !subject && config.subjects.length === 0;
+    const isNone = !subject && !watchesEstate(config);
     return {
       config: given(config),
       path,

@@ -4,6 +4,7 @@ import { resolveContainerNames } from '../../src/host/container/names.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
+import { describeEstate } from '../config/implicit-subjects.js';
 import { loadWebConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { bringUpFleet, type RunningFleet } from '../instance/bring-up-fleet.js';
@@ -52,6 +53,8 @@ export async function runFleet(
   const turns = pLimit(MAX_CONCURRENT_CONNECTS);
   const descriptions = await allSettled(subjects.map((subject) => turns(() => describeCluster(subject))));
   for (const [at, { name }] of subjects.entries()) printLine(name, descriptions[at] ?? '');
+  const estate = describeEstate({ ...options, subjects, hosts: options.hosts ?? [] });
+  if (estate) printLine('alerts', estate);
   return runInForeground(options, screen, {
     start: (common) => bringUpFleet({ ...common, subjects, temporal: readTemporalEndpoint(process.env) }),
     next: 'Ctrl-C stops the processes that this command started; tickets are kept',

@@ -51,7 +51,7 @@ export async function freeze(
 async function chooseService({ client }: InstanceSession, { subject: named }: Scope) {
   if (named !== undefined) return { subject: named, others: [] };
   const [subject, all] = await Promise.all([findDefaultSubject(client), listSubjects(client)]);
-  if (all.length > 1 && !all.includes(subject))
+  if (all.length > 0 && !all.includes(subject))
     throw new MedicError(
       'MEDIC_SUBJECT_UNKNOWN',
       `Medic monitors several services: ${formatNames(all)}`,

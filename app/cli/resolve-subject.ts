@@ -10,7 +10,13 @@ export function resolveSubject(
   const names = [...subjectContexts.keys()];
   const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);
   const selectedName = subject ?? (names.length === 1 ? names[0] : names.find((name) => words.includes(name)));
-  if (selectedName !== undefined && subjectContexts.has(selectedName)) return selectedName;
+  if (selectedName !== undefined && names.includes(selectedName)) return selectedName;
+  if (names.length === 0)
+    throw new MedicError(
+      'MEDIC_SUBJECT_UNKNOWN',
+      'medic.yaml declares no service',
+      'Use `medic investigate` for a host or an alert, or compare a unit with `--service host.NAME`.',
+    );
   const why =
     subject === undefined
       ? 'Medic manages more than one service, and none was specified'

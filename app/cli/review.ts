@@ -22,7 +22,10 @@ export async function review(subject: string | undefined, options: CliOptions, s
   const configFile = resolveConfigFile(options.config);
   const run = (thinking?: ReasonerSetup) =>
     withInquiry({ home, configFile, warn: screen.err, thinking }, (inquiry) => {
-      const names = subject === undefined ? [...inquiry.subjectContexts.keys()] : [resolveSubject(inquiry, subject)];
+      const names =
+        subject === undefined && inquiry.subjectContexts.size > 0
+          ? [...inquiry.subjectContexts.keys()]
+          : [resolveSubject(inquiry, subject)];
       const request = { by: getAuthorName(undefined), asksModel: thinking !== undefined };
       return Promise.all(names.map((name) => reviewSubject(inquiry, { ...request, subject: name })));
     });

@@ -17,6 +17,8 @@ import type { Screen } from './screen.js';
 export interface UpOptions extends CliOptions, Omit<FleetUpOptions, 'reasoner'> {
   /** True if `--profile` was omitted. On a busy machine, the lab may then use normal timers instead of sped-up ones. */
   readonly isUsualProfile?: boolean;
+  /** True if a flag that applies only to a lab was given. */
+  readonly hasLabFlags?: boolean;
   readonly stores: number;
   /** The type of service to run in the lab (local test cluster), such as `tikv`. */
   readonly type: string;
@@ -24,15 +26,16 @@ export interface UpOptions extends CliOptions, Omit<FleetUpOptions, 'reasoner'> 
 
 /**
  * Implements `medic up`. Runs Temporal, a worker and a lab (local test cluster) until Ctrl-C. If medic.yaml defines
- * services, they are monitored instead of a lab. Tickets and data from earlier runs carry over. If `medic lab up` has
- * already started a lab, that lab is monitored and is left running on exit.
+ * services, they are monitored instead of a lab. So are its tools and hosts, unless the user asks for a lab. Tickets and
+ * data from earlier runs carry over. A lab that `medic lab up` has started is monitored, and is left running on exit.
  */
 export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const printLine = createLinePrinter(screen);
   const options = { ...flags, ...(await selectReasoner(flags)) };
   const configFile = await resolveValidatedConfig(options.config, screen);
   const { subjects, hosts, tools, environment, pollsAlerts, intake } = await loadMedicConfig(configFile);
-  if (watchesEstate({ subjects, hosts, tools }))
+  const wantsLab = async () => options.hasLabFlags || (await findStandaloneLab(standaloneLabDir(options.home)));
+  if (subjects.length > 0 || (watchesEstate({ subjects, hosts, tools }) && !(await wantsLab())))
     return runFleet(
       subjects,
       { ...options, profile: 'real', configFile, hosts, tools, environment, pollsAlerts, intake },

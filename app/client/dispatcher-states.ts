@@ -1,5 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
+import { isImplicitSubject } from '../../src/domain/ids.js';
 import { SUBJECT_TYPES } from '../../subjects/registry.js';
 import {
   type DispatcherHolds,
@@ -27,7 +28,7 @@ export const readDispatchersWithHolds = (client: Client): Promise<readonly Named
 
 /** Unless exactly one service is monitored, falls back to the first entry in `SUBJECT_TYPES`. */
 export async function findDefaultSubject(client: Client): Promise<string> {
-  const known = await listSubjects(client);
+  const known = (await listSubjects(client)).filter((name) => !isImplicitSubject(name));
   // A service that was removed from medic.yaml keeps its dispatcher, but not its monitor.
   const monitors = known.length > 1 ? await listRunningIds(client, WORKFLOWS.patrol) : null;
   const [only, ...others] = known.filter((subject) => monitors?.includes(getMonitorId(subject)) ?? true);

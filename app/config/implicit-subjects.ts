@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ToolsConfig } from '../../src/config/tools.js';
 import type { Target } from '../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { KnownHost } from '../../src/host/settings.js';
 import { groupBy } from '../../src/util/group-by.js';
 import { getHostKey } from './known-hosts.js';
@@ -29,6 +30,23 @@ const WORKLOADS = 'alerts.k8s';
 /** False if medic.yaml names nothing of the team's own, which leaves only the lab. */
 export const watchesEstate = ({ subjects, hosts, tools = {} }: Estate): boolean =>
   subjects.length + hosts.length + Object.keys(tools).length > 0;
+
+/** Returns `undefined` if the declared services are all that Medic watches. */
+export function describeEstate(
+  estate: Estate & { readonly pollsAlerts?: boolean; readonly intake?: unknown },
+): string | undefined {
+  const { subjects, hosts, tools, pollsAlerts, intake } = estate;
+  if (subjects.length > 0 && !pollsAlerts) return undefined;
+  const polled =
+    pollsAlerts && `polled from ${tools?.prometheus && !tools.alertmanager ? 'Prometheus' : 'Alertmanager'}`;
+  const asking = hosts.filter(({ autonomy }) => autonomy === 'ask').length;
+  return [
+    [polled, intake && 'received by webhook'].filter(Boolean).join(' and ') ||
+      'none can arrive: poll `tools.alertmanager`, or set `intake`',
+    hosts.length > 0 ? formatCountWithNoun(hosts.length, 'known host') : 'no `inventory`, so no host is read',
+    asking > 0 ? `autonomy ask on ${formatCountWithNoun(asking, 'host')}` : 'autonomy observe',
+  ].join(' · ');
+}
 
 /** The subjects depend only on the configuration, so that no label can create one, and an alert ends where it began. */
 export function planImplicitSubjects(estate: Estate) {

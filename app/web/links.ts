@@ -1,9 +1,11 @@
-import type { TicketId } from '../../src/domain/ids.js';
+import { isImplicitSubject, type TicketId } from '../../src/domain/ids.js';
 
 /** Returns the path of a ticket's page. Ticket IDs contain no characters that need escaping. */
 export const getTicketPath = (ticket: TicketId | string): string => `/tickets/${ticket}`;
 
-export const getSubjectPath = (subject: string): string => `/subjects/${subject}`;
+/** An implicit subject has no health to show, only tickets. */
+export const getSubjectPath = (subject: string): string =>
+  isImplicitSubject(subject) ? `/tickets?subject=${subject}` : `/subjects/${subject}`;
 
 export const getPageUrl = (origin: string, ticket: TicketId | null): string =>
   `${origin}${ticket === null ? '/' : getTicketPath(ticket)}`;

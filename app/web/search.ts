@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { NAME } from '../../src/config/name.js';
+import { SUBJECT_NAME } from '../../src/config/name.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { SearchResults, TicketSummary } from './api/schemas.js';
 import type { WebDeps } from './deps.js';
@@ -19,7 +19,7 @@ const orEmpty = <S extends z.ZodType>(schema: S) => schema.or(z.literal('')).opt
 
 export const SearchQuery = z.object({
   q: z.string().max(MAX_SEARCH_LENGTH).optional().describe('Words that must all occur, in any letter case.'),
-  subject: orEmpty(z.string().regex(NAME)),
+  subject: orEmpty(z.string().regex(SUBJECT_NAME)),
   status: orEmpty(z.enum(['waiting', 'open', 'resolved', 'closed'])),
   severity: orEmpty(z.enum(['critical', 'high', 'medium', 'info'])),
   page: z.coerce.number().int().min(1).max(1_000_000).default(1),

@@ -3,6 +3,8 @@ import { unlessInvalid } from './invalid-values.js';
 import { addIssue } from './schema-issues.js';
 
 export const NAME = /^[a-z][a-z0-9-]{0,39}$/;
+/** Also matches an implicit subject, such as `host.db-1`. */
+export const SUBJECT_NAME = /^((host|alerts)\.[a-z0-9.-]{1,50}|[a-z][a-z0-9-]{0,39})$/;
 
 /** Schema for a user-defined name, as used in medic.yaml and in commands. `example` appears in the error message. */
 export const shortNameSchema = (example: string) =>

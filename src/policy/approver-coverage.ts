@@ -4,6 +4,7 @@ import {
   hasEnoughApprovers,
 } from '../domain/approval/approval.js';
 import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
+import { isImplicitSubject } from '../domain/ids.js';
 import {
   APPROVABLE,
   type ApprovalRequest,
@@ -102,4 +103,4 @@ function listGrantedActions({ roles, anonymous }: Authority): string[] {
 
 const describeNoApprover = ({ subject, autonomy }: Scope): string =>
   `${subject} has \`autonomy: ${autonomy}\`, but no one is allowed to approve its repairs. Run \`medic auth create-identity\`, ` +
-  `add the person to \`people\`, and give them a role with \`approve: [reversible]\` and \`subjects: [${subject}]\``;
+  `add the person to \`people\`, and give them a role with \`approve: [reversible]\` and \`subjects: [${isImplicitSubject(subject) ? 'all' : subject}]\``;

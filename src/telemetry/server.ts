@@ -20,6 +20,8 @@ export interface HealthyWorker {
   readonly watched?: Readonly<Record<string, Instant | null>>;
   /** For each monitored service, the health checks and data sources that had no data in the last poll. */
   readonly coverage?: Readonly<Record<string, Coverage>>;
+  /** Says how the alerts that belong to no service are handled. */
+  readonly estate?: string;
   readonly links?: Readonly<Record<string, ServiceLinks>>;
 }
 

@@ -3,13 +3,12 @@ import type { Host } from '../../../src/host/host.js';
 import type { HostSettings } from '../../../src/host/settings.js';
 import { askSudo } from '../../../src/host/sudo-rules.js';
 import type { Env } from '../../../src/util/env.js';
-import { listGrantedHosts } from '../../config/grants.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 
-/** Compares each host's level with what sudo allows there. */
-export function accessFindings(subject: FleetSubject, env: Env): Promise<Finding[]> {
-  const hosts = listGrantedHosts(subject).filter(({ access, sudo, container }) => access && sudo && !container);
+/** Compares each host's level with what sudo allows there. The hosts must have their `grants`. */
+export function accessFindings(subject: Pick<FleetSubject, 'name' | 'hosts'>, env: Env): Promise<Finding[]> {
+  const hosts = subject.hosts.filter(({ access, sudo, container }) => access && sudo && !container);
   // Without its level, a host also answers about the commands that the level hides.
   const unlimited = openHosts(
     hosts.map((host) => ({ ...host, access: undefined })),

@@ -2,19 +2,24 @@ import { LAB_TYPES } from '../../../chaos/labs.js';
 import { type Finding, fix } from '../../../src/domain/finding.js';
 import { checkApprovers } from '../../../src/policy/approver-coverage.js';
 import type { Authority } from '../../../src/policy/authority.js';
+import { watchesEstate } from '../../config/implicit-subjects.js';
 import type { MedicConfig } from '../../config/medic.js';
 
 const STATES = { complete: 'ok', partial: 'absent', broken: 'fix' } as const;
 
-export function approvalFindings({ subjects, authority: listed, web }: MedicConfig): Finding[] {
+export function approvalFindings({ subjects, hosts, tools, authority: listed, web }: MedicConfig): Finding[] {
   // A passkey signs only on the web page.
   const people = listed.people.map((person) => (web?.enabled === false ? { ...person, passkeys: [] } : person));
   const authority = { ...listed, people };
-  if (subjects.length === 0) return labFindings(authority);
-  return subjects.flatMap(({ name, environment, autonomy }) => {
-    const coverage = checkApprovers(authority, { subject: name, environment, autonomy });
-    return coverage ? [{ check: `${name} approvals`, state: STATES[coverage.kind], seen: coverage.message }] : [];
-  });
+  if (!watchesEstate({ subjects, hosts, tools })) return labFindings(authority);
+  // The same roles cover every host, so one stands for them all.
+  const host = hosts.find(({ autonomy }) => autonomy === 'ask');
+  return [...subjects, ...(host ? [{ ...host, name: `host.${host.name}` }] : [])].flatMap(
+    ({ name, environment, autonomy = 'observe' }) => {
+      const coverage = checkApprovers(authority, { subject: name, environment, autonomy });
+      return coverage ? [{ check: `${name} approvals`, state: STATES[coverage.kind], seen: coverage.message }] : [];
+    },
+  );
 }
 
 /** medic.yaml does not say which lab will run, so this fails only if approvals fail for every lab type. */

@@ -4,16 +4,17 @@ import { loadPolicy } from '../../../src/config/policy.js';
 import { type Finding, ok } from '../../../src/domain/finding.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { type Autonomy, getEffectiveAutonomy } from '../../../src/policy/policy-file.js';
+import { watchesEstate } from '../../config/implicit-subjects.js';
 import type { MedicConfig } from '../../config/medic.js';
 import { checkFile } from './files.js';
 
-/** Names the policy that applies to each service. The lab's applies only if there are no services. */
+/** Names the policy that applies to each service. The lab's applies only if the lab is watched. */
 export async function policyFindings(
-  { subjects, authority }: MedicConfig,
+  { subjects, hosts, tools, authority }: MedicConfig,
   labPolicyFile: string,
   known: KnownNames,
 ): Promise<Finding[]> {
-  if (subjects.length === 0)
+  if (!watchesEstate({ subjects, hosts, tools }))
     return checkFile(
       'policy',
       () => loadPolicy(labPolicyFile, known),

@@ -28,7 +28,7 @@ import { type CheckScope, checkSecret } from './secrets.js';
 import { sourceFindings } from './source.js';
 
 /** None of these tools, such as Prometheus, is required for monitoring. */
-export const toolFindings = ({ name, tools = {} }: FleetSubject): Promise<readonly Finding[]> =>
+export const toolFindings = ({ name, tools = {} }: Pick<FleetSubject, 'name' | 'tools'>): Promise<readonly Finding[]> =>
   Promise.all(openTools(tools, process.env).map((tool) => toolFinding(`${name} ${tool.name}`, tool)));
 
 async function toolFinding(name: string, tool: Tool): Promise<Finding> {
@@ -136,7 +136,7 @@ async function checkSubject(
     podFindings(subject),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
     onboarding?.examineHosts?.(subject, opened),
-    accessFindings(subject, env),
+    accessFindings({ name: subject.name, hosts: listGrantedHosts(subject) }, env),
   ]);
   // If the service cannot be read, the findings above already say so. Trying to read it again would only wait for the
   // same timeouts.

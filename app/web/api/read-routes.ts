@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { NAME } from '../../../src/config/name.js';
+import { SUBJECT_NAME } from '../../../src/config/name.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { instant } from '../../../src/domain/ids.js';
 import { sanitizeForDisplay } from '../../../src/domain/text/clean.js';
@@ -17,7 +17,7 @@ const NoInput = z.object({});
 const read = { method: 'get', scope: 'read', input: NoInput } as const;
 
 const ArchiveQuery = z.object({
-  subject: z.string().regex(NAME).optional(),
+  subject: z.string().regex(SUBJECT_NAME).optional(),
   page: z.coerce.number().int().min(1).max(1_000_000).default(1),
 });
 

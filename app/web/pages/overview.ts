@@ -16,7 +16,7 @@ import { renderTicketList, renderUnreadable } from './tickets.js';
 
 const CURRENT_FOR_MS = 10_000;
 
-const NO_SERVICES = html`<p class="mb-0">Medic monitors no service yet. <a href="/manual/docs/services.md">Add one</a>.</p>`;
+const NO_SERVICES = html`<p class="mb-0">No service is declared, so only alerts open tickets. <a href="/manual/docs/services.md">Add one</a>.</p>`;
 
 export const OVERVIEW_LIMITS = { tickets: 8, effects: 4, services: 10, risks: 6, repairs: 5 };
 
@@ -81,7 +81,14 @@ function renderFigures(
   slots: Html,
 ): Html {
   const figures = [
-    [`${services.filter(({ state }) => state === 'healthy').length} of ${services.length}`, 'services are healthy'],
+    ...(services.length > 0
+      ? [
+          [
+            `${services.filter(({ state }) => state === 'healthy').length} of ${services.length}`,
+            'services are healthy',
+          ],
+        ]
+      : []),
     [closed === 0 ? '–' : `${repaired.length} of ${closed}`, `incidents repaired by Medic in ${FIGURE_DAYS} days`],
     [medianRecoveryMs === null ? '–' : formatAge(medianRecoveryMs), 'median time to recover'],
     [`$${usd.toFixed(2)}`, `model cost in ${FIGURE_DAYS} days`],
