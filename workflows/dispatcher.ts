@@ -28,8 +28,10 @@ import {
   uncountTicket,
 } from '../src/domain/dispatch/dispatcher.js';
 import { deferDisturbances } from '../src/domain/dispatch/lease.js';
+import { followSilences } from '../src/domain/dispatch/maintenance.js';
 import { classifyRecurrence } from '../src/domain/dispatch/recurrence.js';
 import { listRefreshes } from '../src/domain/dispatch/refresh.js';
+import type { DispatcherReport } from '../src/domain/dispatch/silence.js';
 import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../src/domain/ids.js';
 import { type Report, refreshViolations, type Violation } from '../src/domain/monitor/violation.js';
 import { escapeMarkdown } from '../src/domain/text/markdown.js';
@@ -123,8 +125,14 @@ interface ReportContext {
   readonly context: DispatcherContext;
 }
 
-async function handleReport(handling: ReportContext, message: Report): Promise<void> {
+async function handleReport(handling: ReportContext, message: DispatcherReport): Promise<void> {
   const { context } = handling;
+  const { silences } = message;
+  if (silences)
+    return context.update((state) => ({
+      ...state,
+      maintenance: followSilences(getMaintenanceState(state), silences, now()),
+    }));
   if (isDuplicateReport(context, message)) return;
   const report = deferDisturbances(context.get(), filterSuppressedViolations(context, message), now());
   await refreshTickets(handling, report);

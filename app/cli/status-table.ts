@@ -1,3 +1,4 @@
+import type { MaintenanceWindow } from '../../src/domain/dispatch/maintenance.js';
 import type { ErrorCode } from '../../src/domain/errors.js';
 import type { GateView } from '../../src/domain/fleet/gate.js';
 import { describeStop, formatLiftCommand } from '../../src/domain/fleet/stops.js';
@@ -34,6 +35,9 @@ export interface MedicStatus {
   /** `lastLook` is the time of a service's last poll, or `null` if there was none or the time is unknown. */
   readonly subjects: readonly WatchedSubject[];
   readonly frozen: readonly { readonly subject: string; readonly by: string; readonly reason: string }[] | null;
+  readonly maintenance?:
+    | readonly (Omit<MaintenanceWindow, 'from' | 'recorded'> & { readonly subject: string })[]
+    | null;
   readonly gate: GateView | null;
   readonly tickets: {
     readonly open: number;
@@ -88,6 +92,7 @@ export const statusTable = (seen: MedicStatus, tableOptions: StatusTableOptions)
       [formatWatchStatus(subject, tableOptions.now), ...formatCoverage(subject), ...formatLinks(subject)].join(' · '),
     ]),
     ...(seen.medic?.isUp ? [['frozen', formatFreezes(seen)], ...listGateRows(seen.gate, tableOptions)] : []),
+    ...listMaintenanceRows(seen),
     ['tickets', formatTicketSummary(seen.tickets, tableOptions)],
     ...seen.tickets.needSomebody
       .filter(({ ticket }) => !seen.gate?.groups.some(({ covers }) => covers.includes(ticket)))
@@ -143,6 +148,17 @@ function formatLinks({ dependencies = [], hostUses = [] }: WatchedSubject): stri
 
 const listStuck = ({ problems }: MedicStatus): readonly string[] =>
   problems?.find(({ about }) => about === 'workflows')?.of ?? [];
+
+const MAX_WINDOW_ROWS = 5;
+
+function listMaintenanceRows({ maintenance }: MedicStatus): string[][] {
+  const lines = (maintenance ?? []).map(
+    ({ subject, id, target, until, by, reason }) =>
+      `${subject} ${id} on ${target ?? 'all nodes'} until ${until}, by ${by}: ${reason}`,
+  );
+  const more = lines.splice(MAX_WINDOW_ROWS).length;
+  return [...lines, ...(more > 0 ? [`and ${more} more`] : [])].map((line) => ['maintenance', line]);
+}
 
 function formatFreezes(seen: MedicStatus): string {
   const known = (seen.frozen ?? []).map(({ subject, by, reason }) => `${subject}, by ${by}: ${reason}`);

@@ -69,6 +69,7 @@ async function collectStatus(home: string, onUnreadable: OnUnreadable): Promise<
       ...worker?.links?.[subject.name],
     })),
     frozen: desks && [...listFleetFreeze(gate), ...listFrozenSubjects(desks)],
+    maintenance: desks && listOpenWindows(desks),
     gate,
     tickets: summariseTickets(
       await createArchiveRepository(home).listOpen(running ?? [], onUnreadable),
@@ -125,6 +126,18 @@ const listFleetFreeze = (gate: GateView | null) =>
 const listFrozenSubjects = (dispatchers: readonly NamedDispatcher[]) =>
   dispatchers.flatMap(({ subject, desk: { frozen } }) =>
     frozen ? [{ subject, by: frozen.by, reason: frozen.reason }] : [],
+  );
+
+const listOpenWindows = (dispatchers: readonly NamedDispatcher[]) =>
+  dispatchers.flatMap(({ subject, desk }) =>
+    (desk.maintenance?.open ?? []).map(({ id, target, until, by, reason }) => ({
+      subject,
+      id,
+      target,
+      until,
+      by,
+      reason,
+    })),
   );
 
 function summariseTickets(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {

@@ -1,8 +1,10 @@
 import { repeat } from '../../src/util/pause.js';
+import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import type { Components } from './components.js';
 import { createMonitorReconciler } from './monitors.js';
 import { enforceRetention } from './retention.js';
 import type { WorkerRuntime } from './runtime.js';
+import { createSilenceSync, SILENCE_POLL_MS } from './silences.js';
 
 const RECONCILE_INTERVAL_MS = 60_000;
 
@@ -20,5 +22,8 @@ export function startBackgroundTasks(
   const loops = [selfMonitor, settingsTracker, loadBalancer, health, store].map((each) => each?.run(stopped));
   const getRetention = async () => (await getConfig()).retention;
   const retention = enforceRetention({ ...settings, subjects, tickets, getRetention, now }, log, stopped);
+  const readHolds = () => readDispatchersWithHolds(activityDeps.client);
+  // Shutdown does not wait for an Alertmanager that is slow to answer.
+  void repeat(SILENCE_POLL_MS, stopped, createSilenceSync({ ...activityDeps, readHolds, warn }));
   return Promise.all([reconciling, ...loops, retention]);
 }

@@ -49,6 +49,19 @@ it('records violations during a maintenance window, and opens tickets for those 
   });
 });
 
+it.each(['is deleted', 'runs out'])('holds back a check until its silence %s', async (end) => {
+  await withTestDispatcher(async (dispatcher) => {
+    const until = new Date(end === 'runs out' ? Date.now() + 5_000 : '9999-01-01').toISOString();
+    await dispatcher.report([], { silences: [{ id: 'a', until, by: 'ana', reason: 'disk', targets: ['tikv-2'] }] });
+    await dispatcher.report([DOWN]);
+    const during = await dispatcher.waitForState('the record', (state) => listRecordedViolations(state).length === 1);
+    expect(during.tickets).toEqual([]);
+    if (end === 'is deleted') await dispatcher.report([], { silences: [] });
+    const after = await dispatcher.waitForState('the ticket', (state) => state.tickets.length === 1);
+    expect(getMaintenanceState(after)).toMatchObject({ open: [], past: [{ by: 'ana (silence)', reason: 'disk' }] });
+  });
+});
+
 it('opens no ticket for a violation that cleared before an operator ended the window', async () => {
   await withTestDispatcher(async (dispatcher) => {
     await dispatcher.report([]);

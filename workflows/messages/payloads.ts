@@ -4,11 +4,12 @@ import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Freeze } from '../../src/domain/dispatch/dispatcher.js';
 import type { LeaseRelease, LeaseRequest } from '../../src/domain/dispatch/lease.js';
 import type { EndMaintenanceRequest, MaintenanceRequest } from '../../src/domain/dispatch/maintenance.js';
+import type { DispatcherReport, Silence } from '../../src/domain/dispatch/silence.js';
 import type { GateMessage } from '../../src/domain/fleet/gate.js';
 import type { Applicant } from '../../src/domain/fleet/members.js';
 import type { PageClaim } from '../../src/domain/fleet/pages.js';
 import type { FleetLimits, SlotRequest } from '../../src/domain/fleet/state.js';
-import type { AlertFacts, Report, Violation } from '../../src/domain/monitor/violation.js';
+import type { AlertFacts, Violation } from '../../src/domain/monitor/violation.js';
 import { truncateText } from '../../src/domain/text/plain-text.js';
 import { MAX_NOTE_LENGTH } from '../../src/domain/ticket/interventions.js';
 import type {
@@ -166,7 +167,17 @@ const violations = listOf(violation);
 /** Temporal's servers set both clocks that are compared, so they differ very little. */
 const MAX_CLOCK_SKEW_MS = 5 * 60_000;
 
-export const report = objectOf<Report>({
+const silence = objectOf<Silence>({
+  id: text,
+  until: time,
+  by: note,
+  reason: note,
+  targets: optional(texts),
+  checks: optional(texts),
+  severities: optional(texts),
+});
+
+export const report = objectOf<DispatcherReport>({
   subject: text,
   seq: number,
   watch: text,
@@ -180,6 +191,7 @@ export const report = objectOf<Report>({
   evaluated: optional(number),
   cleared: optional(texts),
   expired: optional(texts),
+  silences: optional(listOf(silence)),
 });
 
 export const sighting = objectOf<ViolationUpdate>({

@@ -12,7 +12,7 @@ export function compileLabelSelector(selector: string): (metric: unknown) => Met
   do {
     const [, label, operator = '', doubleQuoted, singleQuoted = ''] = MATCHER.exec(text) ?? [];
     if (label === undefined) throw new Error('expected label matchers like `type="write", db=~"kv|raft"`');
-    const matches = buildTest(operator, doubleQuoted?.replace(/\\(["\\])/g, '$1') ?? singleQuoted);
+    const matches = buildLabelTest(operator, doubleQuoted?.replace(/\\(["\\])/g, '$1') ?? singleQuoted);
     tests.push(({ labels }) => matches(Object.hasOwn(labels, label) ? (labels[label] ?? '') : ''));
   } while (MATCHER.lastIndex < text.length);
   const isSelected = tests.reduce((first, second) => (series) => first(series) && second(series));
@@ -25,7 +25,7 @@ export function compileLabelSelector(selector: string): (metric: unknown) => Met
   };
 }
 
-function buildTest(operator: string, expected: string): (value: string) => boolean {
+export function buildLabelTest(operator: string, expected: string): (value: string) => boolean {
   const isNegated = operator.startsWith('!');
   if (!operator.endsWith('~')) return (value) => (value === expected) !== isNegated;
   const pattern = RE2JS.compile(expected);

@@ -12,7 +12,16 @@ export interface Workload {
 const PROXY_EXPORTER = /kube-state-metrics|pushgateway/;
 const EXPORTER_POD = /kube-state-metrics|pushgateway|(node|blackbox)-exporter/;
 const EXPORTER_LABELS = ['job', 'service', 'app', 'app_kubernetes_io_name', 'container', 'instance'];
-const HOST_LABELS = ['host', 'hostname', 'host_name', 'nodename', 'node', 'node_name', 'kubernetes_node', 'fqdn'];
+export const HOST_LABELS = [
+  'host',
+  'hostname',
+  'host_name',
+  'nodename',
+  'node',
+  'node_name',
+  'kubernetes_node',
+  'fqdn',
+];
 const KINDS = {
   deployment: 'deployment',
   statefulset: 'statefulset',

@@ -68,7 +68,8 @@ export function findLeaseRefusal(
 ): LeaseRefusal | null {
   const { frozen, lease, acts } = dispatcher;
   if (frozen) return { why: 'frozen', reason: `frozen by ${frozen.by}: ${frozen.reason}` };
-  const window = findActiveWindow(getMaintenanceState(dispatcher), request.target, now);
+  const symptoms = dispatcher.tickets.find(({ id }) => id === request.ticket)?.active;
+  const window = findActiveWindow(getMaintenanceState(dispatcher), request.target, now, symptoms);
   if (window)
     return {
       why: 'maintenance',

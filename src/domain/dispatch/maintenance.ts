@@ -1,7 +1,9 @@
 import type { UserMessage } from '../approval/approval.js';
 import { type Instant, msBetween, type Target } from '../ids.js';
-import type { Report, Violation } from '../monitor/violation.js';
+import { formatNames } from '../monitor/self-monitor.js';
+import { isAlert, type Report, type Violation } from '../monitor/violation.js';
 import { addMs } from '../ticket/waits.js';
+import type { Silence, SilenceScope } from './silence.js';
 
 /** During a window, the target's violations are recorded but open no tickets, and Medic does not act on it. */
 export interface MaintenanceWindow {
@@ -18,6 +20,8 @@ export interface MaintenanceWindow {
   readonly endedBy?: string;
   /** True if the request to end the window was signed. Missing in records from older versions. */
   readonly signed?: boolean;
+  /** Set if the window follows an Alertmanager silence. Its scope then applies, and `target` only describes it. */
+  readonly silence?: SilenceScope & { readonly id: string };
 }
 
 /** A violation that opened no ticket because of a maintenance window. */
@@ -69,7 +73,7 @@ export function validateMaintenanceRequest(request: MaintenanceRequest, maintena
   if (typeof by !== 'string' || typeof reason !== 'string') return 'expected {target, forMs, by, reason}';
   if (!Number.isFinite(forMs) || forMs <= 0) return 'the duration must be positive';
   if (forMs > MAX_WINDOW_MS) return `a maintenance window can last at most ${MAX_WINDOW_MS / 86_400_000} days`;
-  return maintenance.open.length < MAX_OPEN_WINDOWS
+  return maintenance.open.filter(({ silence }) => !silence).length < MAX_OPEN_WINDOWS
     ? null
     : `the limit of ${MAX_OPEN_WINDOWS} open maintenance windows has been reached`;
 }
@@ -87,21 +91,67 @@ export function openWindow(
   };
 }
 
+/** Opens, updates and ends the windows of silences. One that a person has ended in Medic stays ended. */
+export function followSilences(state: MaintenanceState, silences: readonly Silence[], now: Instant): MaintenanceState {
+  const endedByHand = [...state.open, ...state.past].flatMap(({ endedBy, silence }) => (endedBy ? silence?.id : []));
+  const current = silences
+    .filter(({ id, until }) => msBetween(now, until) > 0 && !endedByHand.includes(id))
+    .toSorted((a, b) => Number(isPartial(a)) - Number(isPartial(b)))
+    .slice(0, MAX_OPEN_WINDOWS);
+  const kept = state.open.map((window) => {
+    if (!window.silence) return window;
+    const latest = current.find(({ id }) => id === window.silence?.id);
+    if (!latest) return isRunning(window, now) ? { ...window, until: now } : window;
+    return { ...window, ...toWindowFields(latest) };
+  });
+  const added = current
+    .filter(({ id }) => !kept.some(({ silence }) => silence?.id === id))
+    .map((silence, at) => ({ id: `m${state.nextNumber + at}`, from: now, recorded: [], ...toWindowFields(silence) }));
+  return { ...state, nextNumber: state.nextNumber + added.length, open: [...kept, ...added] };
+}
+
+function toWindowFields({ until, by, reason, ...silence }: Silence) {
+  const { targets, checks = [], severities = [] } = silence;
+  const places = targets ? formatNames(targets) : null;
+  const target = isPartial(silence) ? `${places ?? 'all'} (only ${formatNames([...checks, ...severities])})` : places;
+  return { target, until, by: `${by} (silence)`, reason, silence };
+}
+
+const isPartial = ({ checks, severities }: SilenceScope = {}): boolean => Boolean(checks ?? severities);
+
+/** `null` stands for the whole service. */
+function coversTarget({ target: own, silence }: MaintenanceWindow, target: Target | null): boolean {
+  if (!silence) return own === null || own === target;
+  return !silence.targets || (target !== null && silence.targets.includes(target));
+}
+
+const coversKind = ({ silence }: MaintenanceWindow, { invariant, severity }: Violation): boolean =>
+  (silence?.checks?.includes(invariant) ?? true) && (silence?.severities?.includes(severity) ?? true);
+
+/**
+ * Finds the window that holds back a step on `target`. A silence of only some checks or alerts holds back only a ticket
+ * all of whose `symptoms` it covers.
+ */
 export const findActiveWindow = (
   maintenance: MaintenanceState,
   target: Target,
   now: Instant,
+  symptoms: readonly Violation[] = [],
 ): MaintenanceWindow | null =>
-  maintenance.open.find((window) => isRunning(window, now) && (window.target === null || window.target === target)) ??
-  null;
+  maintenance.open.find((window) => {
+    if (!isRunning(window, now)) return false;
+    if (!isPartial(window.silence)) return coversTarget(window, target);
+    return symptoms.length > 0 && symptoms.every((one) => coversTarget(window, one.target) && coversKind(window, one));
+  }) ?? null;
 
 export const listExpiredWindows = ({ open }: MaintenanceState, now: Instant): readonly MaintenanceWindow[] =>
   open.filter((window) => !isRunning(window, now));
 
 const isRunning = ({ until }: MaintenanceWindow, now: Instant): boolean => msBetween(now, until) > 0;
 
+/** A silence can last longer than a timer can. */
 export const getMsUntilNextWindowEnd = ({ open }: MaintenanceState, now: Instant): number | null =>
-  open.length === 0 ? null : Math.max(0, Math.min(...open.map(({ until }) => msBetween(now, until))));
+  open.length === 0 ? null : Math.max(0, Math.min(MAX_WINDOW_MS, ...open.map(({ until }) => msBetween(now, until))));
 
 export interface SuppressionResult {
   readonly maintenance: MaintenanceState;
@@ -133,9 +183,12 @@ export function suppressViolations(
  * Checks whether a maintenance window suppresses a violation. A window suppresses every violation that it has recorded,
  * except that a window for one target, such as a node, never suppresses a critical cluster-wide violation.
  */
-const isSuppressedBy = ({ target, recorded }: MaintenanceWindow, violation: Violation): boolean =>
-  (target === null || violation.target !== null || violation.severity !== 'critical') &&
-  recorded.some((entry) => entry.violation.fingerprint === violation.fingerprint);
+const isSuppressedBy = (window: MaintenanceWindow, violation: Violation): boolean =>
+  (coversTarget(window, null) || violation.target !== null || violation.severity !== 'critical') &&
+  // A silence may have been narrowed since it recorded the violation.
+  (!window.silence || violation.target === null || coversTarget(window, violation.target)) &&
+  coversKind(window, violation) &&
+  window.recorded.some((entry) => entry.violation.fingerprint === violation.fingerprint);
 
 function applyReportToWindow(
   window: MaintenanceWindow,
@@ -143,12 +196,14 @@ function applyReportToWindow(
   report: Report,
 ): MaintenanceWindow {
   if (!isRunning(window, report.at)) return window;
-  const own = fresh.filter(({ target }) => target !== null && (window.target === null || target === window.target));
+  // Alertmanager has applied its silences already, so an alert that arrives matches none of them.
+  const eligible = fresh.filter((one) => coversKind(window, one) && !(window.silence && isAlert(one)));
+  const own = eligible.filter(({ target }) => target !== null && coversTarget(window, target));
   const still = buildStillActivePredicate(report);
   const known = window.recorded.map((entry) => (still(entry.violation) ? entry : { ...entry, isActive: false }));
   const hasOwn = own.length > 0 || known.some(({ isActive, violation }) => isActive && violation.target !== null);
-  const symptoms = fresh.filter(
-    ({ target, severity }) => target === null && (window.target === null || (hasOwn && severity !== 'critical')),
+  const symptoms = eligible.filter(
+    ({ target, severity }) => target === null && (coversTarget(window, null) || (hasOwn && severity !== 'critical')),
   );
   return { ...window, recorded: recordViolations(known, [...own, ...symptoms], report.at) };
 }

@@ -44,7 +44,7 @@ export interface AlertEstate {
   readonly catchAll: string;
 }
 
-const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster', 'service', 'job'] as const;
+export const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster', 'service', 'job'] as const;
 
 /** Finds what an alert is about, from its labels alone: a service, else a workload, else a known host, else nothing. */
 export function resolveAlert({ labels }: { readonly labels: Labels }, estate: AlertEstate): ResolvedAlert {

@@ -31,6 +31,18 @@ const getFirst = () => setup.slack.messages[0] ?? { ts: '', blocks: [] };
 const countCalls = (name: string) => setup.slack.calls.filter(({ method }) => method === name).length;
 
 describe('notifications to a channel', () => {
+  it("add an alert's findings to the thread, as text and without a broadcast", async () => {
+    await deliver('reminder');
+    const findings = { id: 'a', text: 'Cause <!channel> the disk is full', alerts: [], effects: [] };
+    await deliverToChannel({ ...buildNotification('filed'), text: findings.text, findings }, CHANNEL, createDeps());
+    expect(setup.slack.messages[1]).toMatchObject({
+      thread_ts: getFirst().ts,
+      isBroadcast: false,
+      text: 'tikv/7 filed',
+    });
+    expect(JSON.stringify(setup.slack.messages[1])).toContain(JSON.stringify({ type: 'text', text: findings.text }));
+  });
+
   it('create one thread per ticket, and update its first message as the ticket changes', async () => {
     for (const kind of ['filed', 'needs-you'] as const) await deliver(kind);
     expect(listButtons(getFirst())).toHaveLength(2);
