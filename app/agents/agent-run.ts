@@ -2,7 +2,7 @@ import type { Client } from '@temporalio/client';
 import { type InputFile, packInputFiles } from '../../src/agents/input-file.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { fingerprint, type Severity, type Violation } from '../../src/domain/monitor/violation.js';
+import { fingerprint, type Violation } from '../../src/domain/monitor/violation.js';
 import { maskSecrets } from '../../src/domain/text/clean.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
@@ -35,8 +35,6 @@ export interface AgentRunRequest {
   readonly agent: Pick<Agent, 'name' | 'limits'>;
   readonly material: readonly InputFile[];
   readonly title: string;
-  /** @default 'medium' */
-  readonly severity?: Severity;
   /** The user who requested the run, or `null` if no user did. See `AgentRun`. */
   readonly askedBy: string | null;
   readonly unrouted?: string;
@@ -87,13 +85,13 @@ interface NewTicketDetails {
 }
 
 function buildTicketInput(
-  { agent, title, severity = 'medium', askedBy, unrouted }: AgentRunRequest,
+  { agent, title, askedBy, unrouted }: AgentRunRequest,
   { id, given, waits, at, webUrl }: NewTicketDetails,
 ): TicketInput {
   const initialViolation = {
     invariant: 'given',
     target: null,
-    severity,
+    severity: 'medium',
     message: toOneLine(title, 200),
   } as const;
   const violation = { ...initialViolation, fingerprint: fingerprint(agent.name, 'given', id), since: at, kept: given };

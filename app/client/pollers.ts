@@ -6,12 +6,15 @@ const MAX_POLLER_AGE_MS = 75_000;
 /** Values of `temporal.api.enums.v1.TaskQueueType`. */
 const TASK_QUEUE_TYPES = { workflows: 1, activities: 2 } as const;
 
-/** Counts the workers that poll a task queue. The Temporal server answers this without involving the workers. */
-export async function countPollers(
+export const countPollers = async (...query: Parameters<typeof listPollers>): Promise<number> =>
+  (await listPollers(...query)).length;
+
+/** Lists the workers that poll a task queue. The Temporal server answers this without involving the workers. */
+export async function listPollers(
   client: Client,
   queue: string,
   type: keyof typeof TASK_QUEUE_TYPES,
-): Promise<number> {
+): Promise<readonly string[]> {
   const { pollers } = await client.workflowService.describeTaskQueue({
     namespace: client.options.namespace,
     taskQueue: { name: queue },
@@ -20,5 +23,5 @@ export async function countPollers(
   const there = (pollers ?? []).filter(
     ({ lastAccessTime }) => Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1_000 < MAX_POLLER_AGE_MS,
   );
-  return new Set(there.map(({ identity }) => identity)).size;
+  return [...new Set(there.map(({ identity }) => identity ?? ''))].sort();
 }

@@ -1,99 +1,124 @@
 import pLimit from 'p-limit';
-import { getAlertKey } from '../../src/agents/events/alertmanager.js';
-import type { WebTool } from '../../src/config/tools.js';
-import { type Alert, getAlertName } from '../../src/domain/dispatch/alert.js';
+import { type Alert, getReasonToIgnore } from '../../src/domain/dispatch/alert.js';
 import {
   type AlertListing,
   applyListing,
   endsByAge,
   type FiringAlert,
   isGone,
-  type TrackedAlert,
 } from '../../src/domain/dispatch/alert-expiry.js';
+import { getAlertName } from '../../src/domain/dispatch/alert-labels.js';
+import type { TrackedAlert } from '../../src/domain/dispatch/place-alerts.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
-import { fetchAllAlerts } from '../../src/tools/alertmanager.js';
-import type { Env } from '../../src/util/env.js';
 
 export interface AlertExpiryOptions {
   readonly store: SubjectStateStore;
   /** Time after which an alert expires if its sender does not repeat it and no Alertmanager lists it. */
   readonly expireAfterMs: number;
   readonly list: () => Promise<AlertListing>;
+  readonly place: (alerts: readonly Pick<Alert, 'key' | 'labels'>[]) => ReadonlyMap<string, TrackedAlert>;
+  readonly hasSubject: (subject: string) => boolean;
   readonly now: () => number;
   readonly log: (message: string, fields: Record<string, unknown>) => void;
 }
 
-export type EndedAlert = Alert & Pick<FiringAlert, 'tracked'>;
+export type FiringAlerts = ReadonlyMap<string, FiringAlert>;
 
-/** Expires alerts for which the sender never sends a resolution. */
+/** Remembers where each firing alert was reported, and ends those for which no resolution is sent. */
 export interface AlertExpiry {
-  /** Creates records for alerts received by an older Medic, which kept none. Does nothing if records exist. */
+  /** Completes the records of an older Medic, which kept either none or no places. */
   adopt(listTracked: () => Promise<readonly (TrackedAlert & Pick<Alert, 'key' | 'since'>)[]>): Promise<void>;
-  /** Records the alerts of a webhook. Calls that arrive during a write are batched into the next write. */
-  record(alerts: readonly Alert[]): Promise<void>;
+  /** Records alerts, and returns all records. Calls that arrive during a write are batched into the next write. */
+  record(alerts: readonly Alert[]): Promise<FiringAlerts>;
   /** Finds the alerts that have ended and passes them to `resolve`. If `resolve` rejects, the next sweep retries. */
-  sweep(resolve: (alerts: readonly EndedAlert[]) => Promise<unknown>): Promise<void>;
+  sweep(resolve: (alerts: readonly Alert[]) => Promise<unknown>, polled?: AlertListing): Promise<void>;
 }
 
+/** Alerts that arrive within this time are placed in view of each other. */
+const TOGETHER_MS = 5 * 60_000;
 /** An alert that arrives at the limit is not tracked until there is room and its sender repeats it. */
 const MAX_RECORDED = 50_000;
 /** Senders could not repeat their alerts while Medic was down, and they take some minutes to retry. */
 const STARTUP_GRACE_MS = 15 * 60_000;
 
-export function createAlertExpiry({ store, expireAfterMs, list, now, log }: AlertExpiryOptions): AlertExpiry {
+export function createAlertExpiry({
+  store,
+  expireAfterMs,
+  list,
+  place,
+  hasSubject,
+  now,
+  log,
+}: AlertExpiryOptions): AlertExpiry {
   const startedAtMs = now();
   const oneByOne = pLimit(1);
-  const read = async () => new Map(((await store.read()) ?? []) as [string, FiringAlert][]);
+  const read = async () => {
+    const stored = ((await store.read()) ?? []) as [string, FiringAlert][];
+    return new Map(stored.filter(([, { tracked }]) => !tracked || hasSubject(tracked.subject)));
+  };
   const isExpired = ({ seenAtMs }: FiringAlert) =>
     now() - seenAtMs >= expireAfterMs && now() - startedAtMs >= Math.min(expireAfterMs, STARTUP_GRACE_MS);
   let waiting: (readonly Alert[])[] = [];
-  let next: Promise<void> | null = null;
+  let next: Promise<FiringAlerts> | null = null;
 
-  async function recordWaiting(): Promise<void> {
-    const alerts = waiting.flat();
+  function placeNew(alerts: readonly Alert[], firing: FiringAlerts): ReadonlyMap<string, TrackedAlert> {
+    const fresh = alerts.filter((one) => one.status === 'firing' && !firing.get(one.key)?.tracked);
+    if (fresh.length === 0) return new Map();
+    const recent = [...firing].filter(
+      ([, { placedAtMs }]) => placedAtMs !== undefined && now() - placedAtMs < TOGETHER_MS,
+    );
+    return place([...recent.map(([key, { labels }]) => ({ key, labels })), ...fresh]);
+  }
+
+  async function recordWaiting(): Promise<FiringAlerts> {
+    const alerts = waiting.flat().filter((one) => one.status === 'resolved' || !getReasonToIgnore(one));
     [waiting, next] = [[], null];
     const firing = await read();
+    const places = placeNew(alerts, firing);
     for (const { key, status, labels, since } of alerts) {
+      const { wasListed, tracked = places.get(key), placedAtMs = now() } = firing.get(key) ?? {};
       if (status === 'resolved') firing.delete(key);
       else if (firing.has(key) || firing.size < MAX_RECORDED)
-        firing.set(key, { labels, since, seenAtMs: now(), wasListed: firing.get(key)?.wasListed });
+        firing.set(key, { labels, since, seenAtMs: now(), wasListed, tracked, placedAtMs });
     }
-    await store.write([...firing]);
+    if (alerts.length > 0) await store.write([...firing]);
+    return firing;
   }
 
   return {
     async adopt(listTracked) {
-      if ((await store.read()) !== null) return;
-      const alerts = (await listTracked()).slice(0, MAX_RECORDED);
-      await store.write(
-        alerts.map(({ key, since, ...tracked }) => [key, { labels: {}, since, seenAtMs: now(), tracked }]),
-      );
+      const [isFirst, firing] = [(await store.read()) === null, await read()];
+      if (!isFirst && [...firing.values()].every(({ tracked }) => tracked)) return;
+      for (const { key, since, ...tracked } of (await listTracked()).slice(0, MAX_RECORDED))
+        firing.set(key, { labels: {}, since, seenAtMs: now(), tracked, ...firing.get(key) });
+      await store.write([...firing]);
     },
-    async record(alerts) {
-      if (alerts.length === 0) return;
+    record(alerts) {
       waiting.push(alerts);
       next ??= Promise.resolve().then(() => oneByOne(recordWaiting));
-      await next;
+      return next;
     },
-    async sweep(resolve) {
-      if ((await read()).size === 0) return;
-      const listing = await list();
-      if (listing.state === 'failed')
+    async sweep(resolve, polled) {
+      if (!polled && (await read()).size === 0) return;
+      const listing = polled ?? (await list());
+      if (!polled && listing.state === 'failed')
         log('stale alerts are not being cleared, because an Alertmanager is not responding', {});
       // Make incoming webhooks wait, so that an alert that fires again during this step is not wrongly cleared.
       await oneByOne(async () => {
         const before = await read();
         const firing = new Map([...before].map(([key, one]) => [key, applyListing(key, one, listing, now())]));
-        const hasEnded = (one: FiringAlert) => isGone(one, now()) || (endsByAge(one, listing) && isExpired(one));
+        const hasEnded = (one: FiringAlert) =>
+          isGone(one, listing, now()) || (endsByAge(one, listing) && isExpired(one));
         const ended = [...firing]
           .filter(([, one]) => hasEnded(one))
           .map(([key, one]) => ({
             ...toResolvedAlert(key, one),
-            ...(!isGone(one, now()) && { expired: true as const }),
+            ...(!isGone(one, listing, now()) && { expired: true as const }),
           }));
         if (ended.length > 0) {
           await resolve(ended);
-          log('cleared alerts that their sender no longer reports', { count: ended.length, first: ended[0]?.text });
+          if (!polled)
+            log('cleared alerts that their sender no longer reports', { count: ended.length, first: ended[0]?.text });
         }
         for (const { key } of ended) firing.delete(key);
         // Write only if something changed, because a write can overwrite what another worker has just recorded.
@@ -104,20 +129,11 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
 }
 
 const isSameState = (before: FiringAlert, after: FiringAlert | undefined): boolean =>
-  after !== undefined && after.wasListed === before.wasListed && after.missingSinceMs === before.missingSinceMs;
+  after !== undefined &&
+  after.wasListed === before.wasListed &&
+  after.listedBy === before.listedBy &&
+  after.missingSinceMs === before.missingSinceMs;
 
-function toResolvedAlert(key: string, { labels, since, tracked }: FiringAlert): EndedAlert {
-  const alert = { key, status: 'resolved', labels, since, text: '' } as const;
-  return { ...alert, text: tracked?.fingerprint ?? `alert ${getAlertName(alert)}`, ...(tracked && { tracked }) };
-}
-
-/** Lists the alerts of all the given Alertmanagers. Each is queried only once, even if several services share it. */
-export async function listAlerts(alertmanagers: readonly WebTool[], env: Env): Promise<AlertListing> {
-  const distinct = new Map(alertmanagers.map((settings) => [JSON.stringify(settings), settings]));
-  if (distinct.size === 0) return { keys: new Set(), state: 'none' };
-  const lists = await Promise.all([...distinct.values()].map((settings) => fetchAllAlerts(settings, env)));
-  return {
-    keys: new Set(lists.flatMap((alerts) => alerts ?? []).map(({ labels }) => getAlertKey(labels))),
-    state: lists.includes(null) ? 'failed' : 'complete',
-  };
+function toResolvedAlert(key: string, { labels, since, tracked }: FiringAlert): Alert {
+  return { key, status: 'resolved', labels, since, text: `alert ${getAlertName({ labels })}`, tracked };
 }

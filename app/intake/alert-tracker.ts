@@ -8,6 +8,7 @@ import {
   isAlertSummary,
   NO_ALERTS,
 } from '../../src/domain/dispatch/alert-tracker.js';
+import { isImplicitSubject } from '../../src/domain/ids.js';
 import { ALERT_PREFIX, type Violation } from '../../src/domain/monitor/violation.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 
@@ -55,7 +56,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     const { news, told } = buildAlertUpdate({ before, after, reports });
     await reportUpdate(news, after);
     trackerState = told;
-    await memory.write({ firing: [...told.firing], told: [...told.told] });
+    await memory.write({ firing: [...told.firing], told: [...told.told], starts: [...told.starts] });
   }
 
   async function reportUpdate(
@@ -64,7 +65,12 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
   ): Promise<void> {
     const withAll = async (one: Violation): Promise<Violation> =>
       isAlertSummary(one) && !told.has(one.fingerprint)
-        ? { ...one, kept: await options.storeAlertList(formatFiringAlerts(firing)) }
+        ? {
+            ...one,
+            kept: await options.storeAlertList(
+              formatFiringAlerts(firing, isImplicitSubject(subject) ? one.target : null),
+            ),
+          }
         : one;
     const first = { ...rest, active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MAX_CLEARED) };
     if (first.active.length + first.cleared.length > 0) await options.report(subject, first);
@@ -85,25 +91,30 @@ export async function listTrackedAlerts(subject: string, store: SubjectStateStor
   return [...restoreAlertState(await store.read()).firing]
     .filter(([, { violation }]) => !violation.invariant.startsWith(`${ALERT_PREFIX}pagerduty-`))
     .flatMap(([fingerprint, { violation, keys }]) =>
-      keys.map((key) => ({ key, since: violation.since, subject, fingerprint })),
+      keys.map((key) => ({ key, since: violation.since, subject, fingerprint, target: violation.target })),
     );
 }
 
 /** Maximum number of resolved alerts in one message to the dispatcher (the workflow that opens tickets). */
 const MAX_CLEARED = 1_000;
 
-const formatFiringAlerts = (firing: AlertTracker['firing']): string[] =>
-  [...firing.values()].map(({ violation: { since, severity, target, message }, keys }) =>
-    [since, severity, target ?? '-', message, ...(keys.length > 1 ? [`(${keys.length} times)`] : [])].join(' '),
+/** Lists the alerts of one target, or all of them if that target has none. */
+function formatFiringAlerts(firing: AlertTracker['firing'], of: Violation['target']): string[] {
+  const own = [...firing.values()].filter(({ violation }) => of && violation.target === of);
+  return (own.length > 0 ? own : [...firing.values()]).map(
+    ({ violation: { since, severity, target, message }, keys }) =>
+      [since, severity, target ?? '-', message, ...(keys.length > 1 ? [`(${keys.length} times)`] : [])].join(' '),
   );
+}
 
 interface StoredAlertState {
   readonly firing: Iterable<[string, { readonly violation: Violation; readonly keys: readonly string[] }]>;
   readonly told: Iterable<string>;
+  readonly starts?: AlertTracker['starts'];
 }
 
 function restoreAlertState(kept: unknown): AlertTracker {
   if (kept === null) return NO_ALERTS;
-  const { firing, told } = kept as StoredAlertState;
-  return { firing: new Map(firing), told: new Set(told) };
+  const { firing, told, starts } = kept as StoredAlertState;
+  return { firing: new Map(firing), told: new Set(told), starts: new Map(starts) };
 }

@@ -1,15 +1,13 @@
-import {
-  type Alert,
-  type AlertMatchers,
-  type AlertReport,
-  groupAlertsBySubject,
-} from '../../src/domain/dispatch/alert.js';
+import { type Alert, type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
+import type { AlertEstate } from '../../src/domain/dispatch/resolve-alert.js';
+import type { AlertExpiry } from './alert-expiry.js';
 import type { IntakeMessage } from './intake-message.js';
 
 export interface AlertReceivers {
-  readonly subjects: AlertMatchers;
-  /** Opens tickets for the alerts that match no monitored service. Rejects if a ticket cannot be opened. */
-  readonly deliverUnmatched: (alerts: readonly Alert[]) => Promise<readonly object[]>;
+  readonly estate: AlertEstate;
+  /** If omitted, alerts do not expire, and each keeps firing until its sender resolves it. */
+  readonly recordAlerts?: AlertExpiry['record'];
+  readonly closeRouterTickets?: (alerts: readonly Alert[]) => Promise<readonly object[]>;
   /** Forwards a report to the dispatcher (the workflow that opens tickets). Rejects if it is unreachable. */
   readonly report: (report: AlertReport) => Promise<void>;
   /** Each remaining alert goes to the agent whose triggers match it. If omitted, all are service alerts. */
@@ -19,19 +17,39 @@ export interface AlertReceivers {
   readonly log: (message: string, fields: Record<string, unknown>) => void;
 }
 
+/** Records and delivers the alerts of a webhook or a poll. */
+export async function receiveAlerts(alerts: readonly Alert[], receivers: AlertReceivers): Promise<object> {
+  // If recording the alerts fails, log the error and continue, so that alerts still open tickets when the disk is full.
+  const record = (some: readonly Alert[]) =>
+    receivers.recordAlerts?.(some).catch((error: unknown) => {
+      receivers.log('failed to record alerts, so they might not expire automatically', { error: String(error) });
+      return undefined;
+    });
+  // An alert can expire only while it is recorded as firing. So record firing alerts before delivery, and remove
+  // resolved ones only after delivery. If this fails partway, no alert is left firing forever in a ticket.
+  const records = await record(alerts.filter(({ status }) => status === 'firing'));
+  const summary = await deliverAlerts(
+    alerts.map((alert) => ({ ...alert, tracked: records?.get(alert.key)?.tracked })),
+    receivers,
+  );
+  const resolved = alerts.filter(({ status }) => status === 'resolved');
+  if (resolved.length > 0) await record(resolved);
+  return summary;
+}
+
 /** Returns a summary for the sender. Rejects if any dispatcher or agent is unreachable. */
 export async function deliverAlerts(alerts: readonly Alert[], receivers: AlertReceivers): Promise<object> {
   const ofServices = new Set((await receivers.filterServiceAlerts?.(alerts)) ?? alerts);
-  const { reports, unmatched, ignored } = groupAlertsBySubject([...ofServices], receivers.subjects);
+  const { reports, ignored } = groupAlertsBySubject([...ofServices], receivers.estate);
   for (const { alert, why } of ignored) receivers.log('alert ignored, no ticket opened', { alert, why });
   for (const report of reports) await receivers.report(report);
-  const agents = [...(await receivers.deliverUnmatched(unmatched))];
+  const agents = [...((await receivers.closeRouterTickets?.(alerts)) ?? [])];
   for (const alert of alerts.filter((one) => !ofServices.has(one)))
     agents.push({ alert: alert.labels.alertname, ...(await receivers.deliver?.(alertToMessage(alert))) });
   return { ...countAlerts(reports), ignored, ...(agents.length > 0 && { agents }) };
 }
 
-const alertToMessage = (alert: Alert): IntakeMessage => ({
+const alertToMessage = ({ tracked: _, ...alert }: Alert): IntakeMessage => ({
   from: 'alertmanager',
   name: 'alert.json',
   text: JSON.stringify(alert),

@@ -3,11 +3,9 @@ import { bodyLimit } from 'hono/body-limit';
 import pTimeout from 'p-timeout';
 import { parseWebhookInBatches } from '../../src/agents/events/alertmanager.js';
 import { decodeText } from '../../src/config/decode-text.js';
-import type { Alert } from '../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type ListeningServer, serve } from '../../src/util/http-server.js';
-import type { AlertExpiry } from './alert-expiry.js';
-import { type AlertReceivers, deliverAlerts } from './deliver-alerts.js';
+import { type AlertReceivers, receiveAlerts } from './deliver-alerts.js';
 import type { IntakeMessage } from './intake-message.js';
 import { hasBearerToken, hasValidSignature, type Signer } from './signature.js';
 import type { Spool } from './spool.js';
@@ -21,8 +19,6 @@ export interface IntakeOptions extends AlertReceivers {
   readonly known: readonly string[];
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
-  /** If omitted, alerts do not expire, and each keeps firing until its sender resolves it. */
-  readonly recordAlerts?: AlertExpiry['record'];
   /** Stores a GitHub webhook that cannot be delivered now. If omitted, the request fails. */
   readonly spool?: Spool['add'];
   /** How long to wait for a webhook's delivery before storing the webhook for a later retry. */
@@ -104,20 +100,8 @@ async function handleAlerts(body: Buffer, options: IntakeOptions): Promise<Respo
   if (!read.ok) return refuse(400, read.why);
   const { alerts, truncated } = read;
   if (truncated > 0) options.log('the sender left alerts out of a webhook because of its `max_alerts`', { truncated });
-  // If recording the alerts fails, log the error and continue, so that alerts still open tickets when the disk is full.
-  const record = (wanted: Alert['status']) =>
-    options
-      .recordAlerts?.(alerts.filter(({ status }) => status === wanted))
-      .catch((error: unknown) =>
-        options.log('failed to record alerts, so they might not expire automatically', { error: String(error) }),
-      );
   try {
-    // An alert can expire only while it is recorded as firing. So record firing alerts before delivery, and remove
-    // resolved ones only after delivery. If this request fails partway, no alert is left firing forever in a ticket.
-    await record('firing');
-    const summary = await deliverAlerts(alerts, options);
-    await record('resolved');
-    return reply(200, summary);
+    return reply(200, await receiveAlerts(alerts, options));
   } catch (error) {
     options.log('failed to send alerts to the workflow that opens tickets', { error: String(error) });
     return refuse(503, "Medic's workflow for opening tickets is unreachable; retry the request");

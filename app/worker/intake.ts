@@ -6,15 +6,21 @@ import { type GithubRun, parseCompletedRun } from '../../src/agents/ci-health/wo
 import type { InputFile } from '../../src/agents/input-file.js';
 import { DEFAULT_ALERT_EXPIRY_MS, type IntakeConfig } from '../../src/config/intake.js';
 import { readSecret } from '../../src/config/secret-source.js';
-import type { ToolsConfig } from '../../src/config/tools.js';
-import { type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
+import {
+  type Alert,
+  type AlertReport,
+  getReasonToIgnore,
+  groupAlertsBySubject,
+} from '../../src/domain/dispatch/alert.js';
+import type { AlertListing } from '../../src/domain/dispatch/alert-expiry.js';
 import type { AlertUpdate } from '../../src/domain/dispatch/alert-tracker.js';
+import { placeAlerts } from '../../src/domain/dispatch/place-alerts.js';
 import { evidenceId, instant } from '../../src/domain/ids.js';
+import type { SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
-import { parseAddress } from '../../src/subject/address.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 import type { ListeningServer } from '../../src/util/http-server.js';
 import { repeat } from '../../src/util/pause.js';
@@ -22,9 +28,13 @@ import { type DispatcherPort, MESSAGES, type StopSignal } from '../../workflows/
 import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
 import { getTicketHandle, hasEnded } from '../client/open-run.js';
-import { createAlertExpiry, type EndedAlert, listAlerts } from '../intake/alert-expiry.js';
+import type { Estate } from '../config/implicit-subjects.js';
+import { buildAlertEstate } from '../intake/alert-estate.js';
+import { type AlertExpiry, createAlertExpiry } from '../intake/alert-expiry.js';
+import { createAlertPoller, listAlerts } from '../intake/alert-poller.js';
 import { createAlertTracker, listTrackedAlerts } from '../intake/alert-tracker.js';
-import { type AlertReceivers, deliverAlerts } from '../intake/deliver-alerts.js';
+import { type AlertReceivers, deliverAlerts, receiveAlerts } from '../intake/deliver-alerts.js';
+import { listAlertSources } from '../intake/list-alerts.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
 import { openSpool } from '../intake/spool.js';
 import { openJsonStore } from './json-store.js';
@@ -34,13 +44,19 @@ import { createRouting, filterServiceAlerts, type Routing, type RoutingDeps } fr
 const MAX_RUNS = 50;
 /** Interval at which ended alerts are cleared and stored webhooks are retried. */
 const UPKEEP_INTERVAL_MS = 60_000;
+const POLL_INTERVAL_MS = 15_000;
 
-export interface OpenIntakeOptions {
+export interface OpenIntakeOptions extends Estate {
   readonly intake: IntakeConfig | null;
   /** Absolute path of the home directory, where firing alerts are stored. */
   readonly home: string;
   readonly client: Client;
-  readonly subjects: readonly { readonly tools?: ToolsConfig }[];
+  readonly pollsAlerts?: boolean;
+  readonly polling: {
+    /** One of several workers polls. It does no harm if two do so during a takeover. */
+    isOwnTurn(): Promise<boolean>;
+    readonly setProblem: (problem: SelfProblem | null) => void;
+  };
   readonly web?: { readonly url: string };
   readonly waits: AgentRunDeps['getWaitTimeouts'];
   readonly deploys: RoutingDeps['loadDeployRules'];
@@ -51,37 +67,72 @@ export interface OpenIntakeOptions {
   readonly now: () => number;
 }
 
-/** Returns `null` if `intake` is not configured. Throws `MEDIC_PORT_TAKEN` if the port is in use. */
-export async function openIntake(options: OpenIntakeOptions): Promise<ListeningServer | null> {
-  const { intake, home, subjectContexts, dispatcher, log, now } = options;
-  if (!intake) return null;
-  const getStateStore = (subject: string) => openJsonStore(home, `alerts/${subject}.json`);
+/** Receives webhooks and polls alerts, as far as either is configured. Throws `MEDIC_PORT_TAKEN`. */
+export async function openIntake(options: OpenIntakeOptions): Promise<Pick<ListeningServer, 'close'> | null> {
+  const { intake, home, polling, log, now } = options;
+  const sources = listAlertSources(options).filter(({ kind }) => options.pollsAlerts || kind === 'alertmanager');
+  const isPolling = options.pollsAlerts && sources.length > 0;
+  if (!intake && !isPolling) return null;
+  const { known } = options.evidence;
+  const list = () => listAlerts(sources, process.env);
+  const delivery = buildReceivers(options);
+  const expiry = await openExpiry(options, delivery, list);
+  const receivers = { ...delivery, recordAlerts: expiry.record };
+  const spool = openSpool({ home, known, now, log: receivers.log });
+  const server =
+    intake &&
+    (await startIntake({
+      ...intake.listen,
+      ...receivers,
+      token: () => readSecret(intake.token, process.env),
+      signers: buildSigners(intake),
+      known,
+      spool: spool.add,
+    }));
+  if (server) log.info({ listen: `${intake.listen.host}:${server.port}` }, 'listening for alerts');
+
+  const sweep = (listing?: AlertListing) => expiry.sweep((alerts) => deliverAlerts(alerts, receivers), listing);
+  // Another agent would run again at each repeat, so its alerts are left to webhooks.
+  const receive = async (alerts: readonly Alert[]) =>
+    receiveAlerts(await receivers.filterServiceAlerts(alerts.filter((one) => !getReasonToIgnore(one))), receivers);
+  const poll = createAlertPoller({ list, receive, sweep, setProblem: polling.setProblem, known, now });
+  const stopped = new AbortController();
+  const warn = (error: unknown) =>
+    log.warn({ error: String(error) }, 'a periodic task of the intake failed and will be retried');
+  const every = (ms: number, chore: () => Promise<unknown>) =>
+    void repeat(ms, stopped.signal, () => chore().catch(warn));
+  every(UPKEEP_INTERVAL_MS, () => spool.drain(receivers.deliver));
+  // Some services know their nodes only after their first sample.
+  const readyAtMs = now() + (options.subjects.length > 0 ? POLL_INTERVAL_MS / 2 : 0);
+  if (isPolling) every(POLL_INTERVAL_MS, async () => now() >= readyAtMs && (await polling.isOwnTurn()) && poll());
+  else every(UPKEEP_INTERVAL_MS, sweep);
+  return {
+    async close() {
+      stopped.abort();
+      await server?.close();
+    },
+  };
+}
+
+const openAlertStore = (home: string, subject: string) => openJsonStore(home, `alerts/${subject}.json`);
+
+function buildReceivers(options: OpenIntakeOptions) {
+  const { home, subjectContexts, dispatcher, log, now } = options;
   const take = createAlertTracker({
-    getStateStore,
+    getStateStore: (subject) => openAlertStore(home, subject),
     isShared: getSharedStoreLocation(home) !== null,
     report: (subject, alertUpdate) => dispatcher.report(buildAlertReport(subject, alertUpdate, now())),
     storeAlertList: (lines) => storeAlertLines(lines, options),
   });
   const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));
-  const subjects = new Map(
-    [...subjectContexts].map(([name, { findNodeAt, subject, environment, configuredHosts = [] }]) => [
-      name,
-      {
-        findNodeAt,
-        alertNames: subject.alertNames,
-        environment,
-        isOnHost: (address: string) =>
-          configuredHosts.some((host) => host.toLowerCase() === parseAddress(address).host),
-      },
-    ]),
-  );
+  const estate = buildAlertEstate(options, subjectContexts);
   const routing = buildRouting(options, async (alert) => {
-    const { reports, ...rest } = groupAlertsBySubject([alert], subjects);
+    const { reports, ...rest } = groupAlertsBySubject([alert], estate);
     for (const each of reports) await report(each);
     return rest;
   });
-  const receivers: AlertReceivers = {
-    subjects,
+  return {
+    estate,
     report,
     ...routing,
     // If the agent definitions cannot be loaded, keep all alerts, so that they can still open tickets.
@@ -94,60 +145,33 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
         },
       ),
     log: (message, fields) => log.warn(fields, message),
-  };
-  const { known } = options.evidence;
-  const alertmanagers = options.subjects.flatMap(({ tools }) => tools?.alertmanager ?? []);
+  } satisfies AlertReceivers;
+}
+
+async function openExpiry(
+  { home, intake, subjectContexts, now }: OpenIntakeOptions,
+  { estate, log }: AlertReceivers,
+  list: () => Promise<AlertListing>,
+): Promise<AlertExpiry> {
   const expiry = createAlertExpiry({
     store: openJsonStore(home, 'firing-alerts.json'),
-    expireAfterMs: intake.expireAlertsAfter ?? DEFAULT_ALERT_EXPIRY_MS,
-    list: () => listAlerts(alertmanagers, process.env),
+    expireAfterMs: intake?.expireAlertsAfter ?? DEFAULT_ALERT_EXPIRY_MS,
+    list,
+    place: (alerts) => placeAlerts(alerts, estate),
+    hasSubject: (subject) => subjectContexts.has(subject),
     now,
-    log: receivers.log,
+    log,
   });
   const listTracked = () =>
-    Promise.all([...subjects.keys()].map((name) => listTrackedAlerts(name, getStateStore(name))));
+    Promise.all([...estate.services.keys()].map((name) => listTrackedAlerts(name, openAlertStore(home, name))));
   await expiry
     .adopt(async () => (await listTracked()).flat())
     .catch((error: unknown) =>
-      log.warn(
-        { error: String(error) },
-        'failed to load the alerts recorded by an older Medic version, so they will not expire',
-      ),
+      log('failed to load the alerts recorded by an older Medic version, so they will not expire', {
+        error: String(error),
+      }),
     );
-  const spool = openSpool({ home, known, now, log: receivers.log });
-  const server = await startIntake({
-    ...intake.listen,
-    ...receivers,
-    token: () => readSecret(intake.token, process.env),
-    signers: buildSigners(intake),
-    known,
-    recordAlerts: expiry.record,
-    spool: spool.add,
-  });
-  const stopped = new AbortController();
-  const chores = [() => spool.drain(routing.deliver), () => expiry.sweep((alerts) => endAlerts(alerts, receivers))];
-  const warn = (error: unknown) =>
-    log.warn({ error: String(error) }, 'a periodic task of the webhook intake failed and will be retried');
-  for (const chore of chores) void repeat(UPKEEP_INTERVAL_MS, stopped.signal, () => chore().catch(warn));
-  log.info({ listen: `${intake.listen.host}:${server.port}` }, 'listening for alerts');
-  return {
-    ...server,
-    close() {
-      stopped.abort();
-      return server.close();
-    },
-  };
-}
-
-async function endAlerts(alerts: readonly EndedAlert[], receivers: AlertReceivers): Promise<void> {
-  const reports = alerts.flatMap(({ key, tracked, expired }) =>
-    tracked ? { subject: tracked.subject, firing: [], over: [{ key, fingerprint: tracked.fingerprint, expired }] } : [],
-  );
-  await Promise.all(reports.filter(({ subject }) => receivers.subjects.has(subject)).map(receivers.report));
-  await deliverAlerts(
-    alerts.filter(({ tracked }) => !tracked),
-    receivers,
-  );
+  return expiry;
 }
 
 const buildSigners = ({ github, pagerduty }: IntakeConfig): IntakeOptions['signers'] => ({

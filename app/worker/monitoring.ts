@@ -1,10 +1,11 @@
 import type { SubjectContexts } from '../../activities/subject-context.js';
+import type { SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import { countFailedWorkflowTasks } from '../../src/telemetry/sdk-metrics.js';
 import { getTaskQueues } from '../../workflows/contract.js';
 import type { Outbox } from '../client/outbox.js';
-import { countPollers } from '../client/pollers.js';
+import { countPollers, listPollers } from '../client/pollers.js';
 import { findStuckWorkflows } from '../client/stuck-workflows.js';
 import { checkStoreWritable } from '../instance/shared-home.js';
 import { createFleetView } from './fleet-view.js';
@@ -75,6 +76,17 @@ export function createMonitoring(
   };
   const coverage = new Map<string, Coverage>();
   const sampledMs = new Map(subjects.map((subject) => [subject, now()]));
+  // Without a service there is no monitor to choose a worker by. A process's client and workers have one identity.
+  const isFirstWorker = async () =>
+    (await listPollers(client, main, 'activities').catch(() => []))[0] === client.options.identity;
+  const isFleetMonitor = subjects.length > 0 ? fleet.isFleetMonitor : isFirstWorker;
+  let pollProblem: SelfProblem | null = null;
+  const alertPolling = {
+    isOwnTurn: async () => !store || isFleetMonitor(),
+    setProblem(problem: SelfProblem | null) {
+      pollProblem = problem;
+    },
+  };
   const selfMonitor = createSelfMonitor({
     checks: [
       checkDisk(settings.home),
@@ -87,14 +99,26 @@ export function createMonitoring(
       ),
       checkStalledTickets({ client, taskQueue: main, countTasks: delays.countTasks, now }),
       checkSnapshots(subjectContexts, loadBalancer.has),
+      { about: 'alerts', scope: 'fleet', find: () => pollProblem },
       checkRemovedServices(monitors),
     ],
-    isFleetMonitor: store && fleet.isFleetMonitor,
+    isFleetMonitor: store && isFleetMonitor,
     budget: budget.view,
     outbox,
     memory: openJsonStore(settings.stateDir, 'told-troubles.json'),
     log,
     now,
   });
-  return { store, loadBalancer, timeoutMs, sharesHeartbeat, heartbeatMs, monitors, coverage, sampledMs, selfMonitor };
+  return {
+    store,
+    loadBalancer,
+    timeoutMs,
+    sharesHeartbeat,
+    heartbeatMs,
+    monitors,
+    coverage,
+    sampledMs,
+    selfMonitor,
+    alertPolling,
+  };
 }

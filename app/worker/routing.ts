@@ -9,6 +9,7 @@ import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
 import type { Alert, GroupedAlerts } from '../../src/domain/dispatch/alert.js';
+import { getAlertName } from '../../src/domain/dispatch/alert-labels.js';
 import { routeEvent } from '../../src/domain/dispatch/route.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
@@ -16,7 +17,6 @@ import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 import type { AgentRunRequest } from '../agents/agent-run.js';
 import type { IntakeMessage } from '../intake/intake-message.js';
-import { type AlertTopic, groupAlertsByTopic, UNMATCHED_REASON } from './unmatched-alerts.js';
 
 export interface RoutingResult {
   readonly ticket?: TicketId;
@@ -35,15 +35,15 @@ export interface RoutingDeps extends KnownSecrets {
   readonly recordBuild: (payload: unknown) => Promise<InputFile | null>;
   /** Loads the rules for measuring deploys. Called again for each incoming message. */
   readonly loadDeployRules: () => Promise<readonly DeployRule[]>;
-  /** Passes an alert on as a symptom of its service. Returns any that matched no service or were ignored. */
+  /** Passes an alert on as a symptom of whatever it is about, and says if it was ignored. */
   readonly report: (alert: Alert) => Promise<Omit<GroupedAlerts, 'reports'>>;
   readonly now: () => number;
 }
 
 export interface Routing {
   deliver(message: IntakeMessage): Promise<RoutingResult>;
-  /** Opens tickets for firing alerts that belong to no monitored service, and closes the tickets of resolved ones. */
-  deliverUnmatched(alerts: readonly Alert[]): Promise<readonly (RoutingResult & { readonly alert: string })[]>;
+  /** Earlier versions gave an alert of no service a `router` ticket. This closes those whose alert has resolved. */
+  closeRouterTickets(alerts: readonly Alert[]): Promise<readonly (RoutingResult & { readonly alert: string })[]>;
 }
 
 /** Maximum number of entries in the map from topics to tickets. The oldest are dropped first. */
@@ -64,18 +64,7 @@ export function createRouting(deps: RoutingDeps): Routing {
   const limited = { ...deps, start, isStorm };
   return {
     deliver: (message) => oneByOne(() => deliver(limited, message)),
-    async deliverUnmatched(alerts) {
-      if (alerts.length === 0) return [];
-      // Skip resolved alerts that have no ticket of their own. Thousands can resolve at once, so read the ticket map
-      // only once.
-      const tickets = await oneByOne(() => readTickets(limited));
-      const topics = groupAlertsByTopic(alerts).filter(({ isResolved, about }) => !isResolved || about in tickets);
-      const results = topics.map(async (topic) => ({
-        alert: topic.name,
-        ...(await oneByOne(() => deliverTopic(limited, topic))),
-      }));
-      return (await Promise.all(results)).filter(({ ticket }) => ticket !== undefined);
-    },
+    closeRouterTickets: (alerts) => closeRouterTickets(limited, alerts),
   };
 }
 
@@ -108,23 +97,24 @@ async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<Routin
   return startOnce(deps, { about, title: event.title, material: inputFiles, agent: isTaken ? name : null, because });
 }
 
-/** Returns `null` if the alert was passed on as a symptom of a monitored service. */
+/** Returns `null` if the alert was only passed on as a symptom. */
 async function deliverAlert(deps: Deps, alert: Alert): Promise<RoutingResult | null> {
-  const { unmatched, ignored } = await deps.report(alert);
-  const [topic] = groupAlertsByTopic(unmatched);
-  if (topic) return deliverTopic(deps, topic);
-  return ignored[0] ? { because: ignored[0].why } : null;
+  const { ignored } = await deps.report(alert);
+  const [closed] = await closeRouterTickets(deps, [alert]);
+  return closed ?? (ignored[0] ? { because: ignored[0].why } : null);
 }
 
-async function deliverTopic(deps: Deps, { alerts, isResolved, ...topic }: AlertTopic): Promise<RoutingResult> {
-  if (!isResolved) {
-    const material = [{ name: 'alerts.json', text: JSON.stringify(alerts) }];
-    return startOnce(deps, { ...topic, material, agent: null, because: UNMATCHED_REASON });
+async function closeRouterTickets(deps: Deps, alerts: readonly Alert[]): ReturnType<Routing['closeRouterTickets']> {
+  const resolved = alerts.filter(({ status }) => status === 'resolved');
+  const tickets = resolved.length > 0 ? await readTickets(deps) : {};
+  const closed = [];
+  for (const alert of resolved) {
+    const ticket = tickets[`unmatched ${alert.key}`];
+    if (!ticket || (await deps.hasEnded(ticket))) continue;
+    await deps.close(ticket);
+    closed.push({ alert: getAlertName(alert), ticket, because: `the alert is resolved, so ${ticket} was closed` });
   }
-  const ticket = await findOpenTicket(deps, topic.about);
-  if (!ticket) return { because: 'the alert is resolved, and it has no open ticket to close' };
-  await deps.close(ticket);
-  return { ticket, because: `the alert is resolved, so ${ticket} was closed` };
+  return closed;
 }
 
 /** Leaves out alerts for agents that analyse files. The rest are grouped later, so a storm is one ticket. */
@@ -134,7 +124,7 @@ export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly A
     return agent !== null && !getAgentAnalyzer(agent);
   });
 
-interface RoutedMessage extends Pick<AgentRunRequest, 'title' | 'material' | 'severity'> {
+interface RoutedMessage extends Pick<AgentRunRequest, 'title' | 'material'> {
   /** The message's topic. Messages with the same topic share a ticket. */
   readonly about: string;
   /** Name of the agent that handles the message, or `null` if it goes to an operator. */
@@ -143,7 +133,7 @@ interface RoutedMessage extends Pick<AgentRunRequest, 'title' | 'material' | 'se
 }
 
 /** Opens a ticket unless one on the same topic is still open. */
-async function startOnce(deps: Deps, { title, material, severity, ...route }: RoutedMessage): Promise<RoutingResult> {
+async function startOnce(deps: Deps, { title, material, ...route }: RoutedMessage): Promise<RoutingResult> {
   const { about, agent: name, because } = deps.isStorm() ? STORM_ROUTE : route;
   for (const topic of new Set([route.about, about])) {
     const open = await findOpenTicket(deps, topic);
@@ -155,7 +145,6 @@ async function startOnce(deps: Deps, { title, material, severity, ...route }: Ro
     material,
     title,
     askedBy: null,
-    ...(severity && { severity }),
     ...(agent ? {} : { unrouted: because }),
   });
   const { [about]: _, ...others } = await readTickets(deps);

@@ -46,7 +46,7 @@ export function startListServer({ settings, client, tickets }: WorkerRuntime, { 
   });
 }
 
-export function startIntakeServer(runtime: WorkerRuntime, { activityDeps }: Components) {
+export function startIntakeServer(runtime: WorkerRuntime, { activityDeps, monitoring }: Components) {
   const { settings, client, evidence, secrets, failStartup, log, now } = runtime;
   const { getConfig, subjectContexts, dispatcher } = activityDeps;
   return openIntake({
@@ -56,6 +56,7 @@ export function startIntakeServer(runtime: WorkerRuntime, { activityDeps }: Comp
     deploys: async () => listMeasurableDeploys(await getConfig()),
     subjectContexts,
     dispatcher,
+    polling: monitoring.alertPolling,
     evidence: { store: evidence, known: secrets },
     log,
     now,

@@ -4,7 +4,6 @@ import type { HttpCall } from '../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { READ } from '../policy/classifier.js';
-import type { Env } from '../util/env.js';
 import { joinUrl } from '../util/http-request.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, requestWebTool } from './web.js';
@@ -51,13 +50,6 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
   },
   usage: () => `\`${ALERTMANAGER}\` lists the team's alerts: GET ${ALERTS_QUERY.path}, or GET /api/v2/silences.`,
 });
-
-const MAX_LIST_BYTES = 32 * 1024 ** 2;
-
-export async function fetchAllAlerts(settings: WebTool, env: Env): Promise<readonly TeamAlert[] | null> {
-  const { status, body } = await requestWebTool(settings, env, { path: '/api/v2/alerts', maxBytes: MAX_LIST_BYTES });
-  return status === 200 ? parseAlerts(body) : null;
-}
 
 const MAX_ALERTS_SHOWN = 4;
 

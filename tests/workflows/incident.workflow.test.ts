@@ -42,7 +42,7 @@ function createEstate(rulings: Record<string, PolicyDecisionKind> = {}) {
     }) as unknown as SubjectContext;
   const subjectContexts = new Map(Object.keys(USES).map((name) => [name, toContext(name)]));
   const { client: gate, dispatcher, withWorker } = openGate(temporal, subjectContexts);
-  const deps = { subjectContexts, gate, dispatcher, now: () => Date.now() };
+  const deps = { subjectContexts, gate, dispatcher, now: () => Date.now(), pagesForAlerts: async () => false };
   const calls = createActivityCalls();
   const doubles = createMockActivities(calls);
   const proof = { samples: 2, windowMs: 1, sampleMs: 100, deadlineMs: 5_000 };

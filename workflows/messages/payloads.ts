@@ -155,6 +155,7 @@ export const violation = objectOf<Violation>({
   expired: optional(flag),
   node: optional(text),
   isGone: optional(flag),
+  isFlapping: optional(flag),
   host: optional(text),
   isDown: optional(flag),
   isStopped: optional(flag),

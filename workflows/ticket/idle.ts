@@ -3,7 +3,7 @@ import { hasIntermittentCause } from '../../src/domain/diagnosis/hypotheses.js';
 import { describeUnclearedAlerts, listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeRemoval, listRemovedNodes, REMOVAL_ADVICE } from '../../src/domain/ticket/gone-nodes.js';
 import { getManualWork, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
-import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
+import { FLAP_WINDOW_MS, hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import { hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './inbox.js';
@@ -36,9 +36,15 @@ export async function checkLastingRecovery(run: TicketRun, inbox: Inbox, isRecov
   if (await waitForStability(run, () => !isRecovered() || hasMessage(run, inbox))) startRecoveryCheck(run);
 }
 
+/** The ticket of a flapping alert stays open between firings, so that the next one costs no investigation. */
+const getStabilityMs = (run: TicketRun): number =>
+  canAutoClose(run) && run.ticket.cleared.some(({ violation }) => violation.isFlapping)
+    ? FLAP_WINDOW_MS
+    : run.times.stabilityMs;
+
 async function waitForStability(run: TicketRun, isDisturbed: () => boolean): Promise<boolean> {
   run.publishStatus('all symptoms have cleared; waiting to confirm recovery');
-  return !(await condition(isDisturbed, run.times.stabilityMs, { summary: 'waiting to confirm recovery' }));
+  return !(await condition(isDisturbed, getStabilityMs(run), { summary: 'waiting to confirm recovery' }));
 }
 
 /**
@@ -55,7 +61,7 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
   if (!(await waitForStability(run, () => !canAutoClose(run) || hasMessage(run, inbox)))) return false;
   if (isPlaceOutdated(run)) await updatePlace(run);
   if (run.ticket.incident && !canAutoClose(run)) return false;
-  const reason = `no symptoms for ${Math.round(run.times.stabilityMs / 1000)} s, ${explainRecovery(run)}`;
+  const reason = `no symptoms for ${Math.round(getStabilityMs(run) / 1000)} s, ${explainRecovery(run)}`;
   const expired = listUnclearedAlerts(run.ticket);
   run.transition('selfCleared', expired.length > 0 ? `${reason}; ${describeUnclearedAlerts(expired)}` : reason);
   return true;

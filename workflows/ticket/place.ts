@@ -33,7 +33,7 @@ export async function updatePlace(run: TicketRun): Promise<void> {
       { ...presence, looksAhead: isNew && presence.sign !== 'risk' },
     ]),
   );
-  const isOverdue = before.lead && (before.lead.until <= run.now() || presence.stage !== 'open');
+  const isOverdue = before.lead ? before.lead.until <= run.now() || presence.stage !== 'open' : before.isQueued;
   const given = answer.ok ? answer.value : null;
   const { expected, ...place } = given ?? { ...(isOverdue ? ALONE : before), expected: undefined };
   run.expected = expected;

@@ -19,7 +19,8 @@ export function recordLead(run: TicketRun): string | null {
 }
 
 /**
- * Waits instead of investigating while another ticket leads, or while a better one to start from is about to open.
+ * Waits instead of investigating while another ticket leads, while a better one to start from is about to open, or
+ * until it is this ticket's turn.
  *
  * @returns Whether the ticket waited. The main loop then calls this again.
  */
@@ -27,14 +28,18 @@ export async function waitForLead(run: TicketRun, inbox: Inbox): Promise<boolean
   if (isPlaceOutdated(run)) await updatePlace(run);
   const text = recordLead(run);
   if (text) await notify(run, 'announce which ticket investigates', { kind: 'filed', text });
-  const lead = run.ticket.incident?.lead;
-  if (!lead && !run.expected) return false;
+  const { lead, isQueued } = run.ticket.incident ?? {};
+  if (!lead && !isQueued && !run.expected) return false;
   if (canAutoClose(run)) return true;
   const started = run.now();
   const { stabilityMs, proof } = run.times;
   // It asks again before its deadline too, in case the gate's news is lost.
-  const forMs = Math.max(proof.sampleMs, lead ? Math.min(stabilityMs, msBetween(started, lead.until)) : 0);
-  const summary = `waiting for ${lead?.ticket ?? `the checks of ${run.expected}, which have begun to fail`}`;
+  const leftMs = lead ? msBetween(started, lead.until) : isQueued ? stabilityMs : 0;
+  const forMs = Math.max(proof.sampleMs, Math.min(stabilityMs, leftMs));
+  const other = isQueued
+    ? 'its turn, while other alerts are investigated'
+    : `the checks of ${run.expected}, which have begun to fail`;
+  const summary = `waiting for ${lead?.ticket ?? other}`;
   run.publishStatus(summary);
   await condition(() => hasMessage(run, inbox) || isPlaceOutdated(run), forMs, { summary });
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });

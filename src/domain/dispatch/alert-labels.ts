@@ -88,3 +88,9 @@ export const listPartLabels = (labels: Labels): string[] => [
   ...listUnitLabels(labels),
   ...readLabels(labels, ['mountpoint', 'device', 'persistentvolumeclaim']),
 ];
+
+/** Returns the team's name for the service, which need not be one that Medic knows. */
+export const readServiceLabel = (labels: Labels): string | undefined =>
+  readLabels(labels, ['service', 'service_name', 'app']).find((name) => !EXPORTER_POD.test(name));
+
+export const getAlertName = ({ labels }: { readonly labels: Labels }): string => labels.alertname || 'unnamed';

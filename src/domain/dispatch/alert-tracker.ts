@@ -1,5 +1,5 @@
-import type { Target } from '../ids.js';
-import { ALERT_PREFIX, findWorst, fingerprint, type Violation } from '../monitor/violation.js';
+import { type Instant, isImplicitSubject, msBetween, type Target } from '../ids.js';
+import { ALERT_PREFIX, findWorst, fingerprint, isMoreSevere, type Violation } from '../monitor/violation.js';
 import type { AlertReport } from './alert.js';
 
 /** Alerts with the same name and node form one violation, which clears when the last of them resolves. */
@@ -17,6 +17,8 @@ export interface AlertTracker {
   readonly firing: ReadonlyMap<string, FiringGroup>;
   /** Fingerprints of the alerts already reported to the workflow that opens tickets. */
   readonly told: ReadonlySet<string>;
+  /** When each alert that has ended began, the last two times. */
+  readonly starts: ReadonlyMap<string, readonly Instant[]>;
 }
 
 export interface AlertUpdate {
@@ -26,7 +28,7 @@ export interface AlertUpdate {
   readonly expired?: readonly string[];
 }
 
-export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
+export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set(), starts: new Map() };
 
 /** Maximum number of tracked alerts. Further alerts are dropped, but the sender repeats them while they fire. */
 export const MAX_FIRING = 20_000;
@@ -36,8 +38,15 @@ const MAX_REPORTED = 100;
 /** Further alerts keep only their one-line message and labels, so that a storm fits in a workflow's history. */
 const MAX_WITH_DETAILS = 20;
 const MAX_NAMES = 5;
+/** For each severity, so that standing warnings leave room for an outage. */
+const MAX_UNRELATED_TARGETS = 40;
+const MAX_ENDED = 1_000;
+/** An alert is flapping if it begins for the third time within this time. */
+const FLAPPING_MS = 3 * 3_600_000;
 
-export function applyAlertReport(tracker: AlertTracker, { firing, over }: AlertReport): AlertTracker {
+export function applyAlertReport(tracker: AlertTracker, { subject, firing, over }: AlertReport): AlertTracker {
+  const starts = new Map(tracker.starts);
+  const targets = new Set([...tracker.firing.values()].map(({ violation }) => violation.target));
   const next = new Map(tracker.firing);
   // Copy each group's keys once per report rather than once per alert, because thousands of alerts can share one
   // fingerprint.
@@ -48,21 +57,35 @@ export function applyAlertReport(tracker: AlertTracker, { firing, over }: AlertR
     return keys;
   };
   for (const { key, violation } of firing) {
-    const isKnown = next.has(violation.fingerprint);
-    if (!isKnown && next.size >= MAX_FIRING) continue;
+    const known = next.get(violation.fingerprint);
+    if (!known && next.size >= MAX_FIRING) continue;
     const { details: _, alert, ...rest } = violation;
     const short = { ...rest, ...(alert && { alert: { labels: alert.labels, source: alert.source } }) };
-    if (!isKnown)
-      next.set(violation.fingerprint, { violation: next.size < MAX_WITH_DETAILS ? violation : short, keys: [] });
+    const opensTicket = isImplicitSubject(subject) && !targets.has(violation.target);
+    const kept = next.size < MAX_WITH_DETAILS || opensTicket ? violation : short;
+    targets.add(violation.target);
+    if (!known || isMoreSevere(violation.severity, known.violation.severity))
+      next.set(violation.fingerprint, { violation: markFlapping(kept, tracker), keys: known?.keys ?? [] });
     getKeys(violation.fingerprint).add(key);
   }
   for (const { key, fingerprint: print } of over) getKeys(print).delete(key);
   for (const [print, keys] of changed) {
     const known = next.get(print);
     if (known && keys.size > 0) next.set(print, { ...known, keys: [...keys] });
-    else next.delete(print);
+    else if (known) {
+      const times = [...new Set([...(starts.get(print) ?? []), known.violation.since])];
+      next.delete(print);
+      starts.delete(print);
+      starts.set(print, times.slice(-2));
+    }
   }
-  return { ...tracker, firing: next };
+  return { ...tracker, firing: next, starts: new Map([...starts].slice(-MAX_ENDED)) };
+}
+
+function markFlapping(violation: Violation, { starts }: AlertTracker): Violation {
+  const { fingerprint: print, since, message } = violation;
+  const recent = starts.get(print)?.filter((at) => at < since && msBetween(at, since) < FLAPPING_MS) ?? [];
+  return recent.length < 2 ? violation : { ...violation, message: `${message} (flapping)`, isFlapping: true };
 }
 
 export interface AlertBatch {
@@ -94,24 +117,38 @@ export function buildAlertUpdate({ before, after, reports }: AlertBatch): {
   };
 }
 
-/** Selects the oldest alerts for each severity and node, so that a reported alert is never withdrawn. */
-function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> {
-  const similarCounts = new Map<string, number>();
+const getSubject = ({ fingerprint: print }: Violation): string => print.slice(0, print.indexOf(':'));
+
+/**
+ * Selects the oldest alerts for each severity and node, and never withdraws a reported one. The targets of an implicit
+ * subject are unrelated, so each is reported, and has its own count of the rest.
+ */
+function selectReportedAlerts({ firing, told }: AlertTracker): Map<string, Violation> {
+  const counts = new Map<string, number>();
+  const count = (key: string) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key) ?? 0;
   const shown = new Map<string, Violation>();
-  const others: Violation[] = [];
+  const targets = new Set<Target | null>();
+  const others = new Map<Target | null, Violation[]>();
   for (const { violation } of firing.values()) {
-    const kind = `${violation.severity} ${violation.target}`;
-    const count = similarCounts.get(kind) ?? 0;
-    similarCounts.set(kind, count + 1);
-    if (count < MAX_REPORTED_PER_GROUP && shown.size < MAX_REPORTED) shown.set(violation.fingerprint, violation);
-    else others.push(violation);
+    const { severity, target, fingerprint: print } = violation;
+    const isImplicit = isImplicitSubject(getSubject(violation));
+    const rank = count(`${severity} ${target}`);
+    const hasRoom = rank <= MAX_REPORTED_PER_GROUP && shown.size < MAX_REPORTED && (!isImplicit || targets.has(target));
+    if ((isImplicit && rank === 1 && count(severity) <= MAX_UNRELATED_TARGETS) || hasRoom || told.has(print)) {
+      shown.set(print, violation);
+      targets.add(target);
+      continue;
+    }
+    const group = isImplicit ? (targets.has(target) ? target : 'further-alerts') : null;
+    if (!others.get(group)?.push(violation)) others.set(group, [violation]);
   }
-  const line = buildSummaryViolation(others);
-  return line ? shown.set(line.fingerprint, line) : shown;
+  for (const line of [...others].flatMap(([group, rest]) => buildSummaryViolation(rest, group) ?? []))
+    shown.set(line.fingerprint, line);
+  return shown;
 }
 
 /** A reported message cannot change, so a new violation is issued when the count reaches a power of ten. */
-function buildSummaryViolation(others: readonly Violation[]): Violation | null {
+function buildSummaryViolation(others: readonly Violation[], group: Target | null): Violation | null {
   const [first] = others;
   if (!first) return null;
   const names = new Map<string, number>();
@@ -120,13 +157,12 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   const listed = byFrequency.slice(0, MAX_NAMES).map(([name, count]) => `${name.replace(/^alert:/, '')} (${count})`);
   const more = byFrequency.length > MAX_NAMES ? [`${byFrequency.length - MAX_NAMES} more alert names`] : [];
   const checkName = `${ALERT_PREFIX}${10 ** Math.floor(Math.log10(others.length))}-more`;
-  const subject = first.fingerprint.slice(0, first.fingerprint.indexOf(':'));
   return {
     invariant: checkName,
-    target: getCommonTarget(others),
+    target: group ?? getCommonTarget(others),
     severity: findWorst(others)?.severity ?? 'medium',
     message: `${others.length} more alerts are firing: ${[...listed, ...more].join(', ')}`,
-    fingerprint: fingerprint(subject, checkName, null),
+    fingerprint: fingerprint(getSubject(first), checkName, group),
     since: first.since,
   };
 }

@@ -1,6 +1,9 @@
-import type { Instant, Target } from '../ids.js';
-import { ALERT_PREFIX, type AlertOrigin, fingerprint, type Severity, type Violation } from '../monitor/violation.js';
+import { type Instant, isImplicitSubject } from '../ids.js';
+import { ALERT_PREFIX, type AlertOrigin, type Severity, sortBySeverity, type Violation } from '../monitor/violation.js';
+import { getAlertName } from './alert-labels.js';
 import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
+import { placeAlert, placeAlerts, type TrackedAlert } from './place-alerts.js';
+import type { AlertEstate } from './resolve-alert.js';
 
 export interface Alert {
   /** Unique key, derived from all of the alert's labels. */
@@ -15,6 +18,7 @@ export interface Alert {
   readonly since: Instant;
   /** Set if the status is `resolved` only because the sender has not repeated the alert for too long. */
   readonly expired?: true;
+  readonly tracked?: TrackedAlert;
 }
 
 export const MAX_ALERT_DETAILS = 4_000;
@@ -28,27 +32,13 @@ export interface AlertReport {
 type AlertEnd = Pick<Violation, 'fingerprint' | 'expired'>;
 
 export interface GroupedAlerts {
+  /** The most severe first, which is the order in which their tickets open. */
   readonly reports: readonly AlertReport[];
-  /** Firing alerts that match no service get their own tickets. Resolved ones may close those tickets. */
-  readonly unmatched: readonly Alert[];
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
 }
 
-export interface AlertMatcher {
-  /** Returns the node at an address, or `null` if no node or several nodes match. */
-  readonly findNodeAt?: (address: string) => Target | null;
-  /** Matches the names of the usual alerts for this type of service. */
-  readonly alertNames?: RegExp;
-  /** Checks whether an address, with any port, is on one of the service's hosts. */
-  readonly isOnHost?: (address: string) => boolean;
-  readonly environment?: string;
-}
-
-export type AlertMatchers = ReadonlyMap<string, AlertMatcher>;
-
-/** Labels that may identify a node. The first match is used. */
-const TARGET_LABELS = ['medic_target', 'instance', 'address', 'store'] as const;
-const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster', 'service', 'job'] as const;
+/** These always fire, to show that alerting works. */
+const HEARTBEAT = /^(Watchdog|InfoInhibitor)$|Dead_?Man'?s?_?S(w|n)itch/i;
 /** Maps values of the `severity` and `level` labels. Unlisted values are `medium`. */
 const SEVERITIES: Readonly<Record<string, Severity>> = {
   emergency: 'critical',
@@ -62,102 +52,41 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
   debug: 'info',
 };
 
-/** Ignores the monitoring system's own fingerprints, because they change whenever a label is added. */
-export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMatchers): GroupedAlerts {
+export function groupAlertsBySubject(alerts: readonly Alert[], estate: AlertEstate): GroupedAlerts {
   const ignored: { alert: string; why: string }[] = [];
-  const unmatched: Alert[] = [];
+  const places = placeAlerts(
+    alerts.filter((one) => !one.tracked && !getReasonToIgnore(one)),
+    estate,
+  );
   const groups = new Map<string, { firing: Map<string, Violation>; over: Map<string, AlertEnd> }>();
-  for (const alert of alerts) {
+  for (const { alert } of sortBySeverity(alerts.map((one) => ({ alert: one, severity: getAlertSeverity(one) })))) {
+    const { key, status, tracked, expired } = alert;
     const why = getReasonToIgnore(alert);
-    if (why !== null) {
-      ignored.push({ alert: getAlertName(alert), why });
-      continue;
-    }
-    const matched = findSubject(alert, subjects);
-    // Add a resolved alert to `unmatched` even if it matches a service. The alert may have opened its own ticket before
-    // that service was configured, and that ticket must learn that the alert has resolved.
-    if (matched === null || alert.status === 'resolved') unmatched.push(alert);
-    // If only one service was configured, version 0.1 assigned every alert to it. After an upgrade, an unmatched alert
-    // may therefore still be active on that service, so its resolution is reported there too.
-    const subject = matched ?? (alert.status === 'resolved' ? getOnly([...subjects.keys()]) : null);
-    if (subject === null) continue;
-    const group = groups.get(subject) ?? { firing: new Map(), over: new Map() };
-    groups.set(subject, group);
-    const violation = toViolation(alert, subject, findNode(alert, subjects.get(subject) ?? {}));
-    if (alert.status === 'resolved')
-      group.over.set(alert.key, { fingerprint: violation.fingerprint, ...(alert.expired && { expired: true }) });
-    else group.firing.set(alert.key, violation);
+    const place = tracked ?? places.get(key) ?? placeAlert(alert, estate);
+    if (why && status === 'firing') ignored.push({ alert: getAlertName(alert), why });
+    // The ticket of a service may still list an alert that an earlier version did not ignore.
+    if (why && (status === 'firing' || (!tracked && isImplicitSubject(place.subject)))) continue;
+    const group = groups.get(place.subject) ?? { firing: new Map(), over: new Map() };
+    groups.set(place.subject, group);
+    if (status === 'resolved') group.over.set(key, { fingerprint: place.fingerprint, ...(expired && { expired }) });
+    else group.firing.set(key, toViolation(alert, place));
   }
   const reports = [...groups].map(([subject, { firing, over }]) => ({
     subject,
     firing: [...firing].map(([key, violation]) => ({ key, violation })),
     over: [...over].flatMap(([key, end]) => (firing.has(key) ? [] : [{ key, ...end }])),
   }));
-  return { reports, unmatched, ignored };
+  return { reports, ignored };
 }
 
-/** If the labels name no service, matches by node or alert name, provided that exactly one service fits. */
-function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
-  const { labels } = alert;
-  const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && subjects.has(name));
-  if (named !== undefined) return named;
-  // A `medic_subject` label that matches none of the configured services refers to another cluster.
-  if (labels.medic_subject !== undefined) return null;
-  const alertName = getAlertName(alert);
-  const byNode = [...subjects].flatMap(([name, matcher]) => (findNode(alert, matcher) === null ? [] : [name]));
-  const byName = [...subjects].flatMap(([name, { alertNames }]) =>
-    startsWithName(alertName, name) || alertNames?.test(alertName) ? [name] : [],
-  );
-  // If several services share the alert's host, the alert's name decides between them.
-  return (
-    getOnly(byName.filter((name) => byNode.includes(name))) ??
-    getOnly(byName.length > 0 ? byName : byNode) ??
-    findOnSharedHost(alert, subjects, byName)
-  );
-}
-
-/**
- * Gives an alert about a shared host to one of its services, whose ticket then joins the host's incident. The choice
- * depends only on the configuration, so that the alert's end reaches the same service.
- */
-function findOnSharedHost(alert: Alert, subjects: AlertMatchers, byName: readonly string[]): string | null {
-  const addresses = listAlertAddresses(alert);
-  const sharing = [...subjects].filter(([, { isOnHost }]) => isOnHost && addresses.some(isOnHost));
-  if (sharing.length < 2 || new Set(sharing.map(([, { environment }]) => environment)).size > 1) return null;
-  const names = sharing.map(([name]) => name).sort();
-  return names.find((name) => byName.length === 0 || byName.includes(name)) ?? null;
-}
-
-/** Compares whole words. For example, `PostgreSQLDown` matches `postgresql`. */
-function startsWithName(alertName: string, subject: string): boolean {
-  const [prefix] = new RegExp(`^${subject.split(/[\W_]+/).join('[-_]?')}`, 'i').exec(alertName) ?? [];
-  return prefix !== undefined && !/[a-z]/.test(alertName.charAt(prefix.length));
-}
-
-const getOnly = (names: readonly string[]): string | null => (names.length === 1 ? (names[0] ?? null) : null);
-
-/** Lists the values of the labels that may identify the alert's node, in order of preference. */
-export const listAlertAddresses = ({ labels }: Alert): string[] =>
-  TARGET_LABELS.flatMap((label) => labels[label] ?? []);
-
-const findNode = (alert: Alert, { findNodeAt }: AlertMatcher): Target | null =>
-  (findNodeAt &&
-    listAlertAddresses(alert)
-      .map(findNodeAt)
-      .find((node) => node !== null)) ??
-  null;
-
-export const getAlertSeverity = ({ labels: { severity, level } }: Alert): Severity =>
+const getAlertSeverity = ({ labels: { severity, level } }: Alert): Severity =>
   SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
 
-/** A resolved alert is never ignored, because a ticket may still list it as firing. */
-function getReasonToIgnore(alert: Alert): string | null {
-  if (alert.status === 'resolved') return null;
+export function getReasonToIgnore(alert: Alert): string | null {
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;
-  return getAlertSeverity(alert) === 'info' ? "the alert's severity is only informational" : null;
+  if (getAlertSeverity(alert) === 'info') return "the alert's severity is only informational";
+  return HEARTBEAT.test(getAlertName(alert)) ? 'the alert always fires, to show that alerting works' : null;
 }
-
-export const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
 
 const MAX_LABEL_CHARACTERS = 1_000;
 
@@ -173,16 +102,15 @@ function limitLabels(labels: Alert['labels']): Alert['labels'] {
   );
 }
 
-function toViolation(alert: Alert, subject: string, target: Target | null): Violation {
-  const checkName = `${ALERT_PREFIX}${getAlertName(alert)}`;
+function toViolation(alert: Alert, { fingerprint, target = null, on = '' }: TrackedAlert): Violation {
   return {
-    invariant: checkName,
+    invariant: ALERT_PREFIX + getAlertName(alert),
     target,
     severity: getAlertSeverity(alert),
-    message: alert.text,
+    message: alert.text.includes(on) ? alert.text : `${alert.text} (${on})`,
     ...(alert.details && { details: alert.details }),
     alert: { ...alert.origin, labels: limitLabels(alert.labels) },
-    fingerprint: fingerprint(subject, checkName, target ?? listAlertAddresses(alert)[0] ?? null),
+    fingerprint,
     since: alert.since,
   };
 }

@@ -4,11 +4,14 @@ import { addMs } from '../ticket/waits.js';
 import { canWaitBehind, compareAsLead, findLink, getDistance, hasOwnFault, isDoubtful, isLeftOut } from './links.js';
 import type { Applicant, Effect, Member, Place, Wait } from './members.js';
 import type { GateNews, GateState, Page } from './state.js';
+import { isQueued, listNextTurns } from './turns.js';
 
 /** How long an effect waits, in stability windows. */
 const PATIENCE = {
   usual: 10,
   doubtful: 2,
+  /** A host's alerts keep firing until a person has dealt with the ticket that was handed over for that host. */
+  alertOnHost: 1_440,
   /** Added while the lead's repair is being verified. */
   verification: 3,
   afterRecovery: 1,
@@ -36,8 +39,8 @@ export function joinIncident(
 ): { readonly state: GateState; readonly place: Place } {
   const members = index(state);
   const { ticket } = applicant;
-  const { wait, hasWaited } = members.get(ticket) ?? {};
-  const known = { ...applicant, hasWaited, wait: applicant.stage === 'open' ? wait : undefined };
+  const { wait, hasWaited, turnAt } = members.get(ticket) ?? {};
+  const known = { ...applicant, hasWaited, ...(applicant.stage === 'open' && { wait, turnAt }) };
   const isOverdue = known.wait && !known.hasRecovered && getDeadline(members, known, known.wait) <= now;
   const own = isOverdue || (known.wait && hasOwnFault(known, known.wait.link)) ? release(known) : known;
   members.set(ticket, own);
@@ -50,6 +53,7 @@ export function joinIncident(
   }
   for (const other of linked) tryToWait(members, ticket, other.ticket, now);
   followLeads(members, now);
+  giveTurns(members, now);
   return {
     state: { ...state, members: [...members.values()].slice(-MAX_MEMBERS) },
     place: getPlace(members, members.get(ticket) ?? own),
@@ -69,10 +73,15 @@ export function leaveIncident(state: GateState, ticket: TicketId, now: Instant):
       members.set(one.ticket, one.wait.isDoubtful ? release(one) : { ...one, wait: undefined });
   }
   followLeads(members, now);
+  giveTurns(members, now);
   return { ...state, members: [...members.values()] };
 }
 
-const release = (member: Member): Member => ({ ...member, wait: undefined, hasWaited: true });
+function giveTurns(members: Members, now: Instant): void {
+  for (const one of listNextTurns([...members.values()], now)) members.set(one.ticket, { ...one, turnAt: now });
+}
+
+const release = (member: Member): Member => ({ ...member, wait: undefined, turnAt: undefined, hasWaited: true });
 
 /** Lists a ticket, the one that it waits behind, and so on. */
 function listChain(members: Members, member: Member): readonly Member[] {
@@ -119,7 +128,9 @@ function getDeadline(members: Members, member: Member, wait: Wait): Instant {
   const isAtLoss = lead?.stage === 'handed-over' && lead.sign !== 'down' && member.sign !== 'alert';
   const toRepair =
     wait.isDoubtful || isAtLoss ? PATIENCE.doubtful : PATIENCE.usual + (repair ? PATIENCE.verification : 0);
-  const units = (recoveredAt ? toRecover : toRepair) + ahead * PATIENCE.perEffectAhead;
+  const isExplained = member.sign === 'alert' && wait.link === 'host' && lead?.stage === 'handed-over';
+  const units =
+    (recoveredAt ? toRecover : isExplained ? PATIENCE.alertOnHost : toRepair) + ahead * PATIENCE.perEffectAhead;
   return addMs(recoveredAt ?? since, units * member.unitMs);
 }
 
@@ -132,7 +143,7 @@ function getPlace(members: Members, own: Member): Place {
   const all = [...members.values()].filter((one) => one.wait?.lead === own.ticket);
   const effects = sortBySeverity(all).slice(0, MAX_EFFECTS);
   const [path = []] = effects.map((one) => getPath(members, one)).sort((a, b) => b.length - a.length);
-  return { path, effects: effects.map(toEffect) };
+  return { path, effects: effects.map(toEffect), ...(isQueued(own) && { isQueued: true }) };
 }
 
 const toEffect = ({ ticket, severity, symptom, hasRecovered, sign }: Member): Effect => ({
@@ -159,7 +170,7 @@ export function listRegrouped(before: GateState, after: GateState): readonly Gat
   const woken = [...new Set([...old.keys(), ...current.keys()])].flatMap((ticket) => {
     const [was, is] = [old.get(ticket), current.get(ticket)];
     const leads = describe(was) === describe(is) ? [] : [was, is].flatMap((one) => one?.wait?.lead ?? []);
-    return was && was.wait !== is?.wait ? [ticket, ...leads] : leads;
+    return was && (was.wait !== is?.wait || (isQueued(was) && is?.turnAt)) ? [ticket, ...leads] : leads;
   });
   return [...new Set(woken)].filter((ticket) => current.has(ticket)).map((ticket) => ({ ticket, what: 'regrouped' }));
 }

@@ -1,4 +1,5 @@
-import { getTicketSubject, msBetween } from '../ids.js';
+import { isAlertSummary } from '../dispatch/alert-tracker.js';
+import { getTicketSubject, isImplicitSubject, msBetween } from '../ids.js';
 import { type Applicant, LINKS, type Link } from './members.js';
 
 /** Tickets begin together if their first symptoms are at most this many stability windows apart. */
@@ -15,10 +16,22 @@ export function findLink(own: Applicant, other: Applicant): Link | null {
   const onHost = overlap(own.machines, other.machines) ? 'host' : null;
   // Standing risks are all found when Medic starts, so their timing says nothing.
   if (own.sign === 'risk' && other.sign === 'risk') return overlap(own.checks, other.checks) ? onHost : null;
+  if (isImplicitSubject(own.ticket) && isImplicitSubject(other.ticket)) return onHost ?? findLinkOfAlerts(own, other);
   if (getTicketSubject(own.ticket) === getTicketSubject(other.ticket)) return findLinkInService(own, other);
   if (dependsOn(own, other)) return 'upstream';
   return dependsOn(other, own) ? 'downstream' : onHost;
 }
+
+/** Alerts of no service are linked only by their workload, or by being the same alerts. */
+function findLinkOfAlerts(a: Applicant, b: Applicant): Link | null {
+  if (overlap(a.nodes.map(getWorkload), b.nodes.map(getWorkload))) return 'service';
+  const listNames = ({ checks }: Applicant) => checks.filter((invariant) => !isAlertSummary({ invariant })).join();
+  return listNames(a) === listNames(b) && listNames(a) !== 'alert:unnamed' ? 'peer' : null;
+}
+
+/** Reduces both `shop/pod/db-0` and `shop/statefulset/db` to `shop/db`. */
+const getWorkload = (target: string): string =>
+  target.replace(/\/pod\/(.+)-(\d+|[^aeiou-]{5})$/, '/$1').replace(/\/\w+\//, '/');
 
 function findLinkInService(a: Applicant, b: Applicant): Link | null {
   const signs = [a.sign, b.sign];

@@ -56,6 +56,8 @@ export interface Member extends Applicant {
   readonly wait?: Wait;
   /** A ticket that has waited in vain never waits again. */
   readonly hasWaited?: true;
+  /** When the ticket of an alert was allowed to begin its investigation. */
+  readonly turnAt?: Instant;
 }
 
 export interface Effect extends Pick<Presence, 'ticket' | 'severity' | 'symptom'> {
@@ -69,6 +71,8 @@ export interface Effect extends Pick<Presence, 'ticket' | 'severity' | 'symptom'
 export interface Place {
   /** Set for an effect, which gets its own investigation at `until`. */
   readonly lead?: { readonly ticket: TicketId; readonly until: Instant; readonly repair?: string };
+  /** Set while too many other alerts are being investigated. */
+  readonly isQueued?: true;
   /** Failing services, each of which depends on the next. Empty if no dependency links the tickets. */
   readonly path: readonly string[];
   /** The most urgent first. */

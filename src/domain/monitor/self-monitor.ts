@@ -7,6 +7,7 @@
  * - `workflows`: some keep failing.
  * - `stalled`: some tickets have a task that does not start or succeed.
  * - `watch`: some services are not polled.
+ * - `alerts`: the team's alerts cannot be polled.
  * - `snapshots`: some healthy nodes cannot be recorded.
  * - `removed`: some open tickets belong to a service that is no longer configured.
  */
@@ -17,6 +18,7 @@ export type SelfProblemKind =
   | 'workflows'
   | 'stalled'
   | 'watch'
+  | 'alerts'
   | 'snapshots'
   | 'removed';
 
@@ -79,6 +81,7 @@ export const NOTICE_RULES: Readonly<Record<SelfProblemKind, NoticeRule>> = {
   stalled: { severity: 'high', patienceMs: 60_000, explainedBy: ['disk', 'store', 'overload', 'workflows'] },
   watch: { severity: 'high', explainedBy: ['disk', 'overload'] },
   snapshots: { severity: 'medium', patienceMs: 300_000, explainedBy: ['disk', 'store', 'overload'] },
+  alerts: { severity: 'medium', patienceMs: 120_000 },
   removed: { severity: 'medium' },
 };
 

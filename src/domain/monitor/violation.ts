@@ -119,6 +119,8 @@ export interface Violation extends CheckFailure {
   readonly unknown?: true;
   /** Set on a cleared alert that Medic dropped because of its age, without having seen it end. */
   readonly expired?: true;
+  /** Set on an alert that keeps ending and firing again. */
+  readonly isFlapping?: true;
   /** Set if the target was one of the service's nodes when the violation was reported. */
   readonly node?: NodeKind;
   /** The host of that node, if it has one. */

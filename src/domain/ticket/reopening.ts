@@ -22,7 +22,7 @@ const EMPTY_LOG: SymptomLog = { handled: {}, unhandled: [], reopenCount: 0 };
 const MAX_MINOR_REOPENINGS = 3;
 
 /** A symptom that returns this soon after recovering does not trigger another notification. */
-const FLAP_WINDOW_MS = 3_600_000;
+export const FLAP_WINDOW_MS = 3_600_000;
 
 const getLog = ({ symptomLog }: Ticket): SymptomLog => symptomLog ?? EMPTY_LOG;
 

@@ -33,6 +33,8 @@ function setUp() {
         typeof world.listed === 'string'
           ? { keys: new Set(), state: world.listed }
           : { keys: new Set(world.listed), state: 'complete' },
+      place: () => new Map(),
+      hasSubject: () => true,
       now: () => world.now,
       log: () => {},
     });
@@ -102,6 +104,13 @@ describe('an alert from before the upgrade', () => {
   const tracker = {
     read: async () => ({ firing: [stored('alert:NodeDown'), stored('alert:pagerduty-Q1')], told: [] }),
   };
+
+  it('ends where it was reported, although its record has no place', async () => {
+    const { expiry, sweepAfter } = setUp();
+    await expiry.record([{ ...DOWN, key: 'key of alert:NodeDown' }]);
+    await expiry.adopt(() => listTrackedAlerts('tikv', tracker));
+    expect(await sweepAfter(25 * HOUR)).toMatchObject([{ labels: DOWN.labels, tracked: { subject: 'tikv' } }]);
+  });
 
   it('expires, unless it is a PagerDuty incident, and is adopted only once', async () => {
     const { expiry, sweepAfter } = setUp();

@@ -7,6 +7,7 @@ import { correlate } from '../../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { SubjectStateStore } from '../../../src/subject/type.js';
+import { estateOf } from '../../src/domain/dispatch/alert-estate.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
 const STORED_BODY = { sha256: 'abc' } as unknown as Violation['kept'];
@@ -64,7 +65,7 @@ describe('alert tracking in the intake', () => {
         { ...alert, status: 'firing' },
         { ...alert, status: 'resolved', expired },
       ] as const)
-        await Promise.all(groupAlertsBySubject([each], new Map([['tikv', {}]])).reports.map(take));
+        await Promise.all(groupAlertsBySubject([each], estateOf([['tikv', {}]])).reports.map(take));
       const [fired, ended] = harness.news;
       const ticket = { id: ticketId('tikv', 1), openedAt: AT, target: null, active: fired.active };
       const { clear } = correlate([ticket], buildAlertReport('tikv', ended, 0));

@@ -4,6 +4,7 @@ import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { ListeningServer } from '../../../src/util/http-server.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
+import { estateOf } from '../../src/domain/dispatch/alert-estate.js';
 
 /** A webhook body as Alertmanager 0.27 sends it. */
 const WEBHOOK = {
@@ -41,13 +42,12 @@ beforeAll(async () => {
     port: 0,
     token: () => token(),
     known: ['correct-horse'],
-    subjects: new Map([
+    estate: estateOf([
       [
         'tikv',
         { alertNames: TIKV.alertNames, findNodeAt: (address) => (address === '10.0.1.4:20180' ? 'kv-1:20160' : null) },
       ],
     ]),
-    deliverUnmatched: async () => [],
     report: async (report) => {
       if (isDispatcherDown) throw new Error('deadline exceeded');
       reports.push(report);
@@ -109,6 +109,7 @@ describe('the alert intake', () => {
               severity: 'critical',
               message: 'alert TiKV_server_is_down: TiKV server is down',
               details: expect.stringMatching(/^summary: TiKV server is down\n.*labels: .*instance=/s),
+              alert: { labels: WEBHOOK.alerts[0].labels, source: 'prometheus', expression: 'x' },
               fingerprint: 'tikv:alert:TiKV_server_is_down:kv-1:20160',
               since: '2026-12-01T00:00:00.123Z',
             },
@@ -136,8 +137,8 @@ describe('the alert intake', () => {
     [JSON.stringify({ ...WEBHOOK, version: '3' }), 'the body is not an Alertmanager webhook: version: '],
     [JSON.stringify({ ...WEBHOOK, alerts: [] }), 'the body is not an Alertmanager webhook: alerts: '],
     [
-      JSON.stringify({ ...WEBHOOK, alerts: [{ ...WEBHOOK.alerts[0], labels: { instance: 'x' } }] }),
-      'the body is not an Alertmanager webhook: alerts.0.labels: need `alertname`',
+      JSON.stringify({ ...WEBHOOK, alerts: [{ ...WEBHOOK.alerts[0], labels: { instance: 7 } }] }),
+      'the body is not an Alertmanager webhook: alerts.0.labels.instance: ',
     ],
     [
       JSON.stringify({ ...WEBHOOK, alerts: [WEBHOOK.alerts[0], { ...WEBHOOK.alerts[0], startsAt: 'now' }] }),
@@ -226,8 +227,7 @@ describe('the alert intake', () => {
       port: intake.port,
       token: async () => 's3',
       known: [],
-      subjects: new Map(),
-      deliverUnmatched: async () => [],
+      estate: estateOf(),
       report: async () => {},
       log: () => {},
     });

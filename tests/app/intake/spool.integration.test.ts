@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { IntakeMessage } from '../../../app/intake/intake-message.js';
 import { startIntake } from '../../../app/intake/server.js';
 import { openSpool, type Spool } from '../../../app/intake/spool.js';
+import { estateOf } from '../../src/domain/dispatch/alert-estate.js';
 import { withFiles } from '../../src/playbooks/folder.js';
 
 const refuse = () => Promise.reject(new Error('deadline exceeded'));
@@ -15,8 +16,7 @@ async function sendDuringOutage(spool: Spool['add'], body: string, deliver = ref
     token: async () => 's3',
     signers: { github: async () => 'signing' },
     known: [],
-    subjects: new Map(),
-    deliverUnmatched: refuse,
+    estate: estateOf(),
     report: refuse,
     deliver,
     spool,
@@ -79,11 +79,8 @@ describe('a GitHub webhook that cannot be delivered', () => {
 it('delivers an alert even if it cannot be saved for expiry tracking', async () => {
   const delivered: unknown[] = [];
   const intake = await startIntake({
-    ...{ host: '127.0.0.1', port: 0, token: async () => 's3', known: [], subjects: new Map(), report: refuse },
-    deliverUnmatched: async (alerts) => {
-      delivered.push(...alerts);
-      return [];
-    },
+    ...{ host: '127.0.0.1', port: 0, token: async () => 's3', known: [], estate: estateOf() },
+    report: async ({ firing }) => void delivered.push(...firing.map(({ violation }) => violation.alert)),
     recordAlerts: () => Promise.reject(new Error('ENOSPC')),
     log: () => {},
   });

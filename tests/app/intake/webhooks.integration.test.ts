@@ -4,6 +4,7 @@ import type { IntakeMessage } from '../../../app/intake/intake-message.js';
 import { startIntake } from '../../../app/intake/server.js';
 import { hasValidSignature } from '../../../app/intake/signature.js';
 import type { ListeningServer } from '../../../src/util/http-server.js';
+import { estateOf } from '../../src/domain/dispatch/alert-estate.js';
 
 let intake: ListeningServer;
 let receivedMessages: IntakeMessage[] = [];
@@ -15,8 +16,7 @@ beforeAll(async () => {
     port: 0,
     token: async () => 's3',
     known: [],
-    subjects: new Map(),
-    deliverUnmatched: async (alerts) => alerts.map(({ labels }) => ({ alert: labels.alertname, ticket: 'router/1' })),
+    estate: estateOf(),
     report: async () => {},
     signers: { github: async () => "It's a Secret to Everybody" },
     deliver: async (intakeMessage) => {
@@ -118,13 +118,10 @@ describe('the webhook and file intake', () => {
     expect(await post('/intake/alertmanager', body, { authorization: 'Bearer s3' })).toEqual({
       status: 200,
       body: {
-        active: 0,
+        active: 1,
         cleared: 0,
         ignored: [],
-        agents: [
-          { alert: 'NodeDown', ticket: 'router/1' },
-          { alert: 'CostsRose', because: 'heard' },
-        ],
+        agents: [{ alert: 'CostsRose', because: 'heard' }],
       },
     });
     expect(receivedMessages.map(({ from, text }) => [from, JSON.parse(text).labels])).toEqual([

@@ -4,7 +4,6 @@ import type { AgentRunRequest } from '../../../app/agents/agent-run.js';
 import { loadAgents } from '../../../app/agents/agents.js';
 import { createBuildRecorder } from '../../../app/worker/intake.js';
 import { createRouting, filterServiceAlerts, type Routing } from '../../../app/worker/routing.js';
-import { UNMATCHED_REASON } from '../../../app/worker/unmatched-alerts.js';
 import { parseAlertmanagerWebhook } from '../../../src/agents/events/alertmanager.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
@@ -15,6 +14,7 @@ import type { Notification } from '../../../src/domain/ticket/notification.js';
 import { buildPagerDutyBody } from '../../../src/notify/pagerduty.js';
 import { buildWebhookBody } from '../../../src/notify/request.js';
 import type { SubjectStateStore } from '../../../src/subject/type.js';
+import { estateOf } from '../../src/domain/dispatch/alert-estate.js';
 
 const webhook = (name: string) => readFileSync(`tests/fixtures/agents/webhooks/${name}.json`, 'utf8');
 
@@ -34,7 +34,6 @@ const NOTIFICATION: Notification = {
 let started: AgentRunRequest[] = [];
 let reported: Alert[] = [];
 let ended: Set<string>;
-let isForeign: boolean;
 /** Extra triggers that a user configures for agents, in addition to their built-in ones. */
 let extraTriggers: readonly (readonly [agent: string, trigger: Trigger])[];
 let deploys: readonly DeployRule[];
@@ -42,8 +41,10 @@ let routing: Routing;
 const route: Routing['deliver'] = (message) => routing.deliver(message);
 
 beforeEach(() => {
-  [started, reported, ended, isForeign, deploys] = [[], [], new Set(), false, []];
-  const kept = new Map<string, unknown>();
+  [started, reported, ended, deploys] = [[], [], new Set(), []];
+  const kept = new Map<string, unknown>([
+    ['routed', { 'unmatched PT4KHLK': 'router/90', 'unmatched old': 'router/91' }],
+  ]);
   const memory = (name: string): SubjectStateStore => ({
     read: async () => kept.get(name) ?? null,
     write: async (value) => void kept.set(name, value),
@@ -64,7 +65,7 @@ beforeEach(() => {
     close: async (ticket) => void ended.add(ticket),
     report: async (alert) => {
       reported.push(alert);
-      return { unmatched: isForeign ? [alert] : [], ignored: [] };
+      return { ignored: [] };
     },
   });
 });
@@ -128,7 +129,7 @@ describe('event routing', () => {
     expect(started[0]).toMatchObject({ unrouted: because });
   });
 
-  it('reports a PagerDuty incident to its service, and escalates it if it matches no service', async () => {
+  it('reports a PagerDuty incident as an alert, and closes the ticket that an earlier version gave it', async () => {
     const incident = { from: 'pagerduty', name: 'incident', text: webhook('pagerduty-triggered') } as const;
     expect(await route(incident)).toEqual({
       because: expect.stringMatching(/^the agent has a trigger for pagerduty incident.triggered/),
@@ -140,14 +141,9 @@ describe('event routing', () => {
         text: 'PagerDuty PT4KHLK: Writes time out',
       },
     ]);
-    isForeign = true;
-    expect(await route(incident)).toEqual({
-      ticket: 'router/1',
-      because: UNMATCHED_REASON,
-    });
     const over = incident.text.replace('incident.triggered', 'incident.resolved');
-    expect(await route({ ...incident, text: over })).toMatchObject({ ticket: 'router/1' });
-    expect([...ended]).toEqual(['router/1']);
+    expect(await route({ ...incident, text: over })).toMatchObject({ ticket: 'router/90' });
+    expect([...ended]).toEqual(['router/90']);
     expect(await route({ ...incident, text: over })).toEqual({ because: 'the incident is resolved' });
     expect(reported.at(-1)).toMatchObject({ status: 'resolved' });
   });
@@ -198,7 +194,7 @@ describe('event routing', () => {
     await incidentTitled(`[FIRING:1] ${name} (warning)`);
     await route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
     expect([started, reported]).toEqual([[], []]);
-    const subjects = new Map([['tikv', {}]]);
+    const subjects = estateOf([['tikv', { alertNames: /./ }]]);
     expect(groupAlertsBySubject([alert], subjects)).toMatchObject({ reports: [], ignored: [{ alert: name }] });
     expect(groupAlertsBySubject([{ ...alert, status: 'resolved' }], subjects).reports).toHaveLength(1);
   });
@@ -209,41 +205,13 @@ describe('event routing', () => {
   });
 });
 
-describe('an alert that matches no service', () => {
-  const down = (instance: string, alertname = 'NginxDown'): Alert => ({
-    key: `${alertname} ${instance}`,
-    status: 'firing',
-    labels: { alertname, instance, severity: instance === 'web-1' ? 'critical' : 'warning' },
-    text: `alert ${alertname}`,
-    since: instant(0),
-  });
-
-  it('gets its own ticket with its severity, once, until it resolves', async () => {
-    await routing.deliverUnmatched([down('web-1'), down('web-2')]);
-    expect(await routing.deliverUnmatched([down('web-1')])).toMatchObject([{ alert: 'NginxDown', ticket: 'router/1' }]);
-    expect(started).toMatchObject([
-      { title: 'alert NginxDown (web-1)', severity: 'critical', unrouted: UNMATCHED_REASON },
-      { title: 'alert NginxDown (web-2)', severity: 'medium' },
-    ]);
-    await routing.deliverUnmatched([{ ...down('web-1'), status: 'resolved' }, down('web-2')]);
-    expect([...ended]).toEqual(['router/1']);
-    expect(await routing.deliverUnmatched([down('web-1')])).toMatchObject([{ ticket: 'router/3' }]);
-  });
-
-  it('opens another ticket for a later storm of other alerts', async () => {
-    for (const name of ['Down', 'Down', 'Slow'])
-      await routing.deliverUnmatched(Array.from({ length: 21 }, (_, index) => down('web-2', `${name}${index}`)));
-    expect(started).toHaveLength(2);
-  });
-
-  it.each([
-    ['the same name', (index: number) => down(`web-${index}`)],
-    ['different names', (index: number) => down(`web-${index}`, `Down${index}`)],
-  ])('shares one ticket, at the worst severity, in a storm of alerts with %s', async (_, create) => {
-    await routing.deliverUnmatched(Array.from({ length: 3_000 }, (_item, index) => create(index)));
-    expect(started).toMatchObject([{ severity: 'critical' }]);
-    expect(JSON.parse(started[0].material[0].text)).toHaveLength(3_000);
-  });
+it('closes the ticket that an earlier version gave an alert of no service, once that alert resolves', async () => {
+  const alert: Alert = { key: 'old', status: 'firing', labels: { alertname: 'Down' }, text: '', since: instant(0) };
+  expect(await routing.closeRouterTickets([alert])).toEqual([]);
+  expect(await routing.closeRouterTickets([{ ...alert, status: 'resolved' }])).toMatchObject([
+    { alert: 'Down', ticket: 'router/91' },
+  ]);
+  expect([...ended]).toEqual(['router/91']);
 });
 
 describe('Alertmanager alerts', () => {

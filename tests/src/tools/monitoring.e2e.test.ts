@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { toolFindings } from '../../../app/cli/doctor/subjects.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
-import { createAlertExpiry, listAlerts } from '../../../app/intake/alert-expiry.js';
+import { createAlertExpiry } from '../../../app/intake/alert-expiry.js';
+import { listAlerts } from '../../../app/intake/alert-poller.js';
 import { deliverAlerts } from '../../../app/intake/deliver-alerts.js';
 import { startIntake } from '../../../app/intake/server.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
@@ -13,6 +14,7 @@ import { healthy, pdStore, withStore } from '../../subjects/tikv/states.js';
 import { listHypotheses } from '../../support/diagnosis.js';
 import { serveHttp } from '../../support/http-server.js';
 import { until } from '../../support/until.js';
+import { estateOf } from '../domain/dispatch/alert-estate.js';
 import { type Monitoring, withMonitoring } from './monitoring.js';
 import { createQueryHelpers } from './query-helpers.js';
 
@@ -104,8 +106,7 @@ describe("a team's Prometheus and Alertmanager", () => {
   it('deliver a group above 1 MiB, and an alert that resolves while it is silenced ends in Medic', async () => {
     let [tracker, stored, now, alertmanager] = [NO_ALERTS, null as unknown, 0, ''];
     const receivers = {
-      subjects: new Map([['east', {}]]),
-      deliverUnmatched: async () => [],
+      estate: estateOf([['east', {}]]),
       report: async (report: AlertReport) => {
         tracker = applyAlertReport(tracker, report);
       },
@@ -114,9 +115,17 @@ describe("a team's Prometheus and Alertmanager", () => {
     const write = async (value: unknown) => {
       stored = value;
     };
-    const list = () => listAlerts([{ url: alertmanager }], {});
+    const list = () => listAlerts([{ kind: 'alertmanager', tool: { url: alertmanager } }], {});
     const store = { read: async () => stored, write };
-    const expiry = createAlertExpiry({ store, expireAfterMs: 86_400_000, list, now: () => now, log: () => {} });
+    const expiry = createAlertExpiry({
+      store,
+      expireAfterMs: 86_400_000,
+      list,
+      place: () => new Map(),
+      hasSubject: () => true,
+      now: () => now,
+      log: () => {},
+    });
     const listening = { host: '127.0.0.1', port: 0, token: async () => 's3', known: [] };
     const intake = await startIntake({ ...listening, ...receivers, recordAlerts: expiry.record });
     const routing = `
@@ -164,7 +173,7 @@ receivers:
 
       await post('alerts', [{ ...down, endsAt: inHours(-0.01) }]);
       await until('the alert has ended', async () => (await list()).keys.size === 1_500 || undefined, pollOptions);
-      expect([await sweepLater(), await sweepLater()]).toEqual([1_501, 1_500]);
+      expect([await sweepLater(), await sweepLater()]).toEqual([1_500, 1_500]);
     }).finally(() => intake.close());
   }, 180_000);
 

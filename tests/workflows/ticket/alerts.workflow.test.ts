@@ -127,6 +127,22 @@ describe('a ticket without a repair', () => {
     lookAtPicture: async (input) => ({ ...(await mocks.lookAtPicture(input)), broken: [] }),
   });
 
+  it('investigates a flapping alert once, and closes after an hour without it', () => {
+    const violations: Violation[] = [{ ...ALERT, isFlapping: true }];
+    const think = async () =>
+      buildReasonerResult({ kind: 'conclude', conclusion: 'transient', why: 'none', evidence: [evidenceId(1)] }, false);
+    return runTicket({ violations, override: (mocks) => ({ ...withPassingChecks(mocks), think }) }, async (ticket) => {
+      const moves = await ticket.moves();
+      for (const change of ['cleared', 'added', 'cleared', 'added', 'cleared']) {
+        await ticket.report({ [change]: violations });
+        await ticket.advance(40 * MINUTE_MS);
+      }
+      expect(await ticket.moves()).toEqual(moves);
+      await ticket.advance(21 * MINUTE_MS);
+      expect((await ticket.status()).phase).toBe('self-cleared');
+    });
+  });
+
   it.each(['transient', 'monitoring-fault'] as const)('is not closed as %s while its alert fires', (conclusion) => {
     const think = async () =>
       buildReasonerResult({ kind: 'conclude', conclusion, why: 'all checks pass', evidence: [evidenceId(1)] }, false);

@@ -12,9 +12,10 @@ import {
 } from '../../../../src/domain/dispatch/alert-tracker.js';
 import { correlate } from '../../../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../../../src/domain/ids.js';
+import { estateOf } from './alert-estate.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
-const SINGLE_SUBJECT = new Map([
+const SINGLE_SUBJECT = estateOf([
   [
     'tikv',
     { alertNames: /./, findNodeAt: (address: string) => (address.startsWith('10.0.1.4') ? 'kv-1:20160' : null) },
@@ -76,8 +77,8 @@ describe('alert tracking', () => {
     const late = [alert({ severity: 'high' }), alert({ instance: '10.0.1.4:9100' })];
     const { news } = applyAlertBatch(applyAlertBatch(NO_ALERTS, buildAlertStorm(5_000)).told, late);
     expect(news.active.map(({ severity, target }) => [severity, target])).toEqual([
-      ['high', null],
       ['critical', 'kv-1:20160'],
+      ['high', null],
     ]);
   });
 

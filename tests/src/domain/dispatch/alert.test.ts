@@ -1,17 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import { toCanonicalJson } from '../../../../src/domain/canonical.js';
 import { type Alert, groupAlertsBySubject } from '../../../../src/domain/dispatch/alert.js';
+import { estateOf } from './alert-estate.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
 const TIKV = {
   alertNames: /^TiKV_/,
   findNodeAt: (address: string) => (address.startsWith('10.0.1.4') ? 'kv-1:20160' : null),
 };
-const NODES = new Map([
+const NODES = estateOf([
   ['prod-east', TIKV],
   ['prod-west', { ...TIKV, findNodeAt: () => null }],
 ]);
-const SINGLE_SUBJECT = new Map([['tikv', TIKV]]);
+const SINGLE_SUBJECT = estateOf([['tikv', TIKV]]);
 
 const alert = (labels: Record<string, string>, part: Partial<Alert> = {}): Alert => {
   const all = { alertname: 'TiKV_down', ...labels };
@@ -38,24 +39,12 @@ describe('alerts', () => {
   it('become violations on the node that they name, with a Medic fingerprint', () => {
     const given = alert({ cluster: 'prod-east', instance: '10.0.1.4:20180', level: 'emergency' });
     expect(groupAlertsBySubject([given], NODES).reports).toEqual([
-      { subject: 'prod-east', firing: [{ key: given.key, violation }], over: [] },
+      {
+        subject: 'prod-east',
+        firing: [{ key: given.key, violation: { ...violation, alert: { labels: given.labels } } }],
+        over: [],
+      },
     ]);
-  });
-
-  it.each([
-    ['web-1:8405', 'production', ['cache']],
-    ['web-1:8405', 'staging', []],
-    ['web-9:8405', 'production', []],
-  ])('about a shared host go to one service, within one environment (%s, %s)', (instance, environment, services) => {
-    const isOnHost = (address: string) => address.startsWith('web-1:');
-    const shared = new Map([
-      ['shop', { isOnHost, environment }],
-      ['cache', { isOnHost, environment: 'production' }],
-    ]);
-    for (const status of ['firing', 'resolved'] as const) {
-      const { reports } = groupAlertsBySubject([alert({ alertname: 'InstanceDown', instance }, { status })], shared);
-      expect(reports.map(({ subject }) => subject)).toEqual(services);
-    }
   });
 
   it('go to the only service of their type, and have no target if the node is unknown', () => {
@@ -67,7 +56,7 @@ describe('alerts', () => {
   });
 
   const WEB = { findNodeAt: (address: string) => (/^10\.0\.1\.[45]/.test(address) ? 'web-1' : null) };
-  const MIXED = new Map([...NODES, ['nginx', WEB]]);
+  const MIXED = estateOf([...NODES.services, ['nginx', WEB]]);
 
   it.each([
     [{ alertname: 'NginxDown', instance: 'web-1:9113' }, SINGLE_SUBJECT, null],
@@ -79,28 +68,14 @@ describe('alerts', () => {
     [{ alertname: 'NginxDown', instance: '10.0.1.4:9113' }, MIXED, 'nginx'],
     [{ alertname: 'NGINX_down' }, MIXED, 'nginx'],
     [{ alertname: 'Down', job: 'nginx' }, MIXED, 'nginx'],
-    [{ alertname: 'PostgreSQLDown' }, new Map([['postgresql', {}]]), 'postgresql'],
-    [{ alertname: 'ShopApiSlow' }, new Map([['shop-api', {}]]), 'shop-api'],
+    [{ alertname: 'PostgreSQLDown' }, estateOf([['postgresql', {}]]), 'postgresql'],
+    [{ alertname: 'ShopApiSlow' }, estateOf([['shop-api', {}]]), 'shop-api'],
     [{ alertname: 'Nginxish' }, MIXED, null],
     [{ alertname: 'DiskFull', instance: '10.0.1.5:9100' }, MIXED, 'nginx'],
     [{ alertname: 'DiskFull', instance: '10.0.1.4:9100' }, MIXED, null],
   ])('go to a service only if a label, node or name identifies one: %j', (labels, subjects, expected) => {
-    const { reports, unmatched } = groupAlertsBySubject([alert(labels)], subjects);
-    expect(reports.map(({ subject }) => subject)).toEqual(expected ? [expected] : []);
-    expect(unmatched).toEqual(expected ? [] : [alert(labels)]);
-  });
-
-  it('can close their own ticket after a service was added for them', () => {
-    const resolved = alert({ alertname: 'NginxDown' }, { status: 'resolved' });
-    expect(groupAlertsBySubject([resolved], MIXED).unmatched).toEqual([resolved]);
-  });
-
-  it('still clear on the only service if an earlier version attached them to it', () => {
-    const resolved = alert({ alertname: 'NginxDown' }, { status: 'resolved' });
-    expect(groupAlertsBySubject([resolved], SINGLE_SUBJECT)).toMatchObject({
-      reports: [{ subject: 'tikv', over: [{ fingerprint: 'tikv:alert:NginxDown:-' }] }],
-      unmatched: [resolved],
-    });
+    const { reports } = groupAlertsBySubject([alert(labels)], subjects);
+    expect(reports.map(({ subject }) => subject)).toEqual([expected ?? 'alerts.other']);
   });
 
   it('open no ticket when informational, but are still processed when they resolve', () => {

@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { findIncidentPage, joinIncident, leaveIncident } from '../../../../src/domain/fleet/grouping.js';
+import { findIncidentPage, joinIncident, leaveIncident, listRegrouped } from '../../../../src/domain/fleet/grouping.js';
 import type { Applicant } from '../../../../src/domain/fleet/members.js';
 import { claimPage } from '../../../../src/domain/fleet/pages.js';
 import { EMPTY_GATE, type GateState } from '../../../../src/domain/fleet/state.js';
+import { isQueued } from '../../../../src/domain/fleet/turns.js';
 import { groupByIncident } from '../../../../src/domain/summary/incident.js';
 import { applicant } from './applicant.js';
 
@@ -104,4 +105,37 @@ it.each([
   const other = applicant('x/1', { ...WEB, stage: 'handed-over', ...part });
   const { state } = claimPage(join([{ ...cache, stage: 'handed-over' }, other]), { ...cache, signs: ['own'] });
   expect(findIncidentPage(state, other.ticket, at(minutes))?.ticket).toBe(cover);
+});
+
+describe('the tickets of alerts', () => {
+  const alert = (ticket: string, part: Partial<Applicant> = {}) =>
+    applicant(ticket, { sign: 'alert', nodes: [ticket], ...part });
+  const on = (node: string) => ({ nodes: [node] });
+
+  it.each<[Partial<Applicant>, Partial<Applicant>, number]>([
+    [{}, {}, 2],
+    [{ checks: ['alert:A', 'alert:10-more'] }, { checks: ['alert:B', 'alert:10-more'] }, 2],
+    [{ checks: ['alert:A'] }, { checks: ['alert:A'] }, 1],
+    [on('shop/pod/db-0'), on('shop/statefulset/db'), 1],
+    [on('shop/pod/db-0'), on('test/pod/db-0'), 2],
+  ])('with %j and %j are %i investigations', (a, b, leads) => {
+    expect(listLeads(join([alert('alerts.k8s/1', a), alert('alerts.k8s/2', b)]))).toHaveLength(leads);
+  });
+
+  it('stay with the ticket that was handed over for their host', () => {
+    const state = join([cache, hostAlert, { ...cache, stage: 'handed-over' }]);
+    expect(listLeads(join([hostAlert], state, 120))).toEqual(['cache/1']);
+  });
+
+  it('are investigated four at a time, the most severe first, and never hold up a failing check', () => {
+    const listQueued = ({ members = [] }: GateState) => members.filter(isQueued).map(({ ticket }) => ticket);
+    const first = ['a/1', 'b/1', 'c/1', 'd/1'].map((ticket) => alert(ticket));
+    const minor = alert('minor/1', { severity: 'medium' });
+    const state = join([...first, minor, alert('major/1'), applicant('check/1')]);
+    expect(listQueued(join([alert('outage/1', { severity: 'critical' })], state))).toEqual(['minor/1', 'major/1']);
+    const next = join([{ ...first[0], stage: 'handed-over' }], state);
+    expect(listQueued(next)).toEqual(['minor/1']);
+    expect(listRegrouped(state, next)).toEqual([{ ticket: 'major/1', what: 'regrouped' }]);
+    expect(listQueued(join([minor], state, 5))).toEqual([]);
+  });
 });
