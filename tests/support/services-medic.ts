@@ -117,11 +117,22 @@ export function createTicketHelpers(
   tickets: TicketRepository,
   cli: ServicesMedic['cli'],
 ): Omit<ServicesMedic, 'cli' | 'stop'> {
+  // A listing queries every open ticket, and a flood of queries starves a busy worker. Concurrent waits share the next.
+  let previous: Promise<unknown> = Promise.resolve();
+  let next: Promise<readonly TicketStatus[]> | undefined;
+  const listTogether = () => {
+    next ??= previous.then(() => {
+      next = undefined;
+      return tickets.list();
+    });
+    previous = next.catch(() => null);
+    return next;
+  };
   const waitForTicket: ServicesMedic['waitForTicket'] = (subject, what, matches) => {
     let seen: readonly TicketStatus[] = [];
     let failure = '';
     const list = () =>
-      tickets.list().catch((error: unknown) => {
+      listTogether().catch((error: unknown) => {
         failure = String(error);
         return [];
       });
