@@ -72,7 +72,13 @@ export async function findAffectedServices(
   files: FileCache,
 ): Promise<AffectedService[]> {
   const { call, change, inverse, isCheck, patch } = step;
-  if (isCheck || patch || call.kind !== 'shell' || subjectContexts.size === 1) return [];
+  if (
+    isCheck ||
+    patch ||
+    call.kind !== 'shell' ||
+    [...subjectContexts.keys()].every((name) => name === own.subject.name)
+  )
+    return [];
   // A statement is data for the service's own console.
   if (change?.change.kind === 'run-statement') return [];
   const survey = { subjectContexts, self, own, files, ...limitSurvey(SURVEY_MS) };

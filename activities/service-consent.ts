@@ -69,7 +69,8 @@ export async function addServiceConsent(
 /** The output of a query step becomes evidence, so the step may see only what the ticket's other queries may. */
 function checkSight({ subjectContexts, self }: ConsentDeps, { own, step }: ConsentRequest, { kind }: PolicyDecision) {
   const { service, call, isCheck, action } = step;
-  if (!isCheck || action !== null || kind === 'forbidden' || subjectContexts.size === 1) return null;
+  if (!isCheck || action !== null || kind === 'forbidden' || [...subjectContexts.keys()].every((name) => name === own))
+    return null;
   const { owner, refusal } = routeQuery({ subjectContexts, getRefusalReason: () => null }, own, { ...call, service });
   if (refusal) return service && refusal.failure;
   const asQuery = evaluateQueryPolicy(call, getClassifierRules(owner, self));

@@ -34,6 +34,7 @@ export interface MedicStatus {
   }[];
   /** `lastLook` is the time of a service's last poll, or `null` if there was none or the time is unknown. */
   readonly subjects: readonly WatchedSubject[];
+  readonly estate?: string;
   readonly frozen: readonly { readonly subject: string; readonly by: string; readonly reason: string }[] | null;
   readonly maintenance?:
     | readonly (Omit<MaintenanceWindow, 'from' | 'recorded'> & { readonly subject: string })[]
@@ -87,6 +88,7 @@ export const statusTable = (seen: MedicStatus, tableOptions: StatusTableOptions)
     ...describeRecovery(listStuck(seen)).flatMap((advice) => advice.split('\n').map((line) => ['', line])),
     ...seen.labs.map((lab) => ['lab', formatLabStatus(lab)]),
     ...(seen.worker?.answers === false ? [['subjects', 'nothing is being monitored: no worker is responding']] : []),
+    ...(seen.estate ? [['alerts', seen.estate]] : []),
     ...seen.subjects.map((subject) => [
       subject.name,
       [formatWatchStatus(subject, tableOptions.now), ...formatCoverage(subject), ...formatLinks(subject)].join(' · '),

@@ -63,6 +63,7 @@ async function collectStatus(home: string, onUnreadable: OnUnreadable): Promise<
     worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: getMetricsUrl(instance) },
     problems: worker && (worker.problems ?? []),
     labs,
+    ...(worker?.estate && { estate: worker.estate }),
     subjects: subjects.map((subject) => ({
       ...subject,
       ...worker?.coverage?.[subject.name],

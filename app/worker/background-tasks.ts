@@ -1,6 +1,7 @@
 import { repeat } from '../../src/util/pause.js';
 import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import type { Components } from './components.js';
+import { keepHostSnapshots, listHostSnapshotFolders } from './host-snapshots.js';
 import { createMonitorReconciler } from './monitors.js';
 import { enforceRetention } from './retention.js';
 import type { WorkerRuntime } from './runtime.js';
@@ -21,9 +22,10 @@ export function startBackgroundTasks(
   const reconciling = monitors.isOnlyWorker ? tryReconcile() : repeat(RECONCILE_INTERVAL_MS, stopped, tryReconcile);
   const loops = [selfMonitor, settingsTracker, loadBalancer, health, store].map((each) => each?.run(stopped));
   const getRetention = async () => (await getConfig()).retention;
-  const retention = enforceRetention({ ...settings, subjects, tickets, getRetention, now }, log, stopped);
+  const folders = [...subjects, ...listHostSnapshotFolders(settings)];
+  const retention = enforceRetention({ ...settings, subjects: folders, tickets, getRetention, now }, log, stopped);
   const readHolds = () => readDispatchersWithHolds(activityDeps.client);
   // Shutdown does not wait for an Alertmanager that is slow to answer.
   void repeat(SILENCE_POLL_MS, stopped, createSilenceSync({ ...activityDeps, readHolds, warn }));
-  return Promise.all([reconciling, ...loops, retention]);
+  return Promise.all([keepHostSnapshots(activityDeps, stopped), reconciling, ...loops, retention]);
 }

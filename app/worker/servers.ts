@@ -4,6 +4,7 @@ import { describeSlowdown } from '../../src/host/slowdown.js';
 import { startTelemetryServer } from '../../src/telemetry/server.js';
 import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { readWatchers } from '../client/watchers.js';
+import { describeEstate } from '../config/implicit-subjects.js';
 import type { Components } from './components.js';
 import { openIntake } from './intake.js';
 import { serveLists } from './lists.js';
@@ -81,6 +82,7 @@ export function startHealthServer(runtime: WorkerRuntime, { subjects, graphs, mo
       problems: selfMonitor.list(),
       watched: Object.fromEntries(subjects.map((subject) => [subject, metrics.lastObserved(subject)])),
       coverage: Object.fromEntries([...coverage].filter(([subject]) => loadBalancer.has(subject))),
+      estate: settings.labDir === null ? describeEstate(settings) : undefined,
       links: Object.fromEntries([...graphs].map(([subject, graph]) => [subject, graph.describe(subject)])),
     }),
   }).catch(failStartup);
