@@ -1,3 +1,4 @@
+import { isAlertQuery } from '../src/domain/diagnosis/alert-reading.js';
 import { assessWatched, summariseWatched } from '../src/checks/watched.js';
 import type { Evidence, QueryFailure } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
@@ -132,7 +133,8 @@ function chooseInitialQueries(
 ): readonly Call[] {
   const isKnown = expects !== undefined && reasoner.name === 'rules';
   const expected = isKnown ? listExpectedCauseQueries(subject, { violations, clusterState, expects }) : null;
-  return expected ?? subject.initialQueries(violations, clusterState);
+  const all = subject.initialQueries(violations, clusterState);
+  return expected ? [...all.filter(isAlertQuery), ...expected] : all;
 }
 
 function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {

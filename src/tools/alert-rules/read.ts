@@ -28,7 +28,7 @@ export async function readAlert(ask: AskPrometheus, question: AlertQuestion, now
   const found = findExpression(rules, alert);
   const related = listRelated(rules, alert.labels);
   if (!found) return { fingerprint, related };
-  const period = choosePeriod(Date.parse(since) / 1000, Math.floor(nowMs / 1000));
+  const period = choosePeriod(Date.parse(since) / 1000, Math.ceil(nowMs / 1000));
   const terms = listTerms(found.query).slice(0, MAX_GRAPHED_TERMS);
   const [results, ...drawn] = await Promise.all([
     querySeries(ask, found.query, period),

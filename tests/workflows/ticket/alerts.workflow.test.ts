@@ -169,3 +169,28 @@ describe('a ticket without a repair', () => {
     });
   });
 });
+
+describe('a repair on a ticket whose alert has an expression', () => {
+  const MEASURED = { ...ALERT, alert: { labels: { alertname: 'CheckoutFails' } } };
+
+  it.each<[string, (sample: number) => 'over' | 'firing' | 'unknown', Violation[], string]>([
+    ['stops matching at once', () => 'over', [], 'resolved'],
+    ['stops matching minutes later', (sample) => (sample > 10 ? 'over' : 'firing'), [], 'resolved'],
+    ['keeps matching', () => 'firing', [], 'escalated'],
+    ['flaps', (sample) => (sample % 2 ? 'over' : 'firing'), [], 'escalated'],
+    ['has lost its series', () => 'unknown', [], 'escalated'],
+    ['stops matching while another alert has none', () => 'over', [violation('alert:Other')], 'escalated'],
+  ])('is decided without Alertmanager if the expression %s', (_, getState, others, phase) => {
+    let count = 0;
+    const sample: AllActivities['sample'] = async ({ alerts }) => ({
+      ...goodSample(),
+      at: new Date(++count * PROOF.sampleMs).toISOString(),
+      alerts: alerts?.map(({ fingerprint }) => ({ fingerprint, state: getState(count) })),
+    });
+    return runTicket({ violations: [MEASURED, ...others], override: () => ({ sample }) }, async (ticket) => {
+      await ticket.advance(14 * MINUTE_MS);
+      expect(await ticket.status()).toMatchObject({ phase });
+      expect(ticket.calls.acts).toBe(1);
+    });
+  });
+});
