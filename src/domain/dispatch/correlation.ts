@@ -36,6 +36,9 @@ export const SYMPTOM_WINDOW_MS = 60_000;
  */
 const STORM_THRESHOLD = 10;
 
+/** An alert that begins this long after a ticket opened is not covered by the decision to close that ticket. */
+const LATER_ALERT_MS = 3_600_000;
+
 /** `together` lets a violation on one target join an alert storm's ticket, as version 0.1 did. */
 export type StormRule = 'apart' | 'together';
 
@@ -275,10 +278,13 @@ class DispatchBuilder {
    * certificate expiry, is never included.
    */
   private listCandidateTickets(violations: readonly Violation[]): readonly OpenTicket[] {
-    const hides = ({ quiet, active }: OpenTicket) =>
+    const hides = ({ quiet, active, openedAt }: OpenTicket) =>
       quiet === true &&
       this.addFollowers(violations).some(
-        (v) => takesPriority(v, active) || active.every(({ severity }) => isMoreSevere(v.severity, severity)),
+        (v) =>
+          takesPriority(v, active) ||
+          (v.alert && msBetween(openedAt, v.since) > LATER_ALERT_MS) ||
+          active.every(({ severity }) => isMoreSevere(v.severity, severity)),
       );
     const isReserved = ({ active, wasExclusive }: OpenTicket) =>
       isExclusive(active) || (this.rules.keepsClearedRisksApart && wasExclusive && active.length === 0);

@@ -1,6 +1,6 @@
 import { isImplicitSubject, type Target } from '../ids.js';
 import { ALERT_PREFIX, fingerprint } from '../monitor/violation.js';
-import { getAlertName, listPartLabels, readServiceLabel } from './alert-labels.js';
+import { getAlertName, listHostLabels, listPartLabels, readServiceLabel, readWorkload } from './alert-labels.js';
 import { type AlertEstate, resolveAlert } from './resolve-alert.js';
 
 /** Where an alert was reported. Its end must be reported there too, even if its labels now resolve to something else. */
@@ -8,7 +8,7 @@ export interface TrackedAlert {
   readonly subject: string;
   readonly fingerprint: string;
   readonly target?: Target | null;
-  /** The alert's own host or workload, if it shares its target with the same alert of many others. */
+  /** The alert's own host or workload, if it was grouped with many others. */
   readonly on?: string;
 }
 
@@ -17,40 +17,60 @@ interface LabelledAlert {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** The number of hosts or workloads from which one alert on all of them is one ticket. */
+/** The number of hosts or workloads from which their alerts share a ticket. */
 const MIN_WIDESPREAD = 5;
 
-/**
- * Places alerts that arrived together, and returns the places by key. Those with one target share a ticket. A host or
- * workload that has nothing but widespread alerts is placed under the most widespread of them.
- */
+type Placed = LabelledAlert & { readonly place: TrackedAlert };
+
+const getId = ({ subject, target }: TrackedAlert): string => `${subject} ${target}`;
+
+/** Places alerts that arrived together, and returns the places by key. Those with one target share a ticket. */
 export function placeAlerts(alerts: readonly LabelledAlert[], estate: AlertEstate): ReadonlyMap<string, TrackedAlert> {
-  const placed = alerts.map((alert) => ({ ...alert, name: getAlertName(alert), place: placeAlert(alert, estate) }));
-  const getId = ({ subject, target }: TrackedAlert) => `${subject} ${target}`;
-  const namesByPlace = new Map<string, Set<string>>();
-  for (const { name, place } of placed)
-    if (isImplicitSubject(place.subject))
-      namesByPlace.set(getId(place), (namesByPlace.get(getId(place)) ?? new Set<string>()).add(name));
-  const spread = new Map<string, number>();
-  const count = (name: string) => (name === 'unnamed' ? 0 : (spread.get(name) ?? 0));
-  for (const names of namesByPlace.values()) for (const name of names) spread.set(name, count(name) + 1);
-  const shared = new Map(
-    [...namesByPlace]
+  const all = alerts.map(({ key, labels }) => ({ key, labels, place: placeAlert({ key, labels }, estate) }));
+  const implicit = all.filter(({ place }) => isImplicitSubject(place.subject));
+  const grouped = groupByName(groupByHost(implicit, estate), estate);
+  return new Map([...all, ...grouped].map(({ key, place }) => [key, place]));
+}
+
+/** Moves the alerts of many workloads to the host that runs them, if that host has an alert too. */
+function groupByHost(alerts: readonly Placed[], estate: AlertEstate): readonly Placed[] {
+  const hosted = alerts.map((alert) => {
+    const labels = Object.fromEntries(Object.entries(alert.labels).filter(([name]) => !name.includes('namespace')));
+    const isHosted = readWorkload(alert.labels) && listHostLabels(labels).length > 0;
+    return { alert, host: isHosted ? placeAlert({ ...alert, labels }, estate) : alert.place };
+  });
+  const placesByHost = collect(hosted.map(({ alert, host }) => [getId(host), getId(alert.place)]));
+  return hosted.map(({ alert, host }) => {
+    const places = placesByHost.get(getId(host));
+    return places?.has(getId(host)) && places.size > MIN_WIDESPREAD ? move(alert, host) : alert;
+  });
+}
+
+/** Moves a host or workload that has nothing but widespread alerts under the most widespread of them. */
+function groupByName(alerts: readonly Placed[], { catchAll: subject }: AlertEstate): readonly Placed[] {
+  const placesByName = collect(alerts.map((alert) => [getAlertName(alert), getId(alert.place)]));
+  const count = (name: string) => (name === 'unnamed' ? 0 : (placesByName.get(name)?.size ?? 0));
+  const targets = new Map(
+    [...collect(alerts.map((alert) => [getId(alert.place), getAlertName(alert)]))]
       .filter(([, names]) => [...names].every((name) => count(name) >= MIN_WIDESPREAD))
       .map(([id, names]) => [id, [...names].sort().sort((a, b) => count(b) - count(a))[0]]),
   );
-  const subject = estate.catchAll;
-  return new Map(
-    placed.map(({ key, name, place }) => {
-      const [target, on] = [shared.get(getId(place)), `${place.target}`];
-      return [
-        key,
-        target
-          ? { subject, target, on, fingerprint: fingerprint(subject, ALERT_PREFIX + name, `${target} ${on}`) }
-          : place,
-      ];
-    }),
-  );
+  return alerts.map((alert) => {
+    const target = targets.get(getId(alert.place));
+    return target ? move(alert, { subject, target }) : alert;
+  });
+}
+
+function move(alert: Placed, { subject, target }: Omit<TrackedAlert, 'fingerprint'>): Placed {
+  const on = `${alert.place.target}`;
+  const print = fingerprint(subject, ALERT_PREFIX + getAlertName(alert), `${target} ${on}`);
+  return on === target ? alert : { ...alert, place: { subject, target, on, fingerprint: print } };
+}
+
+function collect(pairs: readonly (readonly [string, string])[]): ReadonlyMap<string, ReadonlySet<string>> {
+  const sets = new Map<string, Set<string>>();
+  for (const [key, value] of pairs) sets.set(key, (sets.get(key) ?? new Set<string>()).add(value));
+  return sets;
 }
 
 /** Ignores the monitoring system's own fingerprints, because they change whenever a label is added. */

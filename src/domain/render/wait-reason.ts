@@ -15,6 +15,7 @@ export function describeWaitReason(ticket: Ticket): string {
     case 'undoing':
       return describeClosedGate(ticket) ?? 'a command to finish';
     case 'investigating':
+      if (ticket.incident?.isQueued) return 'its turn, while other alerts are investigated';
       return (
         ticket.incident?.lead?.ticket ?? describeUpstreamWait(ticket) ?? describeReasonerWait(ticket) ?? 'a diagnosis'
       );

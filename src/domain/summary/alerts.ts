@@ -1,7 +1,7 @@
 import { describeAlertReading, isAlertQuery } from '../diagnosis/alert-reading.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { isSameQuery } from '../diagnosis/query.js';
-import type { Instant } from '../ids.js';
+import { type Instant, msBetween } from '../ids.js';
 import { type AlertFacts, sortBySeverity } from '../monitor/violation.js';
 import { listAllViolations, type Ticket } from '../ticket/ticket.js';
 import { withAge } from './symptoms.js';
@@ -50,8 +50,24 @@ export function summariseAlerts(ticket: Ticket, now?: Instant): string[] {
     );
   return [
     ...new Set(lines),
+    ...describeRepeats(ticket, now),
     ...documents.map(({ name, title }) => `Local runbook: ${name} (${title})`),
     ...(listing ? [withAge(`${listing.id} Alertmanager has ${listing.line}`, listing.at, now)] : []),
+  ];
+}
+
+const DAY_MS = 86_400_000;
+
+/** Says why a flapping or standing alert gets no further investigation. */
+function describeRepeats(ticket: Ticket, now = ticket.openedAt): string[] {
+  const isFlapping = listAllViolations(ticket).some((one) => one.isFlapping);
+  const isStanding = ticket.violations.some(({ alert, since }) => alert && msBetween(since, now) >= DAY_MS);
+  if (ticket.phase !== 'escalated' || !(isFlapping || isStanding)) return [];
+  const state = isFlapping
+    ? 'Flapping, so the ticket stays open until an hour passes without it'
+    : 'Firing for over a day';
+  return [
+    `${state}. Medic investigates again if it becomes more severe, another alert joins it, or you run \`medic retry ${ticket.id}\``,
   ];
 }
 

@@ -151,7 +151,9 @@ function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): bo
     return isLate && isSevereOnAnotherNode(symptom, violations);
   if (takesPriority(symptom, violations)) return true;
   const hasSameRule = symptom.priority !== undefined && violations.some((v) => v.priority === symptom.priority);
-  return isLate && !hasSameRule && reopenCount < MAX_MINOR_REOPENINGS;
+  // A standing alert keeps its ticket open for weeks, and must not keep later ones from being investigated.
+  const isLaterAlert = symptom.alert !== undefined && msBetween(reopenedAt, symptom.since) > FLAP_WINDOW_MS;
+  return isLaterAlert || (isLate && !hasSameRule && reopenCount < MAX_MINOR_REOPENINGS);
 }
 
 /** An alert that began with the ticket's failure reports that failure again. It matters only if it makes it urgent. */

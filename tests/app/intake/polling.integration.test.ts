@@ -60,7 +60,7 @@ function setUp(kind: AlertSource['kind'] = 'alertmanager') {
       known: [],
       now: () => world.now,
       log: () => {},
-      list: () => listAlerts([{ kind, tool: { url: server.url } }], {}),
+      list: () => listAlerts([{ kind, tool: { url: `http://${server.address}` } }], {}),
     };
     const expiry = createAlertExpiry({
       ...common,
@@ -182,6 +182,15 @@ describe('grouping', () => {
     await post(rack.slice(0, 1), 'resolved');
     await poll([]);
     expect(firing()).toEqual([]);
+  });
+
+  it("puts the alerts of a dead host's pods on that host's ticket", async () => {
+    const { poll, targets } = setUp();
+    const pods = times(30, (i) =>
+      alert(`Pod${i % 3}`, { namespace: 'shop', pod: `app${i}`, node: i ? 'db-1' : 'db-2' }),
+    );
+    await poll([...pods, DOWN]);
+    expect(targets()).toEqual(['shop/pod/app0', 'db-1']);
   });
 
   it('bounds the tickets of unrelated alerts, and leaves room for a more severe one', async () => {

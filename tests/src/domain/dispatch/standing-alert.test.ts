@@ -1,0 +1,52 @@
+import { describe, expect, it } from '@jest/globals';
+import { buildAlertReport } from '../../../../app/worker/intake.js';
+import { correlate } from '../../../../src/domain/dispatch/correlation.js';
+import { instant } from '../../../../src/domain/ids.js';
+import { summariseAlerts } from '../../../../src/domain/summary/alerts.js';
+import { triageSymptoms } from '../../../../src/domain/ticket/reopening.js';
+import { openTicket, type Ticket } from '../../../../src/domain/ticket/ticket.js';
+import { ticketInput, violation } from '../../../workflows/ticket-double.js';
+
+const at = (hours: number) => instant(hours * 3_600_000);
+const alert = (name: string, hours: number) => ({
+  ...violation(`alert:${name}`),
+  alert: { labels: { host: 'db-1' } },
+  since: at(hours),
+});
+const STANDING = alert('ClockSkew', 0);
+const { filing, admission } = ticketInput();
+const TICKET: Ticket = {
+  ...openTicket({ ...filing, at: at(0), violations: [STANDING] }, admission),
+  phase: 'escalated',
+  symptomLog: { handled: {}, unhandled: [], reopenCount: 3 },
+};
+
+describe('an alert that keeps firing', () => {
+  it.each([
+    [0.5, 0],
+    [48, 1],
+  ])('lets another alert after %d hours have %i investigations, even if its ticket was closed', (hours, count) => {
+    const added = [alert('DiskFull', hours)];
+    expect(triageSymptoms(TICKET, { at: at(hours), added, cleared: [] }).symptomLog?.unhandled).toHaveLength(count);
+    const closed = {
+      id: TICKET.id,
+      openedAt: at(0),
+      target: STANDING.target,
+      active: [STANDING],
+      quiet: true,
+    } as const;
+    const report = buildAlertReport(
+      TICKET.subject,
+      { active: [STANDING, ...added], cleared: [] },
+      Date.parse(at(hours)),
+    );
+    expect(correlate([closed], report).open).toHaveLength(count);
+  });
+
+  it('says after a day what would start another investigation', () => {
+    expect([1, 25].map((hours) => summariseAlerts(TICKET, at(hours)).join().includes('medic retry'))).toEqual([
+      false,
+      true,
+    ]);
+  });
+});
