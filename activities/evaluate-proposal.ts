@@ -86,7 +86,8 @@ function listManualSteps(
   owners: PlanOwners,
 ): Pick<PolicyEvaluation, 'manualSteps'> {
   const isAimedAtMedic = decisions.some((step) => step.ruling.code === 'MEDIC_POLICY_SELF');
-  if (isAimedAtMedic || (ruling.kind !== 'forbidden' && ruling.kind !== 'unproven')) return {};
+  const mayRun = ruling.kind !== 'forbidden' && ruling.kind !== 'unproven' && ruling.code !== 'MEDIC_POLICY_OBSERVE';
+  if (isAimedAtMedic || mayRun) return {};
   if (proposal.steps.length > 0)
     return { manualSteps: proposal.steps.map((step) => toManualStep(step, getOwner(owners, step))) };
   return ruling.code === 'MEDIC_POLICY_FORBIDDEN'

@@ -48,14 +48,13 @@ export function formatHelp(untyped: CommandUnknownOpts, helper: Help): string {
 function formatProgramHelp(program: Command): string {
   // The last line mentions `completion`, which a person runs only once.
   const commands = listVisibleCommands(program).filter((command) => command.name() !== 'completion');
-  const width = getNameWidth(commands);
+  const [width, groupWidth] = [getNameWidth(commands), getNameWidth(commands.filter(isGroup))];
   const everyday = commands.filter((command) => !isGroup(command)).map((command) => formatRow(command, width));
-  const groups = commands.filter(isGroup).map((group) => formatRow(group, width));
+  const groups = commands.filter(isGroup).map((group) => formatRow(group, groupWidth));
   const half = Math.ceil(groups.length / 2);
   return [
     'Usage: medic COMMAND [options]       The on-call operator for stateful services',
     ...everyday,
-    '',
     'Or: medic GROUP COMMAND [options]    `medic GROUP` lists its commands',
     ...groups.slice(0, half).map((left, row) => `${left.padEnd(COLUMN_WIDTH)}${groups[half + row] ?? ''}`.trimEnd()),
     `More: medic help ${['COMMAND', ...HELP_TOPICS.keys(), 'completion'].join(' | ')}   or --version`,

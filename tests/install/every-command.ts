@@ -78,6 +78,9 @@ async function runOffline({ run, write }: Session): Promise<void> {
   await run('auth create-token ci --print');
   await run('auth enrol-passkey ana', 'MEDIC_DECIDE_UNKNOWN_PERSON');
   await run('config test-notify');
+  await run('investigate', [EXIT.usage]);
+  const explained = await run('demo --alerts');
+  if (!explained.includes('/var/log/mysql is 100% full')) throw new Error(`the demo found no cause:\n${explained}`);
   await run('agent list');
   await run('agent run ci-health --input junit.xml', OK_OR_FINDINGS);
   await run('agent route webhook.json');

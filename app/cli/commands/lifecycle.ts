@@ -26,6 +26,14 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .description('Start a fresh lab (a local test cluster), inject a fault and watch the repair live')
     .addOption(homeOption())
     .addOption(labTypeOption())
+    .addOption(
+      new Option('--alerts', 'Show `investigate` on sample alerts instead').conflicts([
+        'fault',
+        'machines',
+        'reasoner',
+        'summary',
+      ]),
+    )
     .option('--fault <name>', 'Fault to inject (default: a process failure)')
     .option(
       '--unlisted',
@@ -46,6 +54,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .addOption(portOption('ui-port', 'Temporal web UI port'))
     .addOption(portOption('metrics-port', 'Port for /metrics'))
     .action(async ({ type, ...options }, command) => {
+      if (options.alerts) return done(await (await import('../demo-alerts/demo.js')).demoAlerts(options, screen));
       const { demo } = await import('../demo.js');
       done(await demo({ ...options, subject: type, isUsualProfile: isDefaultValue(command, 'profile') }, screen));
     });

@@ -2,16 +2,39 @@ import { Option } from '@commander-js/extra-typings';
 import {
   byOption,
   type CommandDeps,
+  configOption,
   homeOption,
   identityOption,
   jsonOption,
+  limitOption,
   type ParentCommand,
   parseDurationOption,
   turnOption,
   unsignedOption,
 } from './options.js';
+import { reasonerOption } from './reasoner-option.js';
 
 export function addOnCallCommands(parent: ParentCommand, { screen, done, run }: CommandDeps): void {
+  parent
+    .command('investigate')
+    .summary('Explain the alerts that are firing now; changes nothing')
+    .description('Explain the alerts that are firing now, most severe first. Changes nothing and pages no one')
+    .argument('[what...]', "label filters such as `team=db`, an alert's name, a host, or a complaint in plain words")
+    .option('--prometheus <url>', 'Prometheus to query (default: from medic.yaml)')
+    .option('--alertmanager <url>', 'Alertmanager to read (default: the one that Prometheus sends to)')
+    .option('--inventory <path>', 'Ansible inventory of the hosts that Medic may read')
+    .option(
+      '--host <host>',
+      'A host that Medic may read: `local`, or [USER@]HOST[:PORT] over SSH. Can be repeated',
+      (host, earlier: string[] | undefined) => [...(earlier ?? []), host],
+    )
+    .option('--ssh-config <file>', 'SSH configuration file for these hosts (default: as for ssh)')
+    .addOption(limitOption())
+    .addOption(reasonerOption())
+    .addOption(configOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(run(async () => (await import('../investigate.js')).investigate));
   parent
     .command('status')
     .description('Show what is running and which tickets need a person')

@@ -97,6 +97,11 @@ export const programOption = <Name extends 'pd-server' | 'tikv-server'>(name: Na
 export const isDefaultValue = (command: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
   command.getOptionValueSource(key) === 'default';
 
+export const limitOption = () =>
+  new Option('--limit <n>', 'Most incidents to investigate; 0 only lists them')
+    .argParser(integerParser(0, 1_000))
+    .default(5);
+
 export const storesOption = () =>
   new Option('--stores <n>', 'Number of stores in a new lab').argParser(integerParser(3, 6)).default(4);
 

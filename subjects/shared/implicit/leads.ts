@@ -22,7 +22,7 @@ const RECENT_MS = 3_600_000;
 const TROUBLE = 'error|fail|fatal|panic|denied|refused|killed|stopped|exiting|timed out|no space|out of memory';
 /** Each of Medic's logins starts and stops a session, and a user's own systemd. */
 const LOGINS =
-  ' (sudo|sshd|sshd-session|systemd-logind|.sd-pam.)[[:]| systemd.([2-9]|1[0-9])|user@|user-runtime-dir|session-|User (Manager|Runtime)';
+  ' (sudo|sshd|sshd-session|systemd-logind|.sd-pam.)[:[]| systemd.([2-9]|1[0-9])|user@|user-runtime-dir|session-|User (Manager|Runtime)';
 
 const listSome = (items: readonly string[], max = 3): string =>
   items.slice(0, max).join(', ') + (items.length > max ? ` and ${items.length - max} more` : '');

@@ -224,7 +224,11 @@ const RULES: readonly Rule[] = [
     hint: /chpasswd/,
     pattern: compile(r`\becho ["']?[\w.-]{1,32}:([^\n|]{1,200}?)["']? ?\| ?(?:sudo )?chpasswd`),
   },
-  inCommand(r`mysql\w{0,12}|mariadb[\w-]{0,12}|mycli`, `-p${SHELL_WORD}`),
+  // In `find /var/lib/mysql -print`, `mysql` is a directory.
+  inCommand(
+    r`mysql\w{0,12}|mariadb[\w-]{0,12}|mycli`,
+    r`-p(?!(?:rint[f0]?|ath|erm|rune)(?![^\s"])(?<=\bfind [^\n|;&]{1,500}))${SHELL_WORD}`,
+  ),
   inCommand(
     'curl|etcdctl',
     r`(?:-[A-Za-z]{0,6}[uU]${GAP}?|--(?:proxy-)?user(?:=|${GAP}))["']?[^\s:'"/]{1,100}:(?!//)${NOT_VARIABLE}([^\s\0'"|;&]{1,500})`,

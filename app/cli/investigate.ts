@@ -1,0 +1,136 @@
+import pLimit from 'p-limit';
+import pTimeout from 'p-timeout';
+import { MedicError } from '../../src/domain/errors.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import { toOneLine } from '../../src/domain/text/plain-text.js';
+import { type Inquiry, withInquiry } from '../ask/inquiry.js';
+import { QUESTION_ONLY_NOTE } from '../ask/question.js';
+import { watchesEstate } from '../config/implicit-subjects.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { installSignalHandlers } from '../instance/process/signals.js';
+import { readRunningSettings } from '../instance/running-settings.js';
+import { listAlertSources } from '../intake/list-alerts.js';
+import type { Incident } from '../investigate/incidents.js';
+import { awaitFindings, findOpenTickets } from '../investigate/open-tickets.js';
+import { parseSelector } from '../investigate/selector.js';
+import { type Survey, survey } from '../investigate/survey.js';
+import type { RunnerOptions, RunTicket } from '../investigate/ticket-runner.js';
+import { getAuthorName } from './author.js';
+import type { CliOptions } from './cli-options.js';
+import { resolveConfigFile } from './config-file.js';
+import { EXIT } from './exit-codes.js';
+import { getSessionBudget } from './instance-budget.js';
+import { applyEstateFlags, type EstateFlags } from './investigate-flags.js';
+import { buildReport, describeSurvey, type Finding, printReport } from './investigate-report.js';
+import { describeReasoner, selectReasoner } from './reasoner.js';
+import { printJson, type Screen } from './screen.js';
+import { type Session, withSession } from './session.js';
+
+export interface InvestigateOptions extends CliOptions, EstateFlags {
+  readonly limit: number;
+}
+
+const MAX_CONCURRENT = 3;
+const STOP_TIMEOUT_MS = 15_000;
+
+/** Implements `medic investigate`. After Ctrl-C, it still prints and keeps what it has found. */
+export async function investigate(
+  args: readonly string[],
+  options: InvestigateOptions,
+  screen: Screen,
+): Promise<number> {
+  const stop = new AbortController();
+  const work = explain(args, options, screen, stop.signal);
+  const ignoreSignals = installSignalHandlers({
+    async onSignal() {
+      screen.err('stopping, and keeping what was found (press Ctrl-C again to force)');
+      stop.abort();
+      await pTimeout(work, { milliseconds: STOP_TIMEOUT_MS });
+    },
+  });
+  // After a signal, its handler ends the process with the signal's exit code.
+  return work.finally(() => (stop.signal.aborted ? new Promise(() => {}) : ignoreSignals()));
+}
+
+async function explain(args: readonly string[], options: InvestigateOptions, screen: Screen, signal: AbortSignal) {
+  const { home } = options;
+  const selector = parseSelector(args);
+  const configFile = resolveConfigFile(options.config);
+  const config = await applyEstateFlags(options, configFile, screen.err);
+  const running = await readRunningSettings(home);
+  if (!running && !watchesEstate(config ?? (await loadMedicConfig(configFile))))
+    throw new MedicError('MEDIC_USAGE', 'Medic does not know where your alerts are', 'Add `--prometheus URL`.');
+  for (const warning of config?.warnings ?? []) screen.err(`warning: ${warning}`);
+  const choice = await selectReasoner(options);
+  return withSession({ home }, (session) => {
+    const budget = choice.reasoner.kind === 'claude' && getSessionBudget(session, { home, claude: choice.claude });
+    const thinking = budget ? { ...choice, budget } : undefined;
+    return withInquiry(
+      { home, configFile, config, thinking, keepsEvidence: true, warn: screen.err },
+      async (inquiry) => {
+        const sources = listAlertSources(inquiry.settings);
+        for (const { kind, tool } of sources)
+          screen.err(
+            `reading the alerts at ${tool.url}${kind === 'prometheus' ? ', which knows nothing of silences' : ''}`,
+          );
+        const found = await survey(inquiry, sources, selector);
+        for (const why of found.unreadable) screen.err(`warning: ${why}`);
+        (options.json ? screen.err : screen.out)(describeSurvey(found, args));
+        if (found.incidents.length > 0) screen.err(`reasoner: ${describeReasoner(choice, process.env)}`);
+        // Another Prometheus can have alerts and hosts of the same names.
+        const urls = [running?.tools, ...(running?.subjects ?? []).map(({ tools }) => tools)].flatMap((tools) => [
+          tools?.prometheus?.url,
+          tools?.alertmanager?.url,
+        ]);
+        const isSameEstate =
+          !config ||
+          [config.tools?.prometheus, ...sources.map(({ tool }) => tool)].some(
+            (tool) => tool && urls.includes(tool.url),
+          );
+        const open =
+          isSameEstate && !found.question ? await findOpenTickets(found.incidents, session.repository) : new Map();
+        const report = buildReport(
+          found,
+          await findCauses(found, { ...options, inquiry, session, open, screen, signal }),
+        );
+        if (options.json) printJson(screen, 'investigation', report);
+        else printReport(report, home, screen);
+        if (found.unreadable.length > 0) return EXIT.connection;
+        return report.incidents.some(({ alerts, hasCause }) => alerts.length > 0 || hasCause) ? EXIT.findings : EXIT.ok;
+      },
+    );
+  });
+}
+
+interface Search extends Pick<InvestigateOptions, 'limit'> {
+  readonly inquiry: Inquiry;
+  readonly session: Session;
+  readonly open: ReadonlyMap<Incident, TicketId>;
+  readonly screen: Screen;
+  readonly signal: AbortSignal;
+}
+
+/** Starts Temporal only if some incident has no open ticket. */
+async function findCauses({ incidents, question }: Survey, search: Search): Promise<readonly Finding[]> {
+  const { inquiry, session, open, limit, screen, signal } = search;
+  const fresh = incidents.filter((one) => !open.has(one)).slice(0, limit);
+  const turns = pLimit(MAX_CONCURRENT);
+  async function find(incident: Incident, run?: RunTicket): Promise<Finding> {
+    const id = open.get(incident);
+    if (id) screen.err(`${id} is already open, so its findings are used`);
+    if (id) return { incident, ticket: await awaitFindings(id, session.repository, signal) };
+    return {
+      incident,
+      ticket: run && fresh.includes(incident) ? await turns(() => (signal.aborted ? null : run(incident))) : null,
+    };
+  }
+  const findAll = (run?: RunTicket) => Promise.all(incidents.map((incident) => find(incident, run)));
+  if (fresh.length === 0 || signal.aborted) return findAll();
+  const onEvent: RunnerOptions['onEvent'] = (id, event) => {
+    const text = event.type === 'filed' ? event.violations[0]?.message : event.type === 'thought' && event.next;
+    if (text) screen.err(toOneLine(`${id}: ${text.replace(/^hand off to a person.*/s, 'done')}`, 120));
+  };
+  const asked = { by: getAuthorName(undefined), question: question && `${question} ${QUESTION_ONLY_NOTE}` };
+  const { withTicketRunner } = await import('../investigate/ticket-runner.js');
+  return withTicketRunner(inquiry, { asked, onEvent, onProgress: screen.err, signal }, findAll);
+}

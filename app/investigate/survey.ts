@@ -1,0 +1,121 @@
+import { listViolations } from '../../activities/health.js';
+import { getSubjectContext } from '../../activities/subject-context.js';
+import { readAlerts } from '../../src/agents/events/alertmanager.js';
+import type { Alert } from '../../src/domain/dispatch/alert.js';
+import { getAlertName, listHostLabels } from '../../src/domain/dispatch/alert-labels.js';
+import { type AlertEstate, resolveAlert } from '../../src/domain/dispatch/resolve-alert.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { instant, isImplicitSubject } from '../../src/domain/ids.js';
+import { ALERT_PREFIX, fingerprint } from '../../src/domain/monitor/violation.js';
+import { toOneLine } from '../../src/domain/text/plain-text.js';
+import { parseState } from '../../src/subject/definition.js';
+import { buildAssumedViolations, findNamedTarget } from '../ask/assumed-violations.js';
+import type { Inquiry } from '../ask/inquiry.js';
+import { buildAlertEstate } from '../intake/alert-estate.js';
+import { type AlertSource, fetchAlerts, type ListedAlert } from '../intake/list-alerts.js';
+import { groupIntoIncidents, type Incident } from './incidents.js';
+import { type Selector, selectAlerts } from './selector.js';
+
+export interface Survey {
+  readonly incidents: readonly Incident[];
+  /** Set if the person described a problem, and did not only name alerts or places. */
+  readonly question?: string;
+  /** The matching alerts that are not investigated, by reason. */
+  readonly skipped: Readonly<Record<'silenced' | 'inhibited' | 'pending' | 'informational', number>>;
+  /** The names of the firing alerts that do not match. */
+  readonly otherAlerts: readonly string[];
+  /** One message for each source that could not be read. */
+  readonly unreadable: readonly string[];
+}
+
+/** Finds what there is to investigate. Throws `MEDIC_ALERTS_UNREADABLE` if that cannot be known. */
+export async function survey(inquiry: Inquiry, sources: readonly AlertSource[], selector: Selector): Promise<Survey> {
+  const { settings, subjectContexts, secrets } = inquiry;
+  const estate = buildAlertEstate(settings, subjectContexts);
+  const { listed, unreadable } = await fetchAll(sources);
+  const all = await readAlerts(listed, { known: secrets });
+  const states = new Map(all.map(({ key }, at) => [key, listed[at]?.state]));
+  const known = findKnownNames(selector.words, estate);
+  const { alerts, hasOtherWords } = selectAlerts(all, selector, known);
+  const inState = (state: ListedAlert['state'], among = alerts) => among.filter(({ key }) => states.get(key) === state);
+  const firing = await groupIntoIncidents(inState('active'), estate, subjectContexts);
+  const isComplaint = hasOtherWords && selector.words.length > 1;
+  const isOnlyPlace = known.size === selector.words.length && known.size > 0 && !selector.hasFilters;
+  const incidents =
+    firing.length === 0 && (isComplaint || isOnlyPlace) ? [await buildComplaint(inquiry, selector, estate)] : firing;
+  if (incidents.length === 0 && unreadable.length === sources.length)
+    throw new MedicError(
+      'MEDIC_ALERTS_UNREADABLE',
+      unreadable.join('; ') || 'no Prometheus or Alertmanager is configured',
+    );
+  const selected = new Set(alerts);
+  return {
+    incidents,
+    ...(isComplaint && { question: selector.text }),
+    skipped: {
+      silenced: inState('silenced').length,
+      inhibited: inState('inhibited').length,
+      pending: inState('pending').length,
+      informational: inState('active').length - firing.flatMap((one) => one.alerts).length,
+    },
+    otherAlerts: [...new Set(inState('active', all).flatMap((one) => (selected.has(one) ? [] : getAlertName(one))))],
+    unreadable,
+  };
+}
+
+async function fetchAll(sources: readonly AlertSource[]) {
+  const answers = await Promise.all(sources.map((source) => fetchAlerts(source, process.env)));
+  const alerts = answers.flatMap((answer) => (answer.ok ? answer.value : []));
+  return {
+    listed: [...new Map(alerts.map((alert) => [alert.key, alert])).values()],
+    unreadable: answers.flatMap((answer, at) =>
+      answer.ok ? [] : `cannot read the alerts at ${sources[at]?.tool.url}: ${answer.why}`,
+    ),
+  };
+}
+
+function findKnownNames(words: readonly string[], estate: AlertEstate): ReadonlyMap<string, (alert: Alert) => boolean> {
+  const known = new Map<string, (alert: Alert) => boolean>();
+  for (const word of words) {
+    const host = estate.findHost(word);
+    if (estate.services.has(word)) known.set(word, (alert) => resolveAlert(alert, estate).subject === word);
+    else if (host) known.set(word, ({ labels }) => listHostLabels(labels).some((one) => estate.findHost(one) === host));
+    else if ([...estate.services.values()].some(({ findNodeAt }) => findNodeAt?.(word)))
+      known.set(word, (alert) => resolveAlert(alert, estate).target === word);
+  }
+  return known;
+}
+
+const COMPLAINT = `${ALERT_PREFIX}Complaint`;
+
+/** Treats a person's words as an alert about the service or host that they name. */
+async function buildComplaint(inquiry: Inquiry, { text, words }: Selector, estate: AlertEstate): Promise<Incident> {
+  const service = words.find((word) => estate.services.has(word)) ?? '';
+  const places = words
+    .map((instance) => resolveAlert({ labels: { service, instance } }, estate))
+    .filter(({ kind }) => kind !== 'nothing');
+  const place = places.find((one) => one.target) ?? places[0];
+  const subject = place?.subject ?? estate.catchAll;
+  const target = place?.target ?? null;
+  const common = { severity: 'medium', since: instant(Date.now()) } as const;
+  const message = `a user asked${words.length > 1 ? ':' : ' about'} ${toOneLine(text, 200)}`;
+  const own = {
+    ...common,
+    invariant: COMPLAINT,
+    fingerprint: fingerprint(subject, COMPLAINT, target),
+    target,
+    message,
+  };
+  const assumed = isImplicitSubject(subject) ? [] : await assumeFailure(inquiry, subject, text);
+  return { ...common, subject, alerts: [], violations: [...assumed, own] };
+}
+
+/** The rules start from a check, so they get those that fail, or else the one that the words suggest. */
+async function assumeFailure(inquiry: Inquiry, name: string, text: string) {
+  const { subject } = getSubjectContext(inquiry.subjectContexts, name);
+  const { evidence } = await inquiry.observeState(name);
+  const clusterState = parseState(subject, await inquiry.evidence.get(evidence.sha256));
+  const target = findNamedTarget(text, subject, clusterState);
+  const broken = listViolations(subject, clusterState, evidence.at).filter((one) => !target || one.target === target);
+  return broken.length > 0 || !target ? broken : buildAssumedViolations(subject, { text, target, clusterState });
+}

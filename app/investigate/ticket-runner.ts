@@ -1,0 +1,160 @@
+import { join } from 'node:path';
+import type { Client } from '@temporalio/client';
+import { DefaultLogger, NativeConnection, Runtime, Worker } from '@temporalio/worker';
+import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
+import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
+import { instant, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { FIRST_INQUIRY_NUMBER } from '../../src/domain/ticket/inquiry.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { openHomeStore } from '../../src/evidence/home.js';
+import type { BookkeepingActivities } from '../../workflows/activity-contract.js';
+import { MESSAGES, type StopSignal, type TicketInput, WORKFLOWS } from '../../workflows/contract.js';
+import { buildTicketStartOptions } from '../../workflows/ticket-start.js';
+import type { Inquiry } from '../ask/inquiry.js';
+import { connectClient } from '../client/connection.js';
+import { createPayloadCodec } from '../client/payload-codec.js';
+import { openKeyring } from '../client/payload-keys.js';
+import { createTicketRepository } from '../client/ticket-repository.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { NAMESPACE, prepareStage } from '../instance/instance-handle.js';
+import { devServerAddress, devServerChild, devServerReadiness } from '../instance/process/dev-server.js';
+import { claimPort } from '../instance/process/ports.js';
+import { createSupervisor } from '../instance/process/supervisor.js';
+import { temporalCli } from '../instance/temporal-cli/provide.js';
+import { createDiagnosisActivities } from '../worker/activities.js';
+import { createNarrativeSink, type TicketEventListener } from '../worker/narrative-sink.js';
+import { createFailureRedactor } from '../worker/redact-failures.js';
+import { readWorkflowBundle } from '../worker/workflow-bundle.js';
+import type { Incident } from './incidents.js';
+
+export interface RunnerOptions {
+  readonly asked: NonNullable<TicketInput['inquiry']>;
+  readonly onEvent: TicketEventListener;
+  readonly onProgress: (message: string) => void;
+  /** Aborts the running tickets, which are archived as far as they got. */
+  readonly signal: AbortSignal;
+}
+
+export type RunTicket = (incident: Incident) => Promise<Ticket>;
+
+const TASK_QUEUE = 'inquiry';
+/** Far from the usual port, which a Medic that starts meanwhile should get. */
+const PREFERRED_PORT = 17_233;
+const MAX_WALL_MS = 300_000;
+
+/**
+ * Runs tickets on a Temporal server of their own, which keeps nothing on disk, so no later Medic can resume them. Their
+ * worker has no activity that acts or notifies. Only their evidence and archive go to the home directory.
+ */
+export async function withTicketRunner<T>(
+  inquiry: Inquiry,
+  options: RunnerOptions,
+  use: (run: RunTicket) => Promise<T>,
+): Promise<T> {
+  const { path: cli } = await temporalCli({ onProgress: options.onProgress });
+  const { port, release } = await claimPort({ option: "the investigation's Temporal port", preferred: PREFERRED_PORT });
+  const endpoint = { address: devServerAddress({ port }), namespace: NAMESPACE };
+  const supervisor = createSupervisor({ report: () => {} });
+  const ends: (() => unknown)[] = [release, supervisor.stop];
+  try {
+    const logFile = join(prepareStage(inquiry.settings.home, 'kept'), 'logs', 'investigate.log');
+    const server = devServerChild({ cli, port, isDisposable: true, logFile });
+    await supervisor.start(server, { ...devServerReadiness(endpoint), port });
+    const { client, connection } = await connectClient(endpoint);
+    ends.push(() => connection.close());
+    installRuntime(options.onProgress);
+    const native = await NativeConnection.connect(endpoint);
+    ends.push(() => native.close());
+    const activities = await createActivities(inquiry, client);
+    const secrets = { known: inquiry.secrets };
+    const worker = await Worker.create({
+      connection: native,
+      taskQueue: TASK_QUEUE,
+      workflowBundle: readWorkflowBundle(),
+      activities,
+      sinks: createNarrativeSink(options.onEvent, 'live'),
+      maxHeartbeatThrottleInterval: HEARTBEAT_THROTTLE_MS,
+      dataConverter: { payloadCodecs: [createPayloadCodec(secrets, openKeyring(process.env))] },
+      interceptors: { activity: [createFailureRedactor(secrets)] },
+    });
+    const { home } = inquiry.settings;
+    return await worker.runUntil(use((incident) => runTicket(incident, { ...options, ...activities, client, home })));
+  } finally {
+    for (const end of ends.reverse()) await end();
+  }
+}
+
+function installRuntime(print: (message: string) => void): void {
+  Runtime.install({
+    // Temporal retries a failed activity or workflow task, which would otherwise look like a hang.
+    logger: new DefaultLogger('WARN', ({ message, meta }) => {
+      if (meta?.error instanceof Error) print(`warning: ${message}: ${meta.error.message}`);
+    }),
+    telemetryOptions: { logging: { filter: { core: 'ERROR', other: 'ERROR' }, forward: {} } },
+    shutdownSignals: [],
+  });
+}
+
+async function createActivities({ settings, subjectContexts, evidence, secrets }: Inquiry, client: Client) {
+  const config = await loadMedicConfig(settings.configFile);
+  return createDiagnosisActivities({
+    settings: { ...settings, web: undefined },
+    subjectContexts,
+    evidence,
+    secrets,
+    client,
+    archive: createArchive(settings),
+    dispatcher: { listOpenTickets: async () => [], countRecentRuns: async () => 0 },
+    getConfig: async () => config,
+    getKnowledgeFolder: async () => resolveKnowledgeFolder(config, { ...settings, otherwise: settings.knowledgeDir }),
+    autonomy: 'observe',
+    now: Date.now,
+  });
+}
+
+interface RunDeps extends RunnerOptions, Pick<BookkeepingActivities, 'admit'> {
+  readonly client: Client;
+  readonly home: string;
+}
+
+async function runTicket({ subject, violations }: Incident, { client, home, admit, asked, signal }: RunDeps) {
+  const id = await claimTicketId(home, subject);
+  const {
+    times,
+    recurrence: _recurrence,
+    joinsIncidents: _joins,
+    limits,
+    ...settings
+  } = await admit({ subject, ticket: id });
+  const input: TicketInput = {
+    filing: { id, subject, at: instant(Date.now()), violations, recurrenceOf: null, flapping: false },
+    admission: { ...settings, limits: { ...limits, wallMs: Math.min(limits.wallMs, MAX_WALL_MS) } },
+    times,
+    inquiry: asked,
+  };
+  const handle = await client.workflow.start(WORKFLOWS.ticket, {
+    workflowId: ticketWorkflowId(id),
+    taskQueue: TASK_QUEUE,
+    args: [input],
+    workflowExecutionTimeout: 3 * MAX_WALL_MS,
+    ...buildTicketStartOptions(input),
+  });
+  // The signal fails if the ticket has just ended.
+  const abort = () =>
+    void handle.signal<[StopSignal]>(MESSAGES.abort, { by: asked.by, reason: 'interrupted' }).catch(() => {});
+  if (signal.aborted) abort();
+  signal.addEventListener('abort', abort);
+  await handle.result().finally(() => signal.removeEventListener('abort', abort));
+  return createTicketRepository({ client: null, archive: createArchive({ home }) }).ticket(id);
+}
+
+/** Two commands can run at once in one home directory, and a ticket is archived only when it ends. */
+async function claimTicketId(home: string, subject: string): Promise<TicketId> {
+  const objects = openHomeStore(home);
+  const archived = new Set(await createArchive({ home }).ids());
+  for (let number = FIRST_INQUIRY_NUMBER; ; number += 1) {
+    const id = ticketId(subject, number);
+    if (!archived.has(id) && (await objects.create(`tickets/claimed/${subject}-${number}`, ''))) return id;
+  }
+}
