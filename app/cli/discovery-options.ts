@@ -18,7 +18,7 @@ export interface DiscoveryCliOptions {
 export type DiscoveryCommand = 'observe' | 'init' | 'doctor';
 
 /** The `medic init` options that locate a service and are not specific to a service type. */
-export const INIT_SOURCES = ['host', 'inventory', 'kube', 'compose', 'template'] as const;
+export const INIT_SOURCES = ['host', 'inventory', 'kube', 'compose', 'template', 'prometheus'] as const;
 
 export interface DiscoveryTarget {
   readonly type: SubjectType;

@@ -39,6 +39,7 @@ async function listChoices(): Promise<readonly Choice[]> {
     { flag: 'kube', label: 'A service in Kubernetes', question: 'NAMESPACE or NAMESPACE/NAME' },
     { flag: 'template', label: `A template to fill in: ${templates}`, question: `Template (${templates})` },
     { flag: 'inventory', label: 'The hosts of an Ansible inventory', question: 'Inventory file or folder' },
+    { flag: 'prometheus', label: 'Whatever your Prometheus alerts on', question: 'Prometheus URL' },
   ];
 }
 

@@ -37,6 +37,8 @@ export interface InitOptions extends HostOptions {
   readonly kube?: string;
   /** A Compose file or the name of a Compose project. */
   readonly compose?: string;
+  /** The URL of the team's Prometheus. No services are drafted then. */
+  readonly prometheus?: string;
 }
 
 type Options = InitOptions & DiscoveryCliOptions;
@@ -51,6 +53,8 @@ export async function init(options: Options, screen: Screen): Promise<number> {
     throw new MedicError('MEDIC_USAGE', `--service must be a short name like \`prod-east\`, not \`${subject}\``);
   if (options.kube === undefined && (options.kubeconfig ?? options.context) !== undefined)
     throw new MedicError('MEDIC_USAGE', '--kubeconfig and --context need --kube');
+  if (subject !== undefined && options.prometheus !== undefined)
+    throw new MedicError('MEDIC_USAGE', '--prometheus drafts no service, so it cannot be combined with --service');
   const hosts = [options.host ?? []].flat();
   if (options.access && options.inventory === undefined && hosts.length === 0)
     throw new MedicError('MEDIC_USAGE', '--access needs --host or --inventory');
@@ -85,6 +89,11 @@ async function initFromAnswers(options: Options, prompter: Prompter, screen: Scr
 
 async function initFromSource(options: Options, screen: Screen): Promise<number> {
   if (options.template !== undefined) return initFromTemplate(options.template, options, screen);
+  if (options.prometheus !== undefined) {
+    await (await import('./init-prometheus.js')).initFromPrometheus(options.prometheus, options, screen);
+    printNextSteps(options.out, screen, options.access !== undefined, ['investigate', 'up']);
+    return EXIT.ok;
+  }
   const draft = await draftServices(options, screen);
   await writeDraft(renderMedicConfig(draft), options);
   screen.out(options.out);
@@ -109,7 +118,9 @@ async function draftServices(options: Options, screen: Screen): Promise<ConfigDr
 
 /** Throws if more than one option says where the service is, such as `--kube` together with `--compose`. */
 function hasSource(options: Options): boolean {
-  const own = INIT_SOURCES.filter((flag) => options[flag] !== undefined);
+  const own = INIT_SOURCES.filter(
+    (flag) => options[flag] !== undefined && (flag !== 'inventory' || options.prometheus === undefined),
+  );
   const target = parseDiscoveryTarget('init', options);
   const [first, second] = [...own, ...(target ? [target.flags.flag] : [])];
   if (second) throw new MedicError('MEDIC_USAGE', `--${first} cannot be combined with --${second}`);
@@ -125,11 +136,11 @@ async function initFromTemplate(template: string, options: Options, screen: Scre
   return EXIT.ok;
 }
 
-function printNextSteps(out: string, screen: Screen, needsAccess = false): void {
+function printNextSteps(out: string, screen: Screen, needsAccess = false, next = ['doctor', 'up']): void {
   const config = resolve(out) === getDefaultConfigFile() ? undefined : out;
   if (needsAccess)
     screen.err(`first: ${formatCliCommand('access', { config })} > access.sh, and run that as root on each host`);
-  screen.err(`next: ${['doctor', 'up'].map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);
+  screen.err(`next: ${next.map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);
 }
 
 async function discoverSubject(options: Options): Promise<{ type: string; sketch: SubjectDraft }> {

@@ -65,6 +65,10 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
       'Write a starter medic.yaml. Without options, ask where the service is, or in a script inspect this machine',
     )
     .option(
+      '--prometheus <url>',
+      "Explain this Prometheus's alerts, without drafting services. Add --inventory for the hosts",
+    )
+    .option(
       '--host <host>',
       'Draft the systemd services of a host: `local`, or [USER@]HOST[:PORT] over SSH. Can be repeated',
       (host, earlier: string[] | undefined) => [...(earlier ?? []), host],

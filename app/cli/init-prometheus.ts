@@ -1,0 +1,141 @@
+import { existsSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import pLimit from 'p-limit';
+import { stringify } from 'yaml';
+import { isBaseUrl } from '../../src/config/address.js';
+import type { WebTool } from '../../src/config/tools.js';
+import { type AlertEstate, resolveAlert } from '../../src/domain/dispatch/resolve-alert.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import {
+  type AskPrometheus,
+  connectPrometheus,
+  listAlertRules,
+  type Rule,
+} from '../../src/tools/alert-rules/client.js';
+import { findAlertmanager } from '../../src/tools/alert-rules/find-alertmanager.js';
+import { predictLabels } from '../../src/tools/alert-rules/predict-labels.js';
+import { createPrometheus } from '../../src/tools/prometheus.js';
+import { editConfig } from '../config/edit-config.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { buildAlertEstate } from '../intake/alert-estate.js';
+import type { DiscoveryCliOptions } from './discovery-options.js';
+import { writeDraft } from './init-files.js';
+import type { HostOptions } from './init-host/targets.js';
+import type { Screen } from './screen.js';
+
+type Options = HostOptions & DiscoveryCliOptions;
+
+/** Writes a medic.yaml without services, and reports what the team's alerts would be about. It logs in to no host. */
+export async function initFromPrometheus(address: string, options: Options, screen: Screen): Promise<void> {
+  const prometheus = buildSettings(address, options);
+  const status = await createPrometheus(prometheus, process.env)
+    .checkStatus()
+    .catch(({ message }: Error) => {
+      throw new MedicError(
+        'MEDIC_ALERTS_UNREADABLE',
+        `cannot read the Prometheus at ${prometheus.url}: ${message}`,
+        'Check the URL. If it needs credentials, write `tools.prometheus` by hand: see docs/claude.md#monitoring-tools.',
+      );
+    });
+  const found = await findAlertmanager(prometheus, process.env);
+  await writeSettings({ prometheus, ...(found && !found.failure && { alertmanager: { url: found.url } }) }, options);
+  screen.out(options.out);
+  screen.err(`Prometheus: ${status}`);
+  const problem = found ? found.failure && `cannot read ${found.url}: ${found.failure}` : 'Prometheus names none';
+  screen.err(
+    `Alertmanager: ${problem ? `${problem}. Medic sees silences only with \`tools.alertmanager\`.` : found?.url}`,
+  );
+  const config = await loadMedicConfig(resolve(options.out));
+  if (options.inventory) screen.err(`Inventory: ${formatCountWithNoun(config.hosts.length, 'host')}`);
+  for (const line of [...(config.warnings ?? []), ...(await describeRules(prometheus, buildAlertEstate(config)))])
+    screen.err(line);
+}
+
+function buildSettings(address: string, { ca, cert, key, serverName }: Options): WebTool {
+  const url = (address.includes('://') ? address : `http://${address}`).replace(/\/(graph|query|alerts)?(\?.*)?$/, '');
+  if (!isBaseUrl(url) || new URL(url).password)
+    throw new MedicError('MEDIC_USAGE', '--prometheus must be a URL like `http://10.0.1.9:9090`, without a password');
+  const files = Object.entries({ ca, cert, key }).flatMap(([name, path]) =>
+    path ? [[name, { file: resolve(path) }]] : [],
+  );
+  const tls = { ...Object.fromEntries(files), ...(serverName && { serverName }) };
+  return { url, ...(Object.keys(tls).length > 0 && { tls }) };
+}
+
+async function writeSettings(tools: Readonly<Record<string, WebTool>>, options: Options): Promise<void> {
+  const { out, access, sshConfig } = options;
+  if (sshConfig && !existsSync(sshConfig))
+    throw new MedicError('MEDIC_USAGE', `--ssh-config: ${sshConfig} does not exist`);
+  const inventory = options.inventory && {
+    ansible: relative(dirname(out), options.inventory) || '.',
+    access,
+    ssh: sshConfig && { config: resolve(sshConfig) },
+  };
+  if (!existsSync(out)) {
+    const line = (name: string, value: object) =>
+      `${name}: ${stringify(value, { collectionStyle: 'flow', lineWidth: 0 })}`;
+    const lines = Object.entries(tools).map(([name, tool]) => `  ${line(name, tool)}`);
+    return writeDraft(`version: 1\ntools:\n${lines.join('')}${inventory ? line('inventory', inventory) : ''}`, { out });
+  }
+  const isWritten = await editConfig(resolve(out), (document) => {
+    if (document.hasIn(['tools', 'prometheus']) || (inventory && document.has('inventory')))
+      throw new MedicError(
+        'MEDIC_INIT_EXISTS',
+        `${out} already has \`tools.prometheus\` or \`inventory\``,
+        'Edit it by hand.',
+      );
+    const add = (path: readonly string[], value: unknown) => {
+      if (!document.hasIn(path)) document.setIn(path, value);
+    };
+    for (const [name, tool] of Object.entries(tools)) add(['tools', name], tool);
+    if (inventory) add(['inventory'], inventory);
+    add(['alerts', 'poll'], true);
+  });
+  if (!isWritten) throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${out}  the file is read-only`);
+}
+
+const UNTIED = {
+  'unknown-host': 'about hosts that are not in the inventory',
+  nothing: 'without a host or workload in their labels',
+  'no-series': 'without any series now',
+  failed: 'not checked, because the query failed or time ran out',
+} as const;
+
+const SURVEY_MS = 30_000;
+const QUERIES_AT_ONCE = 4;
+const MAX_NAMED = 3;
+
+async function describeRules(prometheus: WebTool, estate: AlertEstate): Promise<string[]> {
+  const ask = connectPrometheus(prometheus, process.env, AbortSignal.timeout(SURVEY_MS));
+  const rules = await listAlertRules(ask).catch((error: Error) => error);
+  if (rules instanceof Error) return [`The alert rules cannot be listed: ${rules.message}`];
+  if (rules.length === 0) return ['This Prometheus has no alert rules.'];
+  const ties = await pLimit(QUERIES_AT_ONCE).map(rules, (rule) => tieRule(ask, rule, estate));
+  const list = (tie: string) => rules.filter((_, index) => ties[index] === tie).map(({ name }) => name);
+  return [
+    `Medic can tie ${list('tied').length} of ${formatCountWithNoun(rules.length, 'alert rule')} to a host or workload.`,
+    ...Object.entries(UNTIED).flatMap(([tie, text]) => {
+      const names = list(tie);
+      const more = names.length > MAX_NAMED ? ', ...' : '';
+      return names.length > 0 ? `  ${names.length} ${text}: ${names.slice(0, MAX_NAMED).join(', ')}${more}` : [];
+    }),
+    ...(ties.includes('unknown-host')
+      ? ['Medic logs in only to the hosts under `inventory` or `hosts` in medic.yaml.']
+      : []),
+  ];
+}
+
+/** A rule is tied if any of its alerts would be. */
+export async function tieRule(
+  ask: AskPrometheus,
+  rule: Rule,
+  estate: AlertEstate,
+): Promise<'tied' | keyof typeof UNTIED> {
+  const alerts = await predictLabels(ask, rule, Date.now()).catch(() => null);
+  if (!alerts) return 'failed';
+  if (alerts.length === 0) return 'no-series';
+  const places = alerts.map((labels) => resolveAlert({ labels }, estate));
+  if (places.some(({ kind }) => kind !== 'nothing')) return 'tied';
+  return places.some(({ target }) => target !== null) ? 'unknown-host' : 'nothing';
+}
