@@ -21,7 +21,9 @@ const ROUND_PAUSE_MS = 10 * 60_000;
 /** Lists the hosts that an alert could open a ticket for. */
 function listHosts(settings: WorkerSettings): ImplicitSubject[] {
   if (settings.subjects.length > 0 && !settings.intake && !settings.pollsAlerts) return [];
-  return [...planImplicitSubjects(settings).byName.values()].filter(({ host }) => host && host.transport !== 'none');
+  return [...planImplicitSubjects(settings).byName.values()].filter(
+    ({ host }) => host && !host.container && host.transport !== 'none',
+  );
 }
 
 const getPendingName = (subject: string): string => `${subject}.pending`;
@@ -29,7 +31,7 @@ const getPendingName = (subject: string): string => `${subject}.pending`;
 export const listHostSnapshotFolders = (settings: WorkerSettings): string[] =>
   listHosts(settings).flatMap(({ name }) => [name, getPendingName(name)]);
 
-/** Visits the hosts without a service, one at a time. Their snapshots are all that they cost until an alert fires. */
+/** Visits the known hosts, one at a time. Their snapshots are all that they cost until an alert fires. */
 export async function keepHostSnapshots(deps: ActivityDeps, signal: AbortSignal): Promise<void> {
   const { settings, subjectContexts, dispatcher, secrets, log, now } = deps;
   const hosts = listHosts(settings);
@@ -37,18 +39,17 @@ export async function keepHostSnapshots(deps: ActivityDeps, signal: AbortSignal)
   for (let waitMs = FIRST_ROUND_MS; hosts.length > 0 && !signal.aborted; waitMs = ROUND_PAUSE_MS) {
     await pause(waitMs, signal);
     for (const host of hosts) {
-      if (signal.aborted || deps.areTicketsLate()) break;
+      // A host is not known to be healthy while its alerts cannot be read.
+      const isBlind = deps.selfMonitor.list().some(({ about }) => about === 'alerts');
+      if (signal.aborted || isBlind || deps.areTicketsLate()) break;
       await visitHost(host.name, {
         stateDir: settings.stateDir,
         intervalMs,
         secrets,
         signal,
         now,
-        open() {
-          const { open, isShared } = openImplicitSubject(host, subjectContexts, { env: process.env, now });
-          return isShared ? null : open;
-        },
-        readTickets: () => dispatcher.read(host.name).catch(nullIfNotFound),
+        open: () => openImplicitSubject(host, subjectContexts, { env: process.env, now }),
+        readTickets: (subject) => dispatcher.read(subject).catch(nullIfNotFound),
       }).catch((error) => log.warn({ subject: host.name, error: String(error) }, 'failed to take a snapshot'));
     }
   }
@@ -58,26 +59,28 @@ interface Visit extends Pick<ActivityDeps, 'secrets' | 'now'> {
   readonly stateDir: string;
   readonly intervalMs: number;
   readonly signal?: AbortSignal;
-  /** Returns `null` if a service runs on the host, and so takes the snapshots. */
-  open(): OpenSubject | null;
-  /** Returns `null` if no alert has ever named the host. */
-  readTickets(): Promise<Pick<DispatcherState, 'tickets' | 'nextNumber'> | null>;
+  /** Opens the host, and lists the declared services on it. */
+  open(): { readonly open: OpenSubject; readonly services: readonly string[] };
+  /** Returns `null` if nothing has ever been reported about the subject. */
+  readTickets(subject: string): Promise<Pick<DispatcherState, 'tickets' | 'nextNumber'> | null>;
 }
 
 /**
  * An alert may fire long after its fault began. So, except for the first, a snapshot becomes the healthy state only at
- * the next visit, and only if the host has had no ticket in between.
+ * the next visit, and only if the host and its services have had no ticket in between.
  */
 export async function visitHost(name: string, visit: Visit): Promise<void> {
   const { stateDir, intervalMs, secrets, signal, now } = visit;
   const memory = openJsonStore(stateDir, `host-visits/${name}.json`);
   const last = (await memory.read()) as { readonly atMs: number; readonly nextNumber: number } | null;
   if (last && now() - last.atMs < intervalMs) return;
-  const open = visit.open();
-  const { tickets = [], nextNumber = 0 } = (open && (await visit.readTickets())) ?? {};
-  if (tickets.length > 0) return;
+  const { open, services } = visit.open();
+  const states = await Promise.all([name, ...services].map(visit.readTickets));
+  if (states.some((state) => state?.tickets.length)) return;
+  const nextNumber = states.reduce((sum, state) => sum + (state?.nextNumber ?? 0), 0);
   await memory.write({ atMs: now(), nextNumber });
-  if (!open) return;
+  // A host's only service gets its alerts, and has snapshots of its own.
+  if (services.length === 1) return;
   const objects = openHomeStore(stateDir);
   const [healthy, pending] = [openBaselineStore(objects, name), openBaselineStore(objects, getPendingName(name))];
   const nodes = open.subject.describeNodes?.(await open.observer.observe('vitals', signal)) ?? [];

@@ -111,7 +111,7 @@ export function openImplicitSubject(
     lack: findLack(implicit, isClosed),
   };
   const open = openImplicit(layout, host && !isClosed ? access.hosts.get(host.name) : undefined, now);
-  return { open, isClosed, isShared: layout.isShared };
+  return { open, isClosed, services: [...new Set(residents.map(({ context }) => context.subject.name))] };
 }
 
 function findLack({ host, hasWorkloads, tools }: ImplicitSubject, isClosed: boolean): ImplicitLayout['lack'] {

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { parseArgs } from 'node:util';
 import { dieWithParent, waitForRelease } from '../instance/process/die-with-parent.js';
 import { startBackgroundTasks } from './background-tasks.js';
@@ -21,6 +22,7 @@ const { values } = parseArgs({ options: { settings: { type: 'string' }, preload:
 if (values.preload) await waitForRelease();
 const settings = await protectConfiguredFiles(await readWorkerSettings(values.settings ?? ''));
 const stopped = new AbortController();
+setMaxListeners(0, stopped.signal);
 
 const runtime = await openWorkerRuntime(settings);
 const components = await openComponents(runtime, stopped.signal);

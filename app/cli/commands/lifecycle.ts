@@ -120,7 +120,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
   parent
     .command('up')
     .summary('Monitor and repair the services in medic.yaml, until Ctrl-C')
-    .description('Run Temporal and a worker for the services in medic.yaml, or for a lab, until Ctrl-C')
+    .description('Run Temporal and a worker for the services and alerts in medic.yaml, or for a lab, until Ctrl-C')
     .addOption(homeOption())
     .addOption(configOption())
     .addOption(typeOption())
@@ -132,7 +132,8 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .addOption(portOption('metrics-port', 'Port for /metrics'))
     .action(async (options, command) => {
       const { up } = await import('../up.js');
-      done(await up({ ...options, isUsualProfile: isDefaultValue(command, 'profile') }, screen));
+      const hasLabFlags = !['type', 'stores'].every((flag) => isDefaultValue(command, flag));
+      done(await up({ ...options, hasLabFlags, isUsualProfile: isDefaultValue(command, 'profile') }, screen));
     });
   parent
     .command('down')

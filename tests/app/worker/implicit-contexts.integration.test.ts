@@ -187,7 +187,7 @@ it('trusts a snapshot only if no alert follows it', () =>
         intervalMs: 10,
         secrets: [],
         now: () => start + atMs,
-        open: () => open,
+        open: () => ({ open, services: [] }),
         readTickets,
       });
       const baseline = await openBaselineStore(openHomeStore(home), HOST).read(node!);
