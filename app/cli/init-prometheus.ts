@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import pLimit from 'p-limit';
 import { stringify } from 'yaml';
-import { isBaseUrl } from '../../src/config/address.js';
 import type { WebTool } from '../../src/config/tools.js';
 import { type AlertEstate, resolveAlert } from '../../src/domain/dispatch/resolve-alert.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -22,6 +21,7 @@ import { buildAlertEstate } from '../intake/alert-estate.js';
 import type { DiscoveryCliOptions } from './discovery-options.js';
 import { writeDraft } from './init-files.js';
 import type { HostOptions } from './init-host/targets.js';
+import { parseServerUrl } from './investigate-flags.js';
 import type { Screen } from './screen.js';
 
 type Options = HostOptions & DiscoveryCliOptions;
@@ -53,9 +53,7 @@ export async function initFromPrometheus(address: string, options: Options, scre
 }
 
 function buildSettings(address: string, { ca, cert, key, serverName }: Options): WebTool {
-  const url = (address.includes('://') ? address : `http://${address}`).replace(/\/(graph|query|alerts)?(\?.*)?$/, '');
-  if (!isBaseUrl(url) || new URL(url).password)
-    throw new MedicError('MEDIC_USAGE', '--prometheus must be a URL like `http://10.0.1.9:9090`, without a password');
+  const url = parseServerUrl('prometheus', address);
   const files = Object.entries({ ca, cert, key }).flatMap(([name, path]) =>
     path ? [[name, { file: resolve(path) }]] : [],
   );

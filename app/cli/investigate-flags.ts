@@ -36,7 +36,7 @@ export async function applyEstateFlags(
   const text = configFile ? (await readConfigText(path)).text : 'version: 1';
   const file = parseYamlSource({ path, text }).value as EstateSettings & { readonly tools?: object };
   const [prometheus, given] = (['prometheus', 'alertmanager'] as const).map((name) => {
-    const url = flags[name] === undefined ? undefined : toUrl(name, flags[name]);
+    const url = flags[name] === undefined ? undefined : parseServerUrl(name, flags[name]);
     return url === undefined ? undefined : url === tools[name]?.url ? tools[name] : { url };
   });
   const isOther = prometheus && prometheus !== tools.prometheus;
@@ -51,9 +51,10 @@ export async function applyEstateFlags(
   return parseMedicConfig({ path, text: JSON.stringify(settings) });
 }
 
-function toUrl(flag: string, text: string): string {
-  const url = text.includes('://') ? text : `http://${text}`;
-  if (isBaseUrl(url)) return url;
+/** Also accepts an address without a scheme, or one copied from the browser. */
+export function parseServerUrl(flag: string, text: string): string {
+  const url = (text.includes('://') ? text : `http://${text}`).replace(/\/(graph|query|alerts)?([?#].*)?$/, '');
+  if (isBaseUrl(url) && !new URL(url).password) return url;
   throw new MedicError(
     'MEDIC_USAGE',
     `--${flag} must be a URL like http://10.0.1.9:9090`,

@@ -23,7 +23,7 @@ export interface Finding {
 }
 
 export function describeSurvey(
-  { incidents, skipped, otherAlerts, unreadable }: Survey,
+  { incidents, skipped, otherAlerts, isComplete }: Survey,
   args: readonly string[],
 ): string {
   const count = incidents.flatMap(({ alerts }) => alerts).length;
@@ -31,7 +31,7 @@ export function describeSurvey(
   const none = args.length > 0 ? `No firing alert matches \`${args.join(' ')}\`.` : 'No alerts are firing.';
   const some = `${count === 1 ? '1 alert is' : `${count} alerts are`} firing, in ${formatCountWithNoun(incidents.length, 'incident')}.`;
   return [
-    count > 0 ? some : unreadable.length > 0 ? 'It is not known which alerts are firing.' : none,
+    count > 0 ? some : isComplete ? none : 'It is not known which alerts are firing.',
     ...(more.length > 0 ? [`Left out: ${more.join(', ')}.`] : []),
     ...(otherAlerts.length > 0 ? [`Other alerts: ${formatNames(otherAlerts)}.`] : []),
   ].join(' ');

@@ -1,18 +1,17 @@
 import pLimit from 'p-limit';
 import pTimeout from 'p-timeout';
 import { MedicError } from '../../src/domain/errors.js';
-import type { TicketId } from '../../src/domain/ids.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { type Inquiry, withInquiry } from '../ask/inquiry.js';
 import { QUESTION_ONLY_NOTE } from '../ask/question.js';
-import { watchesEstate } from '../config/implicit-subjects.js';
+import { type Estate, watchesEstate } from '../config/implicit-subjects.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { installSignalHandlers } from '../instance/process/signals.js';
 import { readRunningSettings } from '../instance/running-settings.js';
 import { listAlertSources } from '../intake/list-alerts.js';
 import type { Incident } from '../investigate/incidents.js';
-import { awaitFindings, findOpenTickets } from '../investigate/open-tickets.js';
-import { parseSelector } from '../investigate/selector.js';
+import { awaitFindings, markOpenTickets } from '../investigate/open-tickets.js';
+import { parseSelector, type Selector } from '../investigate/selector.js';
 import { type Survey, survey } from '../investigate/survey.js';
 import type { RunnerOptions, RunTicket } from '../investigate/ticket-runner.js';
 import { getAuthorName } from './author.js';
@@ -21,7 +20,13 @@ import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { getSessionBudget } from './instance-budget.js';
 import { applyEstateFlags, type EstateFlags } from './investigate-flags.js';
-import { buildReport, describeSurvey, type Finding, printReport } from './investigate-report.js';
+import {
+  buildReport,
+  describeSurvey,
+  type Finding,
+  type InvestigationReport,
+  printReport,
+} from './investigate-report.js';
 import { describeReasoner, selectReasoner } from './reasoner.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
@@ -65,58 +70,60 @@ async function explain(args: readonly string[], options: InvestigateOptions, scr
   return withSession({ home }, (session) => {
     const budget = choice.reasoner.kind === 'claude' && getSessionBudget(session, { home, claude: choice.claude });
     const thinking = budget ? { ...choice, budget } : undefined;
+    const isWatched = running !== null && (!config || sharesAlerts(config, running));
     return withInquiry(
       { home, configFile, config, thinking, keepsEvidence: true, warn: screen.err },
       async (inquiry) => {
-        const sources = listAlertSources(inquiry.settings);
-        for (const { kind, tool } of sources)
-          screen.err(
-            `reading the alerts at ${tool.url}${kind === 'prometheus' ? ', which knows nothing of silences' : ''}`,
-          );
-        const found = await survey(inquiry, sources, selector);
-        for (const why of found.unreadable) screen.err(`warning: ${why}`);
+        const search = { inquiry, session, limit: options.limit, screen, signal };
+        const found = await findIncidents(selector, isWatched, search);
         (options.json ? screen.err : screen.out)(describeSurvey(found, args));
         if (found.incidents.length > 0) screen.err(`reasoner: ${describeReasoner(choice, process.env)}`);
-        // Another Prometheus can have alerts and hosts of the same names.
-        const urls = [running?.tools, ...(running?.subjects ?? []).map(({ tools }) => tools)].flatMap((tools) => [
-          tools?.prometheus?.url,
-          tools?.alertmanager?.url,
-        ]);
-        const isSameEstate =
-          !config ||
-          [config.tools?.prometheus, ...sources.map(({ tool }) => tool)].some(
-            (tool) => tool && urls.includes(tool.url),
-          );
-        const open =
-          isSameEstate && !found.question ? await findOpenTickets(found.incidents, session.repository) : new Map();
-        const report = buildReport(
-          found,
-          await findCauses(found, { ...options, inquiry, session, open, screen, signal }),
-        );
+        const report = buildReport(found, await findCauses(found, search));
         if (options.json) printJson(screen, 'investigation', report);
         else printReport(report, home, screen);
-        if (found.unreadable.length > 0) return EXIT.connection;
-        return report.incidents.some(({ alerts, hasCause }) => alerts.length > 0 || hasCause) ? EXIT.findings : EXIT.ok;
+        return chooseExitCode(report);
       },
     );
   });
 }
 
+function chooseExitCode({ unreadable, incidents }: InvestigationReport): number {
+  if (unreadable.length > 0) return EXIT.connection;
+  return incidents.some(({ alerts, hasCause }) => alerts.length > 0 || hasCause) ? EXIT.findings : EXIT.ok;
+}
+
+/** Another Prometheus can have alerts and hosts of the same names, so their tickets must not be mixed up. */
+function sharesAlerts(one: Estate, other: Estate): boolean {
+  const listUrls = (estate: Estate) =>
+    [estate.tools?.prometheus, ...listAlertSources(estate).map(({ tool }) => tool)].flatMap((tool) => tool?.url ?? []);
+  return listUrls(one).some((url) => listUrls(other).includes(url));
+}
+
+async function findIncidents(selector: Selector, isWatched: boolean, { inquiry, session, screen }: Search) {
+  const sources = listAlertSources(inquiry.settings);
+  for (const { kind, tool } of sources)
+    screen.err(`reading the alerts at ${tool.url}${kind === 'prometheus' ? ' (no Alertmanager, so no silences)' : ''}`);
+  const found = await survey(inquiry, sources, selector);
+  for (const why of found.unreadable) screen.err(`warning: ${why}`);
+  // An open ticket has not been asked the person's question.
+  if (!isWatched || found.question) return found;
+  return { ...found, incidents: await markOpenTickets(found.incidents, session.repository) };
+}
+
 interface Search extends Pick<InvestigateOptions, 'limit'> {
   readonly inquiry: Inquiry;
   readonly session: Session;
-  readonly open: ReadonlyMap<Incident, TicketId>;
   readonly screen: Screen;
   readonly signal: AbortSignal;
 }
 
 /** Starts Temporal only if some incident has no open ticket. */
 async function findCauses({ incidents, question }: Survey, search: Search): Promise<readonly Finding[]> {
-  const { inquiry, session, open, limit, screen, signal } = search;
-  const fresh = incidents.filter((one) => !open.has(one)).slice(0, limit);
+  const { inquiry, session, limit, screen, signal } = search;
+  const fresh = incidents.filter((one) => !one.openTicket).slice(0, limit);
   const turns = pLimit(MAX_CONCURRENT);
   async function find(incident: Incident, run?: RunTicket): Promise<Finding> {
-    const id = open.get(incident);
+    const id = incident.openTicket;
     if (id) screen.err(`${id} is already open, so its findings are used`);
     if (id) return { incident, ticket: await awaitFindings(id, session.repository, signal) };
     return {

@@ -4,6 +4,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { getTicketSubject, parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { fromStoredTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
+import { FIRST_INQUIRY_NUMBER, isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { buildCommonStatus } from '../../src/domain/ticket/status.js';
 import { StuckTicketError } from '../../src/domain/ticket/stuck.js';
@@ -86,7 +87,9 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       if (known.length === 0 && unreadable[0]) throw unreadable[0].error;
       // Runs of agents such as `ci-health` are tickets too (`isErrand`). A bare number refers to one of those only if
       // there are no incident tickets.
-      const incidents = known.filter((status) => !('isErrand' in status));
+      const incidents = known.filter(
+        (status) => !('isErrand' in status) && isInquiry(status.ticket) === Number(text) >= FIRST_INQUIRY_NUMBER,
+      );
       const subjects = new Set(
         (incidents.length > 0 ? incidents : known).map(({ ticket }) => getTicketSubject(ticket)),
       );

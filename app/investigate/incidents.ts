@@ -8,7 +8,7 @@ import { joinIncident } from '../../src/domain/fleet/grouping.js';
 import type { Applicant } from '../../src/domain/fleet/members.js';
 import { describePresence } from '../../src/domain/fleet/presence.js';
 import { EMPTY_GATE } from '../../src/domain/fleet/state.js';
-import { type Instant, isImplicitSubject, msBetween, ticketId } from '../../src/domain/ids.js';
+import { type Instant, isImplicitSubject, msBetween, type TicketId, ticketId } from '../../src/domain/ids.js';
 import { findWorst, type Severity, sortBySeverity, type Violation } from '../../src/domain/monitor/violation.js';
 import { ZERO_USAGE } from '../../src/domain/ticket/limits.js';
 import { openTicket } from '../../src/domain/ticket/ticket.js';
@@ -22,6 +22,8 @@ export interface Incident {
   readonly alerts: readonly Alert[];
   /** A bounded list, even for a storm. The first is where the investigation starts. */
   readonly violations: readonly Violation[];
+  /** The ticket that a running Medic already has for it. */
+  readonly openTicket?: TicketId;
 }
 
 /** An alert that began this long after the previous one in the same place is taken to be another fault. */
@@ -99,13 +101,13 @@ async function link(groups: readonly Incident[], subjectContexts: SubjectContext
     );
 }
 
-function absorb(lead: Incident, effect: Incident): Incident {
+export function absorb(lead: Incident, effect: Incident): Incident {
   // A target is meaningful only within its own service.
   const added = effect.violations.map((one) => (effect.subject === lead.subject ? one : { ...one, target: null }));
   return {
     ...lead,
     severity: (sortBySeverity([lead, effect])[0] ?? lead).severity,
-    since: lead.since < effect.since ? lead.since : effect.since,
+    since: msBetween(lead.since, effect.since) > 0 ? lead.since : effect.since,
     alerts: [...lead.alerts, ...effect.alerts],
     violations: [...lead.violations, ...added].slice(0, MAX_VIOLATIONS),
   };

@@ -1,27 +1,28 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { getTicketSubject, type TicketId } from '../../src/domain/ids.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { groupBy } from '../../src/util/group-by.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
-import type { Incident } from './incidents.js';
+import { absorb, type Incident } from './incidents.js';
 
 const POLL_MS = 1_000;
 const MAX_WAIT_MS = 120_000;
 
-/** Finds the running ticket that already has each incident's alerts. A stuck ticket is passed over. */
-export async function findOpenTickets(
+/** Marks the incidents that have a running ticket, and merges those that share one. A stuck ticket is passed over. */
+export async function markOpenTickets(
   incidents: readonly Incident[],
   repository: Pick<TicketRepository, 'listRunning' | 'ticket'>,
-): Promise<ReadonlyMap<Incident, TicketId>> {
+): Promise<readonly Incident[]> {
   const subjects = new Set(incidents.map(({ subject }) => subject));
   const rows = (await repository.listRunning()).filter(({ ticket }) => subjects.has(getTicketSubject(ticket)));
   const tickets = await Promise.all(rows.map(({ ticket }) => repository.ticket(ticket).catch(() => null)));
-  return new Map(
-    incidents.flatMap((incident) => {
-      const prints = incident.violations.map(({ fingerprint }) => fingerprint);
-      const open = tickets.find((one) => one?.violations.some(({ fingerprint }) => prints.includes(fingerprint)));
-      return open ? [[incident, open.id] as const] : [];
-    }),
-  );
+  const marked = incidents.map((incident): Incident => {
+    const [open] = incident.violations.flatMap(({ fingerprint }) =>
+      tickets.filter((one) => one?.violations.some((known) => known.fingerprint === fingerprint)),
+    );
+    return { ...incident, openTicket: open?.incident?.lead?.ticket ?? open?.id };
+  });
+  return [...groupBy(marked, (one) => one.openTicket ?? one).values()].map((same) => same.reduce(absorb));
 }
 
 /** Waits, for a limited time, until a running ticket or the lead of its incident has finished its diagnosis. */

@@ -24,6 +24,8 @@ export interface Survey {
   readonly skipped: Readonly<Record<'silenced' | 'inhibited' | 'pending' | 'informational', number>>;
   /** The names of the firing alerts that do not match. */
   readonly otherAlerts: readonly string[];
+  /** False if there is no source of alerts, or one could not be read. */
+  readonly isComplete: boolean;
   /** One message for each source that could not be read. */
   readonly unreadable: readonly string[];
 }
@@ -59,6 +61,7 @@ export async function survey(inquiry: Inquiry, sources: readonly AlertSource[], 
       informational: inState('active').length - firing.flatMap((one) => one.alerts).length,
     },
     otherAlerts: [...new Set(inState('active', all).flatMap((one) => (selected.has(one) ? [] : getAlertName(one))))],
+    isComplete: sources.length > 0 && unreadable.length === 0,
     unreadable,
   };
 }

@@ -8,6 +8,7 @@ import type { InvestigationReport } from '../../app/cli/investigate-report.js';
 import { toShortName } from '../../src/config/render-config.js';
 import { runCli } from '../app/cli/command-runner.js';
 import { withMonitoring } from '../src/tools/monitoring.js';
+import { serveMessagesApi } from '../support/messages-api.js';
 import { startReceiver } from '../support/receiver.js';
 import { until } from '../support/until.js';
 
@@ -31,6 +32,22 @@ const MONITORING = {
     'groups: [{ name: all, rules: [{ alert: QueueLong, expr: queue_length > 10, labels: { severity: critical } }] }]',
 };
 const PATIENCE = { deadlineMs: 120_000, everyMs: 250 };
+
+describe('a complaint in plain words', () => {
+  it('reaches the model, and is kept as an aborted ticket after Ctrl-C', async () => {
+    const model = await serveMessagesApi(() => new Promise(() => {}));
+    const own = mkdtempSync(join(cwd, 'complaint-'));
+    const env = { ANTHROPIC_API_KEY: 'sk-ant-test-key', ANTHROPIC_BASE_URL: model.origin };
+    const args = ['investigate', 'checkout is slow', '--host', 'local', '--home', own, '--json'];
+    const command = execa(resolve('medic'), args, { cwd: own, env, reject: false });
+    const asked = until('the model is asked', async () => model.requests[0], PATIENCE);
+    const request = await asked.finally(() => command.kill('SIGINT'));
+    const { exitCode, stdout } = await command.finally(model.close);
+    expect(JSON.stringify(request.messages)).toContain('checkout is slow');
+    expect(exitCode).toBe(130);
+    expect(JSON.parse(stdout).value.incidents).toMatchObject([{ ticket: 'alerts.other/900001', status: 'aborted' }]);
+  }, 180_000);
+});
 
 describe('an alert that belongs to no service', () => {
   it(
