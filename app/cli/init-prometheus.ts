@@ -74,6 +74,8 @@ async function writeSettings(tools: Readonly<Record<string, WebTool>>, options: 
     const line = (name: string, value: object) =>
       `${name}: ${stringify(value, { collectionStyle: 'flow', lineWidth: 0 })}`;
     const lines = Object.entries(tools).map(([name, tool]) => `  ${line(name, tool)}`);
+    // Polling is the default only until a service is added.
+    lines.push(line('alerts', { poll: true }));
     return writeDraft(`version: 1\ntools:\n${lines.join('')}${inventory ? line('inventory', inventory) : ''}`, { out });
   }
   const isWritten = await editConfig(resolve(out), (document) => {

@@ -1,4 +1,5 @@
 import { html } from 'hono/html';
+import { omitSparkline } from '../../../src/domain/diagnosis/alert-reading.js';
 import { getTicketSubject, type TicketId } from '../../../src/domain/ids.js';
 import type { NodeStatus } from '../../../src/domain/monitor/health.js';
 import { formatUtcTime } from '../../../src/domain/render/format-time.js';
@@ -52,7 +53,7 @@ ${summary.stages.length > 0 && html`<ol class="stages">${summary.stages.map(({ t
 <div id="card" data-card="${detail.card && `${detail.card.proposal} ${detail.card.basisHash}`}">${renderNow(detail, viewer)}</div>
 ${renderIncident(detail)}
 ${renderReasons(detail)}
-${summary.alert.length > 0 && renderCard('Alert', html`<ul class="plain text-break">${summary.alert.map((line) => html`<li>${line}</li>`)}</ul>`)}
+${summary.alert.length > 0 && renderCard('Alert', html`<ul class="plain text-break">${summary.alert.map((line) => html`<li>${omitSparkline(line)}</li>`)}</ul>`)}
 </div>
 <div class="stack side">${!isClosed && renderNodes(ticket, nodes)}${renderGraph(detail)}</div>
 <div class="stack">${!isClosed && renderActions(detail)}${renderDetails(detail)}</div>

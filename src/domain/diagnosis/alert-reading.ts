@@ -77,12 +77,16 @@ function describeGraph({ values, threshold, stepMs }: AlertGraph): string {
   const shown = values.slice(values.findIndex((value) => value !== null));
   const limit = threshold?.values.findLast((value) => value !== null);
   const fires = limit === undefined ? '' : `, fires at ${threshold?.operator} ${format(limit)}`;
-  const start = `${drawSparkline(shown)} in ${formatAge((shown.length - 1) * stepMs)} from ${format(shown[0])} to`;
-  return `${shown.length > 1 ? start : 'value'} ${format(shown.at(-1))}${fires}`;
+  const last = format(shown.at(-1));
+  const course = `${drawSparkline(shown)} from ${format(shown[0])} to ${last} in ${formatAge((shown.length - 1) * stepMs)}`;
+  return `${shown.length > 1 ? course : `value ${last}`}${fires}`;
 }
 
 const BARS = '▁▂▃▄▅▆▇█';
 const MAX_BARS = 20;
+
+/** For a page that draws the real graph. */
+export const omitSparkline = (line: string): string => line.replace(/: [▁-█·]+ /, ': ');
 
 function drawSparkline(values: Values): string {
   const known = values.filter((value) => value !== null);

@@ -33,8 +33,8 @@ export function listShownAlerts(ticket: Ticket): ShownAlert[] {
 /** Gives each main alert's value, expression, related alerts and runbook, or says what is missing. */
 export function summariseAlerts(ticket: Ticket, now?: Instant): string[] {
   const alerts = listShownAlerts(ticket);
-  const lines = alerts.flatMap((alert) => [
-    ...describeValue(ticket, alert, now),
+  const lines = alerts.flatMap((alert, index) => [
+    ...describeValue(ticket, alert, index === 0, now),
     ...(Object.keys(alert.labels).every((name) => GENERIC_LABELS.includes(name))
       ? [`${alert.name} has no label that says what it is about, such as instance or namespace`]
       : []),
@@ -73,10 +73,15 @@ function describeRepeats(ticket: Ticket, now = ticket.openedAt): string[] {
 
 const GENERIC_LABELS = ['alertname', 'severity', 'grafana_folder'];
 
-function describeValue(ticket: Ticket, { name, source, expression, evidence }: ShownAlert, now?: Instant): string[] {
+function describeValue(
+  ticket: Ticket,
+  { name, source, expression, evidence }: ShownAlert,
+  listsRelated: boolean,
+  now?: Instant,
+): string[] {
   const missing = expression ? null : MISSING[source ?? 'none'];
   if (evidence?.alert) {
-    const [value, ...rest] = describeAlertReading(evidence.alert);
+    const [value, ...rest] = describeAlertReading({ ...evidence.alert, ...(!listsRelated && { related: [] }) });
     const line = `${evidence.id} ${name}: ${value}`;
     return [evidence.alert.expression ? withAge(line, evidence.at, now) : `${line}, and ${missing}`, ...rest];
   }

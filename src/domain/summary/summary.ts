@@ -68,7 +68,9 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     history: [
       ...describeReopening(ticket, now),
       ...describeRelation(ticket),
-      ...(ticket.memory ? formatRecalledKnowledge(ticket.memory) : []),
+      ...(ticket.memory
+        ? formatRecalledKnowledge({ ...ticket.memory, hits: ticket.memory.hits.filter((hit) => !hit.isAlertRunbook) })
+        : []),
     ],
     repair: ticket.pending && summariseRepair(ticket.pending),
     origins: listOrigins(ticket),

@@ -60,7 +60,8 @@ async function checkAlert(
 
   // Until the rule itself has noticed, Alertmanager would report the alert again and reopen the ticket.
   const active = rules.flatMap(({ name, alerts }) => (name === alert.labels.alertname && alerts) || []);
-  if ([...current, ...active].some(isNear)) return { state: 'firing', values };
+  if ([...current, ...active].some((one) => isNear(one) || one.labels.instance === alert.labels.instance))
+    return { state: 'firing', values };
   if (down.some(({ labels }) => labels.instance === alert.labels.instance && isOwn({ labels })))
     return { state: 'target-down', values };
   // `absent()` has no result exactly if its series exists.

@@ -1,6 +1,5 @@
 import type { AlertGraph, AlertQuestion, AlertReading } from '../../domain/diagnosis/alert-reading.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { formatSeriesName } from '../../domain/text/series-name.js';
 import {
   type AskPrometheus,
   type Labels,
@@ -70,7 +69,7 @@ async function drawTerm(
 
 const draw = (series: Series, query: string, period: Period): AlertGraph => ({
   of: toOneLine(query, MAX_NAME),
-  series: toOneLine(formatSeriesName(series.labels, 'value'), MAX_NAME),
+  series: toOneLine(Object.values(series.labels).join(' ') || 'value', MAX_NAME),
   fromMs: period.start * 1000,
   stepMs: period.step * 1000,
   values: listValues(series, period),

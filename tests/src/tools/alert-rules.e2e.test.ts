@@ -71,18 +71,22 @@ async function expectInit({ prometheus, alertmanager }: Monitoring) {
   const [out, inventory] = [join(folder, 'medic.yaml'), join(folder, 'hosts.ini')];
   await writeFile(inventory, 'db-1\n');
   const { code, err } = await runCli('init', '--prometheus', prometheus, '--inventory', inventory, '--out', out);
-  expect([code, err]).toEqual([
+  expect([code, err.join()]).toEqual([
     0,
     expect.stringMatching(/7 of 10 alert rules.*2 without a host.*1 without any series/s),
   ]);
-  expect((await readFile(out, 'utf8')).trim().split('\n')).toHaveLength(5);
+  expect((await readFile(out, 'utf8')).trim().split('\n')).toHaveLength(6);
   const tools = { prometheus: { url: prometheus }, alertmanager: { url: alertmanager } };
   expect(await loadMedicConfig(out)).toMatchObject({ subjects: [], hosts: [{ name: 'db-1' }], tools });
 
   const other = join(folder, 'other.yaml');
-  expect((await runCli('init', '--prometheus', alertmanager, '--out', other)).err).toContain('MEDIC_ALERTS_UNREADABLE');
+  expect((await runCli('init', '--prometheus', alertmanager, '--out', other)).err.join()).toContain(
+    'MEDIC_ALERTS_UNREADABLE',
+  );
   expect((await runCli('init', '--template', 'etcd', '--out', other)).code).toBe(0);
-  expect((await runCli('init', '--prometheus', prometheus, '--out', other, '--append')).err).toContain('7 about hosts');
+  expect((await runCli('init', '--prometheus', prometheus, '--out', other, '--append')).err.join()).toContain(
+    '7 about hosts',
+  );
   expect(await loadMedicConfig(other)).toMatchObject({ subjects: [{ tools }] });
 }
 
@@ -111,7 +115,7 @@ it("sets up, graphs and verifies with a real Prometheus's rules, and fetches no 
         const { alert, head } = await ask(subjectContext.subject.initialQueries([one], healthy())[0]!);
         expect(alert?.expression).toEqual({ text: 'used > 90', from, isTrue: true });
         expect(alert?.related).toContain('Vanished on db-1');
-        expect(head).toContain('95, fires at > 90');
+        expect(head).toMatch(/ 95( in \d+ s)?, fires at > 90/);
       }
 
       const expectStates = async (questions: typeof alerts, states: Readonly<Record<string, string>>, laterMs = 0) => {
