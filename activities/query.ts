@@ -1,5 +1,5 @@
-import { isAlertQuery } from '../src/domain/diagnosis/alert-reading.js';
 import { assessWatched, summariseWatched } from '../src/checks/watched.js';
+import { isAlertQuery } from '../src/domain/diagnosis/alert-reading.js';
 import type { Evidence, QueryFailure } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
