@@ -1,10 +1,10 @@
-import type { MaintenanceWindow } from '../../src/domain/dispatch/maintenance.js';
 import type { ErrorCode } from '../../src/domain/errors.js';
 import type { GateView } from '../../src/domain/fleet/gate.js';
 import { describeStop, formatLiftCommand } from '../../src/domain/fleet/stops.js';
 import type { Instant } from '../../src/domain/ids.js';
 import { formatNames, getProblemTitle, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
+import { formatOpenWindows, type OpenWindow } from '../../src/domain/render/open-windows.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import type { ServiceLinks } from '../../src/telemetry/server.js';
 import type { TicketStatus } from '../../workflows/contract.js';
@@ -36,9 +36,7 @@ export interface MedicStatus {
   readonly subjects: readonly WatchedSubject[];
   readonly estate?: string;
   readonly frozen: readonly { readonly subject: string; readonly by: string; readonly reason: string }[] | null;
-  readonly maintenance?:
-    | readonly (Omit<MaintenanceWindow, 'from' | 'recorded'> & { readonly subject: string })[]
-    | null;
+  readonly maintenance?: readonly OpenWindow[] | null;
   readonly gate: GateView | null;
   readonly tickets: {
     readonly open: number;
@@ -94,7 +92,7 @@ export const statusTable = (seen: MedicStatus, tableOptions: StatusTableOptions)
       [formatWatchStatus(subject, tableOptions.now), ...formatCoverage(subject), ...formatLinks(subject)].join(' · '),
     ]),
     ...(seen.medic?.isUp ? [['frozen', formatFreezes(seen)], ...listGateRows(seen.gate, tableOptions)] : []),
-    ...listMaintenanceRows(seen),
+    ...formatOpenWindows(seen.maintenance ?? []).map((line) => ['maintenance', line]),
     ['tickets', formatTicketSummary(seen.tickets, tableOptions)],
     ...seen.tickets.needSomebody
       .filter(({ ticket }) => !seen.gate?.groups.some(({ covers }) => covers.includes(ticket)))
@@ -150,17 +148,6 @@ function formatLinks({ dependencies = [], hostUses = [] }: WatchedSubject): stri
 
 const listStuck = ({ problems }: MedicStatus): readonly string[] =>
   problems?.find(({ about }) => about === 'workflows')?.of ?? [];
-
-const MAX_WINDOW_ROWS = 5;
-
-function listMaintenanceRows({ maintenance }: MedicStatus): string[][] {
-  const lines = (maintenance ?? []).map(
-    ({ subject, id, target, until, by, reason }) =>
-      `${subject} ${id} on ${target ?? 'all nodes'} until ${until}, by ${by}: ${reason}`,
-  );
-  const more = lines.splice(MAX_WINDOW_ROWS).length;
-  return [...lines, ...(more > 0 ? [`and ${more} more`] : [])].map((line) => ['maintenance', line]);
-}
 
 function formatFreezes(seen: MedicStatus): string {
   const known = (seen.frozen ?? []).map(({ subject, by, reason }) => `${subject}, by ${by}: ${reason}`);

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import pTimeout, { TimeoutError } from 'p-timeout';
 import { connectToLab } from '../../chaos/labs.js';
 import type { GateView } from '../../src/domain/fleet/gate.js';
+import { listOpenWindows } from '../../src/domain/render/open-windows.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
@@ -127,18 +128,6 @@ const listFleetFreeze = (gate: GateView | null) =>
 const listFrozenSubjects = (dispatchers: readonly NamedDispatcher[]) =>
   dispatchers.flatMap(({ subject, desk: { frozen } }) =>
     frozen ? [{ subject, by: frozen.by, reason: frozen.reason }] : [],
-  );
-
-const listOpenWindows = (dispatchers: readonly NamedDispatcher[]) =>
-  dispatchers.flatMap(({ subject, desk }) =>
-    (desk.maintenance?.open ?? []).map(({ id, target, until, by, reason }) => ({
-      subject,
-      id,
-      target,
-      until,
-      by,
-      reason,
-    })),
   );
 
 function summariseTickets(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {

@@ -1,4 +1,5 @@
 import { instant, type TicketId } from '../../src/domain/ids.js';
+import { formatOpenWindows, listOpenWindows } from '../../src/domain/render/open-windows.js';
 import { buildCharts } from '../../src/domain/summary/graph.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { AuditQuery, toPeriod } from './api/read-routes.js';
@@ -57,6 +58,7 @@ export async function readOverviewView(deps: WebDeps): Promise<OverviewView> {
     services,
     worst: services.slice(0, OVERVIEW_LIMITS.services).map((service) => withNodes(deps, service)),
     risks: sanitise(risks, deps),
+    maintenance: sanitise(formatOpenWindows(listOpenWindows(overview.dispatchers)), deps),
     figures,
     repairs: figures.repaired.slice(0, OVERVIEW_LIMITS.repairs).map(({ listed }) => sanitiseListed(listed, deps)),
   };

@@ -28,12 +28,13 @@ export interface OverviewView {
   /** The least healthy services, with their nodes. */
   readonly worst: readonly ServiceRow[];
   readonly risks: readonly { readonly service: string; readonly text: string }[];
+  readonly maintenance?: readonly string[];
   readonly figures: Figures;
   readonly repairs: readonly TicketSummary[];
 }
 
 export function renderOverviewPage(
-  { open, gate, services, worst, risks, figures, repairs }: OverviewView,
+  { open, gate, services, worst, risks, maintenance = [], figures, repairs }: OverviewView,
   viewer: Viewer,
 ): Html {
   const { tickets, asOf, unreadable } = open;
@@ -61,6 +62,7 @@ ${renderFigures(figures, services, renderSlots(gate))}
 <div class="stack">${renderCard(`Services${services.length > 1 ? `: ${describeFleet(services)}` : ''}`, services.length > 0 ? serviceList : NO_SERVICES)}
 ${repairs.length > 0 && renderCard('Recent repairs', renderTicketList(repairs, viewer))}</div>
 <div class="stack">${risks.length > 0 && renderCard('Before it breaks', renderRisks(risks))}
+${maintenance.length > 0 && renderCard('Maintenance', html`${maintenance.map((line) => html`<p class="mb-1">${line}</p>`)}`)}
 ${figures.closed > 0 && renderChart(figures.perDay, { isDaily: true })}</div>
 </div></div>`,
   );

@@ -83,6 +83,20 @@ describe('medic status', () => {
     expect(rows({ ...RUNNING, problems })).toMatchObject({ problem: 'tikv/1 is not progressing' });
   });
 
+  it('says who opened each maintenance window, and why', () => {
+    const maintenance = [
+      {
+        subject: 'host.db-1',
+        id: 'm1',
+        target: null,
+        until: '2030-01-01T00:00:00.000Z',
+        by: 'ana (silence)',
+        reason: 'new disk',
+      },
+    ];
+    expect(rows({ ...RUNNING, maintenance }).maintenance).toMatch(/^host.db-1 m1 .*ana \(silence\): new disk$/);
+  });
+
   it('does not call a service unfrozen while its dispatcher is stuck, and names the command that replaces it', () => {
     const problems = [{ about: 'workflows', of: ['desk/tikv'], text: '1 workflow stuck: desk/tikv' }] as const;
     expect(rows({ ...RUNNING, frozen: [], problems })).toMatchObject({
