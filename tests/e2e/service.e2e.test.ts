@@ -50,7 +50,8 @@ function proposeRepair(modelRequest: ReceivedModelRequest): ScriptedResponse {
   );
 }
 
-const isAboutMail = (modelRequest: ReceivedModelRequest) => JSON.stringify(modelRequest).includes('mailer-1');
+/** The other service's requests name the node too, as a neighbour, but show no command that ran on it. */
+const isAboutMail = (modelRequest: ReceivedModelRequest) => JSON.stringify(modelRequest).includes('mailer-1$ ');
 
 // Each test has its own service, so they run at the same time on one instance.
 describeContainers('services in containers, with a mock model', () => {
