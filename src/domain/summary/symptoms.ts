@@ -1,3 +1,4 @@
+import { isAlertSummary } from '../dispatch/alert-tracker.js';
 import { type Instant, msBetween } from '../ids.js';
 import { findWorst, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { formatUtcTime } from '../render/format-time.js';
@@ -54,7 +55,9 @@ export function describeCurrentSymptom(ticket: Pick<Ticket, 'phase' | 'symptom' 
 }
 
 function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly string[] {
-  const latest = new Map(cleared.map((entry) => [entry.violation.fingerprint, entry]));
+  // The count of a storm's further alerts is also cleared when a higher count replaces it.
+  const ended = cleared.filter(({ violation }) => !isAlertSummary(violation));
+  const latest = new Map(ended.map((entry) => [entry.violation.fingerprint, entry]));
   for (const { fingerprint } of violations) latest.delete(fingerprint);
   return [...latest.values()].map(
     ({ violation, at }) => `${describeEnd(violation)} at ${formatUtcTime(at, now)}: ${violation.message}`,

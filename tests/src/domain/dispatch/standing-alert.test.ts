@@ -3,6 +3,7 @@ import { buildAlertReport } from '../../../../app/worker/intake.js';
 import { correlate } from '../../../../src/domain/dispatch/correlation.js';
 import { instant } from '../../../../src/domain/ids.js';
 import { summariseAlerts } from '../../../../src/domain/summary/alerts.js';
+import { listSymptoms } from '../../../../src/domain/summary/symptoms.js';
 import { triageSymptoms } from '../../../../src/domain/ticket/reopening.js';
 import { openTicket, type Ticket } from '../../../../src/domain/ticket/ticket.js';
 import { ticketInput, violation } from '../../../workflows/ticket-double.js';
@@ -41,6 +42,11 @@ describe('an alert that keeps firing', () => {
       Date.parse(at(hours)),
     );
     expect(correlate([closed], report).open).toHaveLength(count);
+  });
+
+  it('does not show a replaced count of further alerts as a recovery', () => {
+    const cleared = [{ at: at(0), violation: alert('10-more', 0) }];
+    expect(listSymptoms({ ...TICKET, cleared })).toEqual(listSymptoms(TICKET));
   });
 
   it('says after a day what would start another investigation', () => {
