@@ -56,7 +56,8 @@ function describeFinding({ incident: { subject, severity, since, alerts, violati
   const lack = ticket ? `No cause found${isUnfinished ? ' yet' : ''}` : 'Not investigated';
   const thoughts = ticket?.trail.events.filter((event) => event.type === 'thought') ?? [];
   // The rules' last words only repeat a cause and its advice. A model's may hold the answer.
-  const hasAnswer = ticket && !summary?.refusedPlan && (!hasCause || thoughts.at(-1)?.model);
+  const hasAnswer =
+    ticket && !summary?.refusedPlan && (thoughts.at(-1)?.model || (!hasCause && summary?.advice.length === 0));
   return {
     ticket: ticket?.id ?? null,
     status: ticket && describeStatus(ticket),

@@ -1,4 +1,5 @@
 import type { Setback } from '../../src/domain/replay/setback.js';
+import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { installQuietRuntime, replay } from '../replay/replay.js';
 import { rerunRules } from '../replay/rerun-rules.js';
@@ -59,7 +60,9 @@ function suggestCommands(ticket: string, { turn }: Setback, { home }: CliOptions
   const from = `${ticket} --turn ${turn} --hint TEXT`;
   const suggestions = [
     ['read every query and step', `ticket timeline ${ticket}`],
-    ['redo it on the live service (needs a running Medic)', `ticket reset ${from}`],
+    isInquiry(ticket)
+      ? ['investigate again, with a hint', "investigate 'TEXT'"]
+      : ['redo it on the live service (needs a running Medic)', `ticket reset ${from}`],
     [
       'try a hint on the recording (needs a running Medic, and ANTHROPIC_API_KEY or other access to Claude)',
       `history whatif ${from} --reasoner claude`,
