@@ -1,4 +1,5 @@
 import type { Instant } from '../src/domain/ids.js';
+import { isImplicitSubject } from '../src/domain/ids.js';
 import { linkConsequences } from '../src/domain/monitor/consequences.js';
 import type { Impact } from '../src/domain/monitor/health.js';
 import { type CheckResult, fingerprint, isFullyEvaluated, type Violation } from '../src/domain/monitor/violation.js';
@@ -35,5 +36,12 @@ export const listIncompleteChecks = <P>(subject: ServiceDefinition<P>, state: P)
 export const listTicketingChecks = <P>(subject: ServiceDefinition<P>) =>
   subject.checks.filter((healthCheck) => healthCheck.use === 'files');
 
-export const observeImpact = <P>(service: ServiceDefinition<P>, state: P): Impact =>
-  assessImpact({ service, state, results: listTicketingChecks(service).map(({ check }) => check(state)) });
+export function observeImpact<P>(service: ServiceDefinition<P>, state: P): Impact {
+  const impact = assessImpact({
+    service,
+    state,
+    results: listTicketingChecks(service).map(({ check }) => check(state)),
+  });
+  // The number of a host's units that are up says nothing about an alert's impact.
+  return isImplicitSubject(service.name) ? { ...impact, quorum: { tone: 'unknown', text: '' } } : impact;
+}

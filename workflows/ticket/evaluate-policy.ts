@@ -13,7 +13,7 @@ import {
 import { listOtherServices } from '../../src/domain/approval/services.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
-import { proposalId } from '../../src/domain/ids.js';
+import { isImplicitSubject, proposalId } from '../../src/domain/ids.js';
 import { buildRationaleSections } from '../../src/domain/render/card.js';
 import { fromStoredPlan, type Plan } from '../../src/domain/stored-keys.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
@@ -77,7 +77,11 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
     case 'pre-approved':
       return run.transition('permitted', decisionText);
     case 'needs-approval':
-      return run.transition('needsPerson', decisionText);
+      if (evaluation.ruling.code !== 'MEDIC_POLICY_OBSERVE' || !isImplicitSubject(run.ticket.subject))
+        return run.transition('needsPerson', decisionText);
+      // The alert has paged someone already, and nobody could approve this plan.
+      dropProposal(run, { end: 'refused', note: decisionText });
+      return escalate(run, `#${pending.proposal.number} is only advice, because the autonomy is \`observe\``);
     case 'unproven':
       if (evaluation.need && hasEnoughApprovers(evaluation.need)) return run.transition('needsPerson', decisionText);
       dropProposal(run, { end: 'refused', note: decisionText });

@@ -67,7 +67,10 @@ export function summariseDiagnosis(ticket: Ticket): Diagnosis {
   return {
     cause: leading && !isOnlySymptom(leading) ? { ...toListedCause(leading), certainty: getCertainty(leading) } : null,
     facts: leading && leading.status !== 'open' ? listKeyFacts(leading, ticket) : listLatestResults(ticket),
-    alsoSupported: others.filter(({ status }) => status === 'supported').map(toListedCause),
+    // The class `alert` only restates the ticket's symptom.
+    alsoSupported: others
+      .filter(({ status, cause }) => status === 'supported' && cause.class !== 'alert')
+      .map(toListedCause),
     ruledOut: others.filter(({ status }) => status === 'refuted').map(toListedCause),
     notChecked: others.filter(isUntested).map(toListedCause),
   };

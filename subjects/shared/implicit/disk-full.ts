@@ -6,7 +6,7 @@ import { groupBy } from '../../../src/util/group-by.js';
 import { quoteIfNeeded } from '../../../src/util/quote.js';
 import { type Clue, supported, withFacts } from '../verdicts/assessment.js';
 import { no, unknown, yes } from '../verdicts/verdict.js';
-import { type Disk, getSurvey, type ImplicitState } from './state.js';
+import { type Disk, getSurvey, type ImplicitState, listNodeUnits } from './state.js';
 
 export const HIGH_PERCENT = 80;
 const FULL_PERCENT = 99;
@@ -34,16 +34,26 @@ export function findAlertedDisk(state: ImplicitState, violations: readonly Viola
   return getSurvey(state)?.disks.find((disk) => violations.some((one) => isAbout(disk, one)));
 }
 
+/** A wildcard is refused, because it could match Medic's own folder. */
+function listUsualFolders(state: ImplicitState): string[] {
+  const names = listNodeUnits(state).flatMap(({ aliases }) =>
+    aliases.flatMap((one) => /^(?!medic)\w+/.exec(one) ?? []),
+  );
+  return [...new Set(names)].sort().flatMap((name) => [`/var/lib/${name}`, `/var/log/${name}`]);
+}
+
 /** Lists the largest files and directories. Below the level `repair`, root may only list and total them. */
-export function listDiskQueries({ host }: ImplicitState, disk: Disk | undefined): ShellCall[] {
+export function listDiskQueries(state: ImplicitState, disk: Disk | undefined): ShellCall[] {
+  const { host } = state;
   if (!host || !disk) return [];
   const mount = quoteIfNeeded(disk.mount);
+  const folders = ['/', '/var'].includes(disk.mount) ? listUsualFolders(state) : [];
   const commands = lacksInodes(disk)
     ? [`du -xS --inodes ${mount} | sort -rn | head -n 10`]
     : [
         `find ${mount} -xdev -type f -size +${Math.ceil(disk.size / 1024 / 2_000)}k -printf '%k\\t%p\\n' | sort -rn | head -n 500`,
         `du -xSk -t 1M ${mount} | sort -rn | head -n 10`,
-        ...(host.sudo ? [disk.mount === '/' ? 'sudo -n du -sh /var/lib/* /var/log/*' : `sudo -n ls -la ${mount}`] : []),
+        ...(host.sudo ? [folders.length > 0 ? `sudo -n du -sh ${folders.join(' ')}` : `sudo -n ls -la ${mount}`] : []),
       ];
   return commands.map((command) => ({ kind: 'shell', host: host.name, command }));
 }

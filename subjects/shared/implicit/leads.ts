@@ -1,5 +1,6 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { pickQuote } from '../../../src/domain/diagnosis/quote.js';
+import { buildDiffCall, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
 import { msBetween, type Target } from '../../../src/domain/ids.js';
 import { sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
 import type { CandidateCause, QueryResponse } from '../../../src/subject/candidate.js';
@@ -9,7 +10,7 @@ import { describeProcessStatus } from '../processes/status.js';
 import { getUserFlag } from '../processes/systemd.js';
 import { type Clue, supported, withFacts } from '../verdicts/assessment.js';
 import { describeDisk, getFill, HIGH_PERCENT } from './disk-full.js';
-import { getSurvey, type ImplicitState, isDown, listUnits } from './state.js';
+import { getSurvey, type ImplicitState, isDown, listMissingSources, listNodeUnits, listUnits } from './state.js';
 import { listLabelledUnits, listNamedUnits } from './units.js';
 
 /** A query that is worth running for any alert, and what a person should hear of its response. */
@@ -45,6 +46,15 @@ function listHostLeads(state: ImplicitState, violations: readonly Violation[]): 
   return [
     ...(unit ? [readJournal(unit, `--since=-1d -n 30${getUserFlag(host)} -u ${unit}`)] : []),
     readJournal(host.name, `--since=-1h -n 2000 | grep -aiE '${TROUBLE}' | grep -avE '${LOGINS}' | tail -n 30`),
+    ...listNodeUnits(state)
+      .filter(({ name }) => name === unit)
+      .map(
+        ({ name }): Lead => ({
+          call: buildDiffCall(name),
+          read: ({ body, evidence }) =>
+            parseComparisonBody(body)?.differences.length ? { text: evidence.line } : null,
+        }),
+      ),
     {
       call: on(`find /etc -xdev -type f -mmin -1440 -printf '%TY-%Tm-%Td %TH:%TM %p\\n' | sort -r | head -n 20`),
       read({ body }) {
@@ -113,11 +123,15 @@ export function listFindings(state: ImplicitState): string[] {
   ].filter(Boolean);
 }
 
-function advise({ lack, survey, host }: ImplicitState): string {
+function advise(state: ImplicitState): string {
+  const { lack, survey, host } = state;
   if (lack) return lack.advice;
-  return survey?.known === false
-    ? `Check that ${host?.name} is up, from its console if need be. \`medic doctor\` tests Medic's login.`
-    : "These are leads, and none is confirmed as the cause. Declare the service under `subjects`, and Medic can also read the program's own state.";
+  if (survey?.known === false)
+    return `Check that ${host?.name} is up, from its console if need be. \`medic doctor\` tests Medic's login.`;
+  const findings = listFindings(state).join('; ');
+  const missing = listMissingSources(state).map(({ name, reason }) => `${name} (${reason})`);
+  const unchecked = [...missing, "the program's own state (it is not declared under `subjects`)"].join(', ');
+  return `${findings && `Also on ${host?.name}, and perhaps unrelated: ${findings}. `}Not checked: ${unchecked}.`;
 }
 
 /** Restates the alert with what was seen around it. Any cause that the evidence supports comes before it. */
@@ -136,11 +150,14 @@ export function restateAlert({ state, target, violations }: Inquiry<ImplicitStat
         const clue = response && (call.kind === 'shell' || response.evidence.exit === 200) && read(response);
         return clue ? { ...clue, id: response.evidence.id } : [];
       });
-      const clues = read.filter(({ quote }, at) => !quote || read.findIndex((one) => one.quote === quote) === at);
+      // A ticket shows few facts, so a host's best log line leaves room for what changed.
+      const clues = read.filter((clue) => !state.host || !clue.quote || clue === read.find(({ quote }) => quote));
       const { survey, lack, host } = state;
       const unread = survey?.known === false ? `Medic cannot read ${host?.name}: ${survey.reason}` : lack?.reason;
-      const text = unread ?? listFindings(state).join('; ');
-      if (text) clues.splice(1, 0, { text, id: stateId });
+      const failed = leads.filter(({ call }) => ![0, 200].includes(getResponse(call)?.evidence.exit ?? -1));
+      const text =
+        unread ?? (clues.length === 0 && `no lead was found; ${failed.length} of ${leads.length} queries failed`);
+      if (text) clues.push({ text, id: stateId });
       return withFacts(supported(0.3, claim, { for: [stateId] }), ...clues);
     },
   };

@@ -1,6 +1,7 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { HostSettings } from '../../../src/host/settings.js';
+import type { MissingSource } from '../../../src/subject/sources.js';
 import type { Volume } from '../host-diagnostics/volume.js';
 import type { ProcessStatus } from '../processes/status.js';
 
@@ -49,6 +50,18 @@ export const findUnit = (state: ImplicitState, name: Target): Unit | undefined =
   listUnits(state).find((unit) => unit.name === name);
 
 export const isDown = ({ process }: Unit): boolean => process.state !== 'running';
+
+export function listMissingSources({ lack, survey, host }: ImplicitState): MissingSource[] {
+  if (lack) return [{ name: lack.name, reason: lack.reason, unavailable: true }];
+  if (!survey || !host) return [];
+  if (!survey.known) return [{ name: host.name, reason: survey.reason, unavailable: false }];
+  const { units, disks, canReadJournal } = survey.value;
+  return [
+    ...(units ? [] : [{ name: 'the units', reason: 'systemd did not answer' }]),
+    ...(disks.length > 0 ? [] : [{ name: 'the disks', reason: '`df` did not answer' }]),
+    ...(canReadJournal ? [] : [{ name: 'the journal', reason: 'there is none, or it needs `medic access read`' }]),
+  ].map((source) => ({ ...source, unavailable: true }));
+}
 
 const SYSTEM_UNIT =
   /^(systemd-|dbus|.*getty|(sshd?|crond?|atd|rsyslog|polkit|auditd|irqbalance|snapd|udisks2|multipathd|unattended-upgrades)\.)/;

@@ -1,4 +1,3 @@
-import { buildDiffCall } from '../../../src/domain/drift/comparison.js';
 import { CLUSTER, type Target } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import { createEqualityFact } from '../../../src/policy/approval-facts.js';
@@ -6,13 +5,20 @@ import type { Contribution } from '../../../src/subject/contribution.js';
 import { defineService, type ServiceDefinition } from '../../../src/subject/definition.js';
 import type { Symptom } from '../../../src/subject/failure-mode.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
-import type { MissingSource } from '../../../src/subject/sources.js';
 import { buildHostStateQuery } from '../host-diagnostics/state.js';
 import { describeProcessResponse } from '../processes/describe-response.js';
 import { describeRunner } from '../processes/describe-runner.js';
 import { describeDisk, diskFull, findAlertedDisk, listDiskQueries } from './disk-full.js';
 import { listFindings, listLeads, restateAlert } from './leads.js';
-import { findUnit, getSurvey, type ImplicitState, isDown, listNodeUnits, listUnits } from './state.js';
+import {
+  findUnit,
+  getSurvey,
+  type ImplicitState,
+  isDown,
+  listMissingSources,
+  listNodeUnits,
+  listUnits,
+} from './state.js';
 import {
   contributeUnits,
   createManager,
@@ -62,9 +68,6 @@ const ALERTS: Contribution<ImplicitState> = {
   missingSources: listMissingSources,
   initialQueries: ({ state, violations }) => [
     ...listDiskQueries(state, findAlertedDisk(state, violations)),
-    ...listNamedUnits(state, violations).flatMap((unit) =>
-      listNodeUnits(state).includes(unit) ? buildDiffCall(unit.name) : [],
-    ),
     ...listLeads(state, violations).map(({ call }) => call),
     ...(state.host && getSurvey(state) ? [buildHostStateQuery({ host: state.host.name, sudo: state.host.sudo })] : []),
   ],
@@ -140,16 +143,4 @@ function summarize(state: ImplicitState): string[] {
     `fullest disks: ${survey.disks.slice(0, 4).map(describeDisk).join(', ') || 'unknown'}`,
     ...missing,
   ];
-}
-
-function listMissingSources({ lack, survey, host }: ImplicitState): MissingSource[] {
-  if (lack) return [{ name: lack.name, reason: lack.reason, unavailable: true }];
-  if (!survey || !host) return [];
-  if (!survey.known) return [{ name: host.name, reason: survey.reason, unavailable: false }];
-  const { units, disks, canReadJournal } = survey.value;
-  return [
-    ...(units ? [] : [{ name: 'the units', reason: 'systemd did not answer' }]),
-    ...(disks.length > 0 ? [] : [{ name: 'the disks', reason: '`df` did not answer' }]),
-    ...(canReadJournal ? [] : [{ name: 'the journal', reason: 'there is none, or it needs `medic access read`' }]),
-  ].map((source) => ({ ...source, unavailable: true }));
 }

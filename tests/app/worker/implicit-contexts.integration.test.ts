@@ -41,7 +41,7 @@ const PROGRAMS = {
   df: `case "$*" in *-i) echo 'x 9 1 8 11% ${volume}';; *) echo 'x 3072 3072 0 100% ${volume}';; esac`,
   journalctl: `log() { echo "2024-01-01T12:00:00+0000 db-1 $1"; }
 log "mariadbd[12]: [ERROR] Slave SQL: Duplicate entry '7'"
-case "$*" in *-u*) ;; *) log 'sudo[40]: COMMAND=grep ERROR'; log 'systemd[412]: Stopped target Sockets';; esac`,
+case "$*" in *-u*) ;; *) log 'kernel: I/O error'; log 'sudo[40]: COMMAND=grep ERROR'; log 'systemd[412]: Stopped target Sockets';; esac`,
 };
 
 beforeAll(() => {
@@ -105,8 +105,8 @@ async function diagnose({ subjectContexts, query, evidence }: Inquiry, labels: R
   };
 }
 
-it('says what fills the disk that an alert names', () =>
-  inEstate({}, async (inquiry) => {
+it('says what fills the disk that an alert names, at the level read', () =>
+  inEstate({ hosts: [{ ...DB, access: 'read' }] }, async (inquiry) => {
     const { cause, facts } = await diagnose(inquiry, { alertname: 'HostOutOfDiskSpace', mountpoint: volume });
     expect(cause).toEqual({ class: 'disk-full', target: 'db-1' });
     expect(facts?.[0]?.text).toContain(`3 entries named ${volume}/bin.*`);
@@ -115,10 +115,11 @@ it('says what fills the disk that an alert names', () =>
 it("quotes a replica's error without Medic's logins, and blames no unrelated unit or disk", () =>
   inEstate({}, async (inquiry) => {
     const labels = { alertname: 'MySQLSlaveNotRunning', name: '$(hostile).service', mountpoint: '/;hostile' };
-    const { isSymptom, facts, seen } = await diagnose(inquiry, labels);
+    const { isSymptom, facts, advice, seen } = await diagnose(inquiry, labels);
     expect(isSymptom).toBe(true);
     expect(facts?.[0]).toMatchObject({ text: 'mariadb.service logged', quote: expect.stringContaining('Duplicate') });
-    expect(facts?.[1]?.text).toContain('memcached.service');
+    expect(advice).toContain('memcached.service');
+    expect(seen).toContain('I/O error');
     expect(seen).not.toMatch(/hostile|COMMAND=|Sockets/);
   }));
 

@@ -9,6 +9,23 @@ import { withVirtualTicket } from '../virtual-ticket.js';
 
 const manualSteps = [{ text: 'start tikv-2', host: 'lab', commands: ['labctl start tikv-2'], diff: [] }];
 
+it('gives the plan for an observed host as advice, and asks for no approval', () => {
+  const calls = createActivityCalls();
+  const mocks = createMockActivities(calls, { ruling: 'needs-approval' });
+  const judge: AllActivities['judge'] = async (plan) => {
+    const judged = await mocks.judge(plan);
+    return { ...judged, manualSteps, ruling: { ...judged.ruling, code: 'MEDIC_POLICY_OBSERVE' } };
+  };
+  const base = ticketInput();
+  const input = { ...base, filing: { ...base.filing, id: ticketId('host.db-1', 1), subject: 'host.db-1' } };
+  return withVirtualTicket({ activities: { ...mocks, judge }, input }, async ({ advance, query }) => {
+    await advance(60_000);
+    const ticket = fromStoredTicket(await query(QUERIES.ticket));
+    expect([ticket.phase, ticket.pending, calls.acts]).toEqual(['escalated', null, 0]);
+    expect(summariseTicket(ticket).refusedPlan?.steps).toEqual(manualSteps);
+  });
+});
+
 describe('a ticket that only explains', () => {
   it.each(['pre-approved', 'needs-approval'] as const)(
     'closes with a %s plan as advice, and notifies no one',

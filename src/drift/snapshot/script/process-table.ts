@@ -53,6 +53,7 @@ report_largest() {
 # Counts the connections from this host to the node's ports. Those of many small clients count towards their parent.
 count_connections() {
   local count at filter; local -A totals
+  [ -n "$port\${known_ports[*]}" ] || return
   filter=$(printf ' or dport = :%s' $port "\${known_ports[@]}")
   while read -r count at; do
     ((count >= ${MIN_CONNECTIONS} || parents[at] <= 1)) || at=\${parents[at]}
