@@ -1,6 +1,7 @@
 import { type AlertFacts, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { formatAge } from '../text/age.js';
 import { parseJsonOrUndefined } from '../text/json.js';
+import type { AlertGraph, AlertReading } from './evidence.js';
 import type { Call } from './query.js';
 
 /** Medic answers this query itself, from several requests to the configured Prometheus. The question follows, as JSON. */
@@ -21,29 +22,7 @@ export const listAlertQuestions = (violations: readonly Violation[]): AlertQuest
       : [],
   );
 
-/** What the configured Prometheus knows about an alert. */
-export interface AlertReading {
-  readonly fingerprint: string;
-  /** Omitted if it could not be recovered. `isTrue` is also false if the series is missing. */
-  readonly expression?: { readonly text: string; readonly from: 'rule' | 'generatorURL'; readonly isTrue: boolean };
-  /** Omitted if no series has the alert's labels. */
-  readonly graph?: AlertGraph;
-  readonly related: readonly string[];
-}
-
-type Values = readonly (number | null)[];
-
-export interface AlertGraph {
-  /** The part of the expression that is graphed. */
-  readonly of: string;
-  /** Which of the expression's conditions that is. Omitted for the whole expression. */
-  readonly term?: number;
-  readonly series: string;
-  readonly fromMs: number;
-  readonly stepMs: number;
-  readonly values: Values;
-  readonly threshold?: { readonly operator: string; readonly values: Values };
-}
+type Values = AlertGraph['values'];
 
 /** What an alert's expression showed in one verification sample. */
 export interface AlertCheck {

@@ -1,5 +1,4 @@
 import type { EvidenceId, Instant } from '../ids.js';
-import type { AlertReading } from './alert-reading.js';
 import type { Call } from './query.js';
 
 /**
@@ -33,6 +32,30 @@ export interface Evidence extends QueryFailure {
   readonly seenAt?: string;
   /** The redacted result, if the query ran an alert's own expression. */
   readonly alert?: AlertReading;
+}
+
+/** What the configured Prometheus knows about an alert. */
+export interface AlertReading {
+  readonly fingerprint: string;
+  /** Omitted if it could not be recovered. `isTrue` is also false if the series is missing. */
+  readonly expression?: { readonly text: string; readonly from: 'rule' | 'generatorURL'; readonly isTrue: boolean };
+  /** Omitted if no series has the alert's labels. */
+  readonly graph?: AlertGraph;
+  readonly related: readonly string[];
+}
+
+type Values = readonly (number | null)[];
+
+export interface AlertGraph {
+  /** The part of the expression that is graphed. */
+  readonly of: string;
+  /** Which of the expression's conditions that is. Omitted for the whole expression. */
+  readonly term?: number;
+  readonly series: string;
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly values: Values;
+  readonly threshold?: { readonly operator: string; readonly values: Values };
 }
 
 /** Why a query got no response. All fields are omitted if there was one. */

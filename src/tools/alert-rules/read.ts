@@ -1,4 +1,5 @@
-import type { AlertGraph, AlertQuestion, AlertReading } from '../../domain/diagnosis/alert-reading.js';
+import type { AlertQuestion } from '../../domain/diagnosis/alert-reading.js';
+import type { AlertGraph, AlertReading } from '../../domain/diagnosis/evidence.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import {
   type AskPrometheus,
