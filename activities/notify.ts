@@ -2,7 +2,7 @@ import { activityInfo } from '@temporalio/activity';
 import pTimeout from 'p-timeout';
 import { viewGate } from '../src/domain/fleet/gate.js';
 import { type Incident, toSigns } from '../src/domain/fleet/incident.js';
-import { claimPage, type PageClaim } from '../src/domain/fleet/pages.js';
+import { claimPage, type PageClaim, SIGNS } from '../src/domain/fleet/pages.js';
 import { EMPTY_GATE } from '../src/domain/fleet/state.js';
 import { getTicketSubject, type TicketId } from '../src/domain/ids.js';
 import { formatNames } from '../src/domain/monitor/self-monitor.js';
@@ -61,7 +61,7 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
       await gate.tell(kind === 'closed' ? { kind, ticket } : { kind: 'open', ticket, ...facts });
       // An alert that may have paged no one must not stand for the pages of other tickets.
       if (isQuiet && alertCover === 'routed') return sendQuietly();
-      const answer = page && (await claim({ gate, subjectContexts }, notice, { ...facts, page }));
+      const answer = page && (await claim({ gate, subjectContexts }, notice, { ...facts, page }, isQuiet));
       if (isQuiet) return sendQuietly();
       if (answer?.coveredBy) {
         if (!isRepeat)
@@ -116,11 +116,17 @@ async function claim(
   { gate, subjectContexts }: Pick<NotifyDeps, 'gate' | 'subjectContexts'>,
   { ticket }: Notice,
   { since, page }: Incident & Required<Pick<Incident, 'page'>>,
+  isLeftToAlert: boolean,
 ): Promise<NoticeAnswer> {
   const subject = getTicketSubject(ticket);
   const context = getSubjectContext(subjectContexts, subject);
   const names = [subject, ...page.targets, ...(context.configuredHosts ?? [])];
-  const observed = [`kind ${context.kind}`, ...toSigns(page.observations, names)];
+  const observed = [
+    `kind ${context.kind}`,
+    ...toSigns(page.observations, names),
+    ...(isLeftToAlert ? [SIGNS.leftToAlert] : []),
+    ...(page.isAfterRepair ? [SIGNS.afterRepair] : []),
+  ];
   const coveredBy = await gate.claimPage({ ticket, since, signs: [shortHash(page.audience), ...observed] });
   return coveredBy
     ? { coveredBy, related: `${coveredBy} has paged for the same incident, so this ticket pages no one.` }

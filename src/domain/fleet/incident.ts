@@ -24,6 +24,7 @@ export interface Incident {
     /** The nodes that fail. Consequences and failures of the whole cluster are left out. */
     readonly targets: readonly Target[];
     readonly observations: readonly string[];
+    readonly isAfterRepair?: boolean;
   };
 }
 
@@ -37,6 +38,7 @@ export function describeIncident(ticket: Ticket, isPage: boolean): Incident {
   const page = isPage && {
     audience: `${environment} ${isUrgent(severity) ? 'urgent' : severity}`,
     targets: [...new Set(roots.flatMap(({ target }) => target ?? []))],
+    ...((ticket.firstActAt || ticket.returned) && { isAfterRepair: true }),
     observations: [
       `severity ${severity}`,
       ...roots.map(({ invariant, message }) => `check ${invariant}: ${message}`),

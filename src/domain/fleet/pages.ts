@@ -10,6 +10,9 @@ export type PageClaim = Pick<Page, 'ticket' | 'since' | 'signs'>;
  */
 const AFTERGLOW_MS = 2 * 60_000;
 
+/** An alert's page says nothing of what Medic did, so a page with the first sign never covers one with the second. */
+export const SIGNS = { leftToAlert: 'left to an alert', afterRepair: 'after a repair' };
+
 /**
  * Decides whether a ticket pages. It does not if another service's ticket, which began at about the same time, has
  * paged for everything that this one has observed.
@@ -25,9 +28,10 @@ export function claimPage(
   const { ticket, since, signs } = claim;
   const alike = state.pages.filter((page) => signs.every((sign) => page.signs.includes(sign)));
   const own = alike.find((page) => page.ticket === ticket && !page.until);
+  const isNews = signs.includes(SIGNS.afterRepair) && incidentPage?.signs.includes(SIGNS.leftToAlert);
   const cover =
     own ??
-    incidentPage ??
+    (isNews ? undefined : incidentPage) ??
     alike.find(
       (page) =>
         getTicketSubject(page.ticket) !== getTicketSubject(ticket) &&
