@@ -45,7 +45,7 @@ afterAll(() => server.close().then(() => rmSync(folder, { recursive: true })));
 async function list(args: readonly string[], alerts: readonly object[] = USUAL) {
   firing = alerts;
   const flags = ['--home', folder, '--config', config, '--reasoner', 'rules', '--limit', '0', '--json'];
-  const { code, out } = await runCli('investigate', ...args, ...flags);
+  const { code, out } = await runCli('investigate', ...flags, ...args);
   const report: Partial<InvestigationReport> = JSON.parse(out.join('') || '{}').value ?? {};
   return { ...report, code, names: report.incidents?.map((one) => one.alerts.map(({ name }) => name).sort()) };
 }
@@ -83,6 +83,20 @@ describe('what `medic investigate` selects', () => {
     ['checkout is slow', 'alerts.other'],
   ])('investigates `%s` although no alert fires for it', async (text, subject) => {
     expect((await list([text])).incidents).toMatchObject([{ subject, alerts: [] }]);
+  });
+
+  it('starts from the dependency of two failing services, or from the service that a complaint names', async () => {
+    const subjects = [{ name: 'orders' }, { name: 'shop', dependsOn: ['orders'] }].map((service) => ({
+      ...service,
+      type: 'service',
+      port: Number(new URL(server.origin).port),
+      hosts: [{ name: `${service.name}-1`, address: '127.0.0.1', transport: 'none' }],
+    }));
+    const flags = ['--config', join(folder, 'services.yaml'), '--alertmanager', server.origin];
+    writeFileSync(join(folder, 'services.yaml'), JSON.stringify({ version: 1, subjects }));
+    const alerts = [alert('Errors', { service: 'shop', severity: 'critical' }), alert('Locks', { service: 'orders' })];
+    expect((await list(flags, alerts)).incidents).toMatchObject([{ subject: 'orders', severity: 'critical' }]);
+    expect((await list([...flags, 'why is shop slow?'], [])).incidents).toMatchObject([{ subject: 'shop' }]);
   });
 
   it('makes one incident of 2,000 alerts from one host', async () => {
