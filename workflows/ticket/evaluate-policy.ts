@@ -17,6 +17,7 @@ import { isImplicitSubject, proposalId } from '../../src/domain/ids.js';
 import { buildRationaleSections } from '../../src/domain/render/card.js';
 import { fromStoredPlan, type Plan } from '../../src/domain/stored-keys.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { listAppliedChanges } from '../../src/domain/ticket/rest-of-plan.js';
 import { listCurrentProposals } from '../../src/domain/ticket/retry.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
@@ -77,7 +78,11 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
     case 'pre-approved':
       return run.transition('permitted', decisionText);
     case 'needs-approval':
-      if (evaluation.ruling.code !== 'MEDIC_POLICY_OBSERVE' || !isImplicitSubject(run.ticket.subject))
+      if (
+        evaluation.ruling.code !== 'MEDIC_POLICY_OBSERVE' ||
+        !isImplicitSubject(run.ticket.subject) ||
+        isInquiry(run.ticket.id)
+      )
         return run.transition('needsPerson', decisionText);
       // The alert has paged someone already, and nobody could approve this plan.
       dropProposal(run, { end: 'refused', note: decisionText });
