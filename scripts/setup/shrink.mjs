@@ -6,7 +6,7 @@ import { listFilesRecursively } from './stamp.mjs';
 
 /**
  * Makes the compiled files about 40% smaller for the package. Names that a module does not export are shortened, and
- * needless spaces are removed. A stack trace still names the file, and its line points to one statement.
+ * needless spaces are removed. A stack trace still names the file, and most statements keep a line of their own.
  */
 export function shrinkBuild(dist) {
   removeUnreachableTypes(join(dist, 'types'));
@@ -31,10 +31,11 @@ function removeUnreachableTypes(types) {
     if (!reached.has(file)) rmSync(file);
 }
 
-/** The minifier's `compress` stays off, so that the package runs the same statements that the tests ran. */
+/** Nothing is inlined or removed, so that the package runs the same logic that the tests ran. */
 function shrinkScript(file, original) {
   const mangle = { toplevel: true, keep_classnames: true };
-  const { code } = minifySync(original, { module: true, compress: false, mangle });
+  const compress = { defaults: false, join_vars: true, booleans: true };
+  const { code } = minifySync(original, { module: true, compress, mangle });
   const source = ts.createSourceFile(file, code, ts.ScriptTarget.Latest);
   const characters = code.split('');
   const visit = (node) => {

@@ -426,7 +426,7 @@ export const ERRORS = {
     next: 'Pass a writable --summary.',
   },
   MEDIC_USAGE: { what: 'The command line is invalid.', next: 'See `./medic help`.' },
-} as const satisfies Record<string, { what: string; next: string }>;
+} satisfies Record<string, { what: string; next: string }>;
 
 export type ErrorCode = keyof typeof ERRORS;
 
