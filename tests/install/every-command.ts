@@ -176,6 +176,7 @@ async function watchOwnCluster({ run, start, write, cwd }: Session): Promise<voi
     await run('check run too-many-regions --config checks.yaml --home cluster --save regions.test.yaml');
     await run('check test regions.test.yaml --config checks.yaml');
     await run('init --template etcd --out etcd.yaml');
+    await run('access --user medic --config etcd.yaml');
     await run('playbook run restart-dead-store --target tikv-1 --dry-run --config prod.yaml', OK_OR_FINDINGS);
     const observer = await start(`server observe --pd ${pd} --home observer`);
     const [, address = ''] = /temporal (\S+)/.exec(observer.getOutput()) ?? [];
