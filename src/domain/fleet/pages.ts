@@ -28,7 +28,8 @@ export function claimPage(
   const { ticket, since, signs } = claim;
   const alike = state.pages.filter((page) => signs.every((sign) => page.signs.includes(sign)));
   const own = alike.find((page) => page.ticket === ticket && !page.until);
-  const isNews = signs.includes(SIGNS.afterRepair) && incidentPage?.signs.includes(SIGNS.leftToAlert);
+  // Old histories hold claims without `signs`, and those have no incident.
+  const isNews = incidentPage?.signs.includes(SIGNS.leftToAlert) && signs.includes(SIGNS.afterRepair);
   const cover =
     own ??
     (isNews ? undefined : incidentPage) ??
