@@ -172,7 +172,7 @@ function listGateRows(gate: GateView | null, { home }: StatusTableOptions): stri
     ]),
     ...groups
       .slice(0, MAX_LISTED_TICKETS)
-      .map(({ ticket, covers }) => ['one page', `${ticket} also stands for ${formatNames(covers)}`]),
+      .map(({ ticket, covers }) => ['grouped', `${ticket} also stands for ${formatNames(covers)}`]),
   ];
 }
 

@@ -53,7 +53,7 @@ export function renderGate({ repairs, waiting, groups }: GateView): Html {
   const covered = groups.map(({ ticket, covers }) =>
     renderFold(
       `group-${ticket}`,
-      `${ticket} pages for ${formatCountWithNoun(covers.length, 'other ticket')}`,
+      `${ticket} stands for ${formatCountWithNoun(covers.length, 'other ticket')}`,
       linkAll([ticket, ...covers]),
     ),
   );

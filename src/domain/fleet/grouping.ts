@@ -42,7 +42,8 @@ export function joinIncident(
   const { wait, hasWaited, turnAt } = members.get(ticket) ?? {};
   const known = { ...applicant, hasWaited, ...(applicant.stage === 'open' && { wait, turnAt }) };
   const isOverdue = known.wait && !known.hasRecovered && getDeadline(members, known, known.wait) <= now;
-  const own = isOverdue || (known.wait && hasOwnFault(known, known.wait.link)) ? release(known) : known;
+  const isSeparate = known.wait && hasOwnFault(known, members.get(known.wait.behind), known.wait.link);
+  const own = isOverdue || isSeparate ? release(known) : known;
   members.set(ticket, own);
   const linked = [...members.values()].filter((other) => findLink(own, other));
   // It takes its effects first. Otherwise it could end up behind one of them, with which it shares a host.
@@ -188,6 +189,6 @@ export function findIncidentPage(state: GateState, ticket: TicketId, now: Instan
     const other = members.get(page.ticket);
     if (!other || other.hasRecovered || other.repair || isMoreSevere(own.severity, other.severity)) return false;
     const link = findLink(own, other);
-    return link === 'upstream' || (link !== null && isRecent && !hasOwnFault(own, link));
+    return link === 'upstream' || (link !== null && isRecent && !hasOwnFault(own, other, link));
   });
 }

@@ -4,15 +4,19 @@ import { type Applicant, LINKS, type Link } from './members.js';
 
 /** Tickets begin together if their first symptoms are at most this many stability windows apart. */
 const TOGETHER_UNITS = 2;
+/** Services are sampled at different times, so one event is seen up to this many stability windows apart. */
+const SAME_MOMENT_UNITS = 0.5;
 
 const overlap = (a: readonly string[], b: readonly string[]): boolean => a.some((one) => b.includes(one));
 const getHops = (from: Applicant, to: Applicant): number => from.upstream.indexOf(getTicketSubject(to.ticket));
 const dependsOn = (from: Applicant, to: Applicant): boolean => getHops(from, to) >= 0;
+const beganWithin = (units: number, a: Applicant, b: Applicant): boolean =>
+  Math.abs(msBetween(a.since, b.since)) <= units * Math.max(a.unitMs, b.unitMs);
 
 /** Says what `other` is to `own`, or returns `null` if nothing suggests that they are one incident. */
 export function findLink(own: Applicant, other: Applicant): Link | null {
   if (own.ticket === other.ticket || own.environment !== other.environment) return null;
-  if (Math.abs(msBetween(own.since, other.since)) > TOGETHER_UNITS * Math.max(own.unitMs, other.unitMs)) return null;
+  if (!beganWithin(TOGETHER_UNITS, own, other)) return null;
   const onHost = overlap(own.machines, other.machines) ? 'host' : null;
   // Standing risks are all found when Medic starts, so their timing says nothing.
   if (own.sign === 'risk' && other.sign === 'risk') return overlap(own.checks, other.checks) ? onHost : null;
@@ -64,12 +68,15 @@ export function canWaitBehind(own: Applicant, other: Applicant, link: Link): boo
   return compareAsLead(other, own) <= 0 || (other.stage === 'planned' && own.sign !== 'down' && other.sign !== 'risk');
 }
 
-/** A process that has stopped on a working host is a fault in itself, whatever else fails there. */
-export const hasOwnFault = (own: Applicant, link: Link): boolean => link === 'host' && own.isStopped === true;
+/** A stopped process is a fault in itself, unless its neighbour went down at the same moment, as in a reboot. */
+export function hasOwnFault(own: Applicant, other: Applicant | undefined, link: Link): boolean {
+  const isOneEvent = other?.sign === 'down' && beganWithin(SAME_MOMENT_UNITS, own, other);
+  return link === 'host' && own.isStopped === true && !isOneEvent;
+}
 
 /** A ticket needs a repair of its own if its peer or neighbour has none for it. */
 export function isLeftOut(own: Applicant, other: Applicant, link: Link): boolean {
-  if (hasOwnFault(own, link)) return true;
+  if (hasOwnFault(own, other, link)) return true;
   if (link !== 'peer' && link !== 'host') return false;
   // A stopped neighbour may be a dependency that Medic has not learned yet.
   const mayRecoverToo = other.isStopped || !isDoubtful(own, other, link);

@@ -26,7 +26,9 @@ export function claimPage(
   incidentPage?: Page,
 ): { readonly state: GateState; readonly coveredBy: TicketId | null } {
   const { ticket, since, signs } = claim;
-  const alike = state.pages.filter((page) => signs.every((sign) => page.signs.includes(sign)));
+  // An alert has told no one that the same fault is elsewhere too.
+  const canCover = (page: Page) => signs.includes(SIGNS.leftToAlert) || !page.signs.includes(SIGNS.leftToAlert);
+  const alike = state.pages.filter((page) => canCover(page) && signs.every((sign) => page.signs.includes(sign)));
   const own = alike.find((page) => page.ticket === ticket && !page.until);
   // Old histories hold claims without `signs`, and those have no incident.
   const isNews = incidentPage?.signs.includes(SIGNS.leftToAlert) && signs.includes(SIGNS.afterRepair);

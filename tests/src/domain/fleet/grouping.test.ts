@@ -36,6 +36,7 @@ describe('in whichever order tickets open', () => {
     ['an alert and a check', [db, applicant('db/2', { nodes: ['db-1'] })], /db\/2/],
     ['a dead primary', [{ ...cache, nodes: ['a'] }, applicant('cache/2', { nodes: ['b'] })], /cache\/1/],
     ['a dead host', [dead('a/1', 'a'), dead('b/1', 'b')], /./],
+    ['a reboot', [cache, { ...cache, ticket: db.ticket, since: at(0.3) }, dead('a/1', 'a')], /./],
     ['a cycle', ['a', 'b', 'c'].map((name) => applicant(`${name}/1`, { upstream: ['a', 'b', 'c'] })), /./],
   ])('one leads for %s', (_, tickets, lead) => {
     for (const order of listOrders(tickets)) expect(listLeads(join(order))).toEqual([expect.stringMatching(lead)]);
@@ -44,7 +45,8 @@ describe('in whichever order tickets open', () => {
   it.each([
     ['of two environments', [page, { ...cache, environment: 'staging' }]],
     ['that began far apart', [page, { ...cache, since: at(3) }]],
-    ['for two stopped processes on a host', [cache, { ...cache, ticket: db.ticket }]],
+    ['for two separate stops on a host', [cache, { ...cache, ticket: db.ticket, since: at(1) }]],
+    ['for two stops, of which a plan repairs one', [cache, { ...cache, ticket: db.ticket, stage: 'planned' }]],
     [
       'on a host, where the plan of one is only for itself',
       [applicant('x/1', WEB), applicant('y/1', { ...WEB, stage: 'planned' })],
@@ -98,7 +100,8 @@ describe('an effect', () => {
 it.each([
   ['a handover on its host', {}, 3, 'cache/1'],
   ['no such handover for ever', {}, 30, undefined],
-  ['no other stopped process', { sign: 'down', isStopped: true }, 3, undefined],
+  ['a process that stopped with it', { sign: 'down', isStopped: true }, 3, 'cache/1'],
+  ['no process that stopped later', { sign: 'down', isStopped: true, since: at(1) }, 3, undefined],
   ['no plan', { stage: 'planned' }, 3, undefined],
   ['nothing more urgent', { severity: 'critical' }, 3, undefined],
 ] as const)("an incident's page covers %s", (_, part, minutes, cover) => {

@@ -10,3 +10,13 @@ it.each([
   const { state } = claimPage(EMPTY_GATE, { ticket: 'db/1', since, signs: [SIGNS.leftToAlert] });
   expect(claimPage(state, { ticket: 'shop/1', since, signs: [sign] }, state.pages[0]).coveredBy).toBe(coveredBy);
 });
+
+it("pages for the same fault outside an alert's incident", () => {
+  const claim = { ticket: 'db/1', since: '2026-01-01T00:00:00.000Z', signs: ['down'] };
+  const { state } = claimPage(EMPTY_GATE, { ...claim, signs: ['down', SIGNS.leftToAlert] });
+  const second = claimPage(state, { ...claim, ticket: 'shop/1' });
+  expect([second.coveredBy, claimPage(second.state, { ...claim, ticket: 'cart/1' }).coveredBy]).toEqual([
+    null,
+    'shop/1',
+  ]);
+});
