@@ -85,7 +85,12 @@ function findFailedPlan({ events }: Turn): Finding | null {
 /** A plan that is not proven safe can still be put to a person. */
 const isRefusal = ({ ruling, proposal }: Extract<TimelineEvent, { type: 'ruled' }>, events: Turn['events']): boolean =>
   ruling.kind === 'forbidden' ||
-  (ruling.kind === 'unproven' && !events.some((event) => event.type === 'asked' && event.proposal === proposal));
+  (ruling.kind === 'unproven' &&
+    !events.some(
+      (event) =>
+        (event.type === 'asked' && event.proposal === proposal) ||
+        (event.type === 'moved' && event.why === 'needsPerson'),
+    ));
 
 /** A step that did not start, or whose result was lost, may have been repeated or settled afterwards. */
 const wasMadeUp = (step: Extract<TimelineEvent, { type: 'acted' }>, events: Turn['events']): boolean =>
@@ -119,7 +124,9 @@ function findWrongCause(turn: Turn, later: readonly TimelineEvent[]): Finding | 
     : null;
 }
 
-function findHandover({ events }: Turn): Finding | null {
-  const handover = events.find((event) => event.type === 'escalated');
+/** A handover with a cause is an explanation, which is all that some tickets can give. */
+function findHandover(turn: Turn): Finding | null {
+  if (findTurnCause(turn)) return null;
+  const handover = turn.events.find((event) => event.type === 'escalated');
   return handover ? { kind: 'gave-up', text: `Medic handed the ticket to a person: ${handover.reason}` } : null;
 }

@@ -58,6 +58,15 @@ describe('the first setback of a recorded investigation', () => {
   it.each<[string, object[]]>([
     ['a verified repair', [...PROPOSED, acted('ok'), proof('healthy'), confirmed('disk')]],
     ['ruling out an open cause', [...turn(1, hypothesis('dns', 'open')), ...turn(2, hypothesis('dns', 'refuted'))]],
+    ['handing over a cause', [...turn(1, hypothesis('disk')), { type: 'escalated', reason: 'free some space' }]],
+    [
+      'an unproven plan given as advice',
+      [
+        ...turn(1),
+        ...plan('disk', 'unproven'),
+        { type: 'moved', to: 'awaiting-approval', why: 'needsPerson', because: '' },
+      ],
+    ],
     ['a step that was repeated', [...PROPOSED, acted('refused'), acted('ok')]],
     ['waiting for an alert to clear', [...PROPOSED, acted('ok'), proof('unknown', { blockedBy: 'alert' })]],
     ['an unproven plan put to a person', [...turn(1), ...plan('disk', 'unproven'), { type: 'asked', proposal: 1 }]],
