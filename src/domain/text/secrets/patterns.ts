@@ -65,15 +65,19 @@ const LINE_START = `^${LINE_LABEL}?`;
 const PRIVATE_KEY = '[A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----';
 const AUTHORIZATION = r`authorization\\?["']?(?:\]? {0,8}(?:=>|[:=]) {0,8}\[?| {1,8}(?=["']|basic|bearer|\S{8,200};))\\?["']?`;
 const PASSWORD_DIRECTIVE = '(?:requirepass|masterauth|primaryauth|key-file-pass)';
+/** What can stand between a program and one of its arguments. */
+const EARLIER_ARGUMENTS = r`[\s\0"](?:[^\n|;&]|\\\n|(?<=,)\n){0,400}?`;
+const MYSQL = r`mysql\w{0,12}|mariadb[\w-]{0,12}|mycli`;
+const SEARCHED_FOLDER = r`\bfind (?:/[\w./-]{0,100} ){0,8}(?:/[\w.-]{1,50}){0,8}(?<!bin)/`;
+/** In `find /var/lib/mysql -print`, `mysql` is a folder. After any other `mysql`, `rint` may be a password. */
+const FIND_OPTION = r`(?=-p(?:rint[f0]?|ath|erm|rune)(?![^\s"]))(?<!(?<!${SEARCHED_FOLDER})(?:${MYSQL})${EARLIER_ARGUMENTS})`;
 
 /** Builds the rule for a program whose arguments include a secret. `argument` may follow other arguments. */
 const inCommand = (programs: string, argument: string): Rule => ({
   kind: `argument of ${programs}`,
   hint: new RegExp(programs),
   // Searching for the argument first, and then back for the program, finds every such argument of one command.
-  pattern: compile(
-    r`(?<=[\s\0"])(?=${argument})(?<=(?:^|[\s\0/'"(])(?:${programs})[\s\0"](?:[^\n|;&]|\\\n|(?<=,)\n){0,400}?)`,
-  ),
+  pattern: compile(r`(?<=[\s\0"])(?=${argument})(?<=(?:^|[\s\0/'"(])(?:${programs})${EARLIER_ARGUMENTS})`),
 });
 
 const RULES: readonly Rule[] = [
@@ -224,11 +228,7 @@ const RULES: readonly Rule[] = [
     hint: /chpasswd/,
     pattern: compile(r`\becho ["']?[\w.-]{1,32}:([^\n|]{1,200}?)["']? ?\| ?(?:sudo )?chpasswd`),
   },
-  // In `find /var/lib/mysql -print`, `mysql` is a directory.
-  inCommand(
-    r`mysql\w{0,12}|mariadb[\w-]{0,12}|mycli`,
-    r`-p(?!(?:rint[f0]?|ath|erm|rune)(?![^\s"])(?<=\bfind [^\n|;&]{1,500}))${SHELL_WORD}`,
-  ),
+  inCommand(MYSQL, `(?!${FIND_OPTION})-p${SHELL_WORD}`),
   inCommand(
     'curl|etcdctl',
     r`(?:-[A-Za-z]{0,6}[uU]${GAP}?|--(?:proxy-)?user(?:=|${GAP}))["']?[^\s:'"/]{1,100}:(?!//)${NOT_VARIABLE}([^\s\0'"|;&]{1,500})`,

@@ -45,6 +45,13 @@ const REDACTION_CASES: readonly (readonly [string, string, string])[] = [
   ['a password option with =', 'tool --password=hunter2 -v', 'tool --password=[redacted] -v'],
   ['mysql -p', 'mysql -h127.0.0.1 -P4000 -uroot -pS3c -e x', 'mysql -h127.0.0.1 -P4000 -uroot -p[redacted] -e x'],
   ['mysql -p that reads like find', 'find .; mysql -print', 'find .; mysql -p[redacted]'],
+  [
+    'mysql -p run by find',
+    'find /var/lib/mysql -exec mysql -prune {} +',
+    'find /var/lib/mysql -exec mysql -p[redacted] {} +',
+  ],
+  ['mysql -p after the word find', 'cannot find /usr/bin/mysql -path', 'cannot find /usr/bin/mysql -p[redacted]'],
+  ['mysql -p with a user named find', 'mysql -u find -perm"s3 cret"', 'mysql -u find -p[redacted]'],
   ['mysql -p under find', 'find . -exec mysql -print7 {} +', 'find . -exec mysql -p[redacted] {} +'],
   ['mysql -p in quotes', `mysqldump -u root -p'a b' test`, 'mysqldump -u root -p[redacted] test'],
   ['mysql -p in a nested shell', `sh -c '/usr/bin/mysql -pS3c'`, `sh -c '/usr/bin/mysql -p[redacted]'`],
