@@ -5,8 +5,10 @@ import { type BudgetView, buildBudgetView } from '../../src/domain/budget/budget
 import type { Ceilings } from '../../src/domain/budget/ceilings.js';
 import { MAX_USD } from '../../src/domain/budget/ceilings.js';
 import { reserveBudget, settleReservation } from '../../src/domain/budget/ledger.js';
-import { EMPTY_LEDGER, type Ledger } from '../../src/domain/budget/ledger-state.js';
+import { EMPTY_LEDGER, findOriginalResponse, type Ledger } from '../../src/domain/budget/ledger-state.js';
+import { getMonthKey } from '../../src/domain/budget/ledger-totals.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
+import { getErrorMessage, MedicError } from '../../src/domain/errors.js';
 import { type Instant, instant } from '../../src/domain/ids.js';
 import type { SpendingEntry, SpendingJournal } from '../../src/evidence/spending-journal.js';
 import { createSpendingJournal } from '../../src/evidence/spending-journal.js';
@@ -18,14 +20,15 @@ interface JournaledBudgetDeps {
   readonly budget: BudgetPort;
   readonly journal: SpendingJournal;
   readonly now: () => number;
+  readonly isOffline?: true;
 }
 
 /** Journals each reservation before the call, and the actual cost after the wrapped budget is charged. */
-export function createJournaledBudget({ budget, journal, now }: JournaledBudgetDeps): BudgetPort {
+export function createJournaledBudget({ budget, journal, now, isOffline }: JournaledBudgetDeps): BudgetPort {
   return {
     async reserve(reserved) {
       const answer = await budget.reserve(reserved);
-      if (answer.granted) await journal.write({ at: instant(now()), reserved });
+      if (answer.granted) await journal.write({ at: instant(now()), reserved, ...(isOffline && { isOffline }) });
       return answer;
     },
     async settle(settled) {
@@ -74,8 +77,7 @@ export async function readBudgetViewFromJournal({ home, budgetFile, now }: Budge
 
 /**
  * Creates a budget for a CLI command that calls the model itself while Medic is not running. Requests are checked
- * against the spending journal on disk and recorded in it, so that their cost is included when the spending ledger is
- * later rebuilt from the journal.
+ * against the spending journal on disk and recorded in it, from where their cost later reaches the ledger.
  */
 export function createOfflineBudget({ home, budgetFile, now }: BudgetFiles): BudgetPort {
   const journal = createSpendingJournal({ home });
@@ -90,10 +92,21 @@ export function createOfflineBudget({ home, budgetFile, now }: BudgetFiles): Bud
     },
     settle: async () => {},
   };
-  const { reserve, settle } = createJournaledBudget({ budget: decided, journal, now });
+  const { reserve, settle } = createJournaledBudget({ budget: decided, journal, now, isOffline: true });
   // Each decision must see the reservations before it, also if several tickets ask at once.
   const oneByOne = pLimit(1);
   return { reserve: (reservation) => oneByOne(() => reserve(reservation)), settle };
+}
+
+/** Lists this month's offline calls since the last one that the ledger has heard of, each followed by its cost. */
+function listMissedSpending(entries: readonly SpendingEntry[], ledger: Ledger, now: Instant): SpendingEntry[] {
+  const calls = entries.filter((one) => 'reserved' in one).filter(({ at }) => getMonthKey(at) === getMonthKey(now));
+  const last = calls.findLastIndex(
+    ({ isOffline, reserved }) => !isOffline || findOriginalResponse(ledger, reserved.id),
+  );
+  return calls
+    .slice(last + 1)
+    .flatMap((call) => [call, ...entries.filter((one) => 'settled' in one && one.settled.id === call.reserved.id)]);
 }
 
 /**
@@ -112,12 +125,32 @@ export function createInstanceBudget(options: InstanceBudgetOptions): InstanceBu
   const journal = createSpendingJournal({ home });
   const ceilings = async () => (await loadBudget(budgetFile, await knownNames())).ceilings;
   const getInitialState = () => restoreBudgetFromJournal(journal, instant(now()));
+  const connection = { client, taskQueue, getInitialState, now };
+  const port = createJournaledBudget({ budget: createBudgetClient({ ...connection, ceilings }), journal, now });
+
+  async function addOfflineSpending(): Promise<void> {
+    const at = instant(now());
+    const entries = await journal.read(at);
+    // A ledger that does not exist yet starts from the whole journal.
+    const ledger = listMissedSpending(entries, EMPTY_LEDGER, at).length > 0 && (await readLedger(client));
+    if (!ledger) return;
+    const { reserve, settle } = createBudgetClient({ ...connection, ceilings: async () => NO_CEILINGS });
+    for (const one of listMissedSpending(entries, ledger, at))
+      await ('reserved' in one ? reserve(one.reserved) : settle(one.settled));
+  }
+  let caughtUp: Promise<void> | undefined;
   return {
-    port: createJournaledBudget({
-      budget: createBudgetClient({ client, taskQueue, ceilings, getInitialState, now }),
-      journal,
-      now,
-    }),
+    port: {
+      ...port,
+      async reserve(reservation) {
+        caughtUp ??= addOfflineSpending().catch((error: unknown) => {
+          caughtUp = undefined;
+          throw new MedicError('MEDIC_BUDGET_UNREACHABLE', `cannot count earlier spending: ${getErrorMessage(error)}`);
+        });
+        await caughtUp;
+        return port.reserve(reservation);
+      },
+    },
     ceilings,
     async view() {
       const ledger = (await readLedger(client)) ?? (await getInitialState()).carried?.ledger ?? null;

@@ -10,8 +10,9 @@ import { getSharedStoreLocation, openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
 import { withDiskFullError } from './write-atomically.js';
 
+/** `isOffline` marks a call that was made while Medic was not running, so that the ledger did not hear of it. */
 export type SpendingEntry =
-  | { readonly at: Instant; readonly reserved: Reservation }
+  | { readonly at: Instant; readonly reserved: Reservation; readonly isOffline?: true }
   | { readonly at: Instant; readonly settled: Settlement };
 
 /** Kept outside Temporal, where a total would be reset whenever Medic starts with an empty database. */
