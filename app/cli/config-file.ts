@@ -9,7 +9,7 @@ import { addOtherMistakes, loadOrListMistakes } from '../config/all-mistakes.js'
 import { getBudgetFile } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
-import { DEFAULT_CONFIG_FILE } from '../config/medic.js';
+import { DEFAULT_CONFIG_FILE, type MedicConfig } from '../config/medic.js';
 import { checkPlaybookReferences } from '../config/playbook-references.js';
 import { approvalFindings } from './doctor/approvals.js';
 import { checkFindings } from './doctor/checks.js';
@@ -55,6 +55,21 @@ async function loadAllConfig(path: string | null): Promise<{ readonly warnings: 
   );
   const unusable = (await checkPlaybookReferences(medic.subjects, path)).map(({ seen }) => seen);
   return {
-    warnings: [...[medic, ...read].flatMap(({ warnings = [] }) => warnings), ...approvals, ...skipped, ...unusable],
+    warnings: [
+      ...[medic, ...read].flatMap(({ warnings = [] }) => warnings),
+      ...approvals,
+      ...skipped,
+      ...unusable,
+      ...listPagingWarnings(medic),
+    ],
   };
+}
+
+/** Earlier releases paged for a forwarded alert, and Medic cannot see whether its sender pages anyone else. */
+function listPagingWarnings({ intake, notify, waits }: MedicConfig): readonly string[] {
+  const hasChosen = waits.pageForAlerts !== undefined || notify.some(({ type }) => type === 'pagerduty-notes');
+  if (!intake || hasChosen || !notify.some(({ on }) => on.includes('escalated'))) return [];
+  return [
+    'Medic pages no one when it hands over a forwarded alert: set `waits.pageForAlerts` to `true` if your alerts reach only Medic, or else to `false`',
+  ];
 }

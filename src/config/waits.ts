@@ -49,7 +49,7 @@ export function toWaitsConfig(waits: z.infer<typeof Waits> | undefined): WaitsCo
   const chain = escalation.map(({ after, tell }) => ({ afterMs: after, tell }));
   return {
     ...Object.fromEntries(Object.entries(set).filter(([, ms]) => ms !== undefined)),
-    ...(waits?.pageForAlerts && { pageForAlerts: true }),
+    ...(waits?.pageForAlerts !== undefined && { pageForAlerts: waits.pageForAlerts }),
     escalation: chain.sort((a, b) => a.afterMs - b.afterMs),
   };
 }
