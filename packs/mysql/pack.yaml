@@ -100,6 +100,7 @@ sources:
             k = r["last_sql_errno"] + 0 ? "last_sql_" : "last_io_"; e = r[k "errno"]; why = r[k "error"] } }
         END { printf "channels:%d\nlag_s:%d\nneeds_log:%d\nbroken:%s\nerrno:%d\nerror:%s\n", n, lag, need, state, e, substr(why, 1, 500) }'
   # A value that cannot be read is left out. `logs` begins with the newest, and listing them hangs on a full disk.
+  # No client can be blocked with `skip_name_resolve`.
   upkeep:
     readOnly: true
     format: info
@@ -110,8 +111,8 @@ sources:
       echo "log_base:$base"
       {{pack.client}} -BNe "select concat('expired:', coalesce(group_concat(user, '@', host), '')) from medic.login_expiry where locked is not true
           and unix_timestamp() - 86400e0 * nullif(coalesce(days, @@default_password_lifetime), 0) - changed between 0 and 604800;
-        select concat('blocked:', coalesce(min(ip), '')) from performance_schema.host_cache
-          where sum_connect_errors >= @@max_connect_errors and last_error_seen > now() - interval 1 hour having @@performance_schema" 2>/dev/null
+        select concat('performance_schema_blocked:', coalesce(min(ip), '')) from performance_schema.host_cache
+          where sum_connect_errors >= @@max_connect_errors and last_error_seen > now() - interval 1 hour having @@performance_schema or @@skip_name_resolve" 2>/dev/null
       case "$base" in /*) ;; *) echo log_disk_percent:0; exit 0 ;; esac
       df -Pk "${base%/*}" 2>/dev/null | awk 'NR == 2 { print "log_disk_kib:" $3; print "log_disk_percent:" $5 + 0; exit $5 + 0 < 50 }' || exit 0
       timeout 3 {{pack.client}} -BNe 'show binary logs' 2>/dev/null |
@@ -157,9 +158,10 @@ queries:
     description: The databases that free SQL may read
     sql: show databases
   sessions:
-    description: Sessions by user, client and state, with the longest time in that state
+    description: Sessions by user, client and state, with the IDs of the five that have been in that state longest
     command: |
       sql="select user, regexp_replace(host, ':[0-9]+$', '') client, db, command, state, count(*) sessions, max(time) seconds,
+        substring_index(group_concat(id order by time desc), ',', 5) ids,
         left(max(info), 200) example from information_schema.processlist group by 1, 2, 3, 4, 5 order by 6 desc limit 40"
       {{pack.ask}}
   transactions:
@@ -175,9 +177,10 @@ queries:
     description: The binary logs with their sizes, path and expiry
     command: '{{pack.client}} -Be "show global variables where variable_name rlike ''expire_logs|log_bin_basename''; show binary logs"'
   accounts:
-    description: Each account, whether it is locked, and when its password expires or expired (1970 if by hand)
+    description: Each account, whether it is locked, and its password's lifetime and expiry (1970 if expired by hand)
     command: |
-      {{pack.client}} -Be "select user, host, locked, from_unixtime(if(changed = 0, 1,
+      {{pack.client}} -Be "select user, host, locked, from_unixtime(nullif(changed, 0)) last_changed,
+        coalesce(days, concat('default: ', @@default_password_lifetime)) lifetime_days, from_unixtime(if(changed = 0, 1,
         changed + 86400 * nullif(coalesce(days, @@default_password_lifetime), 0))) expires, now() from medic.login_expiry limit 200"
   innodb:
     description: InnoDB's status, with the latest deadlock, lock waits and the purge backlog

@@ -33,7 +33,7 @@ tests:
         nodes:
           a:
             mysqld: { aborted_connects: 5 }
-            upkeep: { expired: shop@%, blocked: "" }
+            upkeep: { expired: shop@%, performance_schema_blocked: "" }
         expect: { host-blocked: passing }
       - at: 1m
         expect: { password-expired: passing }
@@ -41,7 +41,7 @@ tests:
         nodes:
           a:
             mysqld: { aborted_connects: 9 }
-            upkeep: { expired: shop@%, blocked: 192.0.2.5 }
+            upkeep: { expired: shop@%, performance_schema_blocked: 192.0.2.5 }
         expect: { password-expired: failing, host-blocked: failing }
   - name: starts replication only on a read-only replica whose data is not in doubt
     samples:
