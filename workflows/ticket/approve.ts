@@ -107,7 +107,7 @@ const getPendingChanges = ({ changes }: PendingProposal) => (changes && changes.
 
 /** If approval is being requested again, the text lists the changes that made that necessary. */
 function formatApprovalRequest(ticket: Ticket, { proposal, changes = [] }: PendingProposal): string {
-  const question = `${getHeadline(ticket)}. Plan #${proposal.number} ${proposal.title}`;
+  const question = `${getHeadline(ticket).replace(/\.$/, '')}. Plan #${proposal.number} ${proposal.title}`;
   if (changes.length === 0) return question;
   return [
     `${question}: approval requested again`,

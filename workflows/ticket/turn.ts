@@ -151,7 +151,10 @@ async function callReasoner(run: TicketRun, number: number, seen: TurnObservatio
 
 function buildReasonerInput(run: TicketRun, { observation, others }: TurnObservation): ReasonerInput {
   const { ticket } = run;
-  const seen = new Map([...ticket.violations, ...observation.broken].map((v) => [v.fingerprint, v]));
+  const seen = new Map(ticket.violations.map((one) => [one.fingerprint, one]));
+  // A fresh observation has the current values, but does not know when the failure began.
+  for (const one of observation.broken)
+    seen.set(one.fingerprint, { ...one, since: seen.get(one.fingerprint)?.since ?? one.since });
   const expects = getExpectedCause(ticket);
   const { retry } = ticket;
   const effects = listWaitingEffects(ticket);
