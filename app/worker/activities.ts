@@ -30,7 +30,7 @@ import { loadAgent } from '../../src/config/agent.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
-import type { PromptInputs } from '../../src/domain/ticket/ticket.js';
+import { listPromptPlaybooks, type PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { Archive } from '../../src/evidence/archive.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
@@ -303,7 +303,7 @@ export async function capturePromptInputs(
     hosts,
     hostQueries: subject.exampleHostCommands?.() ?? [],
     tools: subject.tools ?? [],
-    playbooks: (subject.playbooks ?? []).map(({ name, cures }) => ({ name, cures })),
+    playbooks: listPromptPlaybooks(subject),
     extraContext: subject.promptContext.replace(builtIn, ''),
   };
 }

@@ -5,7 +5,7 @@ import { loadPrompt, loadPromptAdditions } from '../../src/config/prompt.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { redact } from '../../src/domain/text/redact.js';
-import type { PromptInputs } from '../../src/domain/ticket/ticket.js';
+import { listPromptPlaybooks, type PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { type Cooldown, createReasonerChain } from '../../src/reasoner/chain.js';
 import type { Catalogue } from '../../src/reasoner/claude/catalogue.js';
@@ -118,7 +118,7 @@ function buildCatalogue(
     causes: subject.modes.map(({ id, title, isCheck }) => ({ class: id, ...(!isCheck && { title }) })),
     upstream: subject.upstream,
     actions: [
-      ...(subject.playbooks ?? []).map(({ name, cures }) => ({ name, cures, capacity: false })),
+      ...listPromptPlaybooks(subject).map((playbook) => ({ ...playbook, capacity: false })),
       ...subject.actions
         .filter(({ name }) => actionsInScope.includes(name))
         .map(({ name, cures, capacity }) => ({ name, cures, capacity: capacity !== undefined })),

@@ -265,10 +265,16 @@ export interface PromptInputs {
   /** The command lines that the model is shown for querying hosts. */
   readonly hostQueries: readonly string[];
   readonly tools: readonly string[];
-  readonly playbooks: readonly { readonly name: string; readonly cures: readonly string[] }[];
+  readonly playbooks: readonly { readonly name: string; readonly cures: readonly string[]; readonly title?: string }[];
   /** Deployment-specific text that is appended to the built-in description of the service in the model's prompt. */
   readonly extraContext: string;
 }
+
+/** A check's own repair is named after the fault, so only its title says what it does. */
+export const listPromptPlaybooks = ({
+  playbooks = [],
+}: Partial<Pick<PromptInputs, 'playbooks'>>): PromptInputs['playbooks'] =>
+  playbooks.map(({ name, cures, title }) => ({ name, cures, ...(cures.includes(name) && { title }) }));
 
 export function openTicket(input: NewTicketInput, admission: TicketSettings): Ticket {
   const worst = findWorst(input.violations);

@@ -11,6 +11,8 @@ export interface Catalogue {
   readonly actions: readonly {
     readonly name: string;
     readonly cures: readonly string[];
+    /** What the action does, if its name does not say. */
+    readonly title?: string;
     /** True if the action scales the service, moves replicas or leaders, or restarts a node. */
     readonly capacity: boolean;
   }[];

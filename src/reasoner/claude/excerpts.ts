@@ -8,6 +8,8 @@ import { getEvidenceNumber } from './input-text.js';
 
 /** Output up to this size is shown in full, because that costs less than an extra model call to read it. */
 const MAX_WHOLE_BYTES = 4_096;
+/** After its first turn, the model has asked for the output itself, and is more likely to need all of it. */
+const MAX_REQUESTED_BYTES = 8_192;
 /** A service's description takes the place of its part of the prompt. */
 const MAX_DESCRIPTION_BYTES = 16_384;
 const MAX_EXCERPT_BYTES = 1_024;
@@ -33,7 +35,7 @@ export async function widenExcerpts(
     if (whole === null) return one.tail === '' ? collapseExcerpt(one) : one;
     const text = collapseLogLines(whole);
     const bytes = Buffer.byteLength(text);
-    if (bytes <= MAX_WHOLE_BYTES) return { ...one, head: text, tail: '', bytes };
+    if (bytes <= (seenUpTo > 0 ? MAX_REQUESTED_BYTES : MAX_WHOLE_BYTES)) return { ...one, head: text, tail: '', bytes };
     return text === whole ? one : { ...one, ...getHeadAndTail(text, MAX_EXCERPT_BYTES) };
   };
   return { ...input, evidence: await Promise.all(input.evidence.map(widen)) };

@@ -89,5 +89,7 @@ function formatActions(actions: Catalogue['actions']): string[] {
     const fixes = cures.join() === name ? 'the cause of the same name' : cures.join(' ');
     return capacity ? `${fixes} (changes capacity)` : fixes;
   });
-  return [...groups].map(([fixes, group]) => `${group.map(({ name }) => name).join(' ')}: ${fixes}`);
+  return [...groups].map(
+    ([fixes, group]) => `${group.map(({ name, title }) => (title ? `${name} (${title})` : name)).join(' ')}: ${fixes}`,
+  );
 }

@@ -87,6 +87,13 @@ describe('the claude section of medic.yaml', () => {
     expect(await budget.reserve(reservation)).toMatchObject({ granted: false, ceiling: 'month' });
   });
 
+  it('describes a repair that is named after its fault', async () => {
+    const playbooks = [{ name: 'queue-full', cures: ['queue-full'], title: 'flush the queue' }];
+    const subject = { name: 'lamps', modes: [], upstream: [], actions: [], promptContext: '', playbooks };
+    const { text } = await currentPrompt({ files: contentFiles(), subject, hosts: [] });
+    expect(text).toContain('queue-full (flush the queue)');
+  });
+
   it("appends the user's instructions to the prompt, up to a limit", async () => {
     const subject = { name: 'lamps', modes: [], upstream: [], actions: [], promptContext: '' };
     const build = (text: string) =>

@@ -165,6 +165,13 @@ describe("the model's input", () => {
     expect([listAdvice(0), listAdvice(1)]).toEqual([['failing'], ['passing', 'failing']]);
   });
 
+  it('has more of an output that the model asked for', async () => {
+    const input = buildReasonerInput({ evidence: [buildQueryEvidence(2, { tail: 'end', bytes: 6_000 })] });
+    const getTail = async (seenUpTo: number) =>
+      (await widenExcerpts(input, { seenUpTo, body: async () => 'x'.repeat(6_000) })).evidence[0]?.tail;
+    expect([await getTail(0), await getTail(1)]).toEqual(['end', '']);
+  });
+
   it('has the whole output of a command if it is short', async () => {
     const evidence = [2_000, 9_000].map((bytes, at) => buildQueryEvidence(at + 2, { tail: 'end', bytes }));
     const body = async (id: string) => (id === 'e2' ? 'whole' : 'x'.repeat(9_000));
