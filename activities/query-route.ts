@@ -18,6 +18,8 @@ export interface Route {
   readonly owner: SubjectContext;
   /** The services whose secrets and data the response may also contain. */
   readonly residents: readonly Resident[];
+  /** Set if several services on the host could have answered, so that the response is not about `owner`. */
+  readonly isShared?: boolean;
   /** Set if the query must not run. */
   readonly refusal?: QueryFailure;
   /** What would work instead, for a query that gets no response. */
@@ -108,7 +110,9 @@ function routeElsewhere(
   call: ShellCall,
 ): Route {
   const [from, { host }] = [own.subject.name, call];
-  const owner = candidates.find((one) => getRefusalReason(one, call) === null) ?? candidates[0] ?? own;
+  const accepting = candidates.filter((one) => getRefusalReason(one, call) === null);
+  const owner = accepting[0] ?? candidates[0] ?? own;
+  const isShared = (accepting.length || candidates.length) > 1;
   if (!owner.hosts.has(host))
     return refuse(
       own,
@@ -121,7 +125,9 @@ function routeElsewhere(
   const residents = survey.listServices(owner, host);
   const [veto] = residents.flatMap((resident) => findVeto(resident, call) ?? []);
   const advice = owner.queryNames && `${ESTATE_API} /services/${owner.subject.name} lists that service's own queries`;
-  return veto ? refuse(own, veto) : { owner: allowNetworkTests(contexts, from, owner, call), residents, advice };
+  return veto
+    ? refuse(own, veto)
+    : { owner: allowNetworkTests(contexts, from, owner, call), residents, advice, isShared };
 }
 
 const logsInElsewhere = ({ command }: ShellCall): boolean =>

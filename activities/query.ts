@@ -58,7 +58,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       const seenAt = context.getViewLink?.(call);
       return describe(route, {
         id,
-        ...(context.subject !== own.subject && { service: context.subject.name }),
+        ...(context.subject !== own.subject && !route.isShared && { service: context.subject.name }),
         at: instant(began),
         call,
         durationMs: deps.now() - began,

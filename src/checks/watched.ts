@@ -49,12 +49,12 @@ export function lacksAllData(state: unknown, id: string): boolean {
   return uncovered !== undefined && uncovered.targets === undefined;
 }
 
-export function findUnchecked<P>({ name, check }: HealthCheck<P>, state: P): UncheckedItem | null {
+export function findUnchecked<P>({ name, check, unavailableReason }: HealthCheck<P>, state: P): UncheckedItem | null {
   const recorded = findRecordedCheck(state, name);
   if (!recorded) {
     const result = check(state);
     const reason = result.unavailable
-      ? 'Medic has no access to the data for this check'
+      ? (unavailableReason ?? 'Medic has no access to the data for this check')
       : 'the data for this check is missing';
     return isFullyEvaluated(result) ? null : { check: name, targets: result.unjudged ?? [], reason };
   }

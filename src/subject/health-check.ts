@@ -26,6 +26,8 @@ export interface HealthCheck<P> {
    * unknown.
    */
   readonly optional?: true;
+  /** Why the check's source is unavailable, if that is never for lack of access. */
+  readonly unavailableReason?: string;
   /**
    * Set if a violation of this check explains why other checks are unknown, so that those checks do not open a second
    * ticket. Critical violations are always treated this way.

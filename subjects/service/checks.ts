@@ -13,13 +13,14 @@ interface NodeCheck {
   readonly name: string;
   readonly title: string;
   readonly source: 'process' | 'connection';
+  readonly unavailableReason?: string;
   readonly describeProblem: (node: ServiceNode) => string | null;
 }
 
 /** Checks every node. A failure is critical if fewer than `minUp` nodes remain up, or if all are down. */
-const defineCheck = ({ name, title, source, describeProblem }: NodeCheck): HealthCheck<ServiceState> => ({
+const defineCheck = ({ name, source, describeProblem, ...texts }: NodeCheck): HealthCheck<ServiceState> => ({
   name,
-  title,
+  ...texts,
   use: 'files',
   explainsUnknown: true,
   check({ nodes, minUp }) {
@@ -45,6 +46,7 @@ export const SERVICE_HEALTH_CHECKS: readonly HealthCheck<ServiceState>[] = [
     name: 'port-open',
     title: 'every node accepts connections',
     source: 'connection',
+    unavailableReason: 'it does not apply to a node without a `port`',
     describeProblem: describePortProblem,
   }),
 ];

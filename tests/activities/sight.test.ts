@@ -129,6 +129,22 @@ describe('a query across services', () => {
     expect(formatEvidenceLine(evidence)).toMatch(/^e1 \[mysql\] /);
   });
 
+  it('attributes a read of a shared host to a service only if it is specific to that service', async () => {
+    const { query } = openEstate({ proxy: { on: [DB] }, mysql: { on: [DB], subject: classifying('dbctl', 'read') } });
+    const found = await Promise.all(
+      [shell('db-1'), shell('db-1', 'dbctl'), shell('db-1', 'uptime', 'proxy')].map(query),
+    );
+    expect(found.map(({ service }) => service)).toEqual([undefined, 'mysql', 'proxy']);
+  });
+
+  it('suggests naming the files if a search of a folder is refused', async () => {
+    const { query, asked } = openEstate({ mysql: { on: [DB] } });
+    expect((await query(shell('db-1', 'grep -r port /etc/mysql/conf.d'))).failure).toContain('list the files');
+    expect(asked).toEqual([]);
+    await query(shell('db-1', 'grep port /etc/mysql/conf.d/server.cnf'));
+    expect(asked).toContain('mysql db-1');
+  });
+
   it('reads a host without a service, and tests the network path to a neighbour', async () => {
     const { query, asked } = openEstate({ mysql: { on: [DB] } });
     await query(shell('cron-1'));

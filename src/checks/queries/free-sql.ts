@@ -53,9 +53,13 @@ export class FreeSql {
     if (database && !this.canChooseDatabase) return failed('`sql.free.command` does not use $MEDIC_DATABASE');
     if (allow && !matchesAny(statement.trim().replace(/\s/g, ' '), allow))
       return failed(`the statement must match ${allow.join(' or ')}`);
-    const verdict = database
-      ? judgeRole(await this.read(check, node, signal, database), harmless)
-      : await this.checkRole(node);
+    const inDatabase = database ? await this.read(check, node, signal, database) : null;
+    if (inDatabase?.kind === 'response' && inDatabase.problem && this.readOnlyNodes.has(node.name))
+      return {
+        kind: 'unavailable',
+        reason: `Medic's read-only role could not use the database ${database} on ${node.name} (${inDatabase.problem}). Only a person can grant access to a database`,
+      };
+    const verdict = inDatabase ? judgeRole(inDatabase, harmless) : await this.checkRole(node);
     if (verdict.kind === 'read-only') return this.read(statement, node, signal, database);
     const place = database ? `${node.name} in the database ${database}` : node.name;
     return { kind: 'unavailable', reason: `free SQL is off on ${place}: ${verdict.reason}` };

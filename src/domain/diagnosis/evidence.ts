@@ -10,7 +10,7 @@ export interface Evidence extends QueryFailure {
   readonly at: Instant;
   /** The source that was queried: a host name, `pd`, or `picture` for the cluster state. */
   readonly host: string;
-  /** The service that answered, if it is not the ticket's own. */
+  /** The service that answered, if it is not the ticket's own. Omitted for a general read of a shared host. */
   readonly service?: string;
   /** The command or request that produced this evidence, or `null` for a snapshot of the cluster state. */
   readonly call: Call | null;

@@ -225,8 +225,9 @@ function checkArgument(given: Word, kind: ArgumentKind, inventory: Inventory): F
 function checkFile(word: Word): Finding {
   const openness = getQueryAccess(word);
   if (openness === 'open') return 'reads';
+  const advice = word.text.includes('*') ? '; list the files, and name those that you need' : '';
   return openness === 'secret'
-    ? { ask: `${word.text} may contain secrets, or reading it may never finish` }
+    ? { ask: `${word.text} may contain secrets, or reading it may never finish${advice}` }
     : 'unknown';
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { contributeChecks } from '../../../src/checks/contribution.js';
+import { assessWatched } from '../../../src/checks/watched.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
@@ -231,4 +232,12 @@ it.each([
   const unit = { ...KILLED, Result: 'timeout', ActiveEnterTimestamp: readyAt };
   const supported = assess(buildState({ 'db-1': DEAD }), { unit }).filter(({ status }) => status === 'supported');
   expect(supported.map((one) => one.cause)).toEqual([cause]);
+});
+
+it('does not blame access for the port check of a service without a port', () => {
+  const portless = { connection: unavailableGap('no `port` is set', { at: NOW, source: 'test' }) };
+  const state = buildState({ 'db-1': portless, 'db-2': portless, 'db-3': portless });
+  expect(assessWatched(createServiceSubject(state).checks, state).unchecked).toContainEqual(
+    expect.objectContaining({ check: 'port-open', reason: expect.stringContaining('`port`') }),
+  );
 });
