@@ -77,10 +77,12 @@ export function limitToLevel(host: Host): Host {
 }
 
 const ROOT_READS = `\`sudo -n\` reads only: ${HOST_READS.join(', ')}`;
+const ALL_STEPS = 'every step can run. A call runs as root, with or without sudo';
 const MEANINGS = {
   read: `no step can run, so escalate with the exact commands. ${ROOT_READS}`,
   restart: `steps can only start, stop, restart and reload the nodes' own units. For anything else, escalate with the exact commands. ${ROOT_READS}`,
-  repair: 'every step can run. A call runs as root, with or without sudo',
+  container: ALL_STEPS,
+  repair: `${ALL_STEPS}. A query or probe that needs root, such as iptables-save, must begin with \`sudo -n\``,
   sudo: 'a call runs as the login user, and `sudo -n` in it needs a sudoers rule for that command, so prefer changes',
   login: 'steps run as the login user, without sudo',
 };
@@ -91,7 +93,7 @@ export function describeAccess(hosts: readonly HostSettings[]): string | undefin
   const getKind = ({ access, sudo, container, systemd }: HostSettings) => {
     if (isLimited(access)) return access;
     if (systemd === 'user') return 'login';
-    return container ? 'repair' : (access ?? (sudo ? 'sudo' : 'login'));
+    return container ? 'container' : (access ?? (sudo ? 'sudo' : 'login'));
   };
   const lines = Object.entries(MEANINGS).flatMap(([kind, meaning]) => {
     const names = hosts.filter((host) => host.transport !== 'none' && getKind(host) === kind).map(({ name }) => name);

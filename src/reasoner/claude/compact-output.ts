@@ -4,7 +4,10 @@ const TIME = String.raw`(?:\d{4}[-/]\d\d[-/]\d\d|[A-Z][a-z]{2} [ \d]\d|\d\d [A-Z
 /** A log line starts with its date and time. At most a bracket, a process ID or a few JSON fields come before them. */
 const LOG_LINE = new RegExp(String.raw`^(?:\[|\d+:[A-Z] |\{.{0,60}")?${TIME}`);
 /** What differs between repeats of one message: times, and the IDs of the process and the connection. */
-const VARYING = new RegExp(String.raw`${TIME}|^\d+:[A-Z] |\[\d+\]|\b\d+#\d+:(?: \*\d+)?`, 'g');
+const VARYING = new RegExp(
+  String.raw`${TIME}|^\d+:[A-Z] |\[\d+\]|\b\d+#\d+:(?: \*\d+)?| \d+ (?=\[(?:Note|Warning)\])|(?<=Aborted connection )\d+`,
+  'g',
+);
 
 /** Keeps the last occurrence of each log message, with a count and the time of the first. Other lines are all kept. */
 export function collapseLogLines(text: string): string {

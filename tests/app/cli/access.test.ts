@@ -54,3 +54,8 @@ it('writes one set of rules for a login, however its services name the user', ()
   const mixed = load(service('shop', host('a', 'restart')), service('links', named));
   expect(listHostSetups(mixed, undefined, { user: 'ops' })).toMatchObject([{ level: 'restart' }]);
 });
+
+it('tells a model that a query needs sudo even where steps run as root', () => {
+  const host = { name: 'a', address: 'a.test', transport: 'ssh', services: [], sudo: true, access: 'repair' } as const;
+  expect(describeAccess([host])).toMatch(/query or probe .* `sudo -n`/);
+});

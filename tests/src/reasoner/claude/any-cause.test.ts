@@ -183,6 +183,7 @@ describe("the model's input", () => {
     (n: number) => `2026-01-02 10:00:0${n}.12${n} UTC [4${n}] FATAL:  too many clients`,
     (n: number) => `Jan 02 10:00:0${n} db-1 app[4${n}]: {"ts":"2026-01-02T10:00:0${n}.5Z","msg":"no leader"}`,
     (n: number) => `2026/01/02 10:00:0${n} [error] 7#7: *${n} connect() failed`,
+    (n: number) => `2026-01-02 10:00:0${n} 4${n} [Warning] Aborted connection 4${n} to db: 'shop'`,
     (n: number) => `4${n}:M 02 Jan 2026 10:00:0${n}.123 # Bad file format`,
   ])('has a repeated log line once, with a count, and keeps all other lines: %#', async (line) => {
     const others = [
