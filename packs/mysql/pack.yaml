@@ -182,6 +182,18 @@ queries:
       {{pack.client}} -Be "select user, host, locked, from_unixtime(nullif(changed, 0)) last_changed,
         coalesce(days, concat('default: ', @@default_password_lifetime)) lifetime_days, from_unixtime(if(changed = 0, 1,
         changed + 86400 * nullif(coalesce(days, @@default_password_lifetime), 0))) expires, now() from medic.login_expiry limit 200"
+  # The server hides a table's definition from an account that may not read its rows.
+  ids:
+    description: The auto-increment columns that are closest to their limit, with their type and the table's size
+    command: |
+      sql="set lock_wait_timeout = 3 /*M! , max_statement_time = 4 */ /*!80000 , max_execution_time = 4000, information_schema_stats_expiry = 0 */;
+        select table_schema, table_name, column_name, column_type, auto_increment next_id, round(100 * (auto_increment / pow(2,
+          8 * elt(1 + field(data_type, 'tinyint', 'smallint', 'mediumint', 'int'), 8, 1, 2, 3, 4) - (column_type not like '%unsigned%')))) percent_used,
+          table_rows, data_length from information_schema.columns join information_schema.tables using (table_schema, table_name)
+        where extra like '%auto_increment%' order by percent_used desc limit 20"
+      echo "$sql" | sudo -n bash -c '{{pack.client}} -B --connect-timeout=3' 2>/dev/null && exit
+      echo 'Only the databases that Medic may read:'
+      {{pack.ask}}
   innodb:
     description: InnoDB's status, with the latest deadlock, lock waits and the purge backlog
     command: "{{pack.client}} -Ee 'show engine innodb status'"
