@@ -27,8 +27,8 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
   reads: [{ api: ALERTMANAGER, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
   first: [ALERTS_QUERY.path],
   request: ({ path }, signal) => requestWebTool(settings, env, { path, signal }),
-  describe: (_, body) => {
-    const alerts = parseAlerts(body);
+  describe: (call, body) => {
+    const alerts = listsAlerts(call) ? parseAlerts(body) : null;
     if (alerts === null) return null;
     const firing = alerts.filter(({ silenced }) => !silenced);
     const silenced = alerts.length - firing.length;
@@ -39,7 +39,7 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
         : `${firing.length} ${firing.length === 1 ? 'alert firing' : 'alerts firing'}: ${names}`;
     return silenced > 0 ? `${fire}; ${silenced} silenced` : fire;
   },
-  condense: (_, body) => parseAlerts(body)?.map(describeAlert).join('\n') ?? null,
+  condense: (call, body) => (listsAlerts(call) ? parseAlerts(body) : null)?.map(describeAlert).join('\n') ?? null,
   getViewLink: () => joinUrl(settings.see ?? settings.url, '/#/alerts'),
   async checkStatus() {
     const answer = await requestWebTool(settings, env, ALERTS_QUERY);
@@ -85,3 +85,6 @@ const formatAlertName = ({ labels: { alertname = 'an alert', instance } }: TeamA
 
 const describeAlert = (alert: TeamAlert): string =>
   `${formatAlertName(alert)}${alert.silenced ? ' (silenced)' : ''} since ${alert.startsAt}: ${alert.summary}`;
+
+/** An empty list of silences looks like an empty list of alerts. */
+const listsAlerts = ({ path }: { readonly path: string }): boolean => /^\/api\/v2\/alerts(\?|$)/.test(path);
