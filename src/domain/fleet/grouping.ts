@@ -126,7 +126,9 @@ function getDeadline(members: Members, member: Member, wait: Wait): Instant {
   const toRecover = member.sign === 'alert' ? PATIENCE.alertAfterRecovery : PATIENCE.afterRecovery;
   const lead = members.get(wait.lead);
   // A lead that has no repair, and no dead process to explain the rest, may be an effect itself.
-  const isAtLoss = lead?.stage === 'handed-over' && lead.sign !== 'down' && member.sign !== 'alert';
+  // Its own peer is no better place to start from.
+  const isPeer = wait.link === 'peer' && wait.behind === wait.lead;
+  const isAtLoss = lead?.stage === 'handed-over' && lead.sign !== 'down' && member.sign !== 'alert' && !isPeer;
   const toRepair =
     wait.isDoubtful || isAtLoss ? PATIENCE.doubtful : PATIENCE.usual + (repair ? PATIENCE.verification : 0);
   const isExplained = member.sign === 'alert' && wait.link === 'host' && lead?.stage === 'handed-over';

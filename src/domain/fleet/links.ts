@@ -82,6 +82,8 @@ export function isLeftOut(own: Applicant, other: Applicant, link: Link): boolean
   const mayRecoverToo = other.isStopped || !isDoubtful(own, other, link);
   if (own.sign !== 'down' && mayRecoverToo) return false;
   const { stage, planned } = other;
+  // After a rollback, the peer is working on its next plan.
+  if (link === 'peer' && stage === 'planned' && planned.length === 0) return false;
   const nodes = own.nodes.map((node) => `${getTicketSubject(own.ticket)}/${node}`);
   return stage === 'planned' ? !overlap(nodes, planned) : stage === 'handed-over' && link === 'peer';
 }

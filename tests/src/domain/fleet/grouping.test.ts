@@ -85,6 +85,21 @@ describe('an effect', () => {
     expect([plan(['shop/a', 'shop/b']), plan(['shop/a', 'db/b'])]).toEqual([['shop/2'], ['shop/2', 'shop/3']]);
   });
 
+  it('keeps waiting while its peer replaces a plan that was rolled back', () => {
+    const planning = (planned: string[]) => ({ ...deadA, stage: 'planned', planned }) as const;
+    const state = join([deadA, deadB, planning(['shop/a', 'shop/b']), planning([])]);
+    expect(listLeads(state)).toEqual(['shop/2']);
+    expect(listLeads(join([planning(['shop/a'])], state))).toEqual(['shop/2', 'shop/3']);
+  });
+
+  it('waits no less for a running peer with the same symptom once that is handed over', () => {
+    const a = { ...deadA, sign: 'check', isStopped: undefined } as const;
+    const b = { ...deadB, sign: 'check', isStopped: undefined } as const;
+    const getLead = (stage: 'open' | 'handed-over') =>
+      joinIncident(join([a, b, { ...a, stage }]), b, b.since).place.lead;
+    expect(getLead('handed-over')).toEqual({ ticket: a.ticket, until: getLead('open')?.until });
+  });
+
   it('goes on at once if it is dead, and the plan for its neighbour leaves it out', () => {
     const state = join([cache, { ...deadA, upstream: [] }]);
     expect(listLeads(state)).toEqual(['cache/1']);
