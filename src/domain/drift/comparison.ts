@@ -80,6 +80,8 @@ export interface Difference {
   readonly includes?: Readonly<Record<string, readonly string[]>>;
   /** If a file or directory is missing or was replaced, the owner and mode that it has on a healthy node. */
   readonly permissions?: { readonly owner: string; readonly mode: string };
+  /** If a link now leads to something with another owner or mode, both values, such as `root:root 0700`. */
+  readonly targetAccess?: { readonly healthy: string; readonly current: string };
   /** Where a missing or replaced file or directory was moved, found by searching for its original inode. */
   readonly movedTo?: string;
   /** The tool, job or package that writes this path, if the host shows one. */

@@ -114,6 +114,7 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
   const permissions = isGone ? findPermissions(fact, healthy) : undefined;
   const [source] = healthy.sources;
   const isAccessLost = source && checkAccessLoss(fact, source, context.current);
+  const targetAccess = source && compareLinkTargets(fact, source, context.current);
   const filledBy = fact.kind === 'space' ? context.spaceUsers?.get(fact.name) : undefined;
   const includes = source && findIncludedFiles(hunks ?? [], source, context.current);
   const shownHunks = hunks ?? (source && listReplacedLines(fact, source, context.current));
@@ -125,6 +126,7 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
     ...(changedAtMs ? { changedAt: instant(changedAtMs - context.clockOffsetMs) } : {}),
     ...(healthy.wasHealthyWith && { wasHealthyWith: true }),
     ...(isAccessLost !== undefined && { isAccessLost }),
+    ...(targetAccess && { targetAccess }),
     ...(filledBy && { filledBy }),
     ...(includes && { includes }),
     ...(shownHunks && { hunks: shownHunks }),
@@ -183,6 +185,19 @@ function findPermissions({ kind, name }: FactId, { sources: [source] }: HealthyV
   if (!source || (kind !== 'entry' && kind !== 'file')) return undefined;
   const [owner, mode] = [getFact(source, { kind: 'owner', name }), getFact(source, { kind: 'mode', name })];
   return owner && mode ? { owner, mode } : undefined;
+}
+
+/** A link's new target is in no healthy snapshot, so it is compared with the old target. */
+function compareLinkTargets(fact: FactId, before: Snapshot, now: Snapshot): Difference['targetAccess'] {
+  if (fact.kind !== 'entry') return undefined;
+  const [healthy, current] = [before, now].map((snapshot) => {
+    const target = getFact(snapshot, fact)?.match(/^symlink to (.+)/)?.[1];
+    if (!target) return undefined;
+    const name = posix.resolve(posix.dirname(fact.name), target);
+    const [owner, mode] = [getFact(snapshot, { kind: 'owner', name }), getFact(snapshot, { kind: 'mode', name })];
+    return owner && mode && `${owner} ${mode}`;
+  });
+  return healthy && current && healthy !== current ? { healthy, current } : undefined;
 }
 
 function foldConsequences(differences: readonly Difference[]): readonly Difference[] {

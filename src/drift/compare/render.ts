@@ -167,12 +167,13 @@ export const listChangedLines = ({ hunks = [] }: Difference): readonly string[] 
   });
 
 export function describeDifference(difference: Difference): string {
-  const { kind, name, descendants, movedTo, wasHealthyWith, filledBy, syntaxError } = difference;
+  const { kind, name, descendants, movedTo, wasHealthyWith, filledBy, syntaxError, targetAccess } = difference;
   const notes = [
     ...(syntaxError ? [describeSyntaxError(syntaxError)] : []),
     ...(hasRedactedChange(difference) ? ['a redacted value changed'] : []),
     ...(descendants ? [`and ${descendants} more under this path`] : []),
     ...(movedTo ? [`now at ${movedTo}`] : []),
+    ...(targetAccess ? [`its target is ${targetAccess.current} instead of ${targetAccess.healthy}`] : []),
     ...(filledBy ? [describeSpaceUser(filledBy)] : []),
     ...(wasHealthyWith ? ['the node was healthy with this value'] : []),
   ];

@@ -5,6 +5,7 @@ import { redact } from '../../../src/domain/text/redact.js';
 import { compareFact, listDifferences } from '../../../src/drift/compare/compare.js';
 import { buildHunks } from '../../../src/drift/compare/hunks.js';
 import { translatePeers } from '../../../src/drift/compare/peers.js';
+import { describeDifference } from '../../../src/drift/compare/render.js';
 import { limitComparison, serializeComparison } from '../../../src/drift/compare/serialize.js';
 import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
 import { buildBaseline, buildContext, buildSnapshot } from './snapshots.js';
@@ -23,6 +24,26 @@ describe('a node and its own snapshots', () => {
     expect(listDifferences(context)).toEqual([]);
     expect(compareFact({ kind: 'mode', name: '/a' }, context)).toEqual({ outcome: 'unread' });
     expect(compareFact({ kind: 'mode', name: '/b' }, context)).toEqual({ outcome: 'no-reference' });
+  });
+
+  it.each([
+    ['v2', 'app:app', '0700', ' (its target is app:app 0700 instead of app:app 0755)'],
+    ['/srv/v2/', 'root:root', '0755', ' (its target is root:root 0755 instead of app:app 0755)'],
+    ['v2', 'app:app', '0755', ''],
+    ['unread', 'app:app', '0700', ''],
+  ])("compares a link's new target %s (%s %s) with its old one", (target, owner, mode, note) => {
+    const old = { 'owner /srv/v1': 'app:app', 'mode /srv/v1': '0755' };
+    const baseline = buildBaseline(withFacts({ ...old, 'entry /srv/live': 'symlink to v1' }));
+    const current = withFacts({
+      ...old,
+      'entry /srv/live': `symlink to ${target}`,
+      'owner /srv/v2': owner,
+      'mode /srv/v2': mode,
+    });
+
+    expect(compare({ current, baseline }).map(describeDifference)).toEqual([
+      `entry /srv/live: symlink to ${target}, was symlink to v1${note}`,
+    ]);
   });
 
   it('reports a renumbered account, and not the files that lost their owner', () => {
