@@ -62,7 +62,7 @@ function buildSettings(address: string, { ca, cert, key, serverName }: Options):
 }
 
 async function writeSettings(tools: Readonly<Record<string, WebTool>>, options: Options): Promise<void> {
-  const { out, access, sshConfig } = options;
+  const { out, access = 'read', sshConfig } = options;
   if (sshConfig && !existsSync(sshConfig))
     throw new MedicError('MEDIC_USAGE', `--ssh-config: ${sshConfig} does not exist`);
   const inventory = options.inventory && {
@@ -79,7 +79,9 @@ async function writeSettings(tools: Readonly<Record<string, WebTool>>, options: 
     return writeDraft(`version: 1\ntools:\n${lines.join('')}${inventory ? line('inventory', inventory) : ''}`, { out });
   }
   const isWritten = await editConfig(resolve(out), (document) => {
-    if (document.hasIn(['tools', 'prometheus']) || (inventory && document.has('inventory')))
+    // `init --inventory` drafts the Prometheus that it finds on a host.
+    const known = document.getIn(['tools', 'prometheus', 'url']);
+    if ((known && known !== tools.prometheus?.url) || (inventory && document.has('inventory')))
       throw new MedicError(
         'MEDIC_INIT_EXISTS',
         `${out} already has \`tools.prometheus\` or \`inventory\``,

@@ -78,6 +78,8 @@ async function expectInit({ prometheus, alertmanager }: Monitoring) {
   expect((await readFile(out, 'utf8')).trim().split('\n')).toHaveLength(6);
   const tools = { prometheus: { url: prometheus }, alertmanager: { url: alertmanager } };
   expect(await loadMedicConfig(out)).toMatchObject({ subjects: [], hosts: [{ name: 'db-1' }], tools });
+  expect(await runCli('access', '--config', out, '--user', 'medic')).toMatchObject({ code: 0 });
+  expect(await runCli('init', '--prometheus', prometheus, '--append', '--out', out)).toMatchObject({ code: 0 });
 
   const other = join(folder, 'other.yaml');
   expect((await runCli('init', '--prometheus', alertmanager, '--out', other)).err.join()).toContain(
