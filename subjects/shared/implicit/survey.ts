@@ -6,7 +6,7 @@ import { type Disk, type ImplicitLayout, isDown, type Survey, type Unit } from '
 
 const MARK = '--medic--';
 const MAX_LISTED = 100;
-const SHOWN = [...PROPERTIES, ...FAILED_START_PROPERTIES, 'Names', 'Type', 'TriggeredBy'];
+const SHOWN = [...PROPERTIES, ...FAILED_START_PROPERTIES, 'Names', 'Type', 'TriggeredBy', 'Transient'];
 /** Local file systems only, because a dead NFS server would hang `df`. Images are always full. */
 const DF = 'timeout 3 df -Pl -x squashfs -x iso9660 -x devtmpfs';
 
@@ -45,7 +45,9 @@ function parseUnit(block: string): Unit | [] {
   const isJob = type === 'oneshot' || get('TriggeredBy').includes('.timer');
   const mayExit = active === 'active' || type === 'dbus' || type === 'idle' || name.startsWith('systemd-');
   if (active !== 'failed' && (isJob || (mayExit && status.value.state === 'exited'))) return [];
-  return { name, aliases: get('Names').split(' ').filter(Boolean), isJob, process: status.value };
+  const aliases = get('Names').split(' ').filter(Boolean);
+  // What `systemd-run` started was meant to run once.
+  return { name, aliases, isJob: isJob || get('Transient') === 'yes', process: status.value };
 }
 
 /** The fullest first. */

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { known } from '../../../src/domain/monitor/reading.js';
-import type { Violation } from '../../../src/domain/monitor/violation.js';
+import { sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
 import type { Contribution } from '../../../src/subject/contribution.js';
 import { contributeProcesses } from '../processes/contribution.js';
 import { createHostManager } from '../processes/host-manager.js';
@@ -77,16 +77,27 @@ export const UNIT_ROLE: ProcessRole<ImplicitState> = {
   resume: { action: 'resume-process', risk },
   mustStayDown: (state, name) =>
     findUnit(state, name)?.isJob
-      ? { reason: `${name} is a job`, advice: `If the job is safe to repeat, ${adviseStart(state, name)}.` }
+      ? {
+          reason: `${name} is a job`,
+          advice: `See in \`journalctl -u ${name}\` what the job left half done. If it is safe to repeat, ${adviseStart(state, name)}.`,
+        }
       : null,
   frozen: { explains: [] },
   cutOff: { explains: [] },
 };
 
+/** Alerts share a ticket because they share a host, so a unit that one of them names need not explain the others. */
+function noteUnexplained(state: ImplicitState, violations: readonly Violation[], unit: Target): string {
+  const others = violations.filter((one) => !listNamedUnits(state, [one]).some(({ name }) => name === unit));
+  const name = sortBySeverity(others)[0]?.alert?.labels.alertname;
+  return name && others.length < violations.length ? `; it is not known whether that explains ${name}` : '';
+}
+
 export const contributeUnits = (): Contribution<ImplicitState> => ({
   ...contributeProcesses(UNIT_ROLE),
   refuseAction: (_, { isShared }) => (isShared ? 'a declared service runs on this host: use `control-unit`' : null),
-  refineCandidate(candidate, { state }) {
+  refineCandidate(found, { state, violations }) {
+    const candidate = { ...found, claim: found.claim + noteUnexplained(state, violations, found.cause.target) };
     const { cause, outcome, repair } = candidate;
     // The team's alert says that this stop is not expected.
     if (outcome?.expectation === 'planned-stop') {

@@ -32,6 +32,7 @@ const ENDED = 'ExecMainExitTimestamp=Mon 2024-01-01 12:00:00 UTC, ExecMainCode=2
 const UNITS = {
   mariadb: 'Names=mariadb.service mysql.service, ActiveState=active, MainPID=4194303',
   memcached: `ActiveState=failed, ${ENDED}, ExecMainStatus=9`,
+  dump: `ActiveState=failed, ${ENDED}, ExecMainStatus=9, Transient=yes`,
   nginx: `ActiveState=inactive, ${ENDED}, ExecMainStatus=15`,
 };
 const PROGRAMS = {
@@ -130,6 +131,19 @@ it('proposes to start a dead unit, and leaves a stopped one to a person', () =>
     const { cause, outcome, repair, advice } = await diagnose(inquiry, { alertname: 'NginxDown' });
     expect([cause?.class, outcome, repair]).toEqual(['stopped-by-request', undefined, undefined]);
     expect(advice).toContain('systemctl start nginx.service');
+  }));
+
+it('does not repeat a one-off job, or claim that it explains another alert', () =>
+  inEstate({}, async (inquiry) => {
+    const labels = { alertname: 'UnitFailed', name: 'dump.service' };
+    const { repair, advice, claim } = await diagnose(inquiry, labels);
+    expect([repair, advice]).toEqual([undefined, expect.stringContaining('journalctl -u dump.service')]);
+    const { observer, subject: service } = getSubjectContext(inquiry.subjectContexts, HOST);
+    const violations = [labels, { alertname: 'ReplicaStopped' }].flatMap((one) => toAlerts(one, 'db-1'));
+    const candidates = listCandidates({ service, state: await observer.observe('placement'), violations });
+    expect(candidates.map((one) => one.claim)).toContain(
+      `${claim}; it is not known whether that explains ReplicaStopped`,
+    );
   }));
 
 it('lets the only declared service decide a step on its unit', () =>
