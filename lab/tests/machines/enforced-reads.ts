@@ -212,7 +212,11 @@ export function describeEnforcedReads({ root, settings }: TestHost): void {
 /** Runs a command through the query activity, with the policy's check replaced by one that refuses nothing. */
 async function query(host: Host, command: string): Promise<{ readonly exit: number | null; readonly body: string }> {
   let body = '';
-  const context = { subject: {}, hosts: new Map([[host.name, host]]) } as unknown as SubjectContext;
+  const context = {
+    subject: {},
+    endpoints: () => ({}),
+    hosts: new Map([[host.name, host]]),
+  } as unknown as SubjectContext;
   const { look } = createQueryActivities({
     subjectContexts: new Map([['prod', context]]),
     evidence: {
