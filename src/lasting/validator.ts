@@ -100,7 +100,7 @@ function buildProgramValidator({ program, flag, file, acceptance, rejection }: C
       // The kernel appends ` (deleted)` to a program that has been replaced, and the new one must not run unasked.
       const script = bash`
 refuse() { echo "$1"; exit 126; }
-[ $EUID = 0 ] || refuse 'it needs a sandbox, and medic.yaml does not set "sudo: true" for this host'
+[ $EUID = 0 ] || refuse 'it needs a sandbox, and medic.yaml does not set "access: repair" for this host'
 exe=$(readlink /proc/${pid}/exe) && while IFS= read -rd '' word; do words+=("$word"); done < /proc/${pid}/cmdline || exit 1
 [ "\${exe##*/}" = ${quote(program)} ] || refuse ${quote(`the running program is not the ${program} that is on disk`)}
 set -o pipefail

@@ -88,7 +88,12 @@ async function checkNodeAccess(
       advice: `the data directory ${directory} does not exist`,
     })),
     ...(needsRoot
-      ? [{ test: 'test "$(id -u)" = 0', advice: `only root can start ${service.name}: set \`sudo: true\` on the host` }]
+      ? [
+          {
+            test: 'test "$(id -u)" = 0',
+            advice: `only root can start ${service.name}: set \`access: restart\` on the host`,
+          },
+        ]
       : []),
   ];
   if (tests.length === 0) return [];

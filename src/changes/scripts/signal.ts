@@ -82,7 +82,7 @@ state() {
 }
 check() {
   [ $condition != Z ] || fail "process $pid has already exited, and only its parent #{fields[1]} can remove it"
-  kill -0 $pid 2> /dev/null || fail "process $pid belongs to another user: set sudo: true for the host"
+  kill -0 $pid 2> /dev/null || fail "process $pid belongs to another user: set access: repair for the host"
   [ $signal != HUP ] || grep -qE '^SigCgt:.*[13579bdf]$' /proc/$pid/status ||
     fail "process $pid does not handle SIGHUP: use TERM to end it"
 }

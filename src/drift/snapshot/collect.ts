@@ -114,7 +114,7 @@ const explainResponse = (response: HttpResult | null): string =>
 function listUnread(records: Records, { sudo, runner }: NodeDescription): Comparison['notChecked'] {
   const remedy = sudo
     ? 'sudo does not allow `bash` without a password'
-    : 'medic.yaml does not set `sudo: true` for this host';
+    : 'medic.yaml does not set `access: repair` for this host';
   const isFinal = records.output('uid') === '0' || runner.kind === 'lab';
   const denied = isFinal ? 'permission denied' : `permission denied, and ${remedy}`;
   return [

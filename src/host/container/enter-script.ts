@@ -131,7 +131,7 @@ inspect() {
   identify && printf '%s\n' "$text" "$run" > "$state/inspected.$$" && mv -f "$state/inspected.$$" "$state/inspected"
 }
 open_container() {
-  [ $EUID = 0 ] || fail 'this needs root: set sudo: true on the host'
+  [ $EUID = 0 ] || fail 'this needs root: set access: repair on the host'
   PATH=$PATH:/usr/sbin:/sbin state=${STATE_FOLDER}/$name
   [ -d "$state/view" ] || (umask 077; mkdir -p "$state"/{journal,view}) || fail "$state cannot be created"
   local saved; read -r -d '' saved 2> /dev/null < "$state/enter"
