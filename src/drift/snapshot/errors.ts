@@ -31,8 +31,9 @@ const MAX_MESSAGE_LENGTH = 600;
 const MESSAGE_END_LENGTH = 180;
 
 export function listErrors(collection: Collection, options: ErrorOptions): readonly ReportedError[] {
-  const { records, report, snapshot } = collection;
+  const { records, snapshot } = collection;
   const { isFailing, secrets } = options;
+  const failure = describeExit(collection, isFailing);
   const isRecent = ({ atMs }: LogLine) => atMs === null || atMs >= options.sinceMs;
   const journal = parseJournal(records.output('journal') ?? '').filter(isRecent);
   const managerLines = journal.filter(({ isManager }) => isManager);
@@ -83,7 +84,7 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
       isFatal: isFailing && !isEarlier && MANAGER_FATAL.test(text),
       ...(isEarlier && { isEarlier }),
     })),
-    ...(report.failure === null ? [] : [{ source: 'exit status', text: report.failure, isFatal: true }]),
+    ...(failure === null ? [] : [{ source: 'exit status', text: failure, isFatal: true }]),
   ];
   const clean = (text: string) => shorten(redact(text, { known: secrets }).text.replace(TRACE_FIELD, ''));
   return errors.map((error) => ({
@@ -100,12 +101,16 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
 const KILLED =
   /^killed by signal SIG(KILL|TERM)($|, result signal)|^exited with status (137|143)\b|oom-kill|status=(9\/KILL|15\/TERM)/;
 
+/** Docker clears a container's exit status at each start, so between two crashes only its events show an OOM kill. */
+const describeExit = ({ report, records }: Collection, isFailing: boolean): string | null =>
+  report.failure ?? (isFailing && /^oom /m.test(records.output('exits') ?? '') ? 'oom-kill (out of memory)' : null);
+
 function describeRuns(
-  { report, snapshot }: Collection,
+  collection: Collection,
   managerLines: readonly LogLine[],
   { isFailing, sinceMs }: ErrorOptions,
 ): Pick<ProcessHistory, 'exit' | 'exitsMs' | 'runningSinceMs'> {
-  const { state, startedAtMs } = snapshot.process;
+  const { state, startedAtMs } = collection.snapshot.process;
   const exits = managerLines.filter(({ text }) => text.includes('process exited'));
   const exitsMs = exits.flatMap(({ text, atMs }) => (/code=(exited|killed)/.test(text) && atMs) || []);
   if (!isFailing) {
@@ -113,7 +118,7 @@ function describeRuns(
     return { exit: 'none', exitsMs, runningSinceMs: startedAtMs < sinceMs ? 0 : startedAtMs + START_SLACK_MS };
   }
   // Between two crashes, and after a crash loop was stopped by hand, only the journal knows how the process ended.
-  const ending = report.failure ?? exits.at(-1)?.text;
+  const ending = describeExit(collection, isFailing) ?? exits.at(-1)?.text;
   if (ending === undefined) return { exit: state === 'running' ? 'failed' : 'clean', exitsMs };
   return { exit: KILLED.test(ending) ? 'killed' : 'failed', exitsMs };
 }

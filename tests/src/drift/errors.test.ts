@@ -36,6 +36,17 @@ function read(...logs: (readonly [string, number, string, string?])[]) {
   return listErrors({ records, snapshot, report: { failure: null }, clock: { zone: 'Z' } }, options);
 }
 
+it.each([
+  ['oom app\ndie app', true, 'oom-kill (out of memory)'],
+  ['die app\ndie app', true, undefined],
+  ['oom app\ndie app', false, undefined],
+])('explains a container that is running again by the events %j (failing: %s)', (events, isFailing, expected) => {
+  const records = new Records(`out\0exits\0${events}\0`);
+  const collection = { records, snapshot: buildSnapshot({}), report: { failure: null }, clock: { zone: 'Z' } };
+  const errors = listErrors(collection, { sinceMs: 0, healthy: null, isFailing, secrets: [] });
+  expect(findFatalError({ errors })?.text).toBe(expected);
+});
+
 describe('a node that cannot start', () => {
   const latest = `${minutesAgo(1)} [FATAL] label zone is required`;
 

@@ -56,6 +56,7 @@ inspect_container() {
   [ $EUID = 0 ] || [ -z "$use_sudo" ] || engine=(sudo -n "\${engine[@]}")
   capture container "\${engine[@]}" inspect --type container --format '${CONTAINER_FORMAT}' "$name" || return
   [[ $text =~ \"Pid\":([0-9]+) ]] && pid=\${BASH_REMATCH[1]}
+  [[ -z $reads_errors || $engine != docker || $text == *'"restarts":0,'* ]] || emit out exits "$(timeout 3 docker events --since 2m --until 0s -f "container=$name" -f event=oom -f event=die --format '{{.Action}} {{.Actor.Attributes.name}}' | grep -Fx -e "oom $name" -e "die $name" | tail -n 2)"
   [ -z "$inside" ] || { inspect_from_inside; return; }
   while IFS= read -r source; do
     if [ -f "\${source#* }" ]; then consider "\${source#* }"
