@@ -1,5 +1,6 @@
 import { type Call, ESTATE_API, type HttpCall, QUERIES_API } from '../src/domain/diagnosis/query.js';
 import { instant, type TicketId } from '../src/domain/ids.js';
+import { formatFirst } from '../src/domain/render/format-values.js';
 import type { HostSettings } from '../src/host/settings.js';
 import { type HttpResult, noResponse } from '../src/subject/observer.js';
 import { getCancellationSignal } from './cancellation.js';
@@ -21,8 +22,7 @@ const MAX_HOSTS_PER_LINE = 4;
 const MAX_QUERIES_PER_LINE = 10;
 const MAX_NAMES = 30;
 
-export const formatNames = (names: readonly string[], max = MAX_NAMES): string =>
-  `${names.slice(0, max).join(', ') || 'none'}${names.length > max ? ` and ${names.length - max} more` : ''}`;
+export const formatNames = (names: readonly string[], max = MAX_NAMES): string => formatFirst(names, max) || 'none';
 
 const formatHost = ({ name, address }: HostSettings): string => (name === address ? name : `${name} (${address})`);
 

@@ -28,3 +28,7 @@ export const capitalise = (text: string): string => text.charAt(0).toUpperCase()
 export const startSentence = (text: string): string => (/^[a-z]+[ ,]/.test(text) ? capitalise(text) : text);
 
 export const toSentence = (text: string): string => `${startSentence(text)}${/[.!?]$/.test(text) ? '' : '.'}`;
+
+/** Lists the first `max` items and counts the rest, as in `a, b and 3 more`. */
+export const formatFirst = (items: readonly string[], max = 3): string =>
+  items.slice(0, max).join(', ') + (items.length > max ? ` and ${items.length - max} more` : '');

@@ -3,6 +3,7 @@ import { pickQuote } from '../../../src/domain/diagnosis/quote.js';
 import { buildDiffCall, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
 import { msBetween, type Target } from '../../../src/domain/ids.js';
 import { sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
+import { formatFirst } from '../../../src/domain/render/format-values.js';
 import type { CandidateCause, QueryResponse } from '../../../src/subject/candidate.js';
 import type { Inquiry } from '../../../src/subject/failure-mode.js';
 import { KUBERNETES } from '../../../src/tools/kubernetes.js';
@@ -24,9 +25,6 @@ const TROUBLE = 'error|fail|fatal|panic|denied|refused|killed|stopped|exiting|ti
 /** Each of Medic's logins starts and stops a session, and a user's own systemd. */
 const LOGINS =
   ' (sudo|sshd|sshd-session|systemd-logind|.sd-pam.)[:[]| systemd.([2-9]|1[0-9])|user@|user-runtime-dir|session-|User (Manager|Runtime)';
-
-const listSome = (items: readonly string[], max = 3): string =>
-  items.slice(0, max).join(', ') + (items.length > max ? ` and ${items.length - max} more` : '');
 
 function quoteLog(text: string, lines: readonly string[]): ReturnType<Lead['read']> {
   const patterns = [/\b(ERROR|FATAL|PANIC)\b/, new RegExp(TROUBLE, 'i')];
@@ -59,7 +57,7 @@ function listHostLeads(state: ImplicitState, violations: readonly Violation[]): 
       call: on(`find /etc -xdev -type f -mmin -1440 -printf '%TY-%Tm-%Td %TH:%TM %p\\n' | sort -r | head -n 20`),
       read({ body }) {
         const files = [...body.matchAll(/^\d\S+ (\d\S+) (\/.*)$/gm)].map(([, time, path]) => `${path} at ${time}`);
-        return files.length > 0 ? { text: `changed in the last day: ${listSome(files)}` } : null;
+        return files.length > 0 ? { text: `changed in the last day: ${formatFirst(files)}` } : null;
       },
     },
   ];
@@ -117,9 +115,9 @@ export function listFindings(state: ImplicitState): string[] {
   const units = listUnits(state);
   const started = units.filter((unit) => !isDown(unit) && msBetween(unit.process.startedAt, state.at) < RECENT_MS);
   return [
-    listSome(units.filter(isDown).map(({ name, process }) => `${name} ${describeProcessStatus(process)}`)),
-    listSome((getSurvey(state)?.disks ?? []).filter((disk) => getFill(disk) >= HIGH_PERCENT).map(describeDisk)),
-    started.length > 0 ? `started in the last hour: ${listSome(started.map(({ name }) => name))}` : '',
+    formatFirst(units.filter(isDown).map(({ name, process }) => `${name} ${describeProcessStatus(process)}`)),
+    formatFirst((getSurvey(state)?.disks ?? []).filter((disk) => getFill(disk) >= HIGH_PERCENT).map(describeDisk)),
+    started.length > 0 ? `started in the last hour: ${formatFirst(started.map(({ name }) => name))}` : '',
   ].filter(Boolean);
 }
 
