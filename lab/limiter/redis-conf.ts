@@ -32,7 +32,7 @@ export function writeRedisConfs({ dir, profile, nodes }: RedisLab): void {
     });
   write(first, REDIS_CONF);
   for (const node of others) write(node, [...REDIS_CONF, `replicaof ${LOOPBACK} ${getNodePort(first)}`]);
-  for (const node of sentinels) write(node, buildSentinelConf(first, profile));
+  for (const node of sentinels) write(node, buildSentinelConf(first, others, profile));
 }
 
 function isWrittenFor(file: string, port: number): boolean {
@@ -64,8 +64,15 @@ const REDIS_CONF = [
  */
 const DOWN_AFTER_MS: Readonly<Record<ProfileName, number>> = { fast: 2_000, real: 10_000 };
 
-const buildSentinelConf = (primary: LimiterNode, profile: ProfileName): readonly string[] => [
+const buildSentinelConf = (
+  primary: LimiterNode,
+  replicas: readonly LimiterNode[],
+  profile: ProfileName,
+): readonly string[] => [
   `sentinel monitor ${PRIMARY_NAME} ${LOOPBACK} ${getNodePort(primary)} 2`,
   `sentinel down-after-milliseconds ${PRIMARY_NAME} ${DOWN_AFTER_MS[profile]}`,
   `sentinel failover-timeout ${PRIMARY_NAME} ${5 * DOWN_AFTER_MS[profile]}`,
+  // Sentinel asks the primary for its replicas only every 10 s. If the primary died before it named one, there would
+  // never be a failover.
+  ...replicas.map((replica) => `sentinel known-replica ${PRIMARY_NAME} ${LOOPBACK} ${getNodePort(replica)}`),
 ];
