@@ -11,6 +11,8 @@ export interface KnowledgeDocument {
   /** The path without its file extension. */
   readonly name: string;
   readonly title: string;
+  /** The ID of the wiki page that the document was read or exported from. */
+  readonly pageId?: string;
   readonly at: Instant | null;
   /** The metadata fields, as written. Fields that the document lacks are omitted. */
   readonly facts: Partial<Record<MetadataField, readonly string[]>>;
@@ -20,6 +22,9 @@ export interface KnowledgeDocument {
   readonly body: string;
   readonly complaints: readonly string[];
 }
+
+/** The page ID that ends the name of an exported file: Notion's, then Confluence's. */
+export const EXPORT_ID = /[ -][\da-f]{32}(?=\.\w+$|$)|_\d{5,}(?=\.html?$)/i;
 
 const MAX_VALUE_LENGTH = 300;
 /** Leading lines are searched for metadata such as `**Date:** 2024-05-03` or `| Host | kv-1 |`. */
@@ -33,9 +38,11 @@ export function parseKnowledgeDocument(path: string, text: string): KnowledgeDoc
   const date = facts.date?.[0];
   const read = date === undefined ? null : parseHumanDate(date);
   const title = facts.title?.[0] ?? findTitle(body) ?? name.split('/').at(-1) ?? name;
+  const pageId = EXPORT_ID.exec(path)?.[0].slice(1) ?? /(?:^|\/)(\d{5,})\.html$/.exec(path)?.[1];
   return {
     path,
     name,
+    ...(pageId && { pageId }),
     title: toOneLine(title, 160),
     at: typeof read === 'object' && read !== null ? read.at : findDateInPath(name),
     facts,

@@ -1,21 +1,34 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { PostMortemDraftResult, RecalledKnowledge } from '../domain/diagnosis/memory.js';
+import { redact } from '../domain/text/redact.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import { type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
+import { type FoundRunbook, findRunbook } from './find-runbook.js';
 import { createFolderReader, type KnowledgeFolder } from './folder.js';
 import { readForgotten } from './forgotten.js';
 import { parseDraftMarker } from './incident.js';
 import { draftPostMortem, hashDraft } from './post-mortem.js';
 import { type RecallQuery, recallKnowledge } from './recall.js';
 import { buildSearchIndex, type KnowledgeSearch } from './search.js';
+import { type DocumentSection, splitSections } from './sections.js';
 import { writeUserFile } from './write-user-file.js';
+
+/** A whole document as Markdown, with its secrets redacted. */
+export interface OpenedDocument extends Pick<KnowledgeDocument, 'name' | 'title' | 'at' | 'complaints'> {
+  readonly text: string;
+  readonly sections: readonly DocumentSection[];
+}
 
 /** A team's knowledge base, stored as files in a folder that the team owns. */
 export interface KnowledgeBase {
   /** Returns all documents except those excluded in `forgotten.yaml`. */
   read(): Promise<KnowledgeFolder & { readonly search: KnowledgeSearch }>;
   recall(question: RecallQuery): Promise<Omit<RecalledKnowledge, 'settings'>>;
+  /** Finds the one document that a URL, path, title or alert name refers to. */
+  findRunbook(reference: string): Promise<FoundRunbook | null>;
+  /** `id` is a document's name, or anything that `findRunbook` accepts. It is never used as a file path. */
+  open(id: string): Promise<OpenedDocument | null>;
   findDocumentMentioning(setting: string): Promise<string | null>;
   /** Leaves an edited draft alone. `error` is the message that the service reported during the incident. */
   draftPostMortem(ticket: Ticket, error?: string): Promise<PostMortemDraftResult>;
@@ -40,6 +53,15 @@ export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBas
   return {
     read,
     recall: async (question) => recallKnowledge(await read(), question),
+    findRunbook: async (reference) => findRunbook((await read()).documents, reference),
+    async open(id) {
+      const { documents } = await read();
+      const document = documents.find(({ name }) => name === id) ?? findRunbook(documents, id)?.document;
+      if (!document) return null;
+      const { name, title, at, body, complaints } = document;
+      const { text } = redact(body, { known: [] });
+      return { name, title: redact(title, { known: [] }).text, at, complaints, text, sections: splitSections(text) };
+    },
     async findDocumentMentioning(setting) {
       const key = setting.split('.').at(-1) ?? setting;
       const { documents } = await read();

@@ -73,7 +73,7 @@ export const METADATA_FIELDS = {
 export type MetadataField = keyof typeof METADATA_FIELDS;
 
 /** Normalizes text to lower-case letters and digits of any script. */
-const normalizeFieldName = (text: string): string =>
+export const normalizeName = (text: string): string =>
   text
     .normalize('NFKD')
     .replace(/[^\p{L}\p{N}]/gu, '')
@@ -81,9 +81,9 @@ const normalizeFieldName = (text: string): string =>
 
 const FIELDS_BY_ALIAS: ReadonlyMap<string, MetadataField> = new Map(
   (Object.keys(METADATA_FIELDS) as MetadataField[]).flatMap((fact) =>
-    METADATA_FIELDS[fact].map((name) => [normalizeFieldName(name), fact] as const),
+    METADATA_FIELDS[fact].map((name) => [normalizeName(name), fact] as const),
   ),
 );
 
 export const findMetadataField = (written: string): MetadataField | null =>
-  FIELDS_BY_ALIAS.get(normalizeFieldName(written)) ?? null;
+  FIELDS_BY_ALIAS.get(normalizeName(written)) ?? null;
