@@ -15,6 +15,7 @@ import type { RecalledKnowledge } from '../diagnosis/memory.js';
 import type { Objection } from '../diagnosis/objection.js';
 import { INITIAL_PROGRESS, type Progress } from '../diagnosis/progress.js';
 import type { PastProposal } from '../diagnosis/reasoner-input.js';
+import type { ObservedRecovery } from '../drift/recovery.js';
 import { ALONE, type Place } from '../fleet/members.js';
 import type { Instant, ProposalId, TicketId } from '../ids.js';
 import type { FileOrigin, ReturnedChange } from '../lasting/origin.js';
@@ -119,6 +120,8 @@ export interface Ticket {
   readonly failedRecovery?: Instant;
   /** Set if the ticket was resolved by a person's work and not by Medic's repair. */
   readonly fixedBy?: ManualWork;
+  /** Set when the ticket closes, if its symptoms cleared without a step of Medic's. */
+  readonly recovery?: ObservedRecovery;
   readonly brief: string | null;
   /** The user who took over the ticket. Omitted while Medic owns it. */
   readonly taken?: Takeover;
