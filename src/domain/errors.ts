@@ -90,6 +90,10 @@ export const ERRORS = {
     what: 'The decision refers to a different plan, or the facts that the plan was based on have changed.',
     next: 'Review the current plan and decide again.',
   },
+  MEDIC_RATING_REFUSED: {
+    what: 'The rating was not recorded.',
+    next: 'Read the ticket again, and rate the diagnosis that it shows.',
+  },
   MEDIC_AMEND_SHAPE: {
     what: 'The amended plan has an invalid format.',
     next: 'See docs/tickets.md#amend-a-plan for the plan format.',

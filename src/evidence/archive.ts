@@ -15,6 +15,7 @@ import type { ArchiveRecord } from './archive-record.js';
 import { openClosedRecordsCache } from './closed-records.js';
 import { openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
+import { openRatings, type Ratings } from './ratings.js';
 import { isUnreadableRecord, type OnUnreadable, skipUnreadable } from './unreadable-record.js';
 
 /** The permanent record of a ticket that ended or was handed over. It outlasts Temporal's history retention. */
@@ -43,6 +44,7 @@ export type ArchivedSummary = Omit<ArchivedTicket, 'history'>;
  * `MEDIC_ARCHIVE_UNREADABLE`.
  */
 export interface Archive {
+  readonly ratings: Ratings;
   /**
    * Writes the record and the report, and returns the report's path. It is safe to repeat. The last write wins, except
    * that a late retry cannot replace a closed record with an open one from the same run. A record from another run is
@@ -133,6 +135,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   const ids = async () => sortTicketIds(await allIds());
 
   return {
+    ratings: openRatings(objects),
+
     // Run saves one at a time, because each save reads the existing record and relies on it not changing. Two saves can
     // be requested at once if a ticket ends while its handoff is still being saved.
     save: (archived) => oneByOne(() => save(archived)),
