@@ -44,8 +44,8 @@ export function parseDiffPath(
     return request && { ...request, isAlone: true };
   }
   const isPeerCheck = path.endsWith(PEER_CHECK_SUFFIX);
-  const [, node, key, line] =
-    /^\/nodes\/([^/?]+)(?:\?fact=(.+?)(?:&line=(.+))?)?$/s.exec(
+  const [, node, key, line, faulty] =
+    /^\/nodes\/([^/?]+)(?:\?fact=(.+?)(?:&line=(.+)|&faulty=(.+))?)?$/s.exec(
       isPeerCheck ? path.slice(0, -PEER_CHECK_SUFFIX.length) : path,
     ) ?? [];
   try {
@@ -55,6 +55,7 @@ export function parseDiffPath(
       node: decodeURIComponent(node),
       ...(fact && { fact }),
       ...(line && { line: decodeURIComponent(line) }),
+      ...(faulty && { faulty: decodeURIComponent(faulty) }),
       ...(isPeerCheck && { isPeerCheck }),
     };
   } catch {

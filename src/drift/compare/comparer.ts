@@ -78,6 +78,8 @@ export interface FactRequest {
    * path of a key. For a mount, it is a mount option.
    */
   readonly line?: string;
+  /** A value, or a trimmed line of a file. If it is set, any other value counts as healthy, even a new one. */
+  readonly faulty?: string;
   /** True if this node is being read only as a healthy peer, for comparison with the node under repair. */
   readonly isPeerCheck?: boolean;
 }
@@ -194,7 +196,7 @@ export class NodeComparer {
 
   async checkFact(
     target: NodeInCluster,
-    { fact, line, isPeerCheck }: FactRequest,
+    { fact, line, faulty, isPeerCheck }: FactRequest,
     signal?: AbortSignal,
   ): Promise<FactResult> {
     const { collection, context } = await this.#read(target, signal, {
@@ -210,6 +212,8 @@ export class NodeComparer {
     const isReference = isHealthy && isPeerCheck;
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
     if (verdict.outcome === 'same') return { answer: 'same' };
+    if (verdict.outcome === 'differs' && faulty !== undefined)
+      return { answer: hasFaultyValue(verdict.difference, faulty) ? 'differs' : 'same' };
     if (verdict.outcome === 'differs')
       return { answer: line !== undefined && isPartRestored(verdict.difference, line) ? 'same' : 'differs' };
     const isUnused = entry !== undefined && !(baseline && getFact(baseline.latest, fact));
@@ -326,6 +330,11 @@ function listUnreadFiles({ failure, notChecked }: Collection, { current, baselin
     .filter((name) => current.inodes[name]?.type === 'file' && isRead(baseline.latest, name) && !isRead(current, name))
     .filter((name) => !notChecked.some(({ what }) => what.endsWith(name)))
     .map((name) => ({ what: `contents of ${name}`, why: 'the file could not be read' }));
+}
+
+function hasFaultyValue({ kind, current, hunks }: Difference, faulty: string): boolean {
+  if (kind !== 'file') return current === faulty;
+  return hunks?.some((hunk) => hunk.current.some((line) => line.trim() === faulty)) ?? true;
 }
 
 function isPartRestored({ kind, current, hunks, syntaxError }: Difference, part: string): boolean {

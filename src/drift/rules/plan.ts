@@ -19,13 +19,13 @@ export interface RevertPlan {
   readonly left: readonly { readonly finding: Finding; readonly whyNot: string }[];
 }
 
-const isActivation = (change: Change): boolean =>
+export const isActivation = (change: Change): boolean =>
   change.kind === 'run-operation' || (change.kind === 'control-unit' && change.unit === undefined);
 
 const isRestart = (change: Change | undefined): boolean =>
   change?.kind === 'control-unit' && change.operation === 'restart';
 
-const toStep = (change: Change, target: Target): ChangeStep => ({
+export const toStep = (change: Change, target: Target): ChangeStep => ({
   kind: 'change',
   describe: describeChange(change, target),
   change,
@@ -100,7 +100,7 @@ function nameActivation(comparison: Comparison, change: Change | undefined): str
   return change && hasCrashed(comparison) ? 'start' : null;
 }
 
-const NODE_KINDS: readonly Change['kind'][] = ['set-process-limit', 'set-memory-limit', 'set-service-setting'];
+export const NODE_KINDS: readonly Change['kind'][] = ['set-process-limit', 'set-memory-limit', 'set-service-setting'];
 
 /** Starting a unit that is running only makes systemd read its files again, which it must do before its next restart. */
 function planStart({ comparison, suspect }: Finding, changes: readonly Change[]): Change | undefined {

@@ -62,6 +62,23 @@ const MAX_CHANGES = 8;
 export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
   const objection = findObjection(suspect, comparison);
   if (objection !== null) return { whyNot: objection };
+  const plan = planChanges(suspect, comparison);
+  if ('whyNot' in plan) return plan;
+  const changes = [...listJobStops(suspect, plan.changes), ...plan.changes];
+  const activation = planActivation(
+    suspect.map(({ difference, lines }) =>
+      lines.length > 0 ? { ...difference, hunks: lines.map(({ hunk }) => hunk) } : difference,
+    ),
+    comparison,
+  );
+  if (activation) changes.push(activation);
+  return changes.length <= MAX_CHANGES
+    ? { changes }
+    : { whyNot: `reverting the change takes more than ${MAX_CHANGES} steps` };
+}
+
+/** Plans the steps that give each difference its healthy value, without a reload or restart. */
+export function planChanges(suspect: Suspect, comparison: Comparison): Revert {
   const keepsVolume = suspect.some(
     ({ difference }) => difference.filledBy || (difference.kind === 'mount' && difference.current !== null),
   );
@@ -83,17 +100,7 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
   }
   changes.push(...trees.map(({ change }) => change));
   changes.sort((a, b) => getPhase(a) - getPhase(b));
-  changes.unshift(...listJobStops(suspect, changes));
-  const activation = planActivation(
-    suspect.map(({ difference, lines }) =>
-      lines.length > 0 ? { ...difference, hunks: lines.map(({ hunk }) => hunk) } : difference,
-    ),
-    comparison,
-  );
-  if (activation) changes.push(activation);
-  return changes.length <= MAX_CHANGES
-    ? { changes }
-    : { whyNot: `reverting the change takes more than ${MAX_CHANGES} steps` };
+  return { changes };
 }
 
 /** A job that would restore the fault is stopped first, so that it cannot run between two steps. */

@@ -1,0 +1,209 @@
+import type { Step } from '../approval/proposal.js';
+import type { Change } from '../changes/change.js';
+import type { PastProposal } from '../diagnosis/reasoner-input.js';
+import type { Ticket } from '../ticket/ticket.js';
+import type { TimelineEvent } from '../ticket/timeline.js';
+import { type Difference, EXISTENCE_KINDS, type FactKind } from './comparison.js';
+import type { NodeRecovery } from './recovery.js';
+
+/** How a plan that did not run compares with what was done instead. It never counts as a verified repair. */
+export type Agreement = 'same' | 'partly' | 'different';
+
+interface TicketRecord {
+  readonly ticket: Ticket;
+  /** The complete timeline of an archived ticket. */
+  readonly trail?: readonly TimelineEvent[];
+}
+
+/** Something that is changed on a host. Without a `value`, any new value agrees. */
+interface Effect {
+  readonly item: string;
+  readonly value?: string | null;
+}
+
+/** These follow from a process that starts or ends, or from another change. */
+export const CONSEQUENCE_KINDS: readonly FactKind[] = ['listener', 'lock', 'space', 'data', 'unit', 'limit'];
+
+/** Starting, restarting and reloading a node count as the same step. */
+const ACTIVATE = 'activate ';
+
+/** Returns `undefined` if there was no such plan, nobody was seen to act, or the plan's effect cannot be observed. */
+export function compareWithRecovery(record: TicketRecord): Agreement | undefined {
+  const { recovery, subject } = record.ticket;
+  if (!recovery) return undefined;
+  const done = recovery.nodes.flatMap((node) => listObserved(node).map((effect) => locate(effect, node)));
+  const planned: Effect[] = [];
+  for (const { service = subject, target, change } of listUnrunSteps(record)) {
+    const node = recovery.nodes.find((one) => one.service === service && one.node === target);
+    const effect = node?.brokenAt && change && getEffect(change, node);
+    if (!node || !effect) return undefined;
+    const located = locate(effect, node);
+    const isSeen = done.some(({ item }) => item === located.item);
+    if (!isSeen && !isActivation(effect) && node.notChecked.length > 0) return undefined;
+    planned.push(located);
+  }
+  return planned.length > 0 && done.length > 0 ? compareEffects(planned, done) : undefined;
+}
+
+const PHRASES: Readonly<Record<Agreement, string>> = {
+  same: 'matches',
+  partly: 'partly matches',
+  different: 'differs from',
+};
+
+export function describeAgreement(ticket: Ticket): readonly string[] {
+  const [plan, agreement] = [findUnrunPlan(ticket), compareWithRecovery({ ticket })];
+  return plan && agreement
+    ? [`Medic's plan #${plan.number} did not run, and ${PHRASES[agreement]} what was done: ${plan.title}`]
+    : [];
+}
+
+const isActivation = ({ item }: Effect): boolean => item.startsWith(ACTIVATE);
+
+/** Nodes on one host share its files, its network and its processes. */
+const locate = (effect: Effect, { host, node }: NodeRecovery): Effect => ({
+  ...effect,
+  item: `${effect.item} on ${host ?? node}`,
+});
+
+/** Nearly every repair ends in a restart, so sharing only that is no agreement if either side did more. */
+function compareEffects(planned: readonly Effect[], done: readonly Effect[]): Agreement {
+  const main = [...planned, ...done].every(isActivation) ? planned : planned.filter((one) => !isActivation(one));
+  if (!main.some((one) => done.some(({ item }) => item === one.item))) return 'different';
+  const isIn = (others: readonly Effect[]) => (one: Effect) =>
+    others.some(
+      ({ item, value }) => item === one.item && (value === one.value || [value, one.value].includes(undefined)),
+    );
+  return main.every(isIn(done)) && done.every(isIn(planned)) ? 'same' : 'partly';
+}
+
+function findUnrunPlan({ proposals }: Ticket): PastProposal | undefined {
+  const last = proposals.findLast(({ by, end }) => by === undefined && end !== 'returned');
+  return last?.end === 'ran' || last?.end === 'undone' || last?.hasPartlyRun ? undefined : last;
+}
+
+type PlannedChange = Change | { readonly kind: 'resume' } | { readonly kind: 'rewrite'; path: string; value: string };
+
+function listUnrunSteps({
+  ticket,
+  trail = ticket.trail.events,
+}: TicketRecord): readonly (Pick<Step, 'service' | 'target'> & { readonly change?: PlannedChange })[] {
+  const plan = findUnrunPlan(ticket);
+  const event = trail.findLast((one) => one.type === 'proposed' && one.proposal.number === plan?.number);
+  const steps = event?.type === 'proposed' ? event.proposal.steps.filter(({ isCheck }) => !isCheck) : [];
+  // A refused plan may not have been prepared in full.
+  if (plan?.changes && plan.changes.length > steps.length) return plan.changes;
+  return steps.map((step) => ({ ...step, target: step.change?.node ?? step.target, change: getChange(step) }));
+}
+
+/** The actions that every type of service has for its processes are commands, not typed changes. */
+function getChange({ change: prepared, action }: Step): PlannedChange | undefined {
+  if (prepared?.change.kind === 'restore-file') {
+    const list = (sign: string) => prepared.diff.flatMap((line) => (line.startsWith(sign) ? line.slice(2) : []));
+    const value = summariseEdit(list('- '), list('+ '));
+    return value === '' ? prepared.change : { kind: 'rewrite', path: prepared.change.path, value };
+  }
+  if (prepared) return prepared.change;
+  if (/^(re)?start-[\w-]+$/.test(action ?? '')) return { kind: 'control-unit', operation: 'start' };
+  return /^resume-(node|process)$/.test(action ?? '') ? { kind: 'resume' } : undefined;
+}
+
+function getEffect(change: PlannedChange, { node, restarts }: NodeRecovery): Effect | undefined {
+  switch (change.kind) {
+    case 'edit-file': {
+      const list = (side: 'old' | 'new') => change.edits.flatMap((edit) => edit[side].split('\n'));
+      return { item: change.path, value: summariseEdit(list('old'), list('new')) };
+    }
+    case 'rewrite':
+      return { item: change.path, value: change.value };
+    case 'create-file':
+      return { item: change.path, value: summariseEdit([], change.content.split('\n')) };
+    case 'restore-file':
+    case 'create-directory':
+      return { item: change.path };
+    case 'move':
+      return change.to === undefined ? { item: change.path, value: null } : { item: change.to };
+    case 'set-symlink':
+      return { item: change.path, value: `symlink to ${change.to}` };
+    case 'set-owner':
+      return { item: `owner ${change.path}`, value: change.owner };
+    case 'set-mode':
+      return { item: `mode ${change.path}`, value: change.mode.padStart(4, '0') };
+    case 'set-attribute':
+      return { item: `attribute ${change.path}` };
+    case 'mount':
+      return { item: `mount ${change.path}` };
+    case 'network':
+      return { item: `${change.table} ${change.entry}`, value: change.operation === 'add' ? 'present' : null };
+    case 'set-interface':
+      return { item: `interface ${change.device} ${change.setting}`, value: change.value };
+    case 'set-sysctl':
+      return { item: `sysctl ${change.name}`, value: change.value };
+    case 'set-service-setting':
+      return { item: `setting ${change.name}`, value: change.value };
+    case 'resume':
+      return { item: `resume ${node}` };
+    case 'signal-process':
+      if (change.signal === 'HUP') return undefined;
+      return { item: change.signal === 'CONT' ? `resume ${node}` : `end ${change.pid}` };
+    case 'run-operation':
+      return change.name === 'reload' ? { item: ACTIVATE + node } : undefined;
+    case 'control-unit': {
+      const unit = change.unit?.replace(/\.service$/, '');
+      if (change.operation === 'stop' && unit) return { item: `stop ${unit}` };
+      const isOwn = !unit || restarts.some((one) => one.isOwn && one.unit === unit);
+      return change.operation.endsWith('start') ? { item: ACTIVATE + (isOwn ? node : unit) } : undefined;
+    }
+    default:
+      return undefined;
+  }
+}
+
+function listObserved(recovery: NodeRecovery): readonly Effect[] {
+  const { node, differences, resumed } = recovery;
+  const { units, processes } = listInterventions(recovery);
+  return [
+    ...differences
+      .filter(({ kind }) => !CONSEQUENCE_KINDS.includes(kind))
+      .map(toEffect)
+      .filter(({ item, value }) => !item.startsWith('/') || value !== ''),
+    ...units.map(({ action, unit, isOwn }) => ({
+      item: action === 'stop' ? `stop ${unit}` : ACTIVATE + (isOwn ? node : unit),
+    })),
+    ...processes.map(({ pid }) => ({ item: `end ${pid}` })),
+    ...(resumed.length > 0 ? [{ item: `resume ${node}` }] : []),
+  ];
+}
+
+/** Lists the last thing that someone did to each unit, and the processes that did not just end with such a unit. */
+export function listInterventions({ restarts, ended }: NodeRecovery) {
+  const asked = restarts.filter(({ isAutomatic }) => !isAutomatic);
+  const units = [...new Map(asked.map((event) => [event.unit, event])).values()];
+  const processes = ended.filter(
+    ({ unit, parent }) =>
+      !ended.some(({ pid }) => pid === parent) && !units.some((one) => one.unit === unit?.replace(/\.service$/, '')),
+  );
+  return { units, processes };
+}
+
+function toEffect({ kind, name, healthy, hunks }: Difference): Effect {
+  const item = EXISTENCE_KINDS.includes(kind) ? name : `${kind} ${name}`;
+  if (!hunks || healthy === null) return { item, value: healthy };
+  const before = hunks.flatMap(({ revert, current }) => revert?.old.split('\n') ?? current);
+  const after = hunks.flatMap((hunk) => hunk.revert?.new.split('\n') ?? hunk.healthy);
+  // Lines that differ only in a secret look equal.
+  return { item, value: summariseEdit(before, after) || (hunks.every(({ revert }) => revert) ? '' : healthy) };
+}
+
+/** Leaves out context, comments and spacing, in which two edits to the same effect may differ. */
+function summariseEdit(before: readonly string[], after: readonly string[]): string {
+  const [old = [], added = []] = [before, after].map((lines) =>
+    lines.map((line) => line.trim().replace(/\s+/g, ' ')).filter((line) => !/^(#|;|\/\/|$)/.test(line)),
+  );
+  const removed: string[] = [];
+  for (const line of old) {
+    if (added.includes(line)) added.splice(added.indexOf(line), 1);
+    else removed.push(line);
+  }
+  return [...removed.map((line) => `-${line}`), ...added.map((line) => `+${line}`)].sort().join('\n');
+}

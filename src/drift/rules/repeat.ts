@@ -1,0 +1,86 @@
+import { toCanonicalJson } from '../../domain/canonical.js';
+import type { Change } from '../../domain/changes/change.js';
+import { CONSEQUENCE_KINDS, listInterventions } from '../../domain/drift/agreement.js';
+import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import type { NodeRecovery, ObservedRecovery } from '../../domain/drift/recovery.js';
+import { MASK } from '../../domain/text/redact.js';
+import { isInert } from '../compare/hunks.js';
+import type { RankedDifference } from '../rank/rank.js';
+import { isActivation, NODE_KINDS, toStep } from './plan.js';
+import { planChanges } from './revert.js';
+
+interface RecoveredNode {
+  readonly recovery: NodeRecovery;
+  /** The node during the fault, compared with itself after the recovery. */
+  readonly comparison?: Comparison;
+}
+
+/** As many as a playbook can have. */
+const MAX_STEPS = 8;
+
+/**
+ * Turns an observed recovery into typed steps, by "reverting" each broken node to its recovered state. Sudo commands
+ * are never copied. Returns `undefined` unless every observed change has a step.
+ *
+ * @param subject - The ticket's service.
+ */
+export function planRepeat(subject: string, nodes: readonly RecoveredNode[]): ObservedRecovery['steps'] {
+  const steps = new Map<string, NonNullable<ObservedRecovery['steps']>[number]>();
+  for (const { recovery, comparison } of nodes) {
+    const { service, node, host } = recovery;
+    const neighbours = nodes.flatMap((one) => (one.recovery.host === host ? one.recovery.restarts : []));
+    const restarts = recovery.restarts.filter(
+      ({ isOwn, unit }) => isOwn || !neighbours.some((other) => other.isOwn && other.unit === unit),
+    );
+    const changes = listChanges({ ...recovery, restarts }, comparison);
+    if (!changes) return undefined;
+    for (const change of changes) {
+      const isOwn = isActivation(change) || NODE_KINDS.includes(change.kind);
+      const key = toCanonicalJson([isOwn ? [service, node] : host, change]);
+      if (!steps.has(key)) steps.set(key, { ...toStep(change, node), ...(service !== subject && { service }) });
+    }
+  }
+  const all = [...steps.values()].sort((a, b) => Number(isActivation(a.change)) - Number(isActivation(b.change)));
+  return all.length > 0 && all.length <= MAX_STEPS && !JSON.stringify(all).includes(MASK) ? all : undefined;
+}
+
+function listChanges(recovery: NodeRecovery, comparison: Comparison | undefined): readonly Change[] | null {
+  const { units, processes } = listInterventions(recovery);
+  if (!comparison) return units.length + recovery.commands.length === 0 ? [] : null;
+  const hasNewProcess = recovery.restarts.some(({ isOwn, action }) => isOwn && action !== 'reload');
+  const hasFile = comparison.differences.some(({ kind }) => kind === 'file');
+  const isOwnChange = ({ kind }: Difference) =>
+    !CONSEQUENCE_KINDS.includes(kind) ||
+    (kind === 'unit' && !hasFile) ||
+    (kind === 'limit' && !hasNewProcess) ||
+    (kind === 'space' && processes.length === 0);
+  const [first, ...others] = comparison.differences.filter(isOwnChange).flatMap(selectEdits);
+  const plan = first ? planChanges([first, ...others], comparison) : { changes: [] };
+  const foreign = units.filter(({ isOwn }) => !isOwn);
+  if ('whyNot' in plan) return null;
+  const changes = [
+    ...processes.map(({ pid, program }): Change => ({ kind: 'signal-process', pid, program, signal: 'TERM' })),
+    ...recovery.resumed.map(({ pid, program }): Change => ({ kind: 'signal-process', pid, program, signal: 'CONT' })),
+    ...plan.changes,
+  ];
+  for (const { unit, action } of foreign) {
+    if (action === 'reload') return null;
+    changes.push({ kind: 'control-unit', unit, operation: action });
+  }
+  const own = units.find(({ isOwn }) => isOwn);
+  if (own?.action === 'stop') return null;
+  // A service manager that started the node by itself may have given up by the next time.
+  if (hasNewProcess && (own || changes.length > 0)) return [...changes, { kind: 'control-unit', operation: 'restart' }];
+  if (!own) return changes;
+  return comparison.canReload ? [...changes, { kind: 'run-operation', name: 'reload' }] : null;
+}
+
+/** Takes every edit of a file, except those that only change comments. */
+function selectEdits(difference: Difference): readonly RankedDifference[] {
+  const { hunks, healthy, current } = difference;
+  const lines = (hunks ?? [])
+    .filter((hunk) => ![...hunk.healthy, ...hunk.current].every(isInert))
+    .map((hunk) => ({ ...hunk, hunk, offset: 0, isWholeHunk: true as const, signals: [] }));
+  const isCommentOnly = hunks && lines.length === 0 && healthy !== null && current !== null;
+  return isCommentOnly ? [] : [{ difference, lines, score: 0, reasons: [], message: null }];
+}
