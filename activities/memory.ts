@@ -29,9 +29,16 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
   return {
     async recall({ ticket, violations }) {
       const subject = getTicketSubject(ticket);
-      const { modes } = getSubjectContext(subjectContexts, subject).subject;
-      const causes = modes.map(({ id, title }) => ({ class: id, title }));
-      const question = { subject, ticket, violations, causes, now: instant(now()) };
+      const context = getSubjectContext(subjectContexts, subject);
+      const causes = context.subject.modes.map(({ id, title }) => ({ class: id, title }));
+      const question = {
+        subject,
+        ticket,
+        violations,
+        causes,
+        now: instant(now()),
+        hasModel: context.reasoner.name !== 'rules',
+      };
       const [found, odd] = await Promise.all([knowledge.recall(question), settings(subject)]);
       const named = odd.map(async (one): Promise<NonDefaultSetting> => {
         const name = await knowledge.findDocumentMentioning(one.name);

@@ -30,7 +30,7 @@ export type ProbeRunner = (ticket: TicketId, id: EvidenceId, probe: Probe) => Pr
 
 /** Tests `faultWhen` on the redacted output, so that it cannot be used to guess a secret. */
 export function createProbeRunner(deps: QueryDeps, { isPeerCheck = false } = {}): ProbeRunner {
-  const { look } = createQueryActivities(deps);
+  const { look } = createQueryActivities({ ...deps, knowledge: undefined });
   return async (ticket, id, { call, faultWhen }) => {
     const evidence = await look({ ticket, id, call: setPeerCheck(call, isPeerCheck) });
     const body = await deps.evidence.get(evidence.sha256);

@@ -4,6 +4,7 @@ import type { Evidence, QueryFailure } from '../src/domain/diagnosis/evidence.js
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
 import { type Call, ESTATE_API, type HttpCall, type ShellCall } from '../src/domain/diagnosis/query.js';
+import { isKnowledgeQuery } from '../src/domain/diagnosis/runbook.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { redact } from '../src/domain/text/redact.js';
@@ -13,6 +14,8 @@ import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
 import { runFilteredRead } from '../src/host/filtered-read.js';
 import type { Host } from '../src/host/host.js';
+import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
+import { answerKnowledgeQuery } from '../src/knowledge/query.js';
 import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
 import { serializeState } from '../src/subject/definition.js';
 import { findOutage, listNodeKinds } from '../src/subject/health.js';
@@ -27,6 +30,8 @@ import { getSubjectContext, type SubjectContext } from './subject-context.js';
 
 export interface QueryDeps extends RouteDeps, NeighbourDeps {
   readonly evidence: EvidenceStore;
+  /** Omitted where only the service itself may answer, as for a probe. */
+  readonly knowledge?: KnowledgeBase;
   readonly secrets: readonly string[];
   readonly onQuery: (call: Call) => void;
 }
@@ -52,7 +57,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       const began = deps.now();
       const answer = finishResponse(route, call, await runQuery({ ...deps, secrets }, { ...route, own }, call));
       deps.onQuery(call);
-      const isAnswer = isSuccessful(call, answer);
+      const isAnswer = isSuccessful(call, answer) && !isKnowledgeQuery(call);
       const responseSummary = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
       const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;
       const seenAt = context.getViewLink?.(call);
@@ -144,6 +149,7 @@ function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {
 
 /** Hides customer data, which in a command's output may be that of any service on the host, and adds the advice. */
 function finishResponse({ owner, residents, advice }: Route, call: Call, answer: QueryResponse): QueryResponse {
+  if (isKnowledgeQuery(call)) return answer;
   const contexts = [owner, ...(call.kind === 'shell' ? residents.map(({ context }) => context) : [])];
   // Masking twice is not harmless, and services of one type mask alike.
   const byType = new Map(contexts.map(({ learning, subject }) => [learning?.type ?? subject.name, subject]));
@@ -154,7 +160,10 @@ function finishResponse({ owner, residents, advice }: Route, call: Call, answer:
   };
 }
 
-type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | keyof QueryFailure>;
+type QueryResponse = Pick<
+  Parameters<typeof describeEvidence>[0],
+  'host' | 'exit' | 'body' | 'says' | 'document' | keyof QueryFailure
+>;
 
 type TicketRoute = Route & { readonly own: SubjectContext };
 
@@ -172,6 +181,12 @@ async function runQuery(deps: QueryDeps, route: TicketRoute, call: Call): Promis
 async function runHttpQuery(deps: QueryDeps, route: TicketRoute, call: HttpCall): Promise<QueryResponse> {
   const refused = deps.getRefusalReason(route.owner, call);
   if (refused) return failedResponse(call.node ?? call.api, refused);
+  if (isKnowledgeQuery(call)) {
+    const { knowledge, secrets } = deps;
+    if (!knowledge) return failedResponse(call.api, 'a document does not show the state of the service');
+    const reader = { knowledge, secrets, subject: route.own.subject.name };
+    return { host: call.api, ...(await answerKnowledgeQuery(reader, call.path)) };
+  }
   const { node, status, body, failure, unavailable, connection } =
     call.api === ESTATE_API
       ? await answerEstateQuery(deps, route, call)

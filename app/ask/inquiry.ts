@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createQueryActivities, type QueryDeps } from '../../activities/query.js';
 import { createReasoningActivities } from '../../activities/reasoning.js';
 import { getSubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
+import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
@@ -18,6 +19,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
+import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { getProcessIdentity } from '../../src/util/process-identity.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { listOwnSecrets } from '../config/claude.js';
@@ -68,6 +70,7 @@ export interface Inquiry {
   readonly secrets: readonly string[];
   readonly subjectContexts: SubjectContexts;
   readonly evidence: EvidenceStore;
+  readonly knowledge: KnowledgeBase;
   query(subject: string, call: Call): Promise<Evidence>;
   /**
    * Returns the cluster state. The first call for a service retries, up to a limit, until every health check can be
@@ -121,8 +124,15 @@ function createInquiry(
   settings: WorkerSettings,
   deps: Pick<QueryDeps, 'subjectContexts' | 'evidence' | 'secrets'>,
 ): Inquiry {
+  const knowledge = createKnowledgeBase(async () =>
+    resolveKnowledgeFolder(await loadMedicConfig(settings.configFile), {
+      ...settings,
+      otherwise: settings.knowledgeDir,
+    }),
+  );
   const { look, lookAtPicture } = createQueryActivities({
     ...deps,
+    knowledge,
     now: Date.now,
     getRefusalReason: createReadOnlyCheck(buildSelfScope(settings)),
     onQuery: () => {},
@@ -135,6 +145,7 @@ function createInquiry(
   return {
     ...deps,
     settings,
+    knowledge,
     query: (subject, call) => runInActivityContext(run, () => look({ ...next(subject), call })),
     async observeState(subject) {
       const see = () => runInActivityContext(run, () => lookAtPicture(next(subject)));

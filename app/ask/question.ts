@@ -8,6 +8,7 @@ import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
+import { listKnowledgeEvidence, listRunbookQueries } from '../../src/domain/diagnosis/runbook.js';
 import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Impact } from '../../src/domain/monitor/health.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
@@ -100,6 +101,7 @@ interface QuestionState
   readonly subjectContext: SubjectContext;
   readonly ticket: ReasonerInput['ticket'];
   readonly about: readonly Violation[];
+  readonly memory: ReasonerInput['memory'];
   readonly stateEvidence: Evidence[];
   readonly queries: Evidence[];
   observation: StateObservation;
@@ -132,6 +134,10 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
       : buildAssumedViolations(subject, { text, target, clusterState: seen });
   const nodes = target === null ? (subject.nodes?.(seen) ?? []).map((node) => node.name) : [target];
   const search = { subject: name, text, nodes, nowMs: Date.parse(now) };
+  const hasModel = subjectContext.reasoner.name !== 'rules';
+  const recall = { subject: name, violations: about, causes: [], now, hasModel };
+  // Like a ticket, a question is answered even if the documents cannot be read.
+  const recalled = hasModel ? await inquiry.knowledge.recall(recall).catch(() => undefined) : undefined;
   return {
     inquiry,
     question,
@@ -150,7 +156,11 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
     watched: assessWatched(subject.checks, seen),
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
     stateEvidence: [observation.evidence],
-    queries: await runQueries(inquiry, name, subject.initialQueries(about, seen)),
+    memory: recalled && { ...recalled, settings: [] },
+    queries: [
+      ...(await runQueries(inquiry, name, subject.initialQueries(about, seen))),
+      ...(await runQueries(inquiry, name, listRunbookQueries(recalled?.runbooks ?? [], []))),
+    ],
     hypotheses: [],
     transcript: null,
     usd: 0,
@@ -167,6 +177,7 @@ async function runReasonerTurn(questionState: QuestionState, turn: number): Prom
   questionState.hypotheses = updateHypotheses(questionState.hypotheses, reasonerResult.hypotheses, {
     turn,
     known,
+    documents: listKnowledgeEvidence(evidence),
   }).hypotheses;
   questionState.transcript = reasonerResult.transcript ?? questionState.transcript;
   questionState.usd += reasonerResult.usage.usd;
@@ -186,7 +197,7 @@ async function applyNextStep(questionState: QuestionState, step: NextStep): Prom
 }
 
 function buildReasonerInput(
-  { ticket, question, about, observation, hypotheses, transcript, quorum, impact }: QuestionState,
+  { ticket, question, about, observation, hypotheses, transcript, quorum, impact, memory }: QuestionState,
   turn: number,
   evidence: readonly Evidence[],
 ): ReasonerInput {
@@ -204,6 +215,7 @@ function buildReasonerInput(
     expected: observation.expected,
     others: [],
     neighbours: observation.neighbours,
+    memory,
     hypotheses,
     evidence,
     proposals: [],

@@ -1,6 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { listNotes } from '../../src/domain/summary/notes.js';
+import { summariseRunbooks } from '../../src/domain/summary/runbooks.js';
 import { readOpenStatus } from '../client/ticket-messages.js';
 import { amend } from './amend.js';
 import { type CardActions, promptForDecision } from './card-prompt.js';
@@ -53,7 +54,14 @@ async function readCard({ repository }: LiveSession, id: TicketId): Promise<Card
     throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} is not waiting for a decision (${status.phase})`);
   const ticket = await repository.ticket(id);
   const { hypotheses, evidence } = ticket;
-  return { status: { ...status, pending }, hypotheses, evidence, notes: listNotes(ticket), now: Date.now() };
+  return {
+    status: { ...status, pending },
+    hypotheses,
+    evidence,
+    notes: listNotes(ticket),
+    runbooks: summariseRunbooks(ticket),
+    now: Date.now(),
+  };
 }
 
 const createCardActions = (

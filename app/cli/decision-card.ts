@@ -8,6 +8,7 @@ import {
   type Section,
 } from '../../src/domain/render/card.js';
 import { formatNote, type Note } from '../../src/domain/summary/notes.js';
+import type { ShownRunbook } from '../../src/domain/summary/runbooks.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import type { TicketStatus } from '../../workflows/contract.js';
@@ -19,6 +20,7 @@ export interface CardView {
   readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   readonly notes?: readonly Note[];
+  readonly runbooks?: readonly ShownRunbook[];
   /** Current time, in epoch ms. */
   readonly now: number;
 }
@@ -26,10 +28,10 @@ export interface CardView {
 type PendingView = NonNullable<TicketStatus['pending']>;
 
 export function printCard(view: CardView, screen: Screen): void {
-  const { status, hypotheses, evidence, notes = [], now } = view;
+  const { status, hypotheses, evidence, notes = [], runbooks = [], now } = view;
   const { ticket: id, severity, symptom, pending } = status;
   // The approver's decision refers to a hash of this card. The hash covers everything on the card except people's notes,
-  // the downtime and the parts that depend on the current time.
+  // the runbooks, the downtime and the parts that depend on the current time.
   const [[, [ticket]], first, ...why] = buildRationaleSections({
     id,
     severity,
@@ -46,6 +48,11 @@ export function printCard(view: CardView, screen: Screen): void {
     screen,
     'downtime',
     describeDisruption(pending.steps).map(({ text }) => text),
+  );
+  printSection(
+    screen,
+    'runbook',
+    runbooks.map(({ text }) => text),
   );
   printSection(screen, 'notes', notes.map(formatNote));
   printSection(screen, 'no answer', [describeEscalation(listScheduledEvents(status), now)]);

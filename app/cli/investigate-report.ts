@@ -115,6 +115,7 @@ export function printReport(
 function listSections({
   facts,
   alert,
+  runbooks,
   advice,
   refusedPlan,
   repair,
@@ -132,6 +133,7 @@ function listSections({
     ['Also', alsoSupported.flatMap(({ name, claim }) => (name === 'alert' ? [] : claim))],
     ['Try', [...advice.slice(0, 1), ...steps]],
     ['Plan', repair ? [repair.title] : []],
+    ['', runbooks.map(({ text }) => `Runbook ${text}`)],
     ['', unchecked.length > 0 ? [`Not checked: ${formatNames(unchecked)}`] : []],
   ];
 }

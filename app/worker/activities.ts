@@ -131,6 +131,7 @@ function buildSharedDeps(deps: DiagnosisDeps) {
 export function createDiagnosisActivities(deps: DiagnosisDeps) {
   const { settings, client, dispatcher, subjectContexts, evidence, archive, health, metrics, now } = deps;
   const { policyDeps, queryDeps, journalDir } = buildSharedDeps(deps);
+  const knowledge = createKnowledgeBase(deps.getKnowledgeFolder);
   const hasNeedsAttribute = createNeedsAttributeCheck({ connection: client, namespace: client.options.namespace }, now);
   const options = resolve(settings.home) === resolve('.medic') ? '' : ` --home ${quoteIfNeeded(settings.home)}`;
   // Checking a whole policy loads every type of service, which would delay the first tickets of an outage.
@@ -178,12 +179,12 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
       now,
       evidence,
       settings: deps.settingsTracker?.listNonDefault ?? (async () => []),
-      knowledge: createKnowledgeBase(deps.getKnowledgeFolder),
+      knowledge,
     }),
     ...withHeartbeats(
       withRestarts(
         {
-          ...createQueryActivities(queryDeps),
+          ...createQueryActivities({ ...queryDeps, knowledge }),
           ...createProbeActivities(queryDeps),
           ...createPolicyActivities({
             ...policyDeps,

@@ -4,6 +4,7 @@ import { loadModels, type Models } from '../../src/config/models.js';
 import { loadPrompt, loadPromptAdditions } from '../../src/config/prompt.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
+import { KNOWLEDGE_API } from '../../src/domain/diagnosis/runbook.js';
 import { redact } from '../../src/domain/text/redact.js';
 import { listPromptPlaybooks, type PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
@@ -125,7 +126,7 @@ function buildCatalogue(
     ],
     adminCalls: subject.adminCalls ?? [],
     hosts,
-    apis: [...agent.looks.apis.filter(hasApi), ...(subject.tools ?? [])],
+    apis: [...agent.looks.apis.filter(hasApi), ...(subject.tools ?? []), KNOWLEDGE_API],
     programs: [...new Set([...(subject.exampleHostCommands?.() ?? []), ...agent.looks.programs])],
     context: subject.promptContext,
   };

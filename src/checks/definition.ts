@@ -170,6 +170,7 @@ export interface Check {
   /** The check's title. Its parameters are already substituted, but node placeholders are not. */
   readonly title: string;
   readonly advice?: string;
+  readonly runbook?: string;
   readonly impact?: string;
   readonly severity: Severity;
   readonly risk?: Risk;

@@ -48,12 +48,13 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
   const recorded = findRecordedCheck(state, invariant);
   if (!recorded) return { invariant, known: false, broken: [], unavailable: true };
   const { severity, risk, explains, passedAt, failing = [], pending = [], unknown = [] } = recorded;
-  const broken = failing.map(({ target, message, advice, isOwnAdvice }) => ({
+  const broken = failing.map(({ target, message, advice, isOwnAdvice, runbook }) => ({
     target,
     severity,
     message,
     ...(advice !== undefined && { advice }),
     ...(isOwnAdvice && { isOwnAdvice }),
+    ...(runbook && { runbook }),
     ...(risk && { risk }),
     ...(recorded.measure && { measure: recorded.measure }),
     ...((recorded.scope === 'cluster' || recorded.oneTicket) && { separate: true as const }),

@@ -236,6 +236,7 @@ function recordFailure(
     ...(values !== '' && {
       reason: condition === null ? values : `${values}; the check fails when ${redactor.redact(condition)}`,
     }),
+    ...(check.runbook && { runbook: check.runbook }),
     ...(advice !== undefined && { advice: fill(advice), ...(!isShipped(check) && { isOwnAdvice: true }) }),
     ...(impact !== undefined && { impact: fill(impact) }),
     ...(Object.keys(evidence).length > 0 && { evidence }),

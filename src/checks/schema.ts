@@ -147,6 +147,7 @@ export const CheckSchema = z
         "Named expressions. The title, advice and impact use their values as {{name}}, and a repair's parameters with `from: name`.",
       ),
     advice: text('What a person should do next.', 1_000),
+    runbook: text('The name, path or URL of a runbook in the knowledge base.', 300),
     impact: text(
       'What a failure means for clients, in one sentence. It may contain the same placeholders as `title`.',
       200,

@@ -26,6 +26,7 @@ export interface Observation extends QueryFailure {
   readonly excerpt?: string;
   /** URL at which a person can view this query's result. */
   readonly seenAt?: string;
+  readonly document?: string;
 }
 
 export interface DescribeDeps {
@@ -73,6 +74,7 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     tainted: seen.call !== null,
     ...(seen.seenAt && { seenAt: clean(seen.seenAt).text.slice(0, MAX_LINK) }),
     ...(alert && { alert }),
+    ...(seen.document && { document: clean(seen.document).text }),
     ...(failure && { failure: failure.text }),
     ...(seen.unavailable && { unavailable: true }),
     ...(seen.connection && { connection: seen.connection }),

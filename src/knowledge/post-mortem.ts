@@ -8,6 +8,7 @@ import { describeRecurrence, formatSetting } from '../domain/diagnosis/memory.js
 import { describeCall } from '../domain/diagnosis/query.js';
 import { msBetween } from '../domain/ids.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../domain/render/narrative.js';
+import { summariseRunbooks } from '../domain/summary/runbooks.js';
 import { formatAge } from '../domain/text/age.js';
 import { escapeMarkdown, formatInlineCode } from '../domain/text/markdown.js';
 import { describeManualFix } from '../domain/ticket/manual-fix.js';
@@ -27,6 +28,7 @@ export interface PostMortemDraft {
 export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft {
   const belief = getLeadingHypothesis(ticket.hypotheses);
   const cause = belief && isBackedByEvidence(belief) ? belief : null;
+  const runbooks = summariseRunbooks(ticket).map(({ text }) => formatObserved(text));
   const body = [
     `# ${escapeMarkdown(ticket.symptom)}`,
     '',
@@ -41,6 +43,7 @@ export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft
     ),
     ...formatSection('Open questions', listOpenQuestions(ticket, cause)),
     ...formatSection('What was done', listActions(ticket)),
+    ...(runbooks.length > 0 ? formatSection('Runbooks', runbooks) : []),
     ...formatNotes(ticket),
     ...formatSection('What was rolled back', listRollbacks(ticket)),
     ...formatSection('Timeline', formatTimeline(ticket)),

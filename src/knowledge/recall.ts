@@ -6,13 +6,20 @@ import {
   type RecalledKnowledge,
   type Recurrence,
 } from '../domain/diagnosis/memory.js';
+import type { HttpCall } from '../domain/diagnosis/query.js';
+import { KNOWLEDGE_API, type NamedRunbook } from '../domain/diagnosis/runbook.js';
 import { type Instant, msBetween, type Target } from '../domain/ids.js';
-import type { Violation } from '../domain/monitor/violation.js';
+import { sortBySeverity, type Violation } from '../domain/monitor/violation.js';
+import { formatFirst } from '../domain/render/format-values.js';
 import { toOneLine } from '../domain/text/plain-text.js';
+import { redact } from '../domain/text/redact.js';
+import { groupBy } from '../util/group-by.js';
 import { DAY_MS, formatDaysAgo } from './dates.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
+import { type FoundRunbook, findRunbook } from './find-runbook.js';
 import { getDocumentCause, type KnownCause } from './incident.js';
 import type { KnowledgeSearch } from './search.js';
+import { listWords, MAX_OPENED_BYTES } from './select-sections.js';
 
 export interface RecallQuery {
   readonly subject: string;
@@ -21,14 +28,21 @@ export interface RecallQuery {
   readonly violations: readonly Violation[];
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   readonly now: Instant;
+  /** Set if a model investigates. Unlike the rules, it can read documents. */
+  readonly hasModel?: boolean;
 }
 
 export interface KnowledgeIndex {
   readonly documents: readonly KnowledgeDocument[];
   readonly search: KnowledgeSearch;
+  readonly complaints: readonly string[];
 }
 
 const MAX_HITS = 5;
+const MAX_RUNBOOKS = 2;
+/** Each lookup compares every document, and a ticket can have hundreds of alerts. */
+const MAX_LOOKUPS = 20;
+const MAX_ABOUT_LENGTH = 160;
 const MAX_EXCERPT_LENGTH = 300;
 const MAX_DETAIL_LENGTH = 160;
 const MAX_SHARED_WORDS = 4;
@@ -48,11 +62,10 @@ interface Match {
 }
 
 /** Ranks past incidents and runbooks by symptom, node and cause first, and then by text similarity. */
-export function recallKnowledge(
-  { documents, search }: KnowledgeIndex,
-  question: RecallQuery,
-): Omit<RecalledKnowledge, 'settings'> {
-  const similarDocuments = findMatches({ documents, search }, question);
+export function recallKnowledge(index: KnowledgeIndex, question: RecallQuery): Omit<RecalledKnowledge, 'settings'> {
+  const { documents } = index;
+  const runbooks = findNamedRunbooks(index, question);
+  const similarDocuments = findMatches(index, question, runbooks);
   const contradictions = indexContradictions(documents);
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
@@ -65,6 +78,8 @@ export function recallKnowledge(
   return {
     hits: shown.map((match) => toHit(match, question.now, against(match))),
     ...(likely === null ? {} : { likely }),
+    ...(runbooks.length > 0 && { runbooks }),
+    ...(question.hasModel && documents.some((one) => !isLeftOut(one, question)) && { isSearchable: true }),
     recurring: findRecurringCauses(
       uncontradicted.filter(({ isSameNode }) => isSameNode),
       question.now,
@@ -72,7 +87,11 @@ export function recallKnowledge(
   };
 }
 
-function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuery): Match[] {
+function findMatches(
+  { documents, search }: KnowledgeIndex,
+  question: RecallQuery,
+  runbooks: readonly NamedRunbook[],
+): Match[] {
   const { violations, causes } = question;
   const found = search.find(violations.map(({ message, target }) => `${message} ${target ?? ''}`).join(' '));
   const best = Math.max(...found.map(({ score }) => score), Number.MIN_VALUE);
@@ -81,7 +100,6 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
   const symptoms = new Set(violations.map(({ invariant }) => invariant));
   const nodes = new Set(violations.flatMap(({ target }) => target ?? []));
   const classes = causes.map((cause) => cause.class);
-  const runbooks = new Set(violations.flatMap(listRunbookNames));
   return documents.flatMap((document) => {
     if (isLeftOut(document, question)) return [];
     const match = {
@@ -89,10 +107,7 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
       cause: getDocumentCause(document, classes),
       isSameSymptom: (document.facts.symptoms ?? []).some((one) => symptoms.has(one)),
       isSameNode: isAboutNodes(getDocumentNodes(document), nodes),
-      isAlertRunbook:
-        runbooks.size > 0 &&
-        !document.facts.ticket &&
-        [getPageName(document.path), simplify(document.title)].some((name) => runbooks.has(name)),
+      isAlertRunbook: runbooks.some(({ name, failure }) => !failure && name === document.name),
       textSimilarity: similarity.get(document) ?? 0,
       words: sharedWords.get(document) ?? [],
     };
@@ -100,20 +115,40 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
   });
 }
 
-const simplify = (name: string): string => name.toLowerCase().replace(/%20|[^\p{L}\p{N}]/gu, '');
+/** The most severe symptom comes first. If an alert's link finds nothing, a document with the alert's name is used. */
+function findNamedRunbooks({ documents, complaints }: KnowledgeIndex, question: RecallQuery): NamedRunbook[] {
+  const naming = sortBySeverity(question.violations).filter(({ alert, runbook }) => alert || runbook);
+  const distinct = groupBy(naming, ({ invariant, alert }) => `${invariant} ${alert?.runbook}`);
+  const all = [...distinct.values()].slice(0, MAX_LOOKUPS).flatMap((group): NamedRunbook[] => {
+    const { alert, runbook = alert?.runbook, invariant, target, message } = group[0] as Violation;
+    const find = (reference?: string) => (reference ? findRunbook(documents, reference) : null);
+    const found = find(runbook) ?? find(alert?.labels.alertname);
+    const namedBy = alert ? 'alert' : 'check';
+    if (found) {
+      const call = question.hasModel && buildOpenCall(found, `${invariant} ${target ?? ''} ${message}`);
+      return [{ name: found.document.name, namedBy, ...(call && { call }) }];
+    }
+    // An alert's link is shown anyway, and a team that has given Medic no runbooks does not expect it to be read.
+    if (!runbook || (alert && complaints.length === 0 && documents.every(({ facts }) => facts.ticket))) return [];
+    return [{ name: runbook, namedBy, failure: describeMissingDocument('no single document matches', complaints) }];
+  });
+  return all
+    .filter(({ name }, at) => all.findIndex((one) => one.name === name) === at)
+    .sort((a, b) => Number(!b.failure) - Number(!a.failure))
+    .slice(0, MAX_RUNBOOKS);
+}
 
-/** Returns the last part of a path or URL, without its extension. An index page is named after its folder. */
-const getPageName = (path: string): string =>
-  simplify(
-    path
-      .replace(/[?#].*/, '')
-      .replace(/(\/(readme|_?index))?(\.\w+|\/)?$/i, '')
-      .split('/')
-      .at(-1) ?? '',
-  );
+function buildOpenCall({ document: { name, body }, section }: FoundRunbook, symptom: string): HttpCall {
+  // Redact first, because a secret is no longer recognised once it is encoded.
+  const about = toOneLine(listWords(redact(symptom, { known: [] }).text).join(' '), MAX_ABOUT_LENGTH);
+  const isLong = Buffer.byteLength(body) > MAX_OPENED_BYTES;
+  const values = new URLSearchParams({ name, ...(isLong && { ...(section && { section }), about }) });
+  return { kind: 'http', api: KNOWLEDGE_API, method: 'GET', path: `/open?${String(values).replaceAll('+', '%20')}` };
+}
 
-const listRunbookNames = ({ alert }: Violation): string[] =>
-  [simplify(alert?.labels.alertname ?? ''), getPageName(alert?.runbook ?? '')].filter(Boolean);
+/** The document may be in a source that could not be read. */
+export const describeMissingDocument = (text: string, complaints: readonly string[]): string =>
+  complaints.length > 0 ? `${text} (${toOneLine(formatFirst(complaints, 2), MAX_EXCERPT_LENGTH)})` : text;
 
 /** Finds further documents about the most likely cause, whatever symptoms they list. These are mainly runbooks. */
 function findMatchesByCause(
@@ -133,7 +168,10 @@ function findMatchesByCause(
 }
 
 /** Checks whether a document is about the asking ticket itself, or about a ticket of another cluster. */
-const isLeftOut = (document: KnowledgeDocument, { subject, ticket }: RecallQuery): boolean =>
+export const isLeftOut = (
+  document: KnowledgeDocument,
+  { subject, ticket }: Pick<RecallQuery, 'subject' | 'ticket'>,
+): boolean =>
   document.facts.ticket !== undefined &&
   (getMetadataText(document, 'subject') !== subject || getMetadataText(document, 'ticket') === ticket);
 
@@ -224,7 +262,7 @@ function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | '
 
 /** If the same check failed in the document and the ticket, this warns that the cause may still differ. */
 function describeMatch({ isAlertRunbook, isSameSymptom, isSameNode, textSimilarity, words }: Match): string {
-  if (isAlertRunbook) return 'the alert names it';
+  if (isAlertRunbook) return 'the alert or check names it';
   if (isSameSymptom) return `the same check failed${isSameNode ? ' on the same node' : ''}, but the cause may differ`;
   if (textSimilarity === 0) return 'the same cause';
   const shared = words.toSorted((a, b) => b.length - a.length).slice(0, MAX_SHARED_WORDS);

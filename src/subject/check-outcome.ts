@@ -103,6 +103,7 @@ export interface RecordedFailure {
   readonly advice?: string;
   /** Set if the team wrote the advice. */
   readonly isOwnAdvice?: true;
+  readonly runbook?: string;
   /** What the failure means for clients. */
   readonly impact?: string;
   /** The known values of the check's `evidence`, redacted. */

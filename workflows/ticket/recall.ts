@@ -15,9 +15,9 @@ export async function recallPastIncidents(run: TicketRun): Promise<void> {
   );
   if (!recalled.ok) return run.recordEvent({ type: 'recalled', memory: EMPTY_KNOWLEDGE, failure: recalled.why });
   const memory = recalled.value;
-  if (isKnowledgeEmpty(memory)) return;
-  run.updateState({ memory });
-  run.recordEvent({ type: 'recalled', memory });
+  const hasNotes = !isKnowledgeEmpty(memory);
+  if (hasNotes || memory.runbooks || memory.isSearchable) run.updateState({ memory });
+  if (hasNotes) run.recordEvent({ type: 'recalled', memory });
 }
 
 /** Drafts the post-mortem and a playbook for a finished ticket. An operator edits them, and later tickets use them. */

@@ -6,6 +6,7 @@ import { filterActiveObjections, listUntrustedObjections } from '../../src/domai
 import { getStuckReason, trackClusterState, trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js';
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
+import { listKnowledgeEvidence, listRunbookQueries } from '../../src/domain/diagnosis/runbook.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { isAlert } from '../../src/domain/monitor/violation.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
@@ -53,6 +54,8 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
   if (observation.broken.length === 0 && !isAwaitingAlerts(run.ticket) && canVerifyAgain(run)) return verifyAgain(run);
   if (hasPatch('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
+  const runbooks = listRunbookQueries(run.ticket.memory?.runbooks ?? [], listCurrentEvidence(run.ticket));
+  if (runbooks.length > 0) await runInitialQueries(run, runbooks);
   if (isPlaceOutdated(run)) await updatePlace(run);
   if (run.ticket.incident?.lead) return;
   const seen: TurnObservation = { observation, others };
@@ -199,10 +202,11 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
 export function applyReasonerResult(run: TicketRun, reasonerResult: ReasonerResult): void {
   const { ticket } = run;
   const known = new Set(listCurrentEvidence(ticket).map((e) => e.id));
-  const { usage } = reasonerResult;
+  const { usage, nextStep } = reasonerResult;
   const { hypotheses, refused } = updateHypotheses(ticket.hypotheses, reasonerResult.hypotheses, {
     turn: ticket.turn,
     known,
+    documents: listKnowledgeEvidence(ticket.evidence),
   });
   run.updateState({
     transcript: reasonerResult.transcript ?? ticket.transcript,
@@ -224,6 +228,7 @@ export function applyReasonerResult(run: TicketRun, reasonerResult: ReasonerResu
     ...(reasonerResult.notes && reasonerResult.notes.length > 0 ? { notes: reasonerResult.notes } : {}),
     ...(reasonerResult.promptVersion ? { prompt: reasonerResult.promptVersion } : {}),
     ...(reasonerResult.isFallback && { isFallback: true }),
+    ...('runbook' in nextStep && { runbook: nextStep.runbook }),
   });
   if (refused.length > 0) run.rejectStep('hypothesis', ...refused);
   run.publishStatus(describeNextStep(reasonerResult.nextStep));

@@ -48,6 +48,13 @@ export const StructuredSummary = named(
         })
         .nullable(),
       advice: Lines,
+      runbooks: listOf(
+        z.object({
+          name: z.string(),
+          status: z.enum(['follows', 'departs', 'outdated', 'opened', 'named', 'missing']),
+          text: z.string(),
+        }),
+      ),
       refusedPlan: z
         .object({
           number: z.number(),

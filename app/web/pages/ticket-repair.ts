@@ -18,6 +18,9 @@ const HEADINGS: Readonly<Record<string, string>> = {
   undoing: 'rolling back',
 };
 
+export const renderRunbooks = ({ structuredSummary: { runbooks } }: TicketDetail): Html =>
+  html`${runbooks.map(({ text }) => html`<p class="note mt-2 text-break"><b>Runbook:</b> ${text}</p>`)}`;
+
 export function renderRepair(detail: TicketDetail, repair: Repair, viewer: Viewer): Html {
   const { card, phase, structuredSummary } = detail;
   const { advice, notes, verification } = structuredSummary;
@@ -30,7 +33,7 @@ export function renderRepair(detail: TicketDetail, repair: Repair, viewer: Viewe
 ${changes.length > 0 && html`<div class="alert alert-warning py-2"><b>Changed since the last review</b>${renderList(changes)}</div>`}
 ${only ? html`<div class="code"><div>${only.command}</div></div>` : html`<ol class="steps">${steps.map(renderStep)}</ol>`}
 ${renderStatements(risks)}
-${renderOrigins(detail)}
+${renderRunbooks(detail)}${renderOrigins(detail)}
 ${advice.map((line) => html`<p class="note"><b>Advice:</b> ${line}</p>`)}
 ${phase === 'verifying' && verification && html`<p class="note">${verification}</p>`}
 ${renderNotes(notes)}

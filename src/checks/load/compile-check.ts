@@ -97,6 +97,7 @@ function buildCheck(entry: Entry, settings: CheckSettings, context: CheckContext
     id,
     title: fillParams('title', title),
     advice: settings.advice === undefined ? undefined : fillParams('advice', settings.advice),
+    runbook: settings.runbook,
     impact: settings.impact === undefined ? undefined : fillParams('impact', settings.impact),
     severity,
     risk: settings.risk,

@@ -2,6 +2,7 @@ import { type Cause, formatCause, isCauseClassName, MAX_CAUSE_CLASS_LENGTH } fro
 import type { Evidence } from '../diagnosis/evidence.js';
 import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import { listKnowledgeEvidence } from '../diagnosis/runbook.js';
 import type { EvidenceId } from '../ids.js';
 import type { ProposalDraft } from './proposal.js';
 
@@ -22,6 +23,9 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
       : [`no hypothesis names the cause ${formatCause(draft.cause)}`]),
     ...checkCitations(draft, proposalEvidence.evidence),
     ...(draft.probe ? [] : checkRefutationTest(draft, hypothesis, proposalEvidence.evidence)),
+    ...(!draft.probe && draft.test && listKnowledgeEvidence(proposalEvidence.evidence).includes(draft.test.evidence)
+      ? ['the test must be a query of the service, not of a document']
+      : []),
     ...(draft.probe ? [] : checkAlternative(draft, proposalEvidence.hypotheses)),
     ...(draft.steps.length === 0 ? ['the proposal has no steps'] : []),
     ...(draft.steps.length > 1 && draft.steps.some(({ kind }) => kind === 'patch')

@@ -32,6 +32,8 @@ export interface Evidence extends QueryFailure {
   readonly seenAt?: string;
   /** The redacted result, if the query ran an alert's own expression. */
   readonly alert?: AlertReading;
+  /** The name of the team's document that the query opened. */
+  readonly document?: string;
 }
 
 /** What the configured Prometheus knows about an alert. */

@@ -9,6 +9,8 @@ export const MAX_HYPOTHESES = 20;
 export interface HypothesesContext {
   readonly turn: number;
   readonly known: ReadonlySet<EvidenceId>;
+  /** Evidence from the team's documents, which alone neither supports nor refutes a cause. */
+  readonly documents?: readonly EvidenceId[];
 }
 
 export interface HypothesesChange {
@@ -27,7 +29,7 @@ export interface HypothesesChange {
 export function updateHypotheses(
   hypotheses: readonly Hypothesis[],
   updates: readonly HypothesisUpdate[],
-  { turn, known }: HypothesesContext,
+  context: HypothesesContext,
 ): HypothesesChange {
   let current = hypotheses;
   const namesByReason = new Map<string, string[]>();
@@ -35,10 +37,10 @@ export function updateHypotheses(
     const name = formatCause(update.cause);
     const old = current.find((hypothesis) => formatCause(hypothesis.cause) === name);
     const reason =
-      getRejectionReason(update, known) ?? (old || current.length < MAX_HYPOTHESES ? null : LIMIT_REACHED_MESSAGE);
+      getRejectionReason(update, context) ?? (old || current.length < MAX_HYPOTHESES ? null : LIMIT_REACHED_MESSAGE);
     if (reason) namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);
     else {
-      const next = applyUpdate(old ?? { id: hypothesisId(current.length + 1), confidence: [] }, update, turn);
+      const next = applyUpdate(old ?? { id: hypothesisId(current.length + 1), confidence: [] }, update, context.turn);
       current = old ? current.map((h) => (h.id === old.id ? next : h)) : [...current, next];
     }
   }
@@ -72,10 +74,13 @@ function applyUpdate(old: Pick<Hypothesis, 'id' | 'confidence'>, update: Hypothe
 const LIMIT_REACHED_MESSAGE = `the limit of ${MAX_HYPOTHESES} hypotheses has been reached`;
 
 /** Opening or reopening a hypothesis needs no evidence, but supporting or refuting it does. */
-function getRejectionReason(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): string | null {
+function getRejectionReason(update: HypothesisUpdate, { known, documents }: HypothesesContext): string | null {
   const unknown = distinct([...update.for, ...update.against]).filter((id) => !known.has(id));
   if (unknown.length > 0) return `the update cites evidence that does not exist: ${unknown.join(', ')}`;
   if (update.status === 'open') return null;
+  const cited = update.status === 'refuted' ? update.against : update.for;
+  if (cited.length > 0 && cited.every((id) => documents?.includes(id)))
+    return 'the update cites only documents, which do not show the state of the service';
   if (update.status === 'refuted')
     return update.against.length > 0
       ? null

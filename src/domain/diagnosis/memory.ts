@@ -1,5 +1,6 @@
 import type { Instant } from '../ids.js';
 import { type Cause, formatCause } from './cause.js';
+import type { NamedRunbook } from './runbook.js';
 
 /** A summary of a past incident or runbook that may be related to a ticket. The summary is stored in the ticket. */
 export interface KnowledgeHit {
@@ -19,7 +20,7 @@ export interface KnowledgeHit {
   readonly repair?: string;
   /** What the document and the ticket have in common, such as `the same check failed on the same node`. */
   readonly because: string;
-  /** Set if the document has the name of one of the ticket's alerts, or of the page that the alert links to. */
+  /** Set if the document is the runbook of one of the ticket's alerts or checks. */
   readonly isAlertRunbook?: true;
   /** The person or source that contradicts the document, if any. */
   readonly contradicted?: string;
@@ -52,6 +53,9 @@ export interface RecalledKnowledge {
   readonly likely?: string;
   readonly recurring: readonly Recurrence[];
   readonly settings: readonly NonDefaultSetting[];
+  readonly runbooks?: readonly NamedRunbook[];
+  /** Set if a model investigates, and there are documents for it to search. */
+  readonly isSearchable?: true;
 }
 
 export interface PostMortemDraftResult {

@@ -3,6 +3,7 @@ import type { EvidenceId, TicketId } from '../ids.js';
 import type { ExpectationKind } from './expectation.js';
 import type { HypothesisUpdate } from './hypothesis.js';
 import type { Call } from './query.js';
+import type { RunbookUse } from './runbook.js';
 
 /** The reason that no repair is needed. Medic validates it before closing the ticket. */
 export type Conclusion = 'transient' | 'expected' | 'duplicate' | 'monitoring-fault';
@@ -12,7 +13,7 @@ export type NextStep =
   | { readonly kind: 'look'; readonly why: string; readonly calls: readonly Call[] }
   /** Pauses queries until the time is up, a user sends a message, or the violations change. */
   | { readonly kind: 'wait'; readonly why: string; readonly forMs: number }
-  | { readonly kind: 'propose'; readonly proposal: ProposalDraft }
+  | { readonly kind: 'propose'; readonly proposal: ProposalDraft; readonly runbook?: RunbookUse }
   | { readonly kind: 'ask'; readonly question: string }
   | {
       readonly kind: 'conclude';
@@ -31,6 +32,7 @@ export type NextStep =
       readonly summary?: string;
       /** What the person should do, given what was found. It takes the place of the built-in advice. */
       readonly advice?: string;
+      readonly runbook?: RunbookUse;
     };
 
 export interface ReasonerResult {

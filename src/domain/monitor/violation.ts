@@ -73,6 +73,8 @@ export interface CheckFailure {
   readonly advice?: string;
   /** Set if the team wrote the advice. Unlike built-in advice, it is shown beside a plan. */
   readonly isOwnAdvice?: true;
+  /** The name or URL of the check's runbook. */
+  readonly runbook?: string;
   /** A risk gets its own ticket, so that accepting it and closing the ticket suppresses no other violations. */
   readonly risk?: Risk;
   /** Set if the check gets a ticket of its own, for all its targets. Cluster-wide YAML checks may be unrelated, so they do. */

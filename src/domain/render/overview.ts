@@ -44,6 +44,7 @@ export function buildOverviewParts(ticket: Ticket, context: SummaryContext = {})
       ['Notes', keepLastLines(notes.map(formatNote))],
       ...(repair ? buildPlan(ticket, repair) : []),
       ...(outcome ? buildOutcome(outcome) : []),
+      ['Runbook', summary.runbooks.map(({ text }) => text)],
       ['Effects', formatEffects(summary)],
       ...buildOrigins(ticket, summary),
       ['Verify', summary.verification ? [summary.verification] : []],

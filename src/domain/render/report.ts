@@ -1,4 +1,4 @@
-import { formatRecalledKnowledge } from '../diagnosis/memory.js';
+import { formatRecalledKnowledge, isKnowledgeEmpty } from '../diagnosis/memory.js';
 import { msBetween } from '../ids.js';
 import { escapeMarkdown } from '../text/markdown.js';
 import type { Ticket } from '../ticket/ticket.js';
@@ -50,7 +50,7 @@ export function renderTicketReport(ticket: Ticket): string {
       ['About', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
     ]),
     '',
-    ...(ticket.memory
+    ...(ticket.memory && !isKnowledgeEmpty(ticket.memory)
       ? ['## Related incidents and runbooks', '', ...formatBullets(formatRecalledKnowledge(ticket.memory)), '']
       : []),
     '## Hypotheses',

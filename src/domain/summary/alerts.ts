@@ -40,7 +40,6 @@ export function summariseAlerts(ticket: Ticket, now?: Instant): string[] {
       : []),
     ...(alert.runbook ? [`Runbook: ${alert.runbook}`] : []),
   ]);
-  const documents = ticket.memory?.hits.filter(({ isAlertRunbook }) => isAlertRunbook) ?? [];
   // Prometheus knows the related alerts only if it evaluates the rules.
   const listing =
     alerts.some(({ evidence }) => evidence?.alert?.expression?.from !== 'rule') &&
@@ -51,7 +50,6 @@ export function summariseAlerts(ticket: Ticket, now?: Instant): string[] {
   return [
     ...new Set(lines),
     ...describeRepeats(ticket, now),
-    ...documents.map(({ name, title }) => `Local runbook: ${name} (${title})`),
     ...(listing ? [withAge(`${listing.id} Alertmanager has ${listing.line}`, listing.at, now)] : []),
   ];
 }

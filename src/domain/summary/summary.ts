@@ -15,6 +15,7 @@ import { type Progress, summariseProgress } from './progress.js';
 import { findRefusedPlan, type RefusedPlan } from './refused-plan.js';
 import { type Repair, summariseRepair } from './repair.js';
 import { listAdvice, type Request, summariseRequest } from './request.js';
+import { type ShownRunbook, summariseRunbooks } from './runbooks.js';
 import { listSymptoms } from './symptoms.js';
 
 /**
@@ -32,6 +33,8 @@ export interface TicketSummary extends Diagnosis, Progress {
   /** `null` for a ticket that stands alone. */
   readonly incident: IncidentSummary | null;
   readonly advice: readonly string[];
+  /** The runbooks that were named or opened, and where the plan or handover departs from them. */
+  readonly runbooks: readonly ShownRunbook[];
   /** The steps of the plan that the first line of `advice` names, if the policy refused one. */
   readonly refusedPlan: RefusedPlan | null;
   /** A reopening, related tickets of other services, past incidents and runbooks, and settings that differ from their defaults. */
@@ -64,12 +67,16 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     alert: summariseAlerts(ticket, now),
     incident: summariseIncident(ticket),
     advice: listAdvice(ticket),
+    runbooks: summariseRunbooks(ticket),
     refusedPlan: findRefusedPlan(ticket),
     history: [
       ...describeReopening(ticket, now),
       ...describeRelation(ticket),
       ...(ticket.memory
-        ? formatRecalledKnowledge({ ...ticket.memory, hits: ticket.memory.hits.filter((hit) => !hit.isAlertRunbook) })
+        ? formatRecalledKnowledge({
+            ...ticket.memory,
+            hits: ticket.memory.hits.filter((hit) => !(hit.isAlertRunbook && ticket.memory?.runbooks)),
+          })
         : []),
     ],
     repair: ticket.pending && summariseRepair(ticket.pending),

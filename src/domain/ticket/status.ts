@@ -1,6 +1,6 @@
 import { formatCause } from '../diagnosis/cause.js';
 import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
-import { formatRecalledKnowledge } from '../diagnosis/memory.js';
+import { formatRecalledKnowledge, isKnowledgeEmpty } from '../diagnosis/memory.js';
 import { getHeadline } from '../summary/diagnosis.js';
 import { getIncidentFields } from '../summary/incident.js';
 import { REPAIRED_NOT_VERIFIED } from './alerts.js';
@@ -16,7 +16,7 @@ export function buildCommonStatus(ticket: Ticket) {
     severity: ticket.severity,
     symptom: ticket.symptom,
     headline: getHeadline(ticket),
-    ...(ticket.memory && { known: formatRecalledKnowledge(ticket.memory) }),
+    ...(ticket.memory && !isKnowledgeEmpty(ticket.memory) && { known: formatRecalledKnowledge(ticket.memory) }),
     openedAt: ticket.openedAt,
     belief: getLeadingCause(ticket),
     taken: ticket.taken,

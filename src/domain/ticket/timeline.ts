@@ -6,6 +6,7 @@ import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { RecalledKnowledge } from '../diagnosis/memory.js';
 import type { Conclusion } from '../diagnosis/next-step.js';
+import type { RunbookUse } from '../diagnosis/runbook.js';
 import type { EvidenceId, HypothesisId, Instant, TicketId } from '../ids.js';
 import type { Impact } from '../monitor/health.js';
 import type { Violation } from '../monitor/violation.js';
@@ -71,6 +72,7 @@ export type TimelineEventData =
       readonly prompt?: string;
       /** Set if Medic fell back to its built-in diagnosis rules, because no language model could produce a result. */
       readonly isFallback?: true;
+      readonly runbook?: RunbookUse;
     }
   | {
       readonly type: 'returned';

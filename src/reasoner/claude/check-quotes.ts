@@ -1,4 +1,7 @@
+import type { MessageParam } from '@anthropic-ai/sdk/resources/messages';
+import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { HypothesisUpdate, KeyFact } from '../../domain/diagnosis/hypothesis.js';
+import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import type { ReasonerTools } from '../reasoner.js';
 import { isIndentedJson, joinJsonLines } from './compact-output.js';
 import { tryReadBody } from './exchange.js';
@@ -22,6 +25,25 @@ export async function dropMisquotedFacts(
       update.facts ? { ...update, facts: (await Promise.all(update.facts.map(keepIfFound))).flat() } : update,
     ),
   );
+}
+
+/** Drops a verdict on anything but a document that the model was shown. A full context may have left one out. */
+export function dropUnreadRunbook(
+  step: NextStep,
+  {
+    evidence,
+    conversation,
+  }: { readonly evidence: readonly Evidence[]; readonly conversation: readonly MessageParam[] },
+  addNote: (note: string) => void,
+): NextStep {
+  if (!('runbook' in step) || !step.runbook) return step;
+  const id = step.runbook.evidence;
+  const wasShown = JSON.stringify(conversation.filter(({ role }) => role === 'user')).includes(
+    `<untrusted of=\\"${id}\\">`,
+  );
+  if (wasShown && evidence.some((one) => one.id === id && one.document)) return step;
+  addNote(`a verdict on a runbook was dropped, because ${id} is not a document that the model read`);
+  return { ...step, runbook: undefined };
 }
 
 async function isQuoteFound({ quote, evidence }: KeyFact, body: ReasonerTools['body']): Promise<boolean> {

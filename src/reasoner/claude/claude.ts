@@ -7,7 +7,7 @@ import { MedicError } from '../../domain/errors.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
-import { dropMisquotedFacts } from './check-quotes.js';
+import { dropMisquotedFacts, dropUnreadRunbook } from './check-quotes.js';
 import { fitConversationContext } from './context.js';
 import { widenExcerpts } from './excerpts.js';
 import { type ExchangeResult, runExchange } from './exchange.js';
@@ -95,9 +95,11 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
     seenUpTo: Math.max(transcript.seenUpTo, ...reasonerInput.evidence.map(getEvidenceNumber)),
   };
   const hypotheses = await dropMisquotedFacts(decided.updates, tools.body, (note) => notes.add(note));
+  const conversation = [...transcript.turns, ...grown.turns].flatMap(({ messages }) => messages);
+  const nextStep = dropUnreadRunbook(decided.step, { ...reasonerInput, conversation }, (note) => notes.add(note));
   const { calls } = tools.attempt;
   return {
-    ...omitOwnService({ nextStep: decided.step, hypotheses }, reasonerInput.subject),
+    ...omitOwnService({ nextStep, hypotheses }, reasonerInput.subject),
     reasoner: 'claude',
     model: deps.model,
     requestId: calls.at(-1)?.requestId ?? null,

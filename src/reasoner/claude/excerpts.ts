@@ -1,6 +1,7 @@
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import { type Call, ESTATE_API, QUERIES_API } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { isKnowledgeQuery } from '../../domain/diagnosis/runbook.js';
 import { getHeadAndTail } from '../../domain/text/plain-text.js';
 import type { ReasonerTools } from '../reasoner.js';
 import { collapseLogLines } from './compact-output.js';
@@ -25,7 +26,13 @@ export async function widenExcerpts(
   input: ReasonerInput,
   { seenUpTo, body }: { readonly seenUpTo: number; readonly body: ReasonerTools['body'] },
 ): Promise<ReasonerInput> {
+  // A conversation that is restarted needs its runbook again.
+  const runbook = input.evidence.find(({ document }) => document);
   const widen = async (one: Evidence): Promise<Evidence> => {
+    if (one === runbook || (isKnowledgeQuery(one.call) && getEvidenceNumber(one) > seenUpTo)) {
+      const whole = await body(one.id).catch(() => null);
+      return whole === null ? one : { ...one, head: whole, tail: '' };
+    }
     if (one.call?.kind === 'http' && one.call.api === ESTATE_API && getEvidenceNumber(one) > seenUpTo) {
       const whole = await body(one.id).catch(() => null);
       return whole === null ? one : { ...one, ...getHeadAndTail(whole, MAX_DESCRIPTION_BYTES) };

@@ -5,6 +5,7 @@ import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagnosis/memory.js';
 import { describeAnsweredCall, serializeCall } from '../../domain/diagnosis/query.js';
 import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { isKnowledgeQuery, KNOWLEDGE_API } from '../../domain/diagnosis/runbook.js';
 import { indentLogLines, isIndentedJson, joinJsonLines } from './compact-output.js';
 import { hasUntrustedText, markUntrusted, markUntrustedLine } from './untrusted.js';
 
@@ -48,6 +49,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
       `TURN ${reasonerInput.turn} of ticket ${reasonerInput.ticket}, subject ${reasonerInput.subject}, environment ${reasonerInput.environment}, ${reasonerInput.at}`,
       reasonerInput.reopenedAt === undefined ? '' : `REOPENED at ${reasonerInput.reopenedAt} ${REOPENED_NOTE}`,
       ...formatRetry(reasonerInput),
+      reasonerInput.memory?.isSearchable && !options.wasShown?.(DOCUMENTS_GUIDE) ? DOCUMENTS_GUIDE : '',
       ...formatOutcomes(reasonerInput, (line) => !hasUntrustedText(line)),
       formatSection(
         'HINTS',
@@ -84,7 +86,10 @@ function formatObservations(reasonerInput: ReasonerInput, { detail, seenUpTo, wa
     ),
     formatSection('OTHER OPEN TICKETS', reasonerInput.others.map(formatOtherTicket)),
     formatSection('NEIGHBOURS, nearest first', reasonerInput.neighbours ?? []),
-    formatSection(KNOWLEDGE_HEADING, formatKnowledge(reasonerInput)),
+    formatSection(
+      KNOWLEDGE_HEADING,
+      formatKnowledge(reasonerInput).filter((note) => !wasShown?.(note)),
+    ),
     formatSection('HYPOTHESES', reasonerInput.hypotheses.map(formatHypothesis)),
     formatSection('EVIDENCE', formatEvidenceLines(reasonerInput, detail, excerpted)),
     formatExcerpts(excerpted),
@@ -133,12 +138,25 @@ function formatRetry({ retry }: ReasonerInput): string[] {
 const KNOWLEDGE_HEADING =
   'REMEMBERED notes, which are not evidence until a query confirms them. If a repair did not last, find another';
 
-function formatKnowledge({ memory }: ReasonerInput): string[] {
+/** It is not in the system prompt, so that a team without documents does not pay for it. */
+const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /search?q=WORDS searches the team's runbooks and post-mortems, and /open?name=NAME opens one by name or URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you plan, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in propose or escalate: its evidence id, a verdict (outdated if the evidence contradicts what it says about the system), and a one-sentence note on which part you follow, or where you depart and why.`;
+
+function formatKnowledge({ memory, violations }: ReasonerInput): string[] {
   if (!memory) return [];
-  const { hits, recurring, settings } = memory;
+  const { hits, recurring, settings, runbooks = [] } = memory;
+  const ofChecks = violations.flatMap(({ invariant, runbook }) =>
+    runbook ? `the runbook of ${invariant} is ${markUntrustedLine(runbook)}` : [],
+  );
   return [
     ...recurring.map(describeRecurrence),
-    ...hits.map((hit) => markUntrustedLine(`${formatHit(hit)}: ${hit.excerpt}`)),
+    ...new Set(ofChecks),
+    ...runbooks.map(
+      ({ name, namedBy, failure }) =>
+        `the ${namedBy} names the runbook ${markUntrustedLine(failure ? `${name}, but ${failure}` : name)}`,
+    ),
+    ...hits
+      .filter((hit) => hit.contradicted || !runbooks.some(({ name, call }) => call && name === hit.name))
+      .map((hit) => markUntrustedLine(`${formatHit(hit)}: ${hit.excerpt}`)),
     ...settings.map((setting) => `non-default setting: ${markUntrustedLine(formatSetting(setting))}`),
   ];
 }
@@ -233,6 +251,7 @@ function hasMoreThanLine({ call, head, tail, line }: Evidence): boolean {
 }
 
 function formatExcerpt({ id, call, head, tail, bytes }: Evidence): string {
+  if (isKnowledgeQuery(call) && tail === '') return markUntrusted(head, id);
   const compact = call?.kind === 'http' && isIndentedJson(head) ? joinJsonLines : indentLogLines;
   const shown = tail === '' ? compact(head.trimEnd()) : `${compact(head.trimEnd())}\n[...]\n${compact(tail.trimEnd())}`;
   // An empty `tail` does not prove that `head` is the whole response, so also compare their sizes. Use `>=` because

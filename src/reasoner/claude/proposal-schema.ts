@@ -16,6 +16,7 @@ import {
   hasNeighbours,
   Line,
   nameFrom,
+  Runbook,
   Target,
   Text,
 } from './tool-fields.js';
@@ -46,6 +47,7 @@ export function buildProposalSchema(catalogue: Catalogue) {
       .describe('Required without probe: another recorded hypothesis that cites evidence.'),
     effect: Line,
     risk: Line,
+    runbook: Runbook,
     steps: z.array(buildStepSchema(catalogue).transform(toStepDraft)).min(1).max(MAX_PLAN_STEPS),
   });
 }

@@ -3,7 +3,9 @@ import { isCauseClassName, MAX_CAUSE_CLASS_LENGTH } from '../../domain/diagnosis
 import { type KeyFact, MAX_KEY_FACTS } from '../../domain/diagnosis/hypothesis.js';
 import { type Call, ESTATE_API, encodeQueryValues } from '../../domain/diagnosis/query.js';
 import { shortenQuote } from '../../domain/diagnosis/quote.js';
+import { RUNBOOK_VERDICTS } from '../../domain/diagnosis/runbook.js';
 import type { EvidenceId } from '../../domain/ids.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
 import type { Catalogue } from './catalogue.js';
 
 export const Text = z.string().trim().min(1).max(2_000);
@@ -25,6 +27,14 @@ export const Facts = z
       .slice(0, MAX_KEY_FACTS)
       .map(({ quote, ...fact }): KeyFact => ({ ...fact, ...(quote?.trim() && { quote: shortenQuote(quote.trim()) }) })),
   )
+  .optional();
+
+export const Runbook = z
+  .strictObject({
+    evidence: EvidenceIdText,
+    verdict: z.enum(RUNBOOK_VERDICTS),
+    note: Text.transform((note) => toOneLine(note, 400)),
+  })
   .optional();
 
 /** An enum cannot be empty, so without names it gets a placeholder that matches nothing. */

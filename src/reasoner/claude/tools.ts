@@ -7,7 +7,16 @@ import { type EvidenceId, parseTicketId, type TicketId } from '../../domain/ids.
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Catalogue } from './catalogue.js';
 import { buildProposalSchema } from './proposal-schema.js';
-import { buildCauseSchema, buildQuerySchema, Confidence, EvidenceIdText, Facts, Line, Text } from './tool-fields.js';
+import {
+  buildCauseSchema,
+  buildQuerySchema,
+  Confidence,
+  EvidenceIdText,
+  Facts,
+  Line,
+  Runbook,
+  Text,
+} from './tool-fields.js';
 import { NOTATION, toCompactSchema, toStrictSchema } from './tool-schema.js';
 
 export type ToolRequest =
@@ -160,13 +169,13 @@ function buildToolSpecs(catalogue: Catalogue) {
       description: 'Proposes a repair, which policy or a person must approve.',
       schema: buildProposalSchema(catalogue),
       isLarge: true,
-      toRequest: ({ hypothesis, ...proposal }) => {
+      toRequest: ({ hypothesis, runbook, ...proposal }) => {
         const { cause, evidence } = proposal;
         // Otherwise, the step would run on the ticket's own node of the same name.
         const steps = proposal.steps.map((one) =>
           cause.service && !one.service && one.target === cause.target ? { ...one, service: cause.service } : one,
         );
-        const step = { kind: 'propose', proposal: { ...proposal, steps } } as const;
+        const step = { kind: 'propose', proposal: { ...proposal, steps }, ...(runbook && { runbook }) } as const;
         return hypothesis ? toDiagnosedRequest(step, { ...hypothesis, cause, evidence }) : toStepRequest(step);
       },
     }),
@@ -192,6 +201,7 @@ function buildToolSpecs(catalogue: Catalogue) {
       schema: z.strictObject({
         why: Text,
         advice: Text.optional().describe('what to do, with the exact setting, value or command'),
+        runbook: Runbook,
         diagnosis: z
           .strictObject({
             cause: Cause,
@@ -202,13 +212,19 @@ function buildToolSpecs(catalogue: Catalogue) {
           })
           .optional(),
       }),
-      toRequest: ({ why, advice, diagnosis }) =>
+      toRequest: ({ why, advice, diagnosis, ...rest }) =>
         diagnosis
           ? toDiagnosedRequest(
-              { kind: 'escalate', why: `${formatCause(diagnosis.cause)}: ${why}`, summary: why, advice: advice ?? why },
+              {
+                kind: 'escalate',
+                why: `${formatCause(diagnosis.cause)}: ${why}`,
+                summary: why,
+                advice: advice ?? why,
+                ...rest,
+              },
               diagnosis,
             )
-          : toStepRequest({ kind: 'escalate', why, advice: advice ?? why }),
+          : toStepRequest({ kind: 'escalate', why, advice: advice ?? why, ...rest }),
     }),
   };
 }
