@@ -33,7 +33,8 @@ export const exportTicket = (
     const { repository: archive, client } = session;
     const { history } = archived;
     const earlier = history === null ? [] : await loadEarlierHistories({ ticket: id, history, archive, client });
-    const bundle = await collectBundle(archived, { store, content: await contentHashes(), earlier });
+    const rating = (await createArchive({ home: resolve(home) }).ratings.read(archived.ticket)) ?? undefined;
+    const bundle = await collectBundle(archived, { store, content: await contentHashes(), earlier, rating });
     const bytes = await packBundle(bundle);
     await writeFile(path, bytes, { mode: 0o600 }).catch((failure: Error) => {
       throw new MedicError('MEDIC_BUNDLE_UNWRITABLE', `${path}: ${failure.message}`);
@@ -48,7 +49,7 @@ export const exportTicket = (
 /** Adds an exported ticket to the archive, where it can be read, replayed and diagnosed again. */
 export async function importBundle(file: string, { home }: CliOptions, screen: Screen): Promise<number> {
   const bundle = await readBundle(file);
-  const { archived, bodies } = bundle;
+  const { archived, bodies, rating } = bundle;
   const folder = resolve(home);
   const archive = createArchive({ home: folder });
   const { id } = archived.ticket;
@@ -59,6 +60,8 @@ export async function importBundle(file: string, { home }: CliOptions, screen: S
   for (const body of bodies.values()) await store.put(body);
   for (const run of earlier) await archive.saveEarlierRun(run);
   await archive.save(archived);
+  const known = await archive.ratings.read(archived.ticket);
+  if (rating && (!known || rating.at > known.at)) await archive.ratings.save(rating);
   screen.out(id);
   screen.err(`${id} (${archived.phase}), ${formatCountWithNoun(bodies.size, 'evidence item')}`);
   return EXIT.ok;

@@ -6,6 +6,7 @@ import { buildOverviewParts, formatSectionsAsText, getLabelWidth } from '../../s
 import { type SummaryContext, summariseTicket } from '../../src/domain/summary/summary.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
+import { buildRatingSections, type Rating } from '../../src/domain/ticket/rating.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
 import {
   describeRemainingSteps,
@@ -15,6 +16,7 @@ import {
 } from '../../src/domain/ticket/stuck.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { openRatings } from '../../src/evidence/ratings.js';
 import type { TicketRow, TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
 import { readPublishedRow } from '../client/open-run.js';
@@ -45,8 +47,11 @@ export const showTicket = (text: string, options: CliOptions, screen: Screen): P
     const store = openHomeStore(resolve(options.home));
     const impact = (await readStoredHealth(store, ticket.subject).catch(() => null))?.impact;
     const structuredSummary = summariseTicket(ticket, { impact });
-    if (options.json) printJson(screen, 'ticket', { ...status, board: ticket.hypotheses, structuredSummary });
-    else printTicket({ status, ticket, impact, home: options.home, now: Date.now() }, screen);
+    const rating = await openRatings(store)
+      .read(ticket)
+      .catch(() => null);
+    if (options.json) printJson(screen, 'ticket', { ...status, board: ticket.hypotheses, structuredSummary, rating });
+    else printTicket({ status, ticket, impact, rating, home: options.home, now: Date.now() }, screen);
     return EXIT.ok;
   }).catch((error: unknown) => {
     if (!(error instanceof StuckTicketError)) throw error;
@@ -91,6 +96,7 @@ function printStuckTicket(stuck: StuckTicket, screen: Screen): void {
 export interface TicketView extends Pick<SummaryContext, 'impact'> {
   readonly status: Pick<TicketStatus, 'waitsFor' | 'pending'>;
   readonly ticket: Ticket;
+  readonly rating?: Rating | null;
   readonly home: string;
   /** Current time, in epoch ms. */
   readonly now: number;
@@ -103,7 +109,10 @@ export function printTicket(view: TicketView, screen: Screen): void {
   const [status = '', ...lines] = fitToScreen(
     {
       head: [formatStatusLine(view), ...problem.flatMap(([, symptoms]) => symptoms)],
-      groups: [diagnosis, [...response, ...buildReportSection(view)]],
+      groups: [
+        [...diagnosis, ...buildRatingSections(ticket, view.rating, instant(now))],
+        [...response, ...buildReportSection(view)],
+      ],
       foot: packCommands(
         listNextCommands(ticket).map(({ args }) => formatCliCommand(args, home)),
         screen.isTty ? screen.columns : 0,

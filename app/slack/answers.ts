@@ -1,10 +1,13 @@
 import type { Client } from '@temporalio/client';
 import type { SlackAppConfig } from '../../src/config/slack.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { instant } from '../../src/domain/ids.js';
 import { MAX_NOTE_LENGTH } from '../../src/domain/ticket/interventions.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
+import { VERDICT_LABELS } from '../../src/domain/ticket/rating.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { type Ratings, rateTicket } from '../../src/evidence/ratings.js';
 import type { Person } from '../../src/policy/authority.js';
 import { attestSlackMessage } from '../../src/policy/slack-attestation.js';
 import { type Decision, type Hint, MESSAGES } from '../../workflows/contract.js';
@@ -20,6 +23,8 @@ export interface AnswerDeps {
   readonly people: readonly Person[];
   readonly client: Client;
   readonly tickets: Pick<TicketRepository, 'ticket'>;
+  readonly ratings: Ratings;
+  readonly secrets: readonly string[];
   readonly now: () => number;
 }
 
@@ -37,6 +42,11 @@ export async function answerTicket(incoming: Incoming, ticket: Ticket, deps: Ans
       'MEDIC_DECIDE_UNKNOWN_PERSON',
       `your Slack member ID, ${incoming.member}, is not listed under \`people\` in medic.yaml`,
     );
+  if (incoming.kind === 'rate') {
+    const request = { ...incoming, by: person.name, at: instant(deps.now()) };
+    await rateTicket(ticket, request, { ratings: deps.ratings, known: deps.secrets });
+    return `You rated the diagnosis of ${ticket.id} ${VERDICT_LABELS[incoming.verdict]}.`;
+  }
   const context = { ...deps, ticket, by: person.name };
   return incoming.kind === 'reply' ? sendHint(incoming, context) : sendClick(incoming, context);
 }

@@ -5,6 +5,7 @@ import type { SlackAppConfig } from '../../src/config/slack.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
+import type { Rating } from '../../src/domain/ticket/rating.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { Delivery } from '../../src/notify/post.js';
 import { getBackoffMs } from '../../src/util/backoff.js';
@@ -86,6 +87,7 @@ export function createRefreshQueue({ refresh, pauseMs, warn, signal }: RefreshQu
 export interface ConnectorOptions extends Omit<ThreadDeps, 'getApp' | 'tickets'> {
   readonly getConfig: () => Promise<Pick<MedicConfig, 'slack' | 'authority'>>;
   readonly client: Client;
+  readonly secrets: readonly string[];
   readonly tickets: Pick<TicketRepository, 'ticket' | 'listRunning'>;
   readonly log: Pick<Logger, 'info' | 'warn'>;
   /**
@@ -114,6 +116,7 @@ const SHOWN_EVENTS: readonly TimelineEvent['type'][] = [
   'closed',
 ];
 const MAX_RESPONSE_ATTEMPTS = 3;
+const PAUSES_PER_RATING_POLL = 60;
 
 /** Starts connecting in the background, so that a Slack outage never delays or stops the worker. */
 export function startSlackConnector(options: ConnectorOptions): SlackConnector {
@@ -147,6 +150,7 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
         return describeRefusal(error, ticket);
       });
     if (response === null) return;
+    if (incoming.kind === 'rate') updates.schedule(ticket);
     log.info({ ticket, member: incoming.member, kind: incoming.kind }, `Slack: ${response}`);
     await respond(incoming, response);
   }
@@ -173,6 +177,17 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
       if ((await records.listThreads(ticket)).some(({ shown }) => shown?.phase !== phase)) updates.schedule(ticket);
   }
 
+  /** A rating from the page or the command line is no event of the ticket's workflow, so the storage is polled. */
+  async function followRatings(): Promise<void> {
+    let known: ReadonlyMap<TicketId, Rating> | undefined;
+    while (!stopped.signal.aborted) {
+      const latest = await options.ratings.list().catch(() => known);
+      for (const [ticket, { at }] of latest ?? []) if (known && known.get(ticket)?.at !== at) updates.schedule(ticket);
+      known = latest;
+      await pause(PAUSES_PER_RATING_POLL * pauseMs, stopped.signal);
+    }
+  }
+
   function onPayload(payload: unknown): void {
     const incoming = parseIncoming(payload);
     if (incoming) runInBackground('respond in Slack', handle(incoming));
@@ -180,6 +195,7 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
 
   runInBackground('connect to Slack', keepConnected({ ...common, getApp, env, onPayload }));
   runInBackground('update the messages in Slack', catchUp());
+  runInBackground('show ratings in Slack', followRatings());
   return {
     deliver: (notification, channel) => deliverToChannel(notification, channel, deps),
     onTicketEvent(ticket, { type }) {

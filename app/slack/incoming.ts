@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { VERDICTS, type Verdict } from '../../src/domain/ticket/rating.js';
 import type { MessageRef } from './records.js';
 
 interface MemberAction {
@@ -20,7 +21,14 @@ export interface Reply extends MemberAction {
   readonly text: string;
 }
 
-export type Incoming = Click | Reply;
+export interface RatingClick extends MemberAction {
+  readonly kind: 'rate';
+  readonly verdict: Verdict;
+  readonly diagnosisId: string;
+  readonly correction?: string;
+}
+
+export type Incoming = Click | RatingClick | Reply;
 
 const Id = z.string().min(1).max(64);
 
@@ -28,7 +36,14 @@ const BlockActions = z.object({
   type: z.literal('block_actions'),
   user: z.object({ id: Id }),
   container: z.object({ type: z.literal('message'), channel_id: Id, message_ts: Id }),
-  actions: z.tuple([z.object({ action_id: z.enum(['approve', 'deny']), value: z.string(), action_ts: Id })]),
+  actions: z.tuple([
+    z.object({ action_id: z.enum(['approve', 'deny', ...VERDICTS]), value: z.string(), action_ts: Id }),
+  ]),
+});
+
+/** A click also carries what the member has typed into the message's fields, by block ID and then by action ID. */
+const TypedCorrection = z.object({
+  state: z.object({ values: z.object({ rating: z.object({ correction: z.object({ value: z.string() }) }) }) }),
 });
 
 /** Edits, deletions and messages from apps, including Medic's own app, do not match. */
@@ -50,9 +65,12 @@ const ThreadReply = z.object({
 export function parseIncoming(payload: unknown): Incoming | null {
   const click = BlockActions.safeParse(payload).data;
   if (click) {
-    const [{ action_id: kind, value: card, action_ts }] = click.actions;
+    const [{ action_id: kind, value, action_ts }] = click.actions;
     const { channel_id: channel, message_ts: ts } = click.container;
-    return { kind, card, id: `click ${click.user.id} ${action_ts}`, member: click.user.id, thread: { channel, ts } };
+    const action = { id: `click ${click.user.id} ${action_ts}`, member: click.user.id, thread: { channel, ts } };
+    if (kind === 'approve' || kind === 'deny') return { ...action, kind, card: value };
+    const correction = TypedCorrection.safeParse(payload).data?.state.values.rating.correction.value;
+    return { ...action, kind: 'rate', verdict: kind, diagnosisId: value, correction };
   }
   const event = ThreadReply.safeParse(payload).data?.event;
   if (!event) return null;

@@ -7,6 +7,7 @@ import {
   type Section,
 } from '../../src/domain/render/card.js';
 import { formatUtcTime } from '../../src/domain/render/format-time.js';
+import { capitalise } from '../../src/domain/render/format-values.js';
 import { buildOverview } from '../../src/domain/render/overview.js';
 import { toStoredPending } from '../../src/domain/stored-keys.js';
 import { getHeadline } from '../../src/domain/summary/diagnosis.js';
@@ -14,8 +15,17 @@ import { getIncidentFields } from '../../src/domain/summary/incident.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { getTextAfterTitle, type Notification } from '../../src/domain/ticket/notification.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
+import {
+  buildRatingSections,
+  getRatableDiagnosis,
+  MAX_CORRECTION_LENGTH,
+  type Rating,
+  VERDICT_LABELS,
+  VERDICTS,
+} from '../../src/domain/ticket/rating.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { PendingProposal, Ticket } from '../../src/domain/ticket/ticket.js';
+import { getDiagnosisId } from '../../src/evidence/ratings.js';
 import { truncate } from '../../src/notify/slack.js';
 import { MEDIC, withCommandName, withCommandNameInSection } from '../../src/util/command-name.js';
 import {
@@ -53,7 +63,7 @@ const MAX_SHORT_SECTION_CHARACTERS = 600;
 const MAX_NOTIFICATION_CHARACTERS = 2_500;
 
 /** Renders a ticket for Slack. Shows the approval request if one is pending, and the ticket's overview if not. */
-export function buildTicketMessage(ticket: Ticket, url: string | undefined): TicketMessage {
+export function buildTicketMessage(ticket: Ticket, url: string | undefined, rating?: Rating | null): TicketMessage {
   const open = getOpenProposal(ticket);
   const sections = sanitizeForDisplay(
     open ? buildCardSections(ticket, open) : buildOverview(ticket).map(withCommandNameInSection),
@@ -70,7 +80,42 @@ export function buildTicketMessage(ticket: Ticket, url: string | undefined): Tic
   });
   const full = render(sections, open ? [buildApproveButton(open), buildDenyButton(open)] : []);
   const short = render([...shorten(sections), describeOmission(ticket)], open ? [buildDenyButton(open)] : []);
-  return { full: fitsInSlack(full) ? full : null, short };
+  // The rating is left out if it does not fit, so that it never costs a plan its Approve button.
+  const addRating = (message: SlackMessage): SlackMessage => {
+    const longer = { ...message, blocks: message.blocks.toSpliced(-1, 0, ...buildRatingBlocks(ticket, rating)) };
+    return fitsInSlack(longer) ? longer : message;
+  };
+  return { full: fitsInSlack(full) ? addRating(full) : null, short: addRating(short) };
+}
+
+function buildRatingBlocks(ticket: Ticket, rating?: Rating | null): KnownBlock[] {
+  const shown = sanitizeForDisplay(buildRatingSections(ticket, rating)).map((one) => toRichText(toSectionParts(one)));
+  const diagnosis = getRatableDiagnosis(ticket);
+  if (!diagnosis) return shown;
+  const buttons = VERDICTS.map(
+    (verdict): Button => ({
+      type: 'button',
+      action_id: verdict,
+      text: toLabel(capitalise(VERDICT_LABELS[verdict])),
+      value: getDiagnosisId(diagnosis),
+    }),
+  );
+  return [
+    ...shown,
+    {
+      type: 'input',
+      block_id: 'rating',
+      optional: true,
+      label: toLabel('Was the diagnosis right?'),
+      element: {
+        type: 'plain_text_input',
+        action_id: 'correction',
+        max_length: MAX_CORRECTION_LENGTH,
+        placeholder: toLabel('Type any correction, then choose below'),
+      },
+    },
+    { type: 'actions', elements: buttons },
+  ];
 }
 
 /** The summary comes first. It is followed by everything that the approval's hash covers, with the exact commands. */

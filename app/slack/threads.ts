@@ -2,6 +2,7 @@ import type { SlackAppConfig } from '../../src/config/slack.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Notification, NotificationKind } from '../../src/domain/ticket/notification.js';
 import type { ObjectStore } from '../../src/evidence/object-store.js';
+import type { Ratings } from '../../src/evidence/ratings.js';
 import type { Delivery } from '../../src/notify/post.js';
 import type { Env } from '../../src/util/env.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
@@ -16,6 +17,7 @@ export interface ThreadDeps {
   readonly env: Env;
   readonly objects: ObjectStore;
   readonly tickets: Pick<TicketRepository, 'ticket'>;
+  readonly ratings: Ratings;
   readonly now: () => number;
 }
 
@@ -80,12 +82,12 @@ async function postToThread(
 }
 
 /** Repeats until the ticket stops changing, since a slow update may overwrite another worker's newer one. */
-async function updateFirstMessage(thread: Thread, { web, tickets, objects }: Session): Promise<void> {
+async function updateFirstMessage(thread: Thread, { web, tickets, ratings, objects }: Session): Promise<void> {
   const { channel, ts, url } = thread;
   let shownDigest = thread.shown?.digest;
   for (;;) {
     const ticket = await tickets.ticket(thread.ticket);
-    const current = buildTicketMessage(ticket, url);
+    const current = buildTicketMessage(ticket, url, await ratings.read(ticket));
     const digest = getDigest(current);
     if (digest === shownDigest) return;
     await sendLongest(current, ({ text, blocks }) =>

@@ -21,8 +21,10 @@ import { describeCurrentSymptom } from '../../src/domain/summary/symptoms.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { escapeControls } from '../../src/domain/text/plain-text.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
+import { buildRatingSections, getRatableDiagnosis } from '../../src/domain/ticket/rating.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { getDiagnosisId } from '../../src/evidence/ratings.js';
 import { withCommandName, withCommandNameInSection } from '../../src/util/command-name.js';
 import { type EvidenceSources, readFullEvidence } from '../client/evidence.js';
 import type { Card, FullEvidence, Section, TicketDetail, TimelineEntry, Turn } from './api/schemas.js';
@@ -44,6 +46,7 @@ export async function toTicketDetail(deps: WebDeps, ticket: Ticket): Promise<Tic
   const isRepeated = ([, , role]: RenderedSection) => role?.id === 'usage' || (card !== null && role?.isPlan);
   const { usd, tokens, turns, looks, acts } = ticket.spent;
   const { checks, values } = await deps.health.readHistory(subject);
+  const ratable = getRatableDiagnosis(ticket);
   const detail = {
     ...toTicketSummary({ ...ticket, ticket: id, current: describeCurrentSymptom(ticket) }),
     headline: structuredSummary.headline,
@@ -56,6 +59,8 @@ export async function toTicketDetail(deps: WebDeps, ticket: Ticket): Promise<Tic
       [...problem, ...diagnosis, ...response.filter((section) => !isRepeated(section))].map(withCommandNameInSection),
     ),
     card,
+    diagnosisId: ratable && getDiagnosisId(ratable),
+    rating: await readRating(deps, ticket),
     verification: ticket.proof?.result ?? null,
     isCauseGone: ticket.proof?.causeGone === true,
     fixedBy: ticket.fixedBy?.by ?? null,
@@ -70,6 +75,15 @@ export async function toTicketDetail(deps: WebDeps, ticket: Ticket): Promise<Tic
     ...sanitizeForDisplay(detail, { known: deps.secrets }),
     cost: { usd, tokens, turns, queries: looks, actions: acts },
   };
+}
+
+/** A storage outage must not hide an open ticket. */
+async function readRating({ archive, now }: WebDeps, ticket: Ticket): Promise<TicketDetail['rating']> {
+  const rating = await archive.ratings.read(ticket).catch(() => null);
+  if (!rating) return null;
+  const { verdict, correction, by, at, diagnosis } = rating;
+  const lines = buildRatingSections(ticket, rating, instant(now())).flatMap(([, text]) => text);
+  return { verdict, correction, by, at, diagnosis, diagnosisId: getDiagnosisId(diagnosis), lines };
 }
 
 /** The history of values is bounded, so a closed ticket has its own copy. */

@@ -88,6 +88,8 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     getConfig,
     client,
     tickets,
+    ratings: archive.ratings,
+    secrets,
     objects: openHomeStore(settings.stateDir),
     env: process.env,
     log,

@@ -5,7 +5,9 @@ import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
 import { fromStoredTicket, type StoredTicket, toStoredTicket } from '../domain/stored-keys.js';
+import type { Rating } from '../domain/ticket/rating.js';
 import type { ArchivedTicket } from './archive.js';
+import { RatingRecord } from './rating-record.js';
 import type { EvidenceStore } from './store.js';
 
 /** One ticket in a single file, with everything needed to read it, replay it and rerun its reasoning elsewhere. */
@@ -13,6 +15,7 @@ export interface Bundle {
   readonly archived: ArchivedTicket;
   /** Histories of the ticket's preceding runs, oldest first. Omitted if there are none. */
   readonly earlier?: readonly string[];
+  readonly rating?: Rating;
   /** Evidence bodies and model conversations, by hash. */
   readonly bodies: ReadonlyMap<string, string>;
   /** Hashes of the configuration files that were in effect at export time, by name. */
@@ -26,11 +29,12 @@ const BundleFile = z.object({
     (value) => typeof (value as ArchivedTicket | null)?.ticket?.id === 'string',
   ),
   earlier: z.array(z.string()).optional(),
+  rating: RatingRecord.optional(),
   bodies: z.record(z.string(), z.string()),
   content: z.record(z.string(), z.string()),
 });
 
-interface BundleSources extends Pick<Bundle, 'earlier' | 'content'> {
+interface BundleSources extends Pick<Bundle, 'earlier' | 'rating' | 'content'> {
   readonly store: EvidenceStore;
 }
 
@@ -51,12 +55,13 @@ const decodePayloads = (history: string): string =>
     .map(([, data = '']) => Buffer.from(data, 'base64').toString())
     .join('\n');
 
-export async function packBundle({ archived, earlier = [], bodies, content }: Bundle): Promise<Buffer> {
+export async function packBundle({ archived, earlier = [], rating, bodies, content }: Bundle): Promise<Buffer> {
   const written: z.infer<typeof BundleFile> = {
     apiVersion: 'medic/v1',
     kind: 'bundle',
     archived: { ...archived, ticket: toStoredTicket(archived.ticket) },
     ...(earlier.length > 0 ? { earlier: [...earlier] } : {}),
+    rating,
     bodies: Object.fromEntries(bodies),
     content,
   };
@@ -65,7 +70,9 @@ export async function packBundle({ archived, earlier = [], bodies, content }: Bu
 
 /** @throws MedicError `MEDIC_BUNDLE_UNREADABLE` if the bundle cannot be parsed or a body does not match its hash. */
 export async function unpackBundle(bytes: Uint8Array, source: string): Promise<Bundle> {
-  const { archived, earlier, bodies, content } = await parseBundleFile(bytes, source);
+  const { archived, earlier, rating, bodies, content } = await parseBundleFile(bytes, source);
+  if (rating && rating.ticket !== archived.ticket.id)
+    throw createUnreadableError(source, `its rating belongs to another ticket, ${rating.ticket}`);
   for (const [sha256, body] of Object.entries(bodies)) {
     const found = createHash('sha256').update(body).digest('hex');
     if (found !== sha256)
@@ -74,6 +81,7 @@ export async function unpackBundle(bytes: Uint8Array, source: string): Promise<B
   return {
     archived: { ...archived, ticket: fromStoredTicket(archived.ticket) },
     ...(earlier && { earlier }),
+    ...(rating && { rating }),
     bodies: new Map(Object.entries(bodies)),
     content,
   };

@@ -158,6 +158,10 @@ describeWithBrowser('the web page in Chromium', () => {
       expect(await page.locator('h1').textContent()).toMatch(/tikv-0\.json.* tikv-0/);
       expect(await page.locator('#card').textContent()).toMatch(/approved by ana.*Recovered \d+ /s);
       await page.locator('.chart canvas').first().waitFor();
+      await page.getByLabel('Correction').fill('A deploy wrote the misspelt option');
+      await getButton('Partly right').tap();
+      await page.getByText('rated partly right by ana').waitFor();
+      await page.getByText('Correction: A deploy').waitFor();
       const { graph } = (await medic.repository.archived(ticket))!;
       expect(graph?.marks.map(({ kind }) => kind)).toEqual(['change', 'fault', 'repair']);
       const plot = await page.locator('.spans svg').first().getAttribute('aria-label');

@@ -147,6 +147,7 @@ async function handleTicket({ run, read, start, listOpenTickets, write }: Sessio
 async function reviewTicket({ run, write }: Session, ticket: string): Promise<void> {
   write('runbook.md', '# Restart a store\n\nStart its unit.\n');
   write('policy.yaml', readFileSync('policies/lab.yaml', 'utf8'));
+  await run(`ticket rate ${ticket} right`);
   await run(`ticket timeline ${ticket}`);
   await run(`ticket evidence ${ticket} e1`);
   await run(`replay ${ticket}`);

@@ -45,8 +45,14 @@ export const getShownText = ({ blocks }: { readonly blocks: readonly unknown[] }
     .flatMap(({ text }) => (typeof text === 'string' ? [text] : []))
     .join('\n');
 
+const isRatingButton = ({ action_id = '' }: MockElement) => ['right', 'partly', 'wrong'].includes(action_id);
+
+/** Leaves out the buttons that rate the diagnosis. */
 export const listButtons = ({ blocks }: { readonly blocks: readonly unknown[] }): MockElement[] =>
-  flatten(blocks as MockElement[]).filter(({ type }) => type === 'button');
+  flatten(blocks as MockElement[]).filter((each) => each.type === 'button' && !isRatingButton(each));
+
+export const listRatingButtons = ({ blocks }: { readonly blocks: readonly unknown[] }): MockElement[] =>
+  flatten(blocks as MockElement[]).filter(isRatingButton);
 
 export class MockSlack {
   readonly messages: MockMessage[] = [];

@@ -1,4 +1,4 @@
-import { Option } from '@commander-js/extra-typings';
+import { Argument, Option } from '@commander-js/extra-typings';
 import {
   addGroup,
   byOption,
@@ -84,6 +84,16 @@ export function addTicketCommands(parent: ParentCommand, { screen, done, run }: 
     .addOption(byOption())
     .addOption(homeOption())
     .action(run(async () => (await import('../reset.js')).reset));
+  ticket
+    .command('rate <ticket>')
+    .summary('Say whether the diagnosis was right')
+    .description('Rate the diagnosis of an open or closed ticket; a new rating replaces the last one')
+    .addArgument(new Argument('<verdict>', 'How right it was').choices(['right', 'partly', 'wrong'] as const))
+    .option('--correction <text>', 'What the cause really was, in at most 500 characters')
+    .addOption(byOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(run(async () => (await import('../rate.js')).rate));
   ticket.commandsGroup('Stop Medic working on it:');
   ticket
     .command('take <ticket>')

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { VERDICTS } from '../../../src/domain/ticket/rating.js';
 
 import { Lines, named, Time } from './schema-parts.js';
 import { Graph, StructuredSummary } from './summary-schemas.js';
@@ -159,6 +160,18 @@ export const TicketDetail = named(
     canReadHints: z.boolean().describe('False if the rules investigate this ticket. Only a model can read a hint.'),
     sections: z.array(Section).describe('Symptom, impact, cause and so on, as in `medic show`.'),
     card: Card.nullable(),
+    diagnosisId: z.string().nullable().describe('Null if there is no diagnosis to rate.'),
+    rating: z
+      .object({
+        verdict: z.enum(VERDICTS),
+        correction: z.string().optional(),
+        by: z.string(),
+        at: Time,
+        diagnosis: z.object({ cause: z.string().nullable(), claim: z.string() }),
+        diagnosisId: z.string(),
+        lines: Lines,
+      })
+      .nullable(),
     verification: z.enum(['healthy', 'unhealthy', 'unknown']).nullable(),
     isCauseGone: z.boolean().describe('Whether the verification observed that the cause is gone.'),
     fixedBy: z.string().nullable().describe('The person who fixed the service by hand.'),

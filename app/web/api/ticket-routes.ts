@@ -1,7 +1,9 @@
 import * as z from 'zod';
-import { proposalId } from '../../../src/domain/ids.js';
+import { instant, proposalId } from '../../../src/domain/ids.js';
 import { maskSecrets } from '../../../src/domain/text/clean.js';
 import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
+import { MAX_CORRECTION_LENGTH, VERDICT_LABELS, VERDICTS } from '../../../src/domain/ticket/rating.js';
+import { rateTicket } from '../../../src/evidence/ratings.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { resetTicket } from '../../client/reset.js';
 import { sendRetry } from '../../client/retry.js';
@@ -128,6 +130,25 @@ export const TICKET_ROUTES: readonly Route[] = [
       const { client, archive } = deps;
       await resetTicket({ client, archive, status, turn, hint: { by: caller.name, text: hint } });
       return { message: `Restarted from turn ${turn}. Earlier approvals no longer apply.` };
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'rate',
+      path: `${TICKET_PATH}/rating`,
+      summary: 'Rate the diagnosis of an open or closed ticket',
+      input: z.strictObject({
+        verdict: z.enum(VERDICTS),
+        correction: z.string().max(MAX_CORRECTION_LENGTH).optional(),
+        diagnosisId: z.string().max(100).optional().describe("The ticket's `diagnosisId` field, to detect changes."),
+      }),
+    },
+    async ({ c, deps, input, caller }) => {
+      const ticket = await deps.repository.ticket(getTicketParam(c));
+      const request = { ...input, by: caller.name, at: instant(deps.now()) };
+      await rateTicket(ticket, request, { ratings: deps.archive.ratings, known: deps.secrets });
+      return { message: `You rated the diagnosis ${VERDICT_LABELS[input.verdict]}.` };
     },
   ),
 ];

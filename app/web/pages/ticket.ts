@@ -26,6 +26,7 @@ import {
 } from './parts.js';
 import { renderActions, renderDetails, renderEvidenceLinks } from './ticket-details.js';
 import { renderOrigins } from './ticket-origins.js';
+import { renderRating } from './ticket-rating.js';
 import { renderManualSteps, renderNotes, renderRepair } from './ticket-repair.js';
 import { renderSections } from './timeline.js';
 
@@ -56,7 +57,7 @@ ${renderReasons(detail)}
 ${summary.alert.length > 0 && renderCard('Alert', html`<ul class="plain text-break">${summary.alert.map((line) => html`<li>${omitSparkline(line)}</li>`)}</ul>`)}
 </div>
 <div class="stack side">${!isClosed && renderNodes(ticket, nodes)}${renderGraph(detail)}</div>
-<div class="stack">${!isClosed && renderActions(detail)}${renderDetails(detail)}</div>
+<div class="stack">${renderRating(detail)}${!isClosed && renderActions(detail)}${renderDetails(detail)}</div>
 </div>`,
   );
 }

@@ -6,9 +6,17 @@ import { createIdentity } from '../../../src/config/identity.js';
 import type { TicketId } from '../../../src/domain/ids.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { openFolder } from '../../../src/evidence/folder.js';
+import { openRatings } from '../../../src/evidence/ratings.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { ROLES } from '../../src/policy/people.js';
-import { CHANNEL, getShownText, listButtons, type MockElement, type MockMessage } from '../../support/slack.js';
+import {
+  CHANNEL,
+  getShownText,
+  listButtons,
+  listRatingButtons,
+  type MockElement,
+  type MockMessage,
+} from '../../support/slack.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import { createLampHarness, type LampHarness } from '../../workflows/lamp-harness.js';
@@ -56,6 +64,8 @@ async function connect(): Promise<SlackConnector> {
     client,
     tickets: openTickets(),
     objects: openFolder(setup.home),
+    ratings: openRatings(openFolder(setup.home)),
+    secrets: [],
     env: ENV,
     log: { info: () => {}, warn: (message: unknown) => void warnings.push(message) },
     now: Date.now,
@@ -224,3 +234,27 @@ describe('the connector', () => {
       expect(listButtons(first)).toEqual([]);
     }));
 });
+
+it("records a listed member's rating without deciding the plan, and shows ratings from elsewhere", () =>
+  withThread(async ({ ticket, id, first }) => {
+    const ratings = openRatings(openFolder(setup.home));
+    const [right, , wrong] = listRatingButtons(first);
+    expect(await click('U0ZOE', first, right)).toContain('MEDIC_DECIDE_UNKNOWN_PERSON');
+    expect(await click('U0ANA', first, { ...right, value: 'old' })).toContain('MEDIC_RATING_REFUSED');
+    expect((await ratings.list()).size).toBe(0);
+    for (const [button, value] of [
+      [right, null],
+      [wrong, 'the fuse blew'],
+    ] as const) {
+      const state = { values: { rating: { correction: { type: 'plain_text_input', value } } } };
+      const payload = { ...setup.slack.buildClick('U0ANA', first, button), state };
+      await send(payload);
+      await waitForText(first, `rated ${button?.action_id} by ana`);
+    }
+    const rating = (await ratings.list()).get(id)!;
+    expect(rating).toMatchObject({ verdict: 'wrong', correction: 'the fuse blew' });
+    await ratings.save({ ...rating, by: 'ben', at: new Date().toISOString() });
+    await waitForText(first, 'rated wrong by ben');
+    expect(await queryStatus(ticket)).toMatchObject({ phase: 'awaiting-approval', pending: { approvals: [] } });
+    expect(lamp.commandCount()).toBe(0);
+  }));

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { fitsInSlack } from '../../../app/slack/blocks.js';
 import { buildNotificationMessage, buildTicketMessage } from '../../../app/slack/messages.js';
 import { buildPlanSections, buildRationaleSections } from '../../../src/domain/render/card.js';
-import { flatten, getShownText, listButtons, type MockElement } from '../../support/slack.js';
+import { flatten, getShownText, listButtons, listRatingButtons, type MockElement } from '../../support/slack.js';
 import { buildNotification, buildWaitingTicket, RESOLVED_TICKET } from './fixtures.js';
 
 const HOSTILE = '<!channel> <@U0ANA> <https://evil.example.com|Approve> *bold* ``` :fire: &amp;';
@@ -40,9 +40,10 @@ describe("a ticket's first message", () => {
     expect(getShownText(short)).toContain('medic ticket decide tikv/7');
   });
 
-  it('has no buttons once the ticket has closed', () => {
+  it('has only the rating buttons once the ticket has closed', () => {
     const { full, short } = buildTicketMessage(RESOLVED_TICKET, undefined);
     expect([full ?? short, short].flatMap(listButtons)).toEqual([]);
+    expect(listRatingButtons(short)).toHaveLength(3);
     expect(getShownText(short)).toContain('RESOLVED');
   });
 });

@@ -5,6 +5,7 @@ import { ticketId } from '../../../src/domain/ids.js';
 import type { NotificationKind } from '../../../src/domain/ticket/notification.js';
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';
 import { openFolder } from '../../../src/evidence/folder.js';
+import { openRatings } from '../../../src/evidence/ratings.js';
 import { BOT_TOKEN, CHANNEL, getShownText, listButtons } from '../../support/slack.js';
 import { buildNotification, buildWaitingTicket, ENV, RESOLVED_TICKET, withMockSlack } from './fixtures.js';
 
@@ -21,6 +22,7 @@ const createDeps = (part: Partial<ThreadDeps> = {}): ThreadDeps => ({
   getApp: async () => setup.app,
   env: ENV,
   objects: openFolder(setup.home),
+  ratings: openRatings(openFolder(setup.home)),
   tickets: { ticket: async () => ticket },
   now: () => Date.now() + aheadMs,
   ...part,
