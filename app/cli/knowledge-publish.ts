@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { readSecret } from '../../src/config/secret-source.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { KnowledgeDocument } from '../../src/knowledge/document.js';
+import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { publishToConfluence } from '../../src/knowledge/publish/confluence.js';
 import { publishOnBranch } from '../../src/knowledge/publish/git-branch.js';
 import type { PublishResult } from '../../src/knowledge/publish/publication.js';
@@ -26,7 +27,9 @@ export interface PublishOptions extends CliOptions {
 
 /** Medic never publishes a document except through this command. */
 export async function publishKnowledge(name: string, options: PublishOptions, screen: Screen): Promise<number> {
-  const { folder, knowledge } = await openKnowledge(options);
+  const { folder } = await openKnowledge(options);
+  // Only the knowledge folder's own documents can be published.
+  const knowledge = createKnowledgeBase(async () => folder);
   const document = findDocument((await knowledge.read()).documents, name);
   assertClaimsHaveEvidence(document);
   const published = await publish(document, { ...options, folder });

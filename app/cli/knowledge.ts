@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
+import { type KnowledgeConfig, resolveKnowledgeFolder } from '../../src/config/knowledge.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant, parseTicketId, type TicketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
+import { createConfluenceReader } from '../../src/knowledge/confluence-spaces.js';
 import { type KnowledgeDocument, parseKnowledgeDocument } from '../../src/knowledge/document.js';
 import { readFileStart } from '../../src/knowledge/folder.js';
+import { DOCUMENT_EXTENSIONS } from '../../src/knowledge/folder-files.js';
 import { forgetDocument } from '../../src/knowledge/forgotten.js';
 import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { reviewDocument } from '../../src/knowledge/review.js';
@@ -20,6 +22,7 @@ import { printTable } from './table.js';
 
 export interface OpenKnowledge {
   readonly folder: string;
+  readonly config?: KnowledgeConfig;
   readonly knowledge: KnowledgeBase;
 }
 
@@ -28,8 +31,16 @@ export async function openKnowledge({ home, config }: CliOptions): Promise<OpenK
   const file = resolveConfigFile(config);
   const [ofUp, ofDemo] = [join(resolve(home), 'knowledge'), join(resolve(home), 'demo', 'knowledge')];
   const otherwise = existsSync(ofUp) || !existsSync(ofDemo) ? ofUp : ofDemo;
-  const folder = resolveKnowledgeFolder(await loadMedicConfig(file), { configFile: file, otherwise });
-  return { folder, knowledge: createKnowledgeBase(async () => folder) };
+  const { knowledge } = await loadMedicConfig(file);
+  const folder = resolveKnowledgeFolder({ knowledge }, { configFile: file, otherwise });
+  const readWiki = createConfluenceReader({
+    getConfig: async () => knowledge?.confluence,
+    env: process.env,
+    now: Date.now,
+    waitMs: Number.POSITIVE_INFINITY,
+  });
+  const getFolders = async () => knowledge?.folders;
+  return { folder, config: knowledge, knowledge: createKnowledgeBase(async () => folder, { getFolders, readWiki }) };
 }
 
 export async function addKnowledge(what: string, options: CliOptions, screen: Screen): Promise<number> {
@@ -109,7 +120,7 @@ export async function forgetKnowledge(
 
 /** Finds a document by its full name or its last path segment. Throws `MEDIC_KNOWLEDGE_UNKNOWN`. */
 export function findDocument(documents: readonly KnowledgeDocument[], name: string): KnowledgeDocument {
-  const wanted = name.replace(/\.(md|markdown|txt)$/i, '');
+  const wanted = name.replace(DOCUMENT_EXTENSIONS, '');
   const found = documents.filter((one) => one.name === wanted || one.name.endsWith(`/${wanted}`));
   const [only] = found;
   if (only && found.length === 1) return only;

@@ -35,7 +35,6 @@ import type { Archive } from '../../src/evidence/archive.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
-import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import type { Metrics } from '../../src/telemetry/metrics.js';
 import { cacheBriefly } from '../../src/util/cache-briefly.js';
@@ -57,6 +56,7 @@ import type { FleetSubject } from '../config/subject.js';
 import type { HealthLog } from '../health/health-log.js';
 import type { SlackConnector } from '../slack/connector.js';
 import { getTicketsUrl } from '../web/links.js';
+import { openWorkerKnowledge } from './knowledge.js';
 import { withRestarts } from './restarts.js';
 import type { SelfMonitor } from './self-monitor.js';
 import { buildSelfScope, createReadOnlyCheck } from './self-scope.js';
@@ -97,7 +97,7 @@ const NEIGHBOUR_CACHE_MS = 5_000;
 interface DiagnosisDeps
   extends Pick<ActivityDeps, 'settings' | 'client' | 'subjectContexts' | 'evidence' | 'archive' | 'secrets' | 'now'>,
     Pick<ActivityDeps, 'getConfig' | 'getKnowledgeFolder'>,
-    Partial<Pick<ActivityDeps, 'health' | 'metrics' | 'agents' | 'settingsTracker' | 'areTicketsLate'>> {
+    Partial<Pick<ActivityDeps, 'health' | 'log' | 'metrics' | 'agents' | 'settingsTracker' | 'areTicketsLate'>> {
   readonly dispatcher: Pick<DispatcherPort, 'listOpenTickets' | 'countRecentRuns'>;
   /** Overrides the autonomy of every service. */
   readonly autonomy?: 'observe';
@@ -131,7 +131,7 @@ function buildSharedDeps(deps: DiagnosisDeps) {
 export function createDiagnosisActivities(deps: DiagnosisDeps) {
   const { settings, client, dispatcher, subjectContexts, evidence, archive, health, metrics, now } = deps;
   const { policyDeps, queryDeps, journalDir } = buildSharedDeps(deps);
-  const knowledge = createKnowledgeBase(deps.getKnowledgeFolder);
+  const knowledge = openWorkerKnowledge(deps);
   const hasNeedsAttribute = createNeedsAttributeCheck({ connection: client, namespace: client.options.namespace }, now);
   const options = resolve(settings.home) === resolve('.medic') ? '' : ` --home ${quoteIfNeeded(settings.home)}`;
   // Checking a whole policy loads every type of service, which would delay the first tickets of an outage.

@@ -40,13 +40,18 @@ export function resolveFilePaths<T>(value: T, configFile: string): ResolvedConfi
   return { value: mapFilePaths(value, resolvePath) as T, warnings: [...warnings] };
 }
 
-function mapFilePaths(value: unknown, resolvePath: (path: string) => string): unknown {
+function mapFilePaths(value: unknown, resolvePath: (path: string) => string, setting = ''): unknown {
+  // Other lists named `folders` hold paths on a host.
+  if (Array.isArray(value) && setting === '.knowledge.folders')
+    return value.map((entry) => (typeof entry === 'string' ? resolvePath(entry) : entry));
   if (Array.isArray(value)) return value.map((entry) => mapFilePaths(entry, resolvePath));
   if (value === null || typeof value !== 'object') return value;
   return Object.fromEntries(
     Object.entries(value).map(([key, entry]) => [
       key,
-      FILE_SETTINGS.includes(key) && typeof entry === 'string' ? resolvePath(entry) : mapFilePaths(entry, resolvePath),
+      FILE_SETTINGS.includes(key) && typeof entry === 'string'
+        ? resolvePath(entry)
+        : mapFilePaths(entry, resolvePath, `${setting}.${key}`),
     ]),
   );
 }

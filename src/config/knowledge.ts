@@ -10,7 +10,12 @@ const Confluence = z
       .string()
       .refine(isBaseUrl, { error: 'must be a URL like `https://team.atlassian.net/wiki`' })
       .describe('The address of the wiki.'),
-    space: z.string().min(1).describe('The key of the space.'),
+    space: z.string().min(1).describe('The key of the space to publish in.'),
+    runbookSpaces: z
+      .array(z.string().min(1))
+      .max(5)
+      .optional()
+      .describe('The keys of up to 5 spaces to read runbooks from.'),
     parent: z
       .string()
       .regex(/^\d+$/, { error: 'must be a numeric page ID' })
@@ -28,7 +33,12 @@ const Confluence = z
 export const KnowledgeConfigSchema = z
   .strictObject({
     folder: z.string().min(1).optional().describe('The default is `knowledge/` next to medic.yaml.'),
-    confluence: Confluence.optional().describe('Where `medic knowledge publish` creates pages.'),
+    folders: z
+      .array(z.string().min(1))
+      .max(20)
+      .optional()
+      .describe('Up to 20 more folders of runbooks or skills, which Medic only reads.'),
+    confluence: Confluence.optional().describe('The wiki to publish in and to read runbooks from.'),
   })
   .describe('the knowledge section')
   .optional();

@@ -2,7 +2,8 @@ import { parseDocument } from 'yaml';
 import type { Instant } from '../domain/ids.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { findDateInPath, parseHumanDate } from './dates.js';
-import { DOCUMENT_EXTENSIONS } from './folder-files.js';
+import { ATTACHMENT_EXTENSIONS, DOCUMENT_EXTENSIONS, HTML_EXTENSIONS } from './folder-files.js';
+import { convertHtml, toCodeBlock } from './html.js';
 import { findMetadataField, type MetadataField } from './metadata-fields.js';
 
 export interface KnowledgeDocument {
@@ -30,14 +31,18 @@ const MAX_VALUE_LENGTH = 300;
 /** Leading lines are searched for metadata such as `**Date:** 2024-05-03` or `| Host | kv-1 |`. */
 const METADATA_SCAN_LINES = 40;
 
-/** Never executes content and never fails. Text that cannot be parsed is still found by full-text search. */
+/** Never executes content. Text that cannot be parsed is still found by full-text search. */
 export function parseKnowledgeDocument(path: string, text: string): KnowledgeDocument {
   const name = path.replace(DOCUMENT_EXTENSIONS, '');
-  const { head, written, body, complaints } = extractFrontMatter(text);
-  const facts = { ...extractMetadataFromText(body), ...written };
+  const { head, written, body, complaints } = extractParts(path, text);
+  const facts = ATTACHMENT_EXTENSIONS.test(path) ? written : { ...extractMetadataFromText(body), ...written };
   const date = facts.date?.[0];
   const read = date === undefined ? null : parseHumanDate(date);
-  const title = facts.title?.[0] ?? findTitle(body) ?? name.split('/').at(-1) ?? name;
+  const title =
+    facts.title?.[0] ??
+    findTitle(body) ??
+    path.replace(EXPORT_ID, '').replace(DOCUMENT_EXTENSIONS, '').split('/').at(-1) ??
+    name;
   const pageId = EXPORT_ID.exec(path)?.[0].slice(1) ?? /(?:^|\/)(\d{5,})\.html$/.exec(path)?.[1];
   return {
     path,
@@ -60,6 +65,15 @@ function getDateWarnings(date: string | undefined, read: ReturnType<typeof parse
 
 interface DocumentParts extends Pick<KnowledgeDocument, 'head' | 'body' | 'complaints'> {
   readonly written: KnowledgeDocument['facts'];
+}
+
+function extractParts(path: string, text: string): DocumentParts {
+  if (ATTACHMENT_EXTENSIONS.test(path))
+    return { head: '', written: { title: [path] }, body: toCodeBlock(text), complaints: [] };
+  // Wikis and word processors write no-break spaces, which would hide a heading or corrupt a command.
+  if (!HTML_EXTENSIONS.test(path)) return extractFrontMatter(text.replaceAll('\u00a0', ' '));
+  const { markdown, complaints } = convertHtml(text);
+  return { head: '', written: {}, body: markdown, complaints };
 }
 
 /** Front matter that is not a YAML mapping is scanned for metadata as plain text. */
@@ -146,8 +160,10 @@ const HEADINGS = [
   /^(\S.*)\n-{3,}[ \t]*$/m,
 ];
 
-const findTitle = (body: string): string | undefined =>
-  HEADINGS.map((heading) => heading.exec(body)?.[1]).find((title) => title !== undefined);
+function findTitle(body: string): string | undefined {
+  const prose = body.replace(/^(```|~~~).*?^\1/gms, '');
+  return HEADINGS.map((heading) => heading.exec(prose)?.[1]).find((title) => title !== undefined);
+}
 
 export const getMetadataText = ({ facts }: KnowledgeDocument, name: MetadataField): string =>
   (facts[name] ?? []).join(', ');

@@ -1,6 +1,6 @@
 import { unescape as decodePercents } from 'node:querystring';
 import { EXPORT_ID, type KnowledgeDocument } from './document.js';
-import { DOCUMENT_EXTENSIONS } from './folder-files.js';
+import { DOCUMENT_EXTENSIONS, HTML_EXTENSIONS } from './folder-files.js';
 import { normalizeName } from './metadata-fields.js';
 import { splitSections } from './sections.js';
 
@@ -25,7 +25,7 @@ export function findRunbook(documents: readonly KnowledgeDocument[], reference: 
   const wanted = toSegments(path);
   const titles = [wanted[0], normalizeName(reference)].filter(Boolean);
   const runbooks = documents.filter(({ facts }) => !facts.ticket);
-  const [document, rival] =
+  const candidates =
     [
       runbooks.filter((one) => one.path === path || one.name === path),
       runbooks.filter((one) => pageId !== undefined && one.pageId === pageId),
@@ -34,6 +34,10 @@ export function findRunbook(documents: readonly KnowledgeDocument[], reference: 
       // The top index page has no folder to be named after, so only its sections identify it.
       runbooks.filter((one) => wanted.length > 0 && getKeys(one).segments.length === 0 && findSection(one, fragment)),
     ].find((found) => found.length > 0) ?? [];
+  // A page that was built or published from a Markdown file is no rival to that file.
+  const isRendered = (one: KnowledgeDocument) => one.pageId !== undefined || HTML_EXTENSIONS.test(one.path);
+  const written = new Set(candidates.filter((one) => !isRendered(one)).map(({ title }) => title));
+  const [document, rival] = candidates.filter((one) => !isRendered(one) || !written.has(one.title));
   if (!document || rival) return null;
   const section = findSection(document, fragment);
   return { document, ...(section && { section }) };

@@ -5,7 +5,7 @@ import { redact } from '../domain/text/redact.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import { type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 import { type FoundRunbook, findRunbook } from './find-runbook.js';
-import { createFolderReader, type KnowledgeFolder } from './folder.js';
+import { createFolderReader, type KnowledgeFolder, listSkillFiles, readFolders } from './folder.js';
 import { readForgotten } from './forgotten.js';
 import { parseDraftMarker } from './incident.js';
 import { draftPostMortem, hashDraft } from './post-mortem.js';
@@ -34,20 +34,34 @@ export interface KnowledgeBase {
   draftPostMortem(ticket: Ticket, error?: string): Promise<PostMortemDraftResult>;
 }
 
+/** Sources that Medic reads but never writes to. */
+interface FurtherSources {
+  readonly getFolders?: () => Promise<readonly string[] | undefined>;
+  readonly readWiki?: () => Promise<readonly KnowledgeFolder[]>;
+}
+
 /** `folder` is a function because medic.yaml may change the folder at any time. */
-export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBase {
+export function createKnowledgeBase(
+  folder: () => Promise<string>,
+  { getFolders, readWiki }: FurtherSources = {},
+): KnowledgeBase {
   const readFolder = createFolderReader();
   let indexed: { readonly documents: readonly KnowledgeDocument[]; readonly search: KnowledgeSearch } | null = null;
 
   const read: KnowledgeBase['read'] = async () => {
     const folderPath = await folder();
-    const [all, forgotten] = await Promise.all([readFolder(folderPath), readForgotten(folderPath)]);
+    const [folders, spaces = [], forgotten] = await Promise.all([
+      readFolders(readFolder, folderPath, (await getFolders?.()) ?? []),
+      readWiki?.(),
+      readForgotten(folderPath),
+    ]);
+    const sources = [...folders, ...spaces];
     const names = new Set(forgotten.map(({ name }) => name));
-    const documents = all.documents.filter(({ name }) => !names.has(name));
+    const documents = sources.flatMap((source) => source.documents).filter(({ name }) => !names.has(name));
     const isSame =
       indexed?.documents.length === documents.length && documents.every((one, at) => one === indexed?.documents[at]);
     if (!isSame || !indexed) indexed = { documents, search: buildSearchIndex(documents) };
-    return { ...all, ...indexed };
+    return { ...indexed, complaints: sources.flatMap((source) => source.complaints) };
   };
 
   return {
@@ -59,7 +73,9 @@ export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBas
       const document = documents.find(({ name }) => name === id) ?? findRunbook(documents, id)?.document;
       if (!document) return null;
       const { name, title, at, body, complaints } = document;
-      const { text } = redact(body, { known: [] });
+      const files = listSkillFiles(document, documents).map((file) => `\n- ${file.name}`);
+      const appendix = files.length > 0 ? `\n\n## Documents of this skill\n${files.join('')}` : '';
+      const { text } = redact(body + appendix, { known: [] });
       return { name, title: redact(title, { known: [] }).text, at, complaints, text, sections: splitSections(text) };
     },
     async findDocumentMentioning(setting) {

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import MiniSearch, { type AsPlainObject } from 'minisearch';
+import type { KnowledgeConfig } from '../config/knowledge.js';
 import type { KnowledgeDocument } from './document.js';
 import { fingerprintFolder } from './folder-files.js';
 import type { KnowledgeBase } from './knowledge.js';
@@ -29,13 +30,18 @@ export interface SavedIndexOptions {
   /** A cache key that must change whenever `open` could return a different folder. */
   readonly settings: string;
   /** Opens the knowledge base. It is called only if the index must be rebuilt. */
-  readonly open: () => Promise<{ readonly folder: string; readonly knowledge: Pick<KnowledgeBase, 'read'> }>;
+  readonly open: () => Promise<{
+    readonly folder: string;
+    readonly config?: KnowledgeConfig;
+    readonly knowledge: Pick<KnowledgeBase, 'read'>;
+  }>;
 }
 
 interface Source {
   readonly version: number;
   readonly settings: string;
   readonly folder: string;
+  readonly folders: readonly string[];
   readonly fingerprint: string;
 }
 
@@ -47,7 +53,7 @@ interface Header {
 }
 
 /** Increase this when the file's layout, or the way in which documents are parsed or indexed, changes. */
-const INDEX_VERSION = 2;
+const INDEX_VERSION = 3;
 /** With fewer documents, rebuilding the index for every search is fast enough. */
 const MIN_DOCUMENTS_TO_SAVE = 100;
 const MAX_RESULTS = 20;
@@ -70,7 +76,7 @@ async function searchSaved(
   const readLine = (line: number): unknown => JSON.parse(bytes.toString('utf8', starts[line], starts[line + 1]));
   const { folder, ...source } = readLine(0) as Source;
   if (source.version !== INDEX_VERSION || source.settings !== settings) return null;
-  if (source.fingerprint !== (await fingerprintFolder(folder))) return null;
+  if (source.fingerprint !== (await fingerprintAll(source.folders))) return null;
   const { terms, statistics, lineBytes } = readLine(1) as Header;
   for (const length of lineBytes) starts.push((starts[starts.length - 1] ?? 0) + length);
   const firstTermLine = FIRST_DOCUMENT_LINE + statistics.documentCount;
@@ -91,10 +97,13 @@ async function searchAndSave(
   searchText: string,
   { indexFile, settings, open }: SavedIndexOptions,
 ): Promise<SearchAnswer> {
-  const { folder, knowledge } = await open();
+  const { folder, config, knowledge } = await open();
+  const folders = [folder, ...(config?.folders ?? [])];
   // Fingerprint the folder before indexing it, so that the next search detects any edit made during indexing and
-  // rebuilds the index.
-  const fingerprint = await fingerprintFolder(folder).catch(() => null);
+  // rebuilds the index. A wiki has no fingerprint.
+  const fingerprint = config?.confluence?.runbookSpaces?.length
+    ? null
+    : await fingerprintAll(folders).catch(() => null);
   const { documents, search, complaints } = await knowledge.read();
   const found = search
     .find(searchText)
@@ -103,7 +112,7 @@ async function searchAndSave(
   if (fingerprint === null || documents.length < MIN_DOCUMENTS_TO_SAVE || complaints.length > 0)
     return { folder, found, complaints };
   const { index, ...statistics } = search.serialize();
-  const source: Source = { version: INDEX_VERSION, settings, folder, fingerprint };
+  const source: Source = { version: INDEX_VERSION, settings, folder, folders, fingerprint };
   const lines = [...documents.map(summarize), ...index.map(([, postings]) => postings)].map(toLine);
   const lineBytes = lines.map((line) => Buffer.byteLength(line));
   const header: Header = { terms: index.map(([term]) => term), lineBytes, statistics };
@@ -114,6 +123,9 @@ async function searchAndSave(
   }
   return { folder, found, complaints };
 }
+
+const fingerprintAll = async (folders: readonly string[]): Promise<string> =>
+  (await Promise.all(folders.map(fingerprintFolder))).join();
 
 const toLine = (value: unknown): string => `${JSON.stringify(value)}\n`;
 

@@ -9,12 +9,41 @@ const PLAIN_WORD = /^[a-zA-Z\d]+$/;
 const countAllowedTypos = (word: string): number =>
   /\d/.test(word) || word.length < 6 ? 0 : Math.min(MAX_TYPOS, Math.round(word.length * 0.2));
 
+const toWordSet = (words: string): ReadonlySet<string> => new Set(words.split(/\s+/));
+const STOP_WORDS = toWordSet(`a about after all an and any are as at be been before but by can cannot did do does for
+  from had has have how i if in into is it its may more no not of on only or our should since so than that the their
+  then there this to too was we were what when where which while why will with you your`);
+/** Words that any alert or runbook may contain, whatever it is about. Plurals are implied. */
+const COMMON_WORDS = toWordSet(`above alert below bin check cluster com critical down error etc expected fail failed
+  failing failure firing high host hour http incident instance issue job label last less lib log low many minute ms node
+  now one out over problem run runbook running second server service severity state status time up usr value var warning`);
+
 export const SEARCH_OPTIONS: Options<Record<string, string | number>> = {
   fields: [...FIELDS],
   tokenize,
   processTerm: normalizeTerm,
-  searchOptions: { boost: BOOST, fuzzy: countAllowedTypos, prefix: (word) => word.length > 3 && !/\d/.test(word) },
+  searchOptions: {
+    boost: BOOST,
+    tokenize: tokenizeQuery,
+    fuzzy: countAllowedTypos,
+    prefix: (word) => word.length > 3 && !/\d/.test(word),
+  },
 };
+
+/** Drops words such as `the`, unless there are no others. */
+function tokenizeQuery(text: string): string[] {
+  const words = tokenize(text);
+  const kept = words.filter((word) => !STOP_WORDS.has(word.toLowerCase()));
+  return kept.length > 0 ? kept : words;
+}
+
+/** Lists the words that say what went wrong. `names` only say where, and short numbers match by chance. */
+export function listSpecificWords(text: string, names: readonly string[]): string[] {
+  const places = new Set(tokenize(names.join(' ').toLowerCase()));
+  const isCommon = (word: string) =>
+    [STOP_WORDS, COMMON_WORDS, places].some((words) => words.has(word) || words.has(word.replace(/s$/, '')));
+  return [...new Set(tokenize(text.toLowerCase()))].filter((word) => !isCommon(word) && !/^\d{0,2}[a-z]?$/.test(word));
+}
 
 /** A fast pre-filter. It accepts every term that the search could match, with a few false positives. */
 export function createTermFilter(searchText: string): (term: string) => boolean {

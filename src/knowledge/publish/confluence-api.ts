@@ -20,6 +20,20 @@ const PageSearchResponse = z.object({ results: z.array(Page), _links: Links });
 const Spaces = z.object({ results: z.array(z.object({ id: z.coerce.string() })) });
 type Page = z.infer<typeof Page>;
 
+const ListedPage = Page.extend({
+  title: z.string(),
+  body: z.object({ storage: z.object({ value: z.string() }) }),
+  /** The time of the edit is `when` in API v1, and `createdAt` in v2. */
+  version: z.object({ number: z.number(), when: z.string().optional(), createdAt: z.string().optional() }).optional(),
+});
+export type ListedPage = z.infer<typeof ListedPage>;
+const PageList = z.object({
+  results: z.array(ListedPage),
+  _links: z.object({ next: z.string().nullish() }).optional(),
+});
+const PAGES_PER_REQUEST = 50;
+const MAX_LIST_REQUESTS = 500;
+
 /** Key of the Confluence content property in which Medic records the last page version that it wrote. */
 const MARK_KEY = 'medic-published';
 const Mark = z.object({
@@ -38,7 +52,9 @@ interface Content {
   readonly message: string;
 }
 
-interface Api {
+export interface ConfluenceApi {
+  /** Lists the current pages of the space, with their bodies. */
+  list(): AsyncIterable<ListedPage>;
   find(title: string): Promise<Page | null>;
   create(page: Content): Promise<Page>;
   update(there: Page, page: Content): Promise<Page>;
@@ -46,16 +62,17 @@ interface Api {
   writeMark(page: Page, version: number, old: Mark | null): Promise<unknown>;
 }
 
-export const openConfluenceApi = (deps: ConfluenceAccess): Api =>
+export const openConfluenceApi = (deps: ConfluenceAccess): ConfluenceApi =>
   isCloud(deps.place) ? createCloudApi(deps) : createDataCenterApi(deps);
 
 const isCloud = ({ kind, url }: ConfluenceAccess['place']): boolean =>
   kind === undefined ? new URL(url).hostname.endsWith('.atlassian.net') : kind === 'cloud';
 
-function createDataCenterApi(deps: ConfluenceAccess): Api {
+function createDataCenterApi(deps: ConfluenceAccess): ConfluenceApi {
   const { space, parent } = deps.place;
   const body = (value: string) => ({ storage: { value, representation: 'storage' } });
   return {
+    list: () => listPages(deps, '/rest/api/content', { spaceKey: space, type: 'page', expand: 'body.storage,version' }),
     async find(title) {
       const query = new URLSearchParams({ spaceKey: space, title, expand: 'version' });
       return (await sendRequest(deps, PageSearchResponse, 'GET', `/rest/api/content?${query}`)).results[0] ?? null;
@@ -84,7 +101,7 @@ function createDataCenterApi(deps: ConfluenceAccess): Api {
   };
 }
 
-function createCloudApi(deps: ConfluenceAccess): Api {
+function createCloudApi(deps: ConfluenceAccess): ConfluenceApi {
   const { space, parent } = deps.place;
   const body = (value: string) => ({ representation: 'storage', value });
   const spaceId = async () => {
@@ -94,6 +111,9 @@ function createCloudApi(deps: ConfluenceAccess): Api {
     throw createPublishError(`space ${space} does not exist, or the token has no access to it`);
   };
   return {
+    async *list() {
+      yield* listPages(deps, '/api/v2/pages', { 'space-id': await spaceId(), 'body-format': 'storage' });
+    },
     async find(title) {
       const query = new URLSearchParams({ 'space-id': await spaceId(), title, status: 'current' });
       return (await sendRequest(deps, PageSearchResponse, 'GET', `/api/v2/pages?${query}`)).results[0] ?? null;
@@ -121,6 +141,19 @@ function createCloudApi(deps: ConfluenceAccess): Api {
     writeMark: ({ id }, version, old) =>
       writeMark(deps, { collection: `/api/v2/pages/${id}/properties`, name: old?.id }, version, old),
   };
+}
+
+/** Takes only the position from a `next` link, so that the token goes to no other address. */
+async function* listPages(deps: ConfluenceAccess, path: string, filter: Record<string, string>) {
+  const query = new URLSearchParams({ ...filter, status: 'current', limit: `${PAGES_PER_REQUEST}` });
+  for (let request = 0; request < MAX_LIST_REQUESTS; request++) {
+    const { results, _links } = await sendRequest(deps, PageList, 'GET', `${path}?${query}`);
+    yield* results;
+    if (!_links?.next) return;
+    for (const [name, value] of new URL(_links.next, deps.place.url).searchParams)
+      if (name === 'cursor' || name === 'start') query.set(name, value);
+  }
+  throw new Error(`the list of pages did not end after ${MAX_LIST_REQUESTS} requests`);
 }
 
 /** The content property has its own version number, which each update must increase. */

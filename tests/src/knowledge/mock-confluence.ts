@@ -60,6 +60,15 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
 
   switch (request.method) {
     case 'GET':
+      if (!id && !query.has('title'))
+        return void respond(
+          200,
+          listPages(
+            pages.filter((page) => page.space === space),
+            query,
+            isV2,
+          ),
+        );
       return void respond(200, { results: there.map(shown) });
     case 'POST': {
       if (pages.some(({ title }) => title === sent.title))
@@ -91,6 +100,21 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
     default:
       return void respond(405, { message: 'not here' });
   }
+}
+
+/** Like a real server, it returns fewer pages than were asked for, and their bodies only on request. */
+function listPages(pages: readonly MockPage[], query: URLSearchParams, isV2: boolean): object {
+  const start = Number(query.get(isV2 ? 'cursor' : 'start'));
+  const end = start + 25;
+  const hasBody = isV2 ? query.get('body-format') === 'storage' : query.get('expand')?.includes('body.storage');
+  const results = pages.slice(start, end).map(({ id, title, value, number }) => ({
+    id,
+    title,
+    version: { number, [isV2 ? 'createdAt' : 'when']: '2026-03-01T10:00:00.000Z' },
+    body: hasBody ? { storage: { value } } : {},
+  }));
+  const next = isV2 ? `/wiki/api/v2/pages?cursor=${end}` : `/rest/api/content?start=${end}`;
+  return { results, _links: end < pages.length ? { next } : {} };
 }
 
 interface PropertyRequest {
