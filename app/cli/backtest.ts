@@ -17,44 +17,59 @@ import { capBudget } from '../budget/capped-budget.js';
 import { hasModelAccess } from '../config/claude.js';
 import { contentFiles, resolvePromptOverride } from '../config/content.js';
 import { findClaudeConfig } from '../instance/claude-config.js';
-import { type BacktestRow, backtestPolicy, backtestPrompt, type PastTicket } from '../replay/whatif/backtest.js';
+import {
+  type BacktestRow,
+  backtestPolicy,
+  backtestPrompt,
+  type PastTicket,
+  untestedRow,
+} from '../replay/whatif/backtest.js';
 import { loadKnownRuns } from '../replay/whatif/known-runs.js';
+import { toUnknown } from '../replay/whatif/rated-backtest.js';
 import { loadArchivedRecording, type Recording, readRecording } from '../replay/whatif/recording.js';
 import type { KnownRuns } from '../replay/whatif/reevaluate.js';
 import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
+import { printRatedTickets } from './rated-backtest.js';
 import { createRerunReasoner } from './rerun-reasoner.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printTable } from './table.js';
 
 export interface BacktestOptions extends CliOptions {
-  /** Policy file to test. Exactly one of `policy` and `prompt` is required. */
+  /** Policy file to test. Without it, `prompt` or `model` is required. */
   readonly policy?: string;
   readonly prompt?: string;
+  readonly model?: string;
+  readonly rated?: boolean;
   /** Maximum total cost of the model calls in one backtest, in USD. */
   readonly ceiling: number;
 }
 
 /**
- * Implements `medic history backtest --policy FILE | --prompt FILE [BUNDLE...]`. Re-evaluates the archived tickets and the
- * given exported tickets with another policy or prompt. Exits with 3 if any outcome would change. Outcomes that cannot
+ * Implements `medic history backtest [BUNDLE...]`. Re-evaluates the archived tickets and the given exported tickets
+ * with another policy, prompt or model. Exits with 3 if any outcome would change. Outcomes that cannot
  * be determined are printed, but do not affect the exit code.
  */
 export async function backtest(files: readonly string[], options: BacktestOptions, screen: Screen): Promise<number> {
-  if ((options.policy === undefined) === (options.prompt === undefined))
-    throw new MedicError('MEDIC_USAGE', 'backtest requires exactly one of --policy FILE and --prompt FILE');
+  if ((options.policy === undefined) === ((options.prompt ?? options.model) === undefined))
+    throw new MedicError(
+      'MEDIC_USAGE',
+      'backtest requires either --policy FILE, or one or both of --prompt FILE and --model NAME',
+    );
   const rows = await withSession({ home: options.home }, async (session) => {
     const past = await loadPastTickets(files, options);
     const test =
       options.policy === undefined ? createPromptBacktest(options, session) : createPolicyBacktest(options.policy);
     const all: BacktestRow[] = [];
     for (const one of past)
-      all.push(...withTicketName(one, 'missing' in one ? [missingTicketRow(one)] : await test(one)));
+      all.push(...withTicketName(one, 'missing' in one ? [missingTicketRow(one, options)] : await test(one)));
     return all;
   });
-  const changed = rows.filter(({ differs }) => differs).length;
+  const changed = rows.filter(
+    ({ differs, rated }) => differs || rated?.outcome === 'lost' || rated?.outcome === 'changed',
+  ).length;
   if (options.json) printJson(screen, 'backtest', rows);
   else printRows(screen, rows);
   return changed > 0 ? EXIT.findings : EXIT.ok;
@@ -81,6 +96,7 @@ function printRows(screen: Screen, rows: readonly BacktestRow[]): void {
   screen.err(
     `${formatCountWithNoun(rows.length, 'decision')} in ${formatCountWithNoun(tickets, 'ticket')}: ${changed} would change, ${open} undetermined, ${rows.length - changed - open} unchanged; cost $${usd.toFixed(4)}`,
   );
+  printRatedTickets(screen, rows);
 }
 
 interface BacktestTicket extends PastTicket {
@@ -89,33 +105,34 @@ interface BacktestTicket extends PastTicket {
   runs(): Promise<KnownRuns>;
 }
 
-/** A past ticket. If it cannot be tested, `missing` gives the reason. */
-type TicketOrMissing = BacktestTicket | { readonly name: string; readonly missing: string };
+interface MissingTicket extends Pick<BacktestTicket, 'name' | 'rating'> {
+  /** Why the ticket cannot be tested. */
+  readonly missing: string;
+}
+
+type TicketOrMissing = BacktestTicket | MissingTicket;
 
 const withTicketName = ({ name }: TicketOrMissing, rows: readonly BacktestRow[]): BacktestRow[] =>
   rows.map((row) => ({ ...row, ticket: name }));
 
-const missingTicketRow = ({ name, missing }: { readonly name: string; readonly missing: string }): BacktestRow => ({
-  ticket: name,
-  turn: 0,
-  what: '-',
-  recorded: '-',
-  now: null,
-  differs: false,
-  reason: missing,
-  usd: 0,
+const missingTicketRow = ({ name, missing, rating }: MissingTicket, { policy }: BacktestOptions): BacktestRow => ({
+  ...untestedRow(name, missing),
+  ...(rating && policy === undefined && { rated: toUnknown(rating, missing) }),
 });
 
-async function loadPastTickets(files: readonly string[], { home }: BacktestOptions): Promise<TicketOrMissing[]> {
+async function loadPastTickets(files: readonly string[], { home, rated }: BacktestOptions): Promise<TicketOrMissing[]> {
   const archive = createArchive({ home: resolve(home) });
   const evidence = createFileStore({ home: resolve(home) });
   const runs = once(() => loadKnownRuns({ archive, own: [] }));
   const here: TicketOrMissing[] = [];
   async function addTicket(id: TicketId): Promise<void> {
     const archived = await archive.load(id);
-    if (archived) here.push(toBacktestTicket(id, await loadArchivedRecording(archived, archive), { evidence, runs }));
+    if (!archived) return;
+    const ticket = toBacktestTicket(id, await loadArchivedRecording(archived, archive), { evidence, runs });
+    here.push({ ...ticket, rating: await archive.ratings.read(archived.ticket) });
   }
-  for (const id of await archive.ids()) {
+  const wanted = rated && (await archive.ratings.list());
+  for (const id of (await archive.ids()).filter((one) => !wanted || wanted.has(one))) {
     await addTicket(id).catch(
       skipUnreadable(id, ({ error }) => here.push({ name: id, missing: `${error.code} ${error.message}` })),
     );
@@ -124,12 +141,15 @@ async function loadPastTickets(files: readonly string[], { home }: BacktestOptio
 }
 
 async function loadBundleTicket(file: string): Promise<TicketOrMissing> {
-  const { archived, earlier, bodies } = await readBundle(file);
+  const { archived, earlier, rating, bodies } = await readBundle(file);
   const { history, ticket } = archived;
   const workflowId = ticketWorkflowId(ticket.id);
   const recording = history === null ? null : readRecording({ history, earlier, workflowId, source: ticket.id });
   const runs = once(async () => loadKnownRuns({ archive: null, own: recording ? [recording] : [] }));
-  return toBacktestTicket(`${ticket.id} (${file})`, recording, { evidence: createOverlayStore({ bodies }), runs });
+  return {
+    ...toBacktestTicket(`${ticket.id} (${file})`, recording, { evidence: createOverlayStore({ bodies }), runs }),
+    rating,
+  };
 }
 
 interface TicketSources extends Pick<BacktestTicket, 'evidence'> {
@@ -156,17 +176,17 @@ function createPolicyBacktest(file: string): BacktestRunner {
   };
 }
 
-function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, session: Session): BacktestRunner {
+function createPromptBacktest({ home, prompt, model, ceiling }: BacktestOptions, session: Session): BacktestRunner {
   let refused = '';
   let capped: BudgetPort | undefined;
   const wrapBudget = (budget: BudgetPort) =>
     (capped ??= capBudget(budget, { micros: usdToMicros(ceiling), onRefused: (reason) => (refused = reason) }));
   const otherwise = createFailingReasoner(() => refused || 'no model was available');
-  const files = once(() => resolvePromptOverride(prompt));
+  const files = once(async () => (prompt === undefined ? {} : resolvePromptOverride(prompt)));
   return async (one) => {
     // Transcripts created by the backtest are not saved with the ticket's evidence.
     const evidence = createOverlayStore({ below: one.evidence });
-    const reasoner = { kind: 'claude' } as const;
+    const reasoner = { kind: 'claude', model } as const;
     const claude = await findClaudeConfig({ home });
     const paid = { claude, wrapBudget, otherwise, files: await files() };
     const rerunOptions = await createRerunReasoner({
@@ -180,7 +200,7 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
     const selectedReasoner = hasModelAccess(claude, process.env)
       ? rerunOptions.reasoner
       : createFailingReasoner(() => 'ANTHROPIC_API_KEY is not set');
-    return backtestPrompt(one, { ...rerunOptions, reasoner: selectedReasoner, evidence });
+    return backtestPrompt(one, { ...rerunOptions, reasoner: selectedReasoner, evidence, requiredModel: model });
   };
 }
 

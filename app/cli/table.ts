@@ -20,6 +20,11 @@ export function printTable(screen: Screen, table: Table): void {
   else for (const row of table.rows) screen.out(row.map((cell) => cell.replaceAll(/[\t\n]/g, ' ')).join('\t'));
 }
 
+/** Prints a further table on stderr, after an empty line, so that piped output keeps rows of one kind. */
+export function printSideTable(screen: Screen, table: Table): void {
+  for (const line of ['', ...layOut(table, screen)]) screen.err(line);
+}
+
 function layOut({ heads, rows, cut = [] }: Table, { columns, paint }: Screen): string[] {
   const natural = heads.map((head, i) => Math.max(head.length, ...rows.map((row) => row[i]?.length ?? 0)));
   const widths = shrinkColumns(

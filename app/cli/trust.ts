@@ -1,8 +1,11 @@
 import { createArchive } from '../../src/evidence/archive.js';
 import type { OnUnreadable } from '../../src/evidence/unreadable-record.js';
 import { type ActionTrackRecord, computeTrackRecords } from '../eval/scoring/trust.js';
+import { computeScore } from '../score/score.js';
+import { toScoredTicket } from '../score/scored-ticket.js';
 import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
+import { printScore } from './score.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 import { withUnreadableRecords } from './unreadable-records.js';
@@ -10,6 +13,7 @@ import { withUnreadableRecords } from './unreadable-records.js';
 export interface TrustOptions extends CliOptions {
   /** Success rate in per cent that an action's lower confidence bound must reach to suggest pre-approval. */
   readonly bar: number;
+  readonly subject?: string;
 }
 
 const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {
@@ -19,24 +23,30 @@ const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {
   'take back': 'pre-approved but did not help: revoke the pre-approval',
 };
 
-/** Shows each action's success rate and suggests which to pre-approve. The user decides. */
+/** Shows the score and each action's success rate, and suggests which to pre-approve. The user decides. */
 export const trust = (options: TrustOptions, screen: Screen): Promise<number> =>
   withUnreadableRecords(screen, (onUnreadable) => printTrust(options, screen, onUnreadable));
 
 async function printTrust(
-  { home, bar, json }: TrustOptions,
+  { home, bar, json, subject: service }: TrustOptions,
   screen: Screen,
   onUnreadable: OnUnreadable,
 ): Promise<number> {
-  const archived = await createArchive({ home }).list(onUnreadable);
+  const archive = createArchive({ home });
+  const all = await archive.list(onUnreadable);
+  const archived = all.filter(({ ticket }) => !service || ticket.subject === service);
+  if (service && archived.length === 0) screen.err(`the archive has no ticket of the service \`${service}\``);
+  const scored = all.flatMap((record) => toScoredTicket(record) ?? []);
+  const score = computeScore(scored, await archive.ratings.list(onUnreadable), service);
   const tickets = archived
     .toSorted((a, b) => a.closedAt.localeCompare(b.closedAt))
     .map(({ ticket: { subject, agent }, trail }) => ({ subject, agent, trail }));
   const rows = computeTrackRecords(tickets, bar / 100);
   if (json) {
-    printJson(screen, 'trust', { bar, actions: rows });
+    printJson(screen, 'trust', { bar, actions: rows, score });
     return EXIT.ok;
   }
+  printScore(screen, score);
   if (rows.length === 0) screen.err('no ticket has proposed anything yet');
   printTable(screen, {
     heads: ['SERVICE', 'ACTION', 'VERIFIED', 'OVERRULED', 'FAILED', 'MIN RATE', 'ADVICE'],

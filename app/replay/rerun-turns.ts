@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { fromStoredInput } from '../../src/domain/stored-keys.js';
 import { getStepKey, isSameStep, type StepKey } from '../../src/domain/ticket/step-key.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
@@ -11,6 +12,9 @@ export interface RerunTurnsDeps {
   readonly reasoner: Reasoner;
   /** A turn recorded with the same hash is assumed to give the same result, so it is skipped at no cost. */
   readonly promptSha: string;
+  /** If set, a turn that another model decided is rerun too, and a fallback model's answer is no result. */
+  readonly requiredModel?: string;
+  readonly onResult?: (turn: number, result: ReasonerResult) => void;
   readonly evidence: Pick<EvidenceStore, 'get'>;
   readonly tries: number;
 }
@@ -46,12 +50,16 @@ async function rerunTurn(
   deps: RerunTurnsDeps,
 ): Promise<TurnComparison> {
   const recorded = getStepKey(thought.nextStep);
-  if (thought.promptSha === deps.promptSha)
+  const isOtherModel = ({ model }: ReasonerResult) => deps.requiredModel !== undefined && model !== deps.requiredModel;
+  if (thought.promptSha === deps.promptSha && !isOtherModel(thought))
     return { turn, recorded, now: recorded, differs: false, source: 'recorded', usd: 0, note: 'same prompt' };
   const again = await rerunReasoner(fromStoredInput(digest), { ...deps, run });
   const { usd } = again;
-  if (again.thought === null)
-    return { turn, recorded, now: null, differs: true, source: 'asked', usd, note: again.why };
+  const failed = { turn, recorded, now: null, differs: true, source: 'asked', usd } as const;
+  if (again.thought === null) return { ...failed, note: again.why };
+  if (isOtherModel(again.thought))
+    return { ...failed, note: `${again.thought.model} answered instead of ${deps.requiredModel}` };
+  deps.onResult?.(turn, again.thought);
   const now = getStepKey(again.thought.nextStep);
   const note = (again.thought.notes ?? []).join('; ');
   return { turn, recorded, now, differs: !isSameStep(recorded, now), source: 'asked', usd, note };

@@ -6,16 +6,18 @@ import { listAllViolations } from '../../src/domain/ticket/ticket.js';
 import type { Archive, ArchivedSummary } from '../../src/evidence/archive.js';
 import { skipUnreadable, type UnreadableRecord } from '../../src/evidence/unreadable-record.js';
 import { archivedStatus } from '../client/ticket-repository.js';
+import { isIncident, type ScoredTicket, toScoredTicket } from '../score/scored-ticket.js';
 import type { TicketSummary } from './api/schemas.js';
 import { toTicketSummary } from './ticket-list-item.js';
 
-/** The little that search and the overview need from an archived ticket. Its text is not sanitised yet. */
+/** The little that search, the overview and the score need from an archived ticket. Its text is not sanitised yet. */
 export interface IndexedTicket {
   readonly listed: TicketSummary;
   /** Further words to search: the cause, the nodes, the checks and the fix. */
   readonly keywords: string;
   readonly outcome: Outcome | null;
   readonly isIncident: boolean;
+  readonly scored: ScoredTicket | null;
   readonly usd: number;
 }
 
@@ -92,7 +94,8 @@ function toIndexed(record: ArchivedSummary): IndexedTicket {
     listed: toTicketSummary(archivedStatus(record)),
     keywords: [...new Set([cause?.name, cause?.target, outcome?.text, ...checks])].join(' '),
     outcome,
-    isIncident: !ticket.agentRun && ticket.phase !== 'duplicate' && !ticket.incident?.lead,
+    isIncident: isIncident(ticket),
+    scored: toScoredTicket(record),
     usd: ticket.spent.usd,
   };
 }

@@ -56,6 +56,13 @@ describe.each(HOMES)(
       expect(JSON.parse(timeline)).toMatchObject(readJson('home/tickets/tikv-1.json').trail);
     });
 
+    it('scores the archived tickets', () => {
+      const timing = { medianMs: expect.any(Number) };
+      expect(getValue('trust')).toMatchObject({
+        score: { total: { diagnosis: timing, recovery: timing }, unrated: expect.arrayContaining(['tikv/1']) },
+      });
+    });
+
     it('counts the recorded spending', () => {
       expect(getValue('budget')).toMatchObject({ total: stored.spending });
     });

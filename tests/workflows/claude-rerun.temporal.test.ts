@@ -11,6 +11,8 @@ import { contentFiles } from '../../app/config/content.js';
 import { withBuiltInPlaybooks } from '../../app/config/playbooks.js';
 import { openInstance } from '../../app/instance/process/instance.js';
 import { createLiveClaude } from '../../app/worker/claude.js';
+import { buildRating } from '../../src/domain/ticket/rating.js';
+import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
@@ -167,5 +169,17 @@ describe("a model's turns", () => {
 
     const unchanged = await medic('backtest', '--prompt', files.systemPromptFile);
     expect(unchanged).toMatchObject({ code: 0, asked: [], out: [] });
+
+    const onRated = () => medic('backtest', '--model', 'claude-opus-5', '--rated');
+    expect(await onRated()).toMatchObject({ code: 0, asked: [] });
+    const archive = createArchive({ home });
+    const [{ ticket, closedAt }] = await archive.list();
+    const request = { verdict: 'wrong', correction: 'the disk was full', by: 'ana', at: closedAt } as const;
+    await archive.ratings.save(buildRating(ticket, request, { known: [] }));
+    const rated = await onRated();
+    expect(rated.asked).toEqual(['claude-opus-5', 'claude-opus-5']);
+    expect(rated.err).toEqual(
+      expect.arrayContaining([`${ID}: repeated a wrong diagnosis`, '  Correction  the disk was full']),
+    );
   }
 });

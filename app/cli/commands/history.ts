@@ -10,6 +10,7 @@ import {
   integerParser,
   jsonOption,
   type ParentCommand,
+  serviceOption,
   turnOption,
 } from './options.js';
 import { reasonerOption, whatIfReasonerOption } from './reasoner-option.js';
@@ -51,10 +52,14 @@ export function addHistoryCommands(parent: ParentCommand, { screen, done, run }:
     });
   history
     .command('backtest [bundle...]')
-    .summary('On every archived ticket: another policy or prompt file')
-    .description('Show how a different policy or prompt would have changed each archived ticket')
-    .addOption(new Option('--policy <file>', 'Re-evaluate every recorded plan with this policy').conflicts('prompt'))
+    .summary('On every archived ticket: another policy, prompt or model')
+    .description('Show how a different policy, prompt or model would have changed each archived ticket')
+    .addOption(
+      new Option('--policy <file>', 'Re-evaluate every recorded plan with this policy').conflicts(['prompt', 'model']),
+    )
     .addOption(new Option('--prompt <file>', 'Rerun each investigation round with this system prompt or agent file'))
+    .option('--model <name>', 'Rerun each investigation round with this model')
+    .option('--rated', 'Skip the archived tickets that no one has rated')
     .addOption(new Option('--ceiling <usd>', 'Spending limit for all model calls').argParser(parseDollars).default(1))
     .addOption(homeOption())
     .addOption(jsonOption())
@@ -70,8 +75,9 @@ export function addHistoryCommands(parent: ParentCommand, { screen, done, run }:
   history.commandsGroup('Measure:');
   history
     .command('trust')
-    .summary("Show each repair's success rate, and what to pre-approve")
-    .description("Show each action's success rate and suggest which to pre-approve")
+    .summary('Show how often Medic was right, and what to pre-approve')
+    .description("Show Medic's score and each action's success rate, and suggest which to pre-approve")
+    .addOption(serviceOption('Count only this service'))
     .addOption(
       new Option('--bar <percent>', 'Required success rate (lower bound at 95% confidence)')
         .argParser(integerParser(1, 99))

@@ -1,4 +1,7 @@
 import type { PolicyDecision } from '../../../src/domain/approval/proposal.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
+import { fromStoredInput } from '../../../src/domain/stored-keys.js';
+import type { Rating } from '../../../src/domain/ticket/rating.js';
 import { formatStepKey } from '../../../src/domain/ticket/step-key.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { RecordedReasonerResult } from '../../../src/reasoner/recorded.js';
@@ -8,6 +11,7 @@ import type {
   StateObservation,
 } from '../../../workflows/activity-contract.js';
 import { type RerunTurnsDeps, rerunTurns, type TurnComparison } from '../rerun-turns.js';
+import { compareWithRating, type RatedComparison } from './rated-backtest.js';
 import { getActivityResult, listCompleted, type RecordedActivity } from './recorded-activities.js';
 import { getServiceType, listReasonerCalls, type Recording } from './recording.js';
 import { type ReevaluateDeps, reevaluateProposal } from './reevaluate.js';
@@ -23,10 +27,13 @@ export interface BacktestRow {
   readonly differs: boolean;
   readonly reason: string;
   readonly usd: number;
+  /** How a prompt or model does on the ticket's rated diagnosis. It is set on the ticket's last row. */
+  readonly rated?: RatedComparison;
 }
 
 export interface PastTicket {
   readonly recording: Recording;
+  readonly rating?: Rating | null;
   readonly evidence: Pick<EvidenceStore, 'get' | 'has'>;
 }
 
@@ -76,18 +83,40 @@ const findPrecedingState = (evaluation: RecordedActivity, { facts }: Recording):
 };
 
 /** Skips turns that the rules decided or in which reasoning failed, since they have no model result. */
-export async function backtestPrompt({ recording }: PastTicket, deps: RerunTurnsDeps): Promise<BacktestRow[]> {
+export async function backtestPrompt({ recording, rating }: PastTicket, deps: RerunTurnsDeps): Promise<BacktestRow[]> {
   const { id: ticket } = recording.input.filing;
   const turns = listReasonerCalls(recording).flatMap(({ input: { digest: reasonerInput }, thought }) =>
     thought ? [{ turn: reasonerInput.turn, digest: reasonerInput, thought }] : [],
   );
   const byModel = turns.filter(({ thought }) => thought.model !== null);
-  const rows = (await rerunTurns(byModel, deps)).map((row) => ({ ticket, ...promptRow(row) }));
+  const results = new Map<number, ReasonerResult>();
+  const onResult = (turn: number, result: ReasonerResult) => results.set(turn, result);
+  const rows = (await rerunTurns(byModel, { ...deps, onResult })).map((row) => ({ ticket, ...promptRow(row) }));
   const others = turns
     .filter(({ thought }) => thought.model === null)
     .map((turn) => ({ ticket, ...nonModelRow(turn) }));
-  return [...rows, ...others].sort((a, b) => a.turn - b.turn);
+  const all: BacktestRow[] = [...rows, ...others].sort((a, b) => a.turn - b.turn);
+  if (!rating) return all;
+  const reruns = turns.map(({ turn, digest, thought }) => ({
+    input: fromStoredInput(digest),
+    recorded: thought,
+    now: results.get(turn),
+    note: all.find((row) => row.turn === turn)?.reason ?? '',
+  }));
+  const rated = compareWithRating(rating, reruns, recording.input.admission.causes ?? []);
+  return [...all.slice(0, -1), { ...(all.at(-1) ?? untestedRow(ticket, 'the ticket has no recorded turn')), rated }];
 }
+
+export const untestedRow = (ticket: string, reason: string): BacktestRow => ({
+  ticket,
+  turn: 0,
+  what: '-',
+  recorded: '-',
+  now: null,
+  differs: false,
+  reason,
+  usd: 0,
+});
 
 const promptRow = ({ turn, recorded, now, differs, note, usd }: TurnComparison): Omit<BacktestRow, 'ticket'> => ({
   turn,

@@ -21,6 +21,7 @@ const SECTIONS = {
   Overview: '/',
   Tickets: '/tickets',
   Services: '/subjects',
+  Score: '/score',
   Audit: '/audit',
   Manual: '/manual/README.md',
 } as const;

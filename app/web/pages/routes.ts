@@ -14,6 +14,7 @@ import {
   readTicketOrRow,
   readTicketView,
 } from '../page-views.js';
+import { readScoreView } from '../score-view.js';
 import { SearchQuery, searchTickets } from '../search.js';
 import { readEvidence, readTurn, toTicketDetail } from '../ticket-views.js';
 import { renderEnrolmentPage, renderLoginPage } from './access.js';
@@ -23,6 +24,7 @@ import type { Html, Viewer } from './layout.js';
 import { readManualFile, renderManualPage } from './manual.js';
 import { renderOverviewPage } from './overview.js';
 import { renderReplayPage } from './replay.js';
+import { renderScorePage } from './score.js';
 import { renderServicesPage } from './services.js';
 import { renderSubjectPage } from './subject.js';
 import { renderListedTicketPage, renderTicketPage } from './ticket.js';
@@ -64,6 +66,7 @@ export function addPages(app: Hono<WebEnv>, deps: WebDeps): void {
     (found, viewer) => renderServicesPage(...found, viewer),
   );
   addPage('/subjects/:subject', (c) => readServiceView(deps, getSubjectParam(c, deps)), renderSubjectPage);
+  addPage('/score', (c) => readScoreView(deps, parseInput(SearchQuery, c.req.query())), renderScorePage);
   addPage(
     '/audit',
     (c) => {
