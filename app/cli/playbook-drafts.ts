@@ -31,7 +31,7 @@ export async function listDrafts(options: DraftOptions, screen: Screen): Promise
   screen.out(
     drafts.length > 0
       ? 'To use a draft, run `medic playbook accept NAME`. To reject it, delete its file.'
-      : 'There are no drafts. Medic drafts a playbook from a verified repair if the repair includes a query that detects the fault and uses only the step types in docs/repairs.md#typed-changes.',
+      : 'There are no drafts. Medic drafts a playbook from a verified repair or an observed recovery, if a query detects the fault and the repair uses only the step types in docs/repairs.md#typed-changes.',
   );
   return EXIT.ok;
 }

@@ -114,7 +114,7 @@ const Probe = z
       ])
       .describe('The result that shows the fault.'),
     difference: z
-      .strictObject({ healthy: FactValue, current: FactValue })
+      .strictObject({ healthy: FactValue.optional(), current: FactValue })
       .optional()
       .describe('The values that a query to the `diff` API must report. `null` means that the item does not exist.'),
   })
@@ -143,6 +143,7 @@ export const PlaybookSchema = z
       .min(1)
       .describe('The causes, or the IDs of the checks, that it repairs.'),
     claim: Text.optional().describe('With a `probe`, the cause in a sentence.'),
+    observedIn: Text.optional().describe('The ticket whose unverified recovery it repeats.'),
     refutedBy: Text.describe('A finding that would show that the diagnosis is wrong.'),
     effect: Text.describe('What the approver can expect.'),
     risk: Text.describe('What could go wrong.'),

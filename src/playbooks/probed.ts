@@ -1,11 +1,14 @@
 import { ChangeSchema } from '../changes/schema.js';
 import type { PlaybookProbe } from '../config/playbook.js';
 import type { StepDraft } from '../domain/approval/proposal.js';
+import { toCanonicalJson } from '../domain/canonical.js';
 import type { Change } from '../domain/changes/change.js';
 import { describeChange } from '../domain/changes/describe.js';
 import type { Probe } from '../domain/diagnosis/probe.js';
 import { type Call, parseQuery } from '../domain/diagnosis/query.js';
 import { type Comparison, DIFF_API, type Difference, getDifferenceKey } from '../domain/drift/comparison.js';
+import { asksToKeep } from '../domain/text/keep-note.js';
+import { isInert } from '../drift/compare/hunks.js';
 import type { SubjectNode } from '../subject/members.js';
 import { fillData, getNodeFacts, listPlaceholders, resolveParameters } from './fill.js';
 import type { LoadedPlaybook } from './load.js';
@@ -44,6 +47,27 @@ export function getDifferenceValues(difference: Difference, changes: readonly Ch
     healthy: healthy === null ? null : (getLines('healthy') ?? healthy),
     current: current === null ? null : (getLines('current') ?? current),
   };
+}
+
+/** Lists the current value or, for a file, the trimmed lines that only the current version has. */
+export function listFaultyValues({ kind, current, hunks = [] }: Difference): readonly string[] {
+  if (kind !== 'file') return current === null ? [] : [current];
+  return hunks.flatMap((hunk) => {
+    const healthy = new Set(hunk.healthy.map((line) => line.trim()));
+    return hunk.current.map((line) => line.trim()).filter((line) => !isInert(line) && !healthy.has(line));
+  });
+}
+
+/** Checks whether the response to a `diff` query shows the change that a playbook repairs. */
+export function showsDifference({ probe, difference, changes }: FilledPlaybook, comparisonJson: string): boolean {
+  const found = findProbedDifference(probe, comparisonJson);
+  if (!found || !difference) return false;
+  if (difference.healthy !== undefined)
+    return toCanonicalJson(getDifferenceValues(found, changes)) === toCanonicalJson(difference);
+  const comments = found.hunks?.flatMap(({ comments = [], current }) => [...comments, ...current.filter(isInert)]);
+  if (found.wasHealthyWith || comments?.some(asksToKeep)) return false;
+  const faulty = listFaultyValues(found);
+  return difference.current?.split('\n').every((value) => faulty.includes(value)) ?? found.current === null;
 }
 
 export interface FilledPlaybook {

@@ -1,4 +1,3 @@
-import { toCanonicalJson } from '../domain/canonical.js';
 import { formatCause } from '../domain/diagnosis/cause.js';
 import type { Hypothesis, HypothesisUpdate } from '../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../domain/diagnosis/next-step.js';
@@ -7,13 +6,7 @@ import { type Call, listDistinctCalls, serializeCall } from '../domain/diagnosis
 import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
 import { buildDiffCall } from '../domain/drift/comparison.js';
 import type { EvidenceId } from '../domain/ids.js';
-import {
-  type FilledPlaybook,
-  fillPlaybook,
-  findProbedDifference,
-  getDifferenceValues,
-  type ProbedPlaybook,
-} from '../playbooks/probed.js';
+import { type FilledPlaybook, fillPlaybook, type ProbedPlaybook, showsDifference } from '../playbooks/probed.js';
 import { parseState, type ServiceDefinition } from '../subject/definition.js';
 import { findAction } from '../subject/plan.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
@@ -95,10 +88,8 @@ async function decide(
     const evidence = findResult(getQuery(candidate));
     if (!evidence) continue;
     const response = { evidence, body: await body(evidence.id) };
-    const found = candidate.difference && findProbedDifference(candidate.probe, response.body);
     const isMatch = candidate.difference
-      ? found &&
-        toCanonicalJson(getDifferenceValues(found, candidate.changes)) === toCanonicalJson(candidate.difference)
+      ? showsDifference(candidate, response.body)
       : showsFault(candidate.probe.faultWhen, response) === 'yes';
     if (isMatch) return propose(candidate, evidence.id);
   }

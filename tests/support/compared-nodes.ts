@@ -42,7 +42,7 @@ export interface ComparedNodes {
   checkFact(
     node: string,
     fact: FactId,
-    options?: { readonly isPeerCheck?: boolean; readonly line?: string },
+    options?: { readonly isPeerCheck?: boolean; readonly line?: string; readonly faulty?: string },
   ): Promise<string | null>;
   /** Returns the secrets that are masked by value in the output of a query on a host. */
   readSecrets(host: string): Promise<readonly string[] | undefined>;
@@ -78,8 +78,10 @@ export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOpti
       return JSON.parse(redact(body, { known: [] }).text);
     },
     recall: (node) => JSON.parse(open.recallResponse?.(buildLoneDiffCall(node))?.body ?? 'null'),
-    async checkFact(node, fact, { isPeerCheck = false, line } = {}) {
-      const { status, body } = await open.observer.http(setPeerCheck(buildFactCall(node, fact, line), isPeerCheck));
+    async checkFact(node, fact, { isPeerCheck = false, line, faulty } = {}) {
+      const call = buildFactCall(node, fact, line);
+      const path = call.path + (faulty ? `&faulty=${encodeURIComponent(faulty)}` : '');
+      const { status, body } = await open.observer.http(setPeerCheck({ ...call, path }, isPeerCheck));
       return status === null ? null : body;
     },
     readSecrets: async (host) => open.readSecrets?.(host),

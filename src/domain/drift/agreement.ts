@@ -69,12 +69,18 @@ const locate = (effect: Effect, { host, node }: NodeRecovery): Effect => ({
 /** Nearly every repair ends in a restart, so sharing only that is no agreement if either side did more. */
 function compareEffects(planned: readonly Effect[], done: readonly Effect[]): Agreement {
   const main = [...planned, ...done].every(isActivation) ? planned : planned.filter((one) => !isActivation(one));
-  if (!main.some((one) => done.some(({ item }) => item === one.item))) return 'different';
+  if (!main.some((one) => done.some((other) => overlaps(one, other)))) return 'different';
   const isIn = (others: readonly Effect[]) => (one: Effect) =>
     others.some(
       ({ item, value }) => item === one.item && (value === one.value || [value, one.value].includes(undefined)),
     );
   return main.every(isIn(done)) && done.every(isIn(planned)) ? 'same' : 'partly';
+}
+
+/** Two edits of one file have something in common only if they change the same setting. */
+function overlaps(a: Effect, b: Effect): boolean {
+  const [own, other] = [a, b].map(({ value }) => value?.match(/(?<=^[+-]"?)[a-z_-][\w.-]*/gim));
+  return a.item === b.item && (!own || !other || own.some((key) => other.includes(key)));
 }
 
 function findUnrunPlan({ proposals }: Ticket): PastProposal | undefined {

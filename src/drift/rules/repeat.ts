@@ -11,8 +11,8 @@ import { planChanges } from './revert.js';
 
 interface RecoveredNode {
   readonly recovery: NodeRecovery;
-  /** The node during the fault, compared with itself after the recovery. */
-  readonly comparison?: Comparison;
+  /** Omitted if the node was not read both during and after the fault. */
+  readonly comparison?: Pick<Comparison, 'dependencies' | 'canReload'>;
 }
 
 /** As many as a playbook can have. */
@@ -44,18 +44,21 @@ export function planRepeat(subject: string, nodes: readonly RecoveredNode[]): Ob
   return all.length > 0 && all.length <= MAX_STEPS && !JSON.stringify(all).includes(MASK) ? all : undefined;
 }
 
-function listChanges(recovery: NodeRecovery, comparison: Comparison | undefined): readonly Change[] | null {
+function listChanges(recovery: NodeRecovery, comparison: RecoveredNode['comparison']): readonly Change[] | null {
   const { units, processes } = listInterventions(recovery);
   if (!comparison) return units.length + recovery.commands.length === 0 ? [] : null;
   const hasNewProcess = recovery.restarts.some(({ isOwn, action }) => isOwn && action !== 'reload');
-  const hasFile = comparison.differences.some(({ kind }) => kind === 'file');
+  const { differences } = recovery;
+  const hasFile = differences.some(({ kind }) => kind === 'file');
   const isOwnChange = ({ kind }: Difference) =>
     !CONSEQUENCE_KINDS.includes(kind) ||
     (kind === 'unit' && !hasFile) ||
     (kind === 'limit' && !hasNewProcess) ||
     (kind === 'space' && processes.length === 0);
-  const [first, ...others] = comparison.differences.filter(isOwnChange).flatMap(selectEdits);
-  const plan = first ? planChanges([first, ...others], comparison) : { changes: [] };
+  const [first, ...others] = differences.filter(isOwnChange).flatMap(selectEdits);
+  const plan = first
+    ? planChanges([first, ...others], { ...comparison, differences, process: 'unknown' })
+    : { changes: [] };
   const foreign = units.filter(({ isOwn }) => !isOwn);
   if ('whyNot' in plan) return null;
   const changes = [
@@ -70,9 +73,11 @@ function listChanges(recovery: NodeRecovery, comparison: Comparison | undefined)
   const own = units.find(({ isOwn }) => isOwn);
   if (own?.action === 'stop') return null;
   // A service manager that started the node by itself may have given up by the next time.
-  if (hasNewProcess && (own || changes.length > 0)) return [...changes, { kind: 'control-unit', operation: 'restart' }];
-  if (!own) return changes;
-  return comparison.canReload ? [...changes, { kind: 'run-operation', name: 'reload' }] : null;
+  if (!own && !(hasNewProcess && changes.length > 0)) return changes;
+  // Medic can reload only a service that declares how.
+  return comparison.canReload && !hasNewProcess
+    ? [...changes, { kind: 'run-operation', name: 'reload' }]
+    : [...changes, { kind: 'control-unit', operation: 'restart' }];
 }
 
 /** Takes every edit of a file, except those that only change comments. */

@@ -77,8 +77,10 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
     : { whyNot: `reverting the change takes more than ${MAX_CHANGES} steps` };
 }
 
+type NodeState = Pick<Comparison, 'differences' | 'dependencies' | 'process' | 'processes'>;
+
 /** Plans the steps that give each difference its healthy value, without a reload or restart. */
-export function planChanges(suspect: Suspect, comparison: Comparison): Revert {
+export function planChanges(suspect: Suspect, comparison: NodeState): Revert {
   const keepsVolume = suspect.some(
     ({ difference }) => difference.filledBy || (difference.kind === 'mount' && difference.current !== null),
   );
@@ -146,7 +148,7 @@ const restoresDescendants = (outer: Difference, inner: Difference): boolean =>
   (outer.kind === 'entry' && (outer.movedTo !== undefined || outer.healthy?.startsWith('symlink') === true)) ||
   (outer.kind === 'owner' && inner.kind === 'owner' && (outer.descendants ?? 0) > 0);
 
-function revertDifference(ranked: RankedDifference, comparison: Comparison): Revert {
+function revertDifference(ranked: RankedDifference, comparison: NodeState): Revert {
   const { dependencies } = comparison;
   const { kind, name, healthy, current, descendants = 0 } = ranked.difference;
   switch (kind) {
@@ -216,7 +218,7 @@ function revertDifference(ranked: RankedDifference, comparison: Comparison): Rev
 }
 
 /** Ending a process cannot be rolled back, so the node must be down, with an error that points to the port or lock. */
-function endHolder({ difference, message }: RankedDifference, { process, processes }: Comparison): Revert {
+function endHolder({ difference, message }: RankedDifference, { process, processes }: NodeState): Revert {
   const holders = (processes?.others ?? []).filter(({ holds = [] }) =>
     holds.some((held) => held.kind === difference.kind && 'name' in held && held.name === difference.name),
   );
@@ -255,7 +257,7 @@ const POSSIBLE_DATA =
  * Plans a step that frees space by moving away the data that filled a file system. The data stays on the host, on the
  * file system that contains Medic's own folder. If the data is a deleted file, ends the one child that has it open.
  */
-function freeSpace({ name, filledBy }: Difference, { dependencies, processes }: Comparison): Revert {
+function freeSpace({ name, filledBy }: Difference, { dependencies, processes }: NodeState): Revert {
   if (!filledBy) return NO_TYPED_CHANGE;
   const { path, isNewAndClosed, heldBy, isDeleted, example = '' } = filledBy;
   // A deleted log is of no more use to the node, even though its scripts or settings name the path.

@@ -179,6 +179,8 @@ it('ignores the other edits of a file when it is asked about one line', async ()
 
   expect(await nodes.checkFact('cache', fact, { line: 'timeout 3' })).toBe('differs');
   expect(await nodes.checkFact('cache', fact, { line: 'maxmemroy 1gb' })).toBe('same');
+  expect(await nodes.checkFact('cache', fact, { faulty: 'timeout 300' })).toBe('differs');
+  expect(await nodes.checkFact('cache', fact, { faulty: 'timeout 3' })).toBe('same');
 });
 
 it('treats hostile names and contents as text', async () => {

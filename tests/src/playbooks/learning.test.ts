@@ -10,8 +10,10 @@ import type { Probe } from '../../../src/domain/diagnosis/probe.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { PastProposal, ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { buildDiffCall, buildFactCall, type Difference } from '../../../src/domain/drift/comparison.js';
+import type { NodeRecovery } from '../../../src/domain/drift/recovery.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
+import { planRepeat } from '../../../src/drift/rules/repeat.js';
 import { contributePlaybooks } from '../../../src/playbooks/actions.js';
 import { draftPlaybook } from '../../../src/playbooks/draft.js';
 import { getPlaybookFolder, readProbedPlaybooks, saveDraft } from '../../../src/playbooks/folder.js';
@@ -23,6 +25,8 @@ import { createMockScreen } from '../../app/cli/mock-screen.js';
 import { definePlugin } from '../../support/diagnosis.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 import { buildReasonerResult, evidence, ticketInput, violation } from '../../workflows/ticket-double.js';
+import { comparisonWith } from '../drift/comparisons.js';
+import { editedFile, ownEvent, RULE, recoveredNode, SQUATTER } from '../drift/recovered-node.js';
 import { buildReasonerInput, hypothesis } from '../reasoner/claude/fixtures.js';
 
 const node = (n: number, part: Partial<SubjectNode> = {}): SubjectNode => ({
@@ -272,6 +276,77 @@ describe('an accepted playbook', () => {
     writeFileSync(join(getPlaybookFolder(home), 'broken.yaml'), 'version: 1\n');
     expect((await runTurn('db-2', [found(2, grep(2), 'limit 1')])).nextStep.kind).toBe('propose');
     expect(warnings.at(-1)).toContain('broken.yaml');
+  });
+});
+
+describe('an observed recovery', () => {
+  const FIX = { differences: [editedFile('limit 1', 'limit 150')], restarts: [ownEvent('reload')] };
+  const compare = (...differences: Difference[]) => [found(2, buildDiffCall('db-1'), comparisonWith({ differences }))];
+
+  async function observe(part: Partial<NodeRecovery>, during = [editedFile('limit 1', 'limit 100')]) {
+    const { filing, admission } = ticketInput();
+    const opened = openTicket(filing, admission);
+    const node = recoveredNode({ ...part, service: opened.subject });
+    const recovery = { at: '', nodes: [node.recovery], steps: planRepeat(opened.subject, [node]) };
+    const ticket = { ...opened, recovery, evidence: [found(1, null, NODES), ...compare(...during)] };
+    const draft = await draftPlaybook(ticket, { subject, type: 'service', readBody: async ({ head }) => head });
+    if (draft) await saveDraft(getPlaybookFolder(home), draft);
+    const name = draft?.kind === 'draft' ? draft.name : '';
+    const accept = () => acceptPlaybook(name, { home, config: join(home, 'medic.yaml') }, createMockScreen().screen);
+    return { draft, ticket, accept };
+  }
+
+  it('is marked as observed, and is not used until it is accepted', async () => {
+    const { ticket, accept } = await observe(FIX);
+    expect((await runTurn('db-1', compare(...FIX.differences))).nextStep.kind).toBe('escalate');
+    await accept();
+    expect(await readProbedPlaybooks(getPlaybookFolder(home), warn)).toMatchObject([{ observedIn: ticket.id }]);
+  });
+
+  it.each(['limit 100', 'limit 150'])('is proposed when the fault returns to a node that had %s', async (healthy) => {
+    await (await observe(FIX)).accept();
+    expect((await runTurn('db-1', compare(editedFile('limit 1', healthy)))).nextStep).toMatchObject({
+      proposal: {
+        probe: { call: { path: expect.stringMatching(/&faulty=limit%201$/) } },
+        steps: [{ change: { edits: [{ old: 'limit 1', new: 'limit 150' }] } }, { change: { name: 'reload' } }],
+      },
+    });
+    expect(modelCalls).toBe(0);
+  });
+
+  it.each<[string, Difference]>([
+    ['another value', editedFile('limit 10', 'limit 150')],
+    ['another line', editedFile('port 1', 'port 2')],
+    ['a firewall rule', RULE],
+    ['a value with which the node was healthy', { ...editedFile('limit 1', 'limit 150'), wasHealthyWith: true }],
+    ['an edit that is marked as deliberate', editedFile('# do not revert\nlimit 1', 'limit 150')],
+  ])('is not proposed for %s', async (_, difference) => {
+    await (await observe(FIX)).accept();
+    expect((await runTurn('db-1', compare(difference))).nextStep.kind).toBe('escalate');
+  });
+
+  it.each<[string, Difference, Difference]>([
+    ['a firewall rule', RULE, { ...RULE, name: '-t filter -A INPUT -j DROP' }],
+    ['a deleted line', editedFile('a 1', 'a 1\nb 2'), editedFile('a 1', 'a 1\nc 3')],
+  ])('recognises %s, and no other', async (_, fault, other) => {
+    await (await observe({ differences: [fault] }, [fault])).accept();
+    expect((await runTurn('db-1', compare(fault))).nextStep.kind).toBe('propose');
+    expect((await runTurn('db-1', compare(other))).nextStep.kind).toBe('escalate');
+  });
+
+  it('stops a unit again only if that unit has taken the port', async () => {
+    const taken: Difference = { ...RULE, kind: 'listener', name: 'tcp/7001', healthy: 'unit db', current: 'unit old' };
+    await (await observe({ restarts: [{ ...ownEvent('stop'), unit: 'old', isOwn: false }] }, [taken])).accept();
+    expect((await runTurn('db-1', compare(taken))).nextStep.kind).toBe('propose');
+    expect((await runTurn('db-1', compare({ ...taken, current: 'unit new' }))).nextStep.kind).toBe('escalate');
+  });
+
+  it.each<[string, Partial<NodeRecovery>]>([
+    ['only a restart', { restarts: [ownEvent('restart')] }],
+    ['a killed process', { ended: [SQUATTER] }],
+    ['an edit with a placeholder', { differences: [editedFile('limit 1', 'limit {{port}}')] }],
+  ])('is not drafted if it was %s', async (_, part) => {
+    expect((await observe(part)).draft?.kind).toBe('unsuitable');
   });
 });
 
