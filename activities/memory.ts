@@ -12,6 +12,7 @@ import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import { draftPlaybook } from '../src/playbooks/draft.js';
 import { saveDraft } from '../src/playbooks/folder.js';
 import type { MemoryActivities } from '../workflows/activity-contract.js';
+import { observeRecovery } from './observe-recovery.js';
 import { withStorageErrors } from './storage-errors.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
@@ -48,8 +49,10 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
       return { ...found, settings: await Promise.all(named) };
     },
     async learn(input) {
-      const ticket = fromStoredTicket(input.ticket);
-      if (ticket.phase === 'duplicate') return { file: null, note: '' };
+      const closed = fromStoredTicket(input.ticket);
+      if (closed.phase === 'duplicate') return { file: null, note: '' };
+      const recovery = await observeRecovery(subjectContexts, closed, now);
+      const ticket = { ...closed, recovery };
       const readBody = ({ sha256 }: Evidence) => evidence.get(sha256);
       const { subject, learning } = getSubjectContext(subjectContexts, ticket.subject);
       const draft =
@@ -59,8 +62,10 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
         ));
       const playbook = draft && (await saveDraft(learning.folder, draft));
       const error = await findFatalError(ticket, readBody);
-      const postMortem = await withStorageErrors(knowledge.draftPostMortem(ticket, error)).catch(rethrowMemoryError);
-      return { ...postMortem, ...(playbook && { playbook }) };
+      const postMortem = await withStorageErrors(knowledge.draftPostMortem(ticket, error)).catch((failure: Error) =>
+        recovery ? { file: null, note: `no post-mortem was drafted: ${failure.message}` } : rethrowMemoryError(failure),
+      );
+      return { ...postMortem, ...(playbook && { playbook }), ...(recovery && { recovery }) };
     },
   };
 }

@@ -1,4 +1,6 @@
 import { ApplicationFailure, activityInfo, Context } from '@temporalio/activity';
+import type { ReasonerResult } from '../src/domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../src/domain/diagnosis/reasoner-input.js';
 import { MedicError } from '../src/domain/errors.js';
 import { fromStoredInput } from '../src/domain/stored-keys.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
@@ -15,12 +17,18 @@ export interface ReasoningDeps {
   /** The model or rules to use, keyed by service name, or by agent name for an agent run. */
   readonly subjectContexts: { get(name: string): Pick<SubjectContext, 'reasoner'> | undefined };
   readonly evidence: EvidenceStore;
+  readonly onTurn?: (input: ReasonerInput, result: ReasonerResult) => void;
   readonly onFailure?: (failure: ModelFailureNote) => void;
 }
 
 const HEARTBEAT_INTERVAL_MS = 3_000;
 
-export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
+export function createReasoningActivities({
+  subjectContexts,
+  evidence,
+  onFailure,
+  onTurn,
+}: ReasoningDeps): ReasonerActivities {
   return {
     async think({ digest }) {
       const reasonerInput = fromStoredInput(digest);
@@ -37,7 +45,9 @@ export function createReasoningActivities({ subjectContexts, evidence, onFailure
         return evidence.get(sha256);
       };
       try {
-        return await reasoner.reason(reasonerInput, { body, signal: getCancellationSignal(), attempt });
+        const result = await reasoner.reason(reasonerInput, { body, signal: getCancellationSignal(), attempt });
+        onTurn?.(reasonerInput, result);
+        return result;
       } catch (error) {
         // Record this attempt's paid model calls and failures in a heartbeat, so that the next attempt can read them.
         Context.current().heartbeat(getAttemptProgress(attempt));

@@ -25,6 +25,7 @@ import type { Call } from '../src/domain/diagnosis/query.js';
 import type { OtherTicket } from '../src/domain/diagnosis/reasoner-input.js';
 import type { Lease } from '../src/domain/dispatch/dispatcher.js';
 import type { LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.js';
+import type { ObservedRecovery } from '../src/domain/drift/recovery.js';
 import type { Incident } from '../src/domain/fleet/incident.js';
 import type { Place, Presence } from '../src/domain/fleet/members.js';
 import type { SlotRequest } from '../src/domain/fleet/state.js';
@@ -145,10 +146,12 @@ export interface IncidentActivities {
 /** These are retried only a few times, so that an unreadable folder does not hold up a ticket. */
 export interface MemoryActivities {
   recall(input: { readonly ticket: TicketId; readonly violations: readonly Violation[] }): Promise<RecalledKnowledge>;
-  /** Drafts the post-mortem, and a playbook if the repair can be repeated. Manual edits to a draft are kept. */
+  /** Reads what preceded a recovery, and drafts the post-mortem and a playbook. Manual edits to a draft are kept. */
   learn(input: {
     readonly ticket: StoredTicket;
-  }): Promise<PostMortemDraftResult & { readonly playbook?: PostMortemDraftResult }>;
+  }): Promise<
+    PostMortemDraftResult & { readonly playbook?: PostMortemDraftResult; readonly recovery?: ObservedRecovery }
+  >;
 }
 
 /** Long-running activities that create a service, inject a fault and have it repaired. */

@@ -13,6 +13,7 @@ import { createIncidentActivities } from '../../activities/incident.js';
 import { createMeasureActivities } from '../../activities/measure.js';
 import { createMemoryActivities } from '../../activities/memory.js';
 import { createNotifyActivities } from '../../activities/notify.js';
+import { keepBrokenNodes } from '../../activities/observe-recovery.js';
 import { createPlaybookActivities } from '../../activities/playbook.js';
 import type { PolicyDecisionDeps } from '../../activities/policy-decision.js';
 import { createProbeActivities, createProbeRunner } from '../../activities/probe.js';
@@ -201,6 +202,13 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
       subjectContexts: { get: (name) => subjectContexts.get(name) ?? deps.agents?.get(name) },
       evidence,
       onFailure: metrics?.recordModelFailure,
+      onTurn: (input, result) =>
+        void keepBrokenNodes(subjectContexts, input, result).catch((error: unknown) =>
+          deps.log?.warn(
+            { ticket: input.ticket, error: String(error) },
+            'the state of the failing nodes was not stored',
+          ),
+        ),
     }),
   };
 }

@@ -64,6 +64,7 @@ export const METADATA_FIELDS = {
   ],
   ticket: ['ticket', 'incident', 'incident id'],
   claim: ['claim'],
+  observed: ['observed recovery'],
   error: ['error', 'fatal error'],
   confirmed: ['confirmed', 'confirmed by'],
   contradicts: ['contradicts'],

@@ -8,6 +8,7 @@ import { describeRecurrence, formatSetting } from '../domain/diagnosis/memory.js
 import { describeCall } from '../domain/diagnosis/query.js';
 import { msBetween } from '../domain/ids.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../domain/render/narrative.js';
+import { summariseRecovery } from '../domain/summary/recovery.js';
 import { summariseRunbooks } from '../domain/summary/runbooks.js';
 import { formatAge } from '../domain/text/age.js';
 import { escapeMarkdown, formatInlineCode } from '../domain/text/markdown.js';
@@ -29,6 +30,7 @@ export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft
   const belief = getLeadingHypothesis(ticket.hypotheses);
   const cause = belief && isBackedByEvidence(belief) ? belief : null;
   const runbooks = summariseRunbooks(ticket).map(({ text }) => formatObserved(text));
+  const recovery = summariseRecovery(ticket);
   const body = [
     `# ${escapeMarkdown(ticket.symptom)}`,
     '',
@@ -44,6 +46,7 @@ export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft
     ...formatSection('Open questions', listOpenQuestions(ticket, cause)),
     ...formatSection('What was done', listActions(ticket)),
     ...(runbooks.length > 0 ? formatSection('Runbooks', runbooks) : []),
+    ...(recovery ? formatSection('Before the recovery', [recovery.text, ...recovery.details].map(formatObserved)) : []),
     ...formatNotes(ticket),
     ...formatSection('What was rolled back', listRollbacks(ticket)),
     ...formatSection('Timeline', formatTimeline(ticket)),
@@ -81,6 +84,7 @@ function buildFrontMatter(
   { cause, body, error }: { readonly cause: Hypothesis | null; readonly body: string; readonly error?: string },
 ) {
   const named = cause && formatCause(cause.cause);
+  const lead = summariseRecovery(ticket)?.lead;
   const contradicts = listContradictedIncidents(ticket, cause);
   return {
     title: ticket.symptom,
@@ -95,6 +99,7 @@ function buildFrontMatter(
     ...(cause && { claim: cause.claim }),
     confirmed: cause?.status === 'confirmed' ? 'by the proof' : 'no',
     cure: listRepairs(ticket),
+    ...(lead && { observedRecovery: lead }),
     outcome: ticket.phase,
     ...(contradicts.length > 0 ? { contradicts } : {}),
     // Medic uses this field to detect later edits.

@@ -15,6 +15,7 @@ import { NodeComparer } from '../drift/compare/comparer.js';
 import type { NodeInCluster } from '../drift/compare/related.js';
 import { serializeComparison } from '../drift/compare/serialize.js';
 import { contributeDiff, parseDiffPath } from '../drift/diff-api.js';
+import { FaultSnapshots } from '../drift/recovery/watch.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from '../drift/snapshot/keeper.js';
 import { NodeSecrets } from '../drift/snapshot/node-secrets.js';
 import { type BaselineStore, openBaselineStore } from '../drift/snapshot/store.js';
@@ -90,10 +91,20 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     getIntervalMs: (nodes) =>
       typeof interval === 'number' ? interval : Math.max(DEFAULT_INTERVAL_MS, nodes * MIN_SPACING_MS),
   });
+  const recoveries = new FaultSnapshots({
+    ...deps,
+    ...shared,
+    service: subject.name,
+    signal: closing.signal,
+    canReload: async (node) => (await findNode(node, closing.signal))?.canReload === true,
+  });
   const comparer = new NodeComparer({
     ...shared,
     getHealthHistory: (node) => keeper.getHealthHistory(node),
-    onRead: (read) => nodeSecrets.track(read),
+    onRead(read) {
+      nodeSecrets.track(read);
+      read.then((collection) => recoveries.onRead(collection)).catch(() => {});
+    },
   });
   /** The latest complete comparison of each node, by the path of the query for that node alone. */
   const compared = new Map<string, { readonly atMs: number; readonly response: HttpResult }>();
@@ -176,6 +187,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
 
   return attach(open, {
     contribution: contributeDiff(),
+    ...(interval !== 'off' && { recoveries }),
     async readSecrets(host) {
       if (host !== undefined) await nodeSecrets.refresh(host, now(), () => readNewNodes(host));
       return nodeSecrets.list(host);

@@ -4,7 +4,8 @@ import type { DataOwner, Restoration } from '../domain/changes/prepared.js';
 import type { AlertCheck, AlertQuestion } from '../domain/diagnosis/alert-reading.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { NeighbourChanges } from '../domain/drift/comparison.js';
-import type { Target } from '../domain/ids.js';
+import type { RecoveredNode } from '../domain/drift/recovery.js';
+import type { Instant, Target } from '../domain/ids.js';
 import type { FileOrigin, ReturnedChange } from '../domain/lasting/origin.js';
 import type { RestartReview, RestartWarning } from '../domain/lasting/restart-warning.js';
 import type { CheckResult, Violation } from '../domain/monitor/violation.js';
@@ -84,6 +85,8 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   /** The names of the declared queries. */
   readonly queryNames?: readonly string[];
   readonly fileRepairs?: FileRepairs;
+  /** Omitted if Medic takes no snapshots of the service. */
+  readonly recoveries?: RecoveryWatch;
   planRestoration?(node: Target, path: string, signal?: AbortSignal): Promise<Result<Restoration>>;
   /** Lists the service's data on these hosts, from its settings and stored snapshots. */
   listData?(hosts: readonly string[], signal?: AbortSignal): Promise<DataOwner>;
@@ -166,3 +169,22 @@ export interface PatchVerifier {
 export type PatchTrial =
   /** `says` describes in one line how the patch was tested. */
   { readonly isGood: true; readonly says: string } | { readonly isGood: false; readonly fault: string };
+
+export interface TicketFault {
+  readonly ticket: string;
+  readonly since: Instant;
+}
+
+export interface RecoveryRequest extends TicketFault {
+  readonly until: Instant;
+  /** Those of every service on the node's host. */
+  readonly secrets: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+export interface RecoveryWatch {
+  /** Stores the first reading of a node during a fault. If there is none yet, `mayRead` allows one. */
+  keep(node: NodeDescription, fault: TicketFault, mayRead: boolean): Promise<void>;
+  listKept(fault: TicketFault): Promise<readonly Target[]>;
+  observe(node: NodeDescription, request: RecoveryRequest): Promise<RecoveredNode>;
+}

@@ -67,13 +67,11 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
   return true;
 }
 
-function explainRecovery({ ticket: { incident, phase, returned } }: TicketRun): string {
+function explainRecovery({ ticket: { incident, returned } }: TicketRun): string {
   const lead = incident?.lead;
   if (lead?.repair) return `after the repair in ${lead.ticket}: ${lead.repair}`;
   if (lead) return `while it waited for ${lead.ticket}`;
-  return phase === 'escalated'
-    ? `and Medic took no ${returned ? 'further ' : ''}action; it is not known what fixed the problem`
-    : 'and no action was taken';
+  return `and Medic took no ${returned ? 'further ' : ''}action`;
 }
 
 /** Waits indefinitely on an escalated ticket for a message or a recovery, and sends reminders. */

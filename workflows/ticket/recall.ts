@@ -24,13 +24,16 @@ export async function recallPastIncidents(run: TicketRun): Promise<void> {
 export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
   if (!hasPatch('learns')) return;
   const drafted = await catchActivityFailure(
-    memoryActivities.learn.executeWithOptions({ summary: run.describeRow('draft the post-mortem') }, [
-      { ticket: toStoredTicket(run.ticket) },
-    ]),
+    memoryActivities.learn.executeWithOptions(
+      { summary: run.describeRow('draft the post-mortem'), startToCloseTimeout: '90s' },
+      [{ ticket: toStoredTicket(run.ticket) }],
+    ),
   );
   if (!drafted.ok)
     return run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem was drafted: ${drafted.why}` });
-  const { playbook, ...postMortem } = drafted.value;
+  const { playbook, recovery, ...postMortem } = drafted.value;
+  run.updateState({ recovery });
+  if (recovery) run.publishStatus(`closed: ${run.ticket.phase}`);
   if (postMortem.file !== null || postMortem.note !== '') run.recordEvent({ type: 'drafted', ...postMortem });
   if (playbook) run.recordEvent({ type: 'drafted', ...playbook });
 }

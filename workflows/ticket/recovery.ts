@@ -67,11 +67,7 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
     return handleRelapse(run, verification);
   }
   run.updateState({ proof: { result, causeGone, at: run.now() }, hypotheses, brief: null, taken: undefined });
-  if (!work)
-    return run.transition(
-      'recoveryProven',
-      'the service recovered after the escalation, and it is not known what fixed it',
-    );
+  if (!work) return run.transition('recoveryProven', 'the service recovered after the escalation');
   run.updateState({ fixedBy: work });
   run.recordEvent({ type: 'fixed', by: work.by, note: work.note });
   run.transition('fixedByHand', describeManualFix(work));

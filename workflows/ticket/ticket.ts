@@ -241,7 +241,7 @@ async function finish(run: TicketRun): Promise<TicketResult> {
   const report = await archiveTicket(run);
   run.recordEvent({ type: 'archived', report });
   const outcome = ticket.fixedBy ? `${ticket.phase}, ${describeManualFix(ticket.fixedBy)}` : ticket.phase;
-  const text = [outcome, '', ...formatSectionsAsText(buildOverview(ticket))].join('\n');
+  const text = [outcome, '', ...formatSectionsAsText(buildOverview(run.ticket))].join('\n');
   if (!ticket.agentRun?.askedBy) await notify(run, `announce the outcome: ${ticket.phase}`, { kind: 'closed', text });
   return { ticket: ticket.id, phase: ticket.phase, proof: run.ticket.proof, report };
 }

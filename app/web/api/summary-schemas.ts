@@ -122,6 +122,7 @@ export const StructuredSummary = named(
           text: z.string(),
           approvers: Lines.nullable(),
           recoveredInMs: z.number().nullable(),
+          observed: Lines.optional().describe('What Medic saw of a recovery that was not its own work.'),
           verification: z.string().nullable(),
         })
         .nullable(),

@@ -117,7 +117,14 @@ ${request.offersRetry && html`<p class="mt-2 mb-0">Fixed it yourself? Choose <a 
 
 function renderOutcome(
   detail: TicketDetail,
-  { phase, text, approvers, recoveredInMs, verification }: NonNullable<TicketDetail['structuredSummary']['outcome']>,
+  {
+    phase,
+    text,
+    approvers,
+    recoveredInMs,
+    verification,
+    observed,
+  }: NonNullable<TicketDetail['structuredSummary']['outcome']>,
 ): Html {
   const { structuredSummary, fixedBy, isCauseGone } = detail;
   const verified = phase === 'resolved' ? (fixedBy ? 'Fix' : 'Repair') : 'Recovery';
@@ -132,7 +139,7 @@ function renderOutcome(
   return renderCard(
     phase === 'resolved' ? 'Fix' : 'Outcome',
     html`<p class="lead">${renderSentence(text)}${approvers && html` <span class="dim fw-normal">${describeApprovers(approvers)}</span>`}</p>
-${renderStatements(facts)}${renderOrigins(detail)}${renderNotes(structuredSummary.notes)}`,
+${observed && html`<ul class="plain text-break">${observed.map((line) => html`<li>${line}</li>`)}</ul>`}${renderStatements(facts)}${renderOrigins(detail)}${renderNotes(structuredSummary.notes)}`,
     verification ? 'border-success' : '',
   );
 }

@@ -21,7 +21,7 @@ export interface NodeRecovery {
   /** `current` is the value during the fault, and `healthy` the value after it. */
   readonly differences: readonly Difference[];
   readonly restarts: readonly UnitEvent[];
-  /** Other programs that held something of the node's, such as its port, and have ended. */
+  /** Processes that were stopped, or held something of the node's such as its port, and have ended. */
   readonly ended: readonly HostProcess[];
   /** The node's processes that were stopped by a signal, and run again. */
   readonly resumed: readonly HostProcess[];
@@ -45,3 +45,24 @@ export interface SudoCommand {
   readonly by: string;
   readonly command: string;
 }
+
+export interface RecoveredNode {
+  readonly recovery: NodeRecovery;
+  /** What a plan needs to know about the node. Omitted unless `recovery` has every difference. */
+  readonly comparison?: Pick<Comparison, 'dependencies' | 'canReload'>;
+}
+
+export const describeUnreadNode = (
+  place: Pick<NodeRecovery, 'service' | 'node' | 'host'>,
+  what: string,
+  why: string,
+): NodeRecovery => ({
+  ...place,
+  brokenAt: null,
+  differences: [],
+  restarts: [],
+  ended: [],
+  resumed: [],
+  commands: [],
+  notChecked: [{ what, why }],
+});

@@ -180,7 +180,8 @@ const buildOrigins = ({ id }: Ticket, { origins }: TicketSummary): readonly Sect
   ],
 ];
 
-const buildOutcome = ({ phase, text, approvers, recoveredInMs }: Outcome): readonly Section[] => [
+const buildOutcome = ({ phase, text, approvers, recoveredInMs, observed = [] }: Outcome): readonly Section[] => [
   [phase === 'resolved' ? 'Fix' : 'Closed', [approvers ? `${text} (${describeApprovers(approvers)})` : text]],
+  ['Observed', observed],
   ['Recovered', recoveredInMs === null ? [] : [`${formatAge(recoveredInMs)} after the first failing check`]],
 ];

@@ -2,6 +2,7 @@ import { msBetween } from '../ids.js';
 import { describeManualFix } from '../ticket/manual-fix.js';
 import { type ClosedPhase, isClosed } from '../ticket/phases.js';
 import { getIncidentStart, type Ticket } from '../ticket/ticket.js';
+import { summariseRecovery } from './recovery.js';
 
 export interface Outcome {
   readonly phase: ClosedPhase;
@@ -13,6 +14,8 @@ export interface Outcome {
   readonly recoveredInMs: number | null;
   /** What verification observed. `null` if the ticket closed without it. */
   readonly verification: string | null;
+  /** What Medic saw of a recovery that was not its own work. */
+  readonly observed?: readonly string[];
 }
 
 export function summariseOutcome(ticket: Ticket): Outcome | null {
@@ -23,12 +26,16 @@ export function summariseOutcome(ticket: Ticket): Outcome | null {
   const recovered = trail.events.findLast((event) => event.type === 'sampled' && event.inRow === 1);
   const closing = trail.events.findLast((event) => event.type === 'moved');
   const merged = duplicateOf && `merged into ${duplicateOf}, which now tracks these symptoms`;
+  const recovery = summariseRecovery(ticket);
+  const recoveredAfter = phase === 'self-cleared' && recovery?.lead ? recovery.text : undefined;
   return {
     phase,
-    text: plan?.title ?? (fixedBy && describeManualFix(fixedBy)) ?? merged ?? closing?.because ?? phase,
+    text:
+      plan?.title ?? (fixedBy && describeManualFix(fixedBy)) ?? merged ?? recoveredAfter ?? closing?.because ?? phase,
     approvers: plan ? listApprovers(ticket, plan.number) : null,
     recoveredInMs: isVerified && recovered ? msBetween(getIncidentStart(ticket), recovered.at) : null,
     verification: isVerified ? `the checks pass, ${describeCauseGone(proof.causeGone)}` : null,
+    ...(recovery && { observed: [...(recoveredAfter ? [] : [recovery.text]), ...recovery.details] }),
   };
 }
 

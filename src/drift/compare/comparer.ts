@@ -61,7 +61,7 @@ export interface ComparerDeps extends CollectDeps {
   readonly settleMs: number;
   readonly getHealthHistory: (node: Target) => HealthHistory;
   /** Receives each read for a comparison as it starts. */
-  readonly onRead?: (read: Promise<unknown>) => void;
+  readonly onRead?: (read: Promise<Collection>) => void;
 }
 
 interface CompareOptions {

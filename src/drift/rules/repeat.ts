@@ -1,19 +1,13 @@
 import { toCanonicalJson } from '../../domain/canonical.js';
 import type { Change } from '../../domain/changes/change.js';
 import { CONSEQUENCE_KINDS, listInterventions } from '../../domain/drift/agreement.js';
-import type { Comparison, Difference } from '../../domain/drift/comparison.js';
-import type { NodeRecovery, ObservedRecovery } from '../../domain/drift/recovery.js';
+import type { Difference } from '../../domain/drift/comparison.js';
+import type { NodeRecovery, ObservedRecovery, RecoveredNode } from '../../domain/drift/recovery.js';
 import { MASK } from '../../domain/text/redact.js';
 import { isInert } from '../compare/hunks.js';
 import type { RankedDifference } from '../rank/rank.js';
 import { isActivation, NODE_KINDS, toStep } from './plan.js';
 import { planChanges } from './revert.js';
-
-interface RecoveredNode {
-  readonly recovery: NodeRecovery;
-  /** Omitted if the node was not read both during and after the fault. */
-  readonly comparison?: Pick<Comparison, 'dependencies' | 'canReload'>;
-}
 
 /** As many as a playbook can have. */
 const MAX_STEPS = 8;
@@ -46,7 +40,7 @@ export function planRepeat(subject: string, nodes: readonly RecoveredNode[]): Ob
 
 function listChanges(recovery: NodeRecovery, comparison: RecoveredNode['comparison']): readonly Change[] | null {
   const { units, processes } = listInterventions(recovery);
-  if (!comparison) return units.length + recovery.commands.length === 0 ? [] : null;
+  if (!comparison) return units.length + recovery.commands.length + recovery.differences.length === 0 ? [] : null;
   const hasNewProcess = recovery.restarts.some(({ isOwn, action }) => isOwn && action !== 'reload');
   const { differences } = recovery;
   const hasFile = differences.some(({ kind }) => kind === 'file');
