@@ -26,6 +26,8 @@ export interface KnowledgeHit {
   readonly contradicted?: string;
   /** Medic's original diagnosis, if a user has corrected the cause. */
   readonly corrected?: string;
+  /** A person's verdict on the diagnosis, with any correction. A cause that was rated wrong is left out. */
+  readonly rating?: string;
   readonly excerpt: string;
 }
 
@@ -35,6 +37,8 @@ export interface Recurrence {
   readonly names: readonly string[];
   /** Actions that repaired this cause each time, but only temporarily. */
   readonly cures: readonly string[];
+  /** How many of these diagnoses people have rated wrong. */
+  readonly ratedWrong?: number;
 }
 
 export interface NonDefaultSetting {
@@ -74,8 +78,8 @@ export const isKnowledgeEmpty = ({ hits, recurring, settings }: RecalledKnowledg
   hits.length + recurring.length + settings.length === 0;
 
 /** The text does not claim that the current ticket has the same cause, because only evidence can show that. */
-export const describeRecurrence = ({ cause, names }: Recurrence): string =>
-  `${formatCause(cause)} was confirmed ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if the cause is the same now, this is occurrence ${names.length + 1}`;
+export const describeRecurrence = ({ cause, names, ratedWrong }: Recurrence): string =>
+  `${formatCause(cause)} was confirmed ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')})${ratedWrong ? `, but people rated ${ratedWrong} of these wrong` : ''}: if the cause is the same now, this is occurrence ${names.length + 1}`;
 
 /**
  * Explains that a plan needs a person's decision because it repeats a repair that did not last. Returns `null` if the
@@ -109,7 +113,9 @@ export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledK
  */
 export function formatHit(hit: KnowledgeHit): string {
   const { title, age, outcome, cause, because, contradicted, corrected, name, claim, error, repair } = hit;
-  const facts = [cause || 'no cause recorded', outcome, corrected ?? ''].filter((part) => part !== '').join(', ');
+  const facts = [cause || (hit.rating ? '' : 'no cause recorded'), outcome, corrected, hit.rating]
+    .filter(Boolean)
+    .join(', ');
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
   const details = [claim, error && `error: ${error}`, repair && `repair: ${repair}`].filter(Boolean);
   return `${mark}${age} ${facts}: ${[title, ...details].join('; ')} (${because}; ${name})`;
