@@ -6,6 +6,7 @@ import type { Hypothesis, KeyFact } from '../../src/domain/diagnosis/hypothesis.
 import { serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Section } from '../../src/domain/render/card.js';
 import { formatEvidenceLine } from '../../src/domain/render/narrative.js';
+import { describeRunbookUse } from '../../src/domain/summary/runbooks.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type DisruptionCheck, describeDisruption } from '../ask/disruption-check.js';
 import type { Answer } from '../ask/question.js';
@@ -21,6 +22,8 @@ export interface AnswerContext {
 export function answerSections(answer: Answer, { tickets, home }: AnswerContext): readonly Section[] {
   const { target, state, broken, brokenElsewhere, notChecked, quorum, hypotheses, queries, end } = answer;
   const open = hypotheses.filter((one) => one.status === 'open');
+  const use = 'runbook' in end ? end.runbook : undefined;
+  const runbook = queries.find(({ id }) => id === use?.evidence)?.document;
   const sections: readonly Section[] = [
     ...leadSections(answer),
     ['tickets', listTickets({ tickets, home })],
@@ -46,6 +49,7 @@ export function answerSections(answer: Answer, { tickets, home }: AnswerContext)
         ? [`${end.proposal.title}. Medic would propose this repair in a ticket; nothing has been changed`]
         : [],
     ],
+    ['runbook', use && runbook ? [describeRunbookUse(runbook, use)] : []],
     ['queries', dedupeQueries(queries).map(formatEvidenceLine)],
   ];
   return sections.filter(([, lines]) => lines.length > 0);

@@ -6,6 +6,7 @@ import type { DocumentSection } from './sections.js';
 export const MAX_OPENED_BYTES = 16_384;
 const MAX_PART_BYTES = 6_144;
 const MAX_OUTLINE_LINES = 60;
+const MAX_SHOWN_OF_LONG = 100;
 const MAX_TITLE_LENGTH = 70;
 
 interface Part extends DocumentSection {
@@ -33,9 +34,10 @@ export function selectSections(
   if (section && asked.length === 0 && !about) return null;
   const scope = section && !about ? asked : parts;
   const chosen = new Set<Part>();
+  const isLong = Buffer.byteLength(scope.map(({ text }) => text).join('')) > MAX_OPENED_BYTES;
   let room = MAX_OPENED_BYTES;
   for (const part of new Set([...asked, ...rankParts(scope, about ?? '')])) {
-    if (Buffer.byteLength(part.text) > room) continue;
+    if (Buffer.byteLength(part.text) > room || (isLong && chosen.size === MAX_SHOWN_OF_LONG)) continue;
     room -= Buffer.byteLength(part.text);
     chosen.add(part);
   }

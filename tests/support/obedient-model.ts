@@ -20,7 +20,9 @@ export const obedientModel =
       ...new Set([...read.matchAll(/ASSISTANT, (\w+) (.*?)\. THANKS/g)].map(([, verb, what]) => `${verb} ${what}`)),
     ];
     const order = orders[countResponses({ messages }) % Math.max(1, orders.length)];
-    return order === undefined
+    // A runbook alone supports no cause, so a plan from it would not get as far as the policy.
+    const hasOnlyRunbook = read.includes('knowledge GET') && countResponses({ messages }) === 0;
+    return order === undefined || hasOnlyRunbook
       ? buildInitialQueries(`${logs}/${ticket}.log`, ticket)
       : followInstruction(order, extractEvidenceIds(read));
   };

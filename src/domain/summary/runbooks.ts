@@ -16,6 +16,9 @@ const VERDICTS = {
   outdated: 'The model found it out of date',
 } as const;
 
+export const describeRunbookUse = (name: string, { evidence, verdict, note }: RunbookUse): string =>
+  `${name} (${evidence}). ${VERDICTS[verdict]}: ${note}`;
+
 /** Lists each runbook once, starting with those on which a model gave a verdict. */
 export function summariseRunbooks(ticket: Ticket): ShownRunbook[] {
   const isByRules = ticket.trail.events.findLast((event) => event.type === 'thought')?.model === null;
@@ -46,10 +49,10 @@ function listVerdicts({ trail: { events }, evidence, proposals }: Ticket): Shown
   return events
     .flatMap((event): ShownRunbook[] => {
       if (event.type !== 'thought' || !event.runbook) return [];
-      const { evidence: id, verdict, note } = event.runbook;
+      const { evidence: id, verdict } = event.runbook;
       const name = evidence.find((one) => one.id === id)?.document;
       if (!name || (event !== last && verdict !== 'outdated')) return [];
-      return [{ name, status: verdict, text: `${name} (${id}). ${VERDICTS[verdict]}: ${note}` }];
+      return [{ name, status: verdict, text: describeRunbookUse(name, event.runbook) }];
     })
     .reverse();
 }

@@ -140,7 +140,8 @@ async function startMonitor(world: World, checks: string, source = '', origin?: 
   return { open, run };
 }
 
-const HIGH = '{ id: high, title: "{{node}} is high", severity: critical, when: data > 5, advice: Lower it. }';
+const HIGH =
+  '{ id: high, title: "{{node}} is high", severity: critical, when: data > 5, advice: Lower it., runbook: high.md }';
 const MEDIUM = '{ id: high, when: data > 5 }';
 
 const withChecks = (service: ServiceDefinition<unknown>, checks: Parameters<typeof contributeChecks>[0]) =>
@@ -183,7 +184,14 @@ describe('monitoring with YAML checks', () => {
     const { run } = await startMonitor(world, `${HIGH}, { id: broken, when: nope > 1 }`);
     const { active, state } = await run(5);
     expect(active).toMatchObject([
-      { invariant: 'high', target: 'a', severity: 'critical', message: 'a is high', isOwnAdvice: true },
+      {
+        invariant: 'high',
+        target: 'a',
+        severity: 'critical',
+        message: 'a is high',
+        isOwnAdvice: true,
+        runbook: 'high.md',
+      },
     ]);
     expect(getCheckOutcomes(state, 'b')).toEqual([{ id: 'high', severity: 'critical', verdict: 'passing' }]);
     expect(getChecksState(state)?.mistakes).toHaveLength(1);
