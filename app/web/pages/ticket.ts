@@ -27,7 +27,7 @@ import {
 import { renderActions, renderDetails, renderEvidenceLinks } from './ticket-details.js';
 import { renderOrigins } from './ticket-origins.js';
 import { renderRating } from './ticket-rating.js';
-import { renderManualSteps, renderNotes, renderRepair } from './ticket-repair.js';
+import { renderManualSteps, renderNotes, renderRepair, renderRunbooks } from './ticket-repair.js';
 import { renderSections } from './timeline.js';
 
 export interface TicketView {
@@ -109,7 +109,7 @@ function renderNow(detail: TicketDetail, viewer: Viewer): Html {
 ${refusedPlan && renderManualSteps(refusedPlan.steps)}
 ${request.kind !== 'follow-advice' && html`<p class="${advice.length === 0 && 'lead'}">${renderProse(withCommandName(request.next))}</p>`}
 ${request.why && html`<p class="mb-0"><b>Why Medic stopped:</b> ${renderProse(withCommandName(request.why))}</p>`}
-${renderOrigins(detail)}
+${renderRunbooks(detail)}${renderOrigins(detail)}
 ${request.offersRetry && html`<p class="mt-2 mb-0">Fixed it yourself? Choose <a href="#action-retry">Retry</a>, or run <code>${MEDIC} retry ${detail.ticket}</code></p>`}${renderNotes(notes)}`,
     'border-warning',
   );
@@ -139,7 +139,7 @@ function renderOutcome(
   return renderCard(
     phase === 'resolved' ? 'Fix' : 'Outcome',
     html`<p class="lead">${renderSentence(text)}${approvers && html` <span class="dim fw-normal">${describeApprovers(approvers)}</span>`}</p>
-${observed && html`<ul class="plain text-break">${observed.map((line) => html`<li>${line}</li>`)}</ul>`}${renderStatements(facts)}${renderOrigins(detail)}${renderNotes(structuredSummary.notes)}`,
+${observed && html`<ul class="plain text-break">${observed.map((line) => html`<li>${line}</li>`)}</ul>`}${renderStatements(facts)}${renderRunbooks(detail)}${renderOrigins(detail)}${renderNotes(structuredSummary.notes)}`,
     verification ? 'border-success' : '',
   );
 }
