@@ -18,6 +18,8 @@ export interface KnowledgeHit {
   readonly claim?: string;
   readonly error?: string;
   readonly repair?: string;
+  /** What changed before that incident ended without a repair by Medic. */
+  readonly observed?: string;
   /** What the document and the ticket have in common, such as `the same check failed on the same node`. */
   readonly because: string;
   /** Set if the document is the runbook of one of the ticket's alerts or checks. */
@@ -117,7 +119,8 @@ export function formatHit(hit: KnowledgeHit): string {
     .filter(Boolean)
     .join(', ');
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
-  const details = [claim, error && `error: ${error}`, repair && `repair: ${repair}`].filter(Boolean);
+  const lead = hit.observed && `a lead, not a verified repair: ${hit.observed}`;
+  const details = [claim, error && `error: ${error}`, repair && `repair: ${repair}`, lead].filter(Boolean);
   return `${mark}${age} ${facts}: ${[title, ...details].join('; ')} (${because}; ${name})`;
 }
 
