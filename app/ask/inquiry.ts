@@ -124,11 +124,13 @@ function createInquiry(
   settings: WorkerSettings,
   deps: Pick<QueryDeps, 'subjectContexts' | 'evidence' | 'secrets'>,
 ): Inquiry {
-  const knowledge = createKnowledgeBase(async () =>
-    resolveKnowledgeFolder(await loadMedicConfig(settings.configFile), {
-      ...settings,
-      otherwise: settings.knowledgeDir,
-    }),
+  const knowledge = createKnowledgeBase(
+    async () =>
+      resolveKnowledgeFolder(await loadMedicConfig(settings.configFile), {
+        ...settings,
+        otherwise: settings.knowledgeDir,
+      }),
+    { ratings: createArchive(settings).ratings },
   );
   const { look, lookAtPicture } = createQueryActivities({
     ...deps,

@@ -1,3 +1,4 @@
+import type { Archive } from '../../src/evidence/archive.js';
 import { createConfluenceReader } from '../../src/knowledge/confluence-spaces.js';
 import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
 import type { MedicConfig } from '../config/medic.js';
@@ -5,6 +6,7 @@ import type { MedicConfig } from '../config/medic.js';
 interface KnowledgeDeps {
   readonly getConfig: () => Promise<MedicConfig>;
   readonly getKnowledgeFolder: () => Promise<string>;
+  readonly archive: Archive;
   readonly now: () => number;
   readonly log?: { warn(message: string): void };
   /** Exists only in a worker that monitors. */
@@ -15,7 +17,14 @@ interface KnowledgeDeps {
 const INVESTIGATION_WAIT_MS = 5_000;
 
 /** Opens every source of knowledge, and starts to download the wiki so that it is there for the first ticket. */
-export function openWorkerKnowledge({ getConfig, getKnowledgeFolder, now, log, health }: KnowledgeDeps): KnowledgeBase {
+export function openWorkerKnowledge({
+  getConfig,
+  getKnowledgeFolder,
+  archive,
+  now,
+  log,
+  health,
+}: KnowledgeDeps): KnowledgeBase {
   const readWiki = createConfluenceReader({
     getConfig: async () => (await getConfig()).knowledge?.confluence,
     env: process.env,
@@ -25,5 +34,5 @@ export function openWorkerKnowledge({ getConfig, getKnowledgeFolder, now, log, h
   });
   readWiki().catch((error: Error) => log?.warn(error.message));
   const getFolders = async () => (await getConfig()).knowledge?.folders;
-  return createKnowledgeBase(getKnowledgeFolder, { getFolders, readWiki });
+  return createKnowledgeBase(getKnowledgeFolder, { getFolders, readWiki, ratings: archive.ratings });
 }

@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import type { PostMortemDraftResult, RecalledKnowledge } from '../domain/diagnosis/memory.js';
 import { redact } from '../domain/text/redact.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
+import type { Ratings } from '../evidence/ratings.js';
 import { type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 import { type FoundRunbook, findRunbook } from './find-runbook.js';
 import { createFolderReader, type KnowledgeFolder, listSkillFiles, readFolders } from './folder.js';
 import { readForgotten } from './forgotten.js';
 import { parseDraftMarker } from './incident.js';
 import { draftPostMortem, hashDraft } from './post-mortem.js';
-import { type RecallQuery, recallKnowledge } from './recall.js';
+import { type KnowledgeIndex, type RecallQuery, recallKnowledge } from './recall.js';
 import { buildSearchIndex, type KnowledgeSearch } from './search.js';
 import { type DocumentSection, splitSections } from './sections.js';
 import { writeUserFile } from './write-user-file.js';
@@ -23,7 +24,7 @@ export interface OpenedDocument extends Pick<KnowledgeDocument, 'name' | 'title'
 /** A team's knowledge base, stored as files in a folder that the team owns. */
 export interface KnowledgeBase {
   /** Returns all documents except those excluded in `forgotten.yaml`. */
-  read(): Promise<KnowledgeFolder & { readonly search: KnowledgeSearch }>;
+  read(): Promise<KnowledgeIndex>;
   recall(question: RecallQuery): Promise<Omit<RecalledKnowledge, 'settings'>>;
   /** Finds the one document that a URL, path, title or alert name refers to. */
   findRunbook(reference: string): Promise<FoundRunbook | null>;
@@ -37,13 +38,14 @@ export interface KnowledgeBase {
 /** Sources that Medic reads but never writes to. */
 interface FurtherSources {
   readonly getFolders?: () => Promise<readonly string[] | undefined>;
+  readonly ratings?: Ratings;
   readonly readWiki?: () => Promise<readonly KnowledgeFolder[]>;
 }
 
 /** `folder` is a function because medic.yaml may change the folder at any time. */
 export function createKnowledgeBase(
   folder: () => Promise<string>,
-  { getFolders, readWiki }: FurtherSources = {},
+  { getFolders, readWiki, ratings }: FurtherSources = {},
 ): KnowledgeBase {
   const readFolder = createFolderReader();
   let indexed: { readonly documents: readonly KnowledgeDocument[]; readonly search: KnowledgeSearch } | null = null;
@@ -61,7 +63,9 @@ export function createKnowledgeBase(
     const isSame =
       indexed?.documents.length === documents.length && documents.every((one, at) => one === indexed?.documents[at]);
     if (!isSame || !indexed) indexed = { documents, search: buildSearchIndex(documents) };
-    return { ...indexed, complaints: sources.flatMap((source) => source.complaints) };
+    // A storage outage must not hide the runbooks, or the repairs that did not last.
+    const rated = await ratings?.list().catch(() => undefined);
+    return { ...indexed, ratings: rated, complaints: sources.flatMap((source) => source.complaints) };
   };
 
   return {

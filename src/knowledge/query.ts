@@ -5,7 +5,8 @@ import type { Observation } from '../evidence/describe.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { findRunbook } from './find-runbook.js';
 import type { KnowledgeBase } from './knowledge.js';
-import { describeMissingDocument, isLeftOut } from './recall.js';
+import { findDocumentRating } from './rated.js';
+import { describeMissingDocument, isLeftOut, type KnowledgeIndex } from './recall.js';
 import { listWords, selectSections } from './select-sections.js';
 
 type Answer = Pick<Observation, 'exit' | 'body' | 'says' | 'failure' | 'document'>;
@@ -34,7 +35,7 @@ export async function answerKnowledgeQuery(reader: Reader, path: string): Promis
 }
 
 async function searchDocuments(reader: Reader, text: string): Promise<Answer> {
-  const { search, complaints } = await reader.knowledge.read();
+  const { search, complaints, ratings } = await reader.knowledge.read();
   const found = search.find(text).filter(({ document }) => !isLeftOut(document, reader));
   const shown = found.slice(0, MAX_RESULTS).map(({ document }) => document);
   const words = listWords(text);
@@ -43,7 +44,7 @@ async function searchDocuments(reader: Reader, text: string): Promise<Answer> {
     // Redact first, because a secret is no longer recognised once it is cut.
     const all = redact(document.body, { known: reader.secrets }).text.split('\n');
     const best = all.reduce((a, b) => (count(b) > count(a) ? b : a));
-    return `${describeDocument(document)}\n  ${toOneLine(best, MAX_LINE_LENGTH)}`;
+    return `${describeDocument(document, ratings)}\n  ${toOneLine(best, MAX_LINE_LENGTH)}`;
   });
   const says =
     found.length > 0
@@ -53,7 +54,7 @@ async function searchDocuments(reader: Reader, text: string): Promise<Answer> {
 }
 
 async function openDocument(reader: Reader, id: string, wanted: Parameters<typeof selectSections>[1]): Promise<Answer> {
-  const { documents, complaints } = await reader.knowledge.read();
+  const { documents, complaints, ratings } = await reader.knowledge.read();
   const document = documents.find(({ name }) => name === id) ?? findRunbook(documents, id)?.document;
   const opened = document && !isLeftOut(document, reader) && (await reader.knowledge.open(document.name));
   if (!opened) return fail(describeMissingDocument('no single document has this name; try /search', complaints));
@@ -65,12 +66,13 @@ async function openDocument(reader: Reader, id: string, wanted: Parameters<typeo
     exit: 200,
     document: opened.name,
     says: `${extent} of ${opened.name}`,
-    body: [`${describeDocument(document)}, ${extent}`, ...opened.complaints, '', text].join('\n'),
+    body: [`${describeDocument(document, ratings)}, ${extent}`, ...opened.complaints, '', text].join('\n'),
   };
 }
 
-function describeDocument(document: KnowledgeDocument): string {
+function describeDocument(document: KnowledgeDocument, ratings: KnowledgeIndex['ratings']): string {
+  const rating = findDocumentRating(document, ratings);
   const { name, title, at } = document;
   const against = getMetadataText(document, 'contradicted');
-  return `${name}: ${title}${at ? ` (${at.slice(0, 10)})` : ''}${against ? `, CONTRADICTED: ${against}` : ''}`;
+  return `${name}: ${title}${at ? ` (${at.slice(0, 10)})` : ''}${against ? `, CONTRADICTED: ${against}` : ''}${rating ? `, ${rating.text}` : ''}`;
 }

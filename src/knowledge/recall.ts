@@ -8,16 +8,18 @@ import {
 } from '../domain/diagnosis/memory.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { KNOWLEDGE_API, type NamedRunbook } from '../domain/diagnosis/runbook.js';
-import { type Instant, msBetween, type Target } from '../domain/ids.js';
+import { type Instant, msBetween, type Target, type TicketId } from '../domain/ids.js';
 import { sortBySeverity, type Violation } from '../domain/monitor/violation.js';
 import { formatFirst } from '../domain/render/format-values.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { redact } from '../domain/text/redact.js';
+import type { Rating } from '../domain/ticket/rating.js';
 import { groupBy } from '../util/group-by.js';
 import { DAY_MS, formatDaysAgo } from './dates.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { type FoundRunbook, findRunbook } from './find-runbook.js';
 import { getDocumentCause, type KnownCause } from './incident.js';
+import { type DocumentRating, findDocumentRating } from './rated.js';
 import type { KnowledgeSearch } from './search.js';
 import { listWords, MAX_OPENED_BYTES } from './select-sections.js';
 
@@ -36,6 +38,7 @@ export interface KnowledgeIndex {
   readonly documents: readonly KnowledgeDocument[];
   readonly search: KnowledgeSearch;
   readonly complaints: readonly string[];
+  readonly ratings?: ReadonlyMap<TicketId, Rating>;
 }
 
 const MAX_HITS = 5;
@@ -52,6 +55,7 @@ const MIN_SIMILARITY = 0.25;
 interface Match {
   readonly document: KnowledgeDocument;
   readonly cause: KnownCause | null;
+  readonly rating?: DocumentRating;
   readonly isSameSymptom: boolean;
   readonly isSameNode: boolean;
   readonly isAlertRunbook?: boolean;
@@ -65,14 +69,16 @@ interface Match {
 export function recallKnowledge(index: KnowledgeIndex, question: RecallQuery): Omit<RecalledKnowledge, 'settings'> {
   const { documents } = index;
   const runbooks = findNamedRunbooks(index, question);
-  const similarDocuments = findMatches(index, question, runbooks);
+  const addRating = (match: Match): Match => ({ ...match, rating: findDocumentRating(match.document, index.ratings) });
+  const similarDocuments = findMatches(index, question, runbooks).map(addRating);
   const contradictions = indexContradictions(documents);
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
-  const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match)));
+  const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match) && !match.rating?.isWrong));
   // Ignore a cause that is not defined for this service, because Medic has no queries to test for it.
   const likely = question.causes.some((cause) => cause.class === commonest) ? commonest : null;
-  const matches = [...similarDocuments, ...findMatchesByCause(likely, documents, similarDocuments, question)];
+  const sameCause = findMatchesByCause(likely, documents, similarDocuments, question).map(addRating);
+  const matches = [...similarDocuments, ...sameCause.filter(({ rating }) => !rating?.isWrong)];
   const uncontradicted = matches.filter((match) => !against(match));
   const shown = [...matches].sort((a, b) => scoreMatch(b) - scoreMatch(a) || byDate(b, a)).slice(0, MAX_HITS);
   return {
@@ -182,11 +188,11 @@ const isAboutNodes = (written: readonly Target[], nodes: ReadonlySet<Target>): b
 const getDocumentNodes = ({ facts }: KnowledgeDocument): readonly Target[] =>
   (facts.node ?? []).flatMap((text) => text.split(/[,\s]+/));
 
-const scoreMatch = ({ isAlertRunbook, isSameSymptom, isSameNode, textSimilarity, cause }: Match): number =>
+const scoreMatch = ({ isAlertRunbook, isSameSymptom, isSameNode, textSimilarity, cause, rating }: Match): number =>
   (isAlertRunbook ? 5 : 0) +
   (isSameSymptom ? 2 : 0) +
   (isSameNode ? 1 : 0) +
-  (cause?.isSure ? 0.5 : 0) +
+  (rating ? 0.75 : cause?.isSure ? 0.5 : 0) +
   textSimilarity;
 
 const byDate = (a: Match, b: Match): number => (a.document.at ?? '').localeCompare(b.document.at ?? '');
@@ -207,7 +213,7 @@ function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrenc
   const recentMatches = matches
     .filter(({ document, cause }) => cause?.isSure && isWithinWeek(document, now))
     .sort(byDate)
-    .map(({ document, cause }) => ({ document, cause: cause as KnownCause }));
+    .map(({ document, cause, rating }) => ({ document, rating, cause: cause as KnownCause }));
   const names = [...new Set(recentMatches.map(({ cause }) => formatCause(cause)))];
   return names.flatMap((name) => {
     const group = recentMatches.filter(({ cause }) => formatCause(cause) === name);
@@ -215,7 +221,16 @@ function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrenc
     if (!first || group.length < RECURRENCE_THRESHOLD) return [];
     const cause: Cause = { class: first.cause.class, target: first.cause.target };
     const repairs = new Set(group.flatMap(({ document }) => document.facts.cure ?? []));
-    return [{ cause, names: group.map(({ document }) => getDocumentLabel(document)), cures: [...repairs] }];
+    // These still count. Otherwise an unsigned rating would let a repair that did not last run again unasked.
+    const ratedWrong = group.filter(({ rating }) => rating?.isWrong).length;
+    return [
+      {
+        cause,
+        names: group.map(({ document }) => getDocumentLabel(document)),
+        cures: [...repairs],
+        ...(ratedWrong > 0 && { ratedWrong }),
+      },
+    ];
   });
 }
 
@@ -234,7 +249,7 @@ function indexContradictions(documents: readonly KnowledgeDocument[]): ReadonlyM
 }
 
 function toHit(match: Match, now: Instant, against: string | undefined): KnowledgeHit {
-  const { document, cause } = match;
+  const { document, cause, rating } = match;
   const written = getMetadataText(document, 'cause');
   return {
     name: document.name,
@@ -249,6 +264,8 @@ function toHit(match: Match, now: Instant, against: string | undefined): Knowled
     ...(against ? { contradicted: toOneLine(against, 120) } : {}),
     ...(cause?.corrected ? { corrected: `corrected by a person; Medic had diagnosed ${cause.corrected}` } : {}),
     excerpt: getExcerpt(document),
+    ...(rating && { rating: rating.text }),
+    ...(rating?.isWrong && { cause: '', claim: undefined }),
   };
 }
 
