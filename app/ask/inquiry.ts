@@ -19,7 +19,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
-import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
+import type { KnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { getProcessIdentity } from '../../src/util/process-identity.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { listOwnSecrets } from '../config/claude.js';
@@ -30,6 +30,7 @@ import { NAMESPACE } from '../instance/instance-handle.js';
 import { readRunningSettings } from '../instance/running-settings.js';
 import { buildWorkerSettings } from '../instance/start-worker.js';
 import { runInActivityContext } from '../replay/whatif/activity-context.js';
+import { openWorkerKnowledge } from '../worker/knowledge.js';
 import { protectConfiguredFiles } from '../worker/protected-files.js';
 import { buildSelfScope, createReadOnlyCheck } from '../worker/self-scope.js';
 import type { WorkerSettings } from '../worker/settings.js';
@@ -124,14 +125,15 @@ function createInquiry(
   settings: WorkerSettings,
   deps: Pick<QueryDeps, 'subjectContexts' | 'evidence' | 'secrets'>,
 ): Inquiry {
-  const knowledge = createKnowledgeBase(
-    async () =>
-      resolveKnowledgeFolder(await loadMedicConfig(settings.configFile), {
-        ...settings,
-        otherwise: settings.knowledgeDir,
-      }),
-    { ratings: createArchive(settings).ratings },
-  );
+  const getConfig = () => loadMedicConfig(settings.configFile);
+  const getKnowledgeFolder = async () =>
+    resolveKnowledgeFolder(await getConfig(), { ...settings, otherwise: settings.knowledgeDir });
+  const knowledge = openWorkerKnowledge({
+    getConfig,
+    getKnowledgeFolder,
+    archive: createArchive(settings),
+    now: Date.now,
+  });
   const { look, lookAtPicture } = createQueryActivities({
     ...deps,
     knowledge,

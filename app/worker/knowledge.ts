@@ -16,7 +16,7 @@ interface KnowledgeDeps {
 /** A single investigation has no earlier copy of the wiki to use, so it waits briefly for one. */
 const INVESTIGATION_WAIT_MS = 5_000;
 
-/** Opens every source of knowledge, and starts to download the wiki so that it is there for the first ticket. */
+/** Opens every source of knowledge. A worker that monitors downloads the wiki at once, ahead of its first ticket. */
 export function openWorkerKnowledge({
   getConfig,
   getKnowledgeFolder,
@@ -32,7 +32,7 @@ export function openWorkerKnowledge({
     waitMs: health ? 0 : INVESTIGATION_WAIT_MS,
     warn: (message) => log?.warn(message),
   });
-  readWiki().catch((error: Error) => log?.warn(error.message));
+  if (health) readWiki().catch((error: Error) => log?.warn(error.message));
   const getFolders = async () => (await getConfig()).knowledge?.folders;
   return createKnowledgeBase(getKnowledgeFolder, { getFolders, readWiki, ratings: archive.ratings });
 }

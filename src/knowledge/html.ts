@@ -5,8 +5,6 @@ interface HtmlNode {
   readonly textContent: string;
   readonly children: { readonly length: number };
   getAttribute(name: string): string | null;
-  closest(selector: string): HtmlNode | null;
-  querySelector(selector: string): HtmlNode | undefined;
   matches(selector: string): boolean;
 }
 type Replacement = (content: string, node: HtmlNode) => string;
@@ -16,6 +14,8 @@ interface Turndown {
   turndown(html: string): string;
 }
 
+const isHeaderRow = (row: HtmlNode): boolean => row.matches(':first-child') && !row.matches('thead ~ * > tr');
+
 /** Keyed by CSS selector. A later rule overrides an earlier one. */
 const RULES: Readonly<Record<string, Replacement>> = {
   pre: (_, { textContent }) => `\n\n${toCodeBlock(textContent)}\n\n`,
@@ -23,8 +23,7 @@ const RULES: Readonly<Record<string, Replacement>> = {
   'del, s, strike, [style*="line-through"]': (content) => `~~${content}~~`,
   'thead, tbody, tfoot': (content) => content,
   'td, th': (content) => ` ${content.trim().replace(/\n+/g, '<br>')} |`,
-  tr: (content, row) =>
-    `\n|${content}${row.closest('table')?.querySelector('tr') === row ? `\n|${'---|'.repeat(row.children.length)}` : ''}`,
+  tr: (content, row) => `\n|${content}${isHeaderRow(row) ? `\n|${'---|'.repeat(row.children.length)}` : ''}`,
   img: (_, image) => `(image: ${image.getAttribute('alt') || 'not read'})`,
   'title, nav, #breadcrumb-section, .headerlink': () => '',
 };

@@ -57,7 +57,7 @@ export function createKnowledgeBase(
       readWiki?.(),
       readForgotten(folderPath),
     ]);
-    const sources = [...folders, ...spaces];
+    const sources = [...spaces, ...folders];
     const names = new Set(forgotten.map(({ name }) => name));
     const documents = sources.flatMap((source) => source.documents).filter(({ name }) => !names.has(name));
     const isSame =

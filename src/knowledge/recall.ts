@@ -99,12 +99,12 @@ function findMatches(
   runbooks: readonly NamedRunbook[],
 ): Match[] {
   const { violations, causes } = question;
-  const found = search.find(violations.map(({ message, target }) => `${message} ${target ?? ''}`).join(' '));
+  const nodes = new Set(violations.flatMap(({ target }) => target ?? []));
+  const found = search.findRelated(violations.map(({ message }) => message).join(' '), [question.subject, ...nodes]);
   const best = Math.max(...found.map(({ score }) => score), Number.MIN_VALUE);
   const similarity = new Map(found.map(({ document, score }) => [document, score / best]));
   const sharedWords = new Map(found.map(({ document, words }) => [document, words]));
   const symptoms = new Set(violations.map(({ invariant }) => invariant));
-  const nodes = new Set(violations.flatMap(({ target }) => target ?? []));
   const classes = causes.map((cause) => cause.class);
   return documents.flatMap((document) => {
     if (isLeftOut(document, question)) return [];

@@ -91,6 +91,10 @@ describe('knowledge recall for a ticket', () => {
     expect(likely).toBeUndefined();
   });
 
+  it('leaves out a document that shares only common words and the name of the node', async () => {
+    expect((await recall({ 'a.md': '# TiKV backups\n\nIts status is not kept on tikv-2.\n' })).hits).toEqual([]);
+  });
+
   it('finds a runbook for the most likely cause', async () => {
     const runbook = '---\ncause: process-dead\n---\n# Dead processes\n\nRead the journal.\n';
     const { hits } = await recall({ 'a.md': buildPostMortemText(1), 'runbooks/dead.md': runbook });
