@@ -270,11 +270,12 @@ function toHit(match: Match, now: Instant, against: string | undefined): Knowled
 }
 
 /** These details distinguish an incident from others in which the same check failed. */
-function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | 'error' | 'repair'> {
+function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | 'error' | 'repair' | 'observed'> {
   const [claim, error, repair] = (['claim', 'error', 'cure'] as const).map((field) =>
     toOneLine(getMetadataText(document, field), MAX_DETAIL_LENGTH),
   );
-  return { ...(claim && { claim }), ...(error && { error }), ...(repair && { repair }) };
+  const observed = document.facts.observed?.[0];
+  return { ...(claim && { claim }), ...(error && { error }), ...(repair && { repair }), ...(observed && { observed }) };
 }
 
 /** If the same check failed in the document and the ticket, this warns that the cause may still differ. */
