@@ -1,5 +1,5 @@
 import type { Step } from '../approval/proposal.js';
-import type { Change } from '../changes/change.js';
+import { type Change, NETWORK_TABLES } from '../changes/change.js';
 import type { PastProposal } from '../diagnosis/reasoner-input.js';
 import type { Ticket } from '../ticket/ticket.js';
 import type { TimelineEvent } from '../ticket/timeline.js';
@@ -39,7 +39,7 @@ export function compareWithRecovery(record: TicketRecord): Agreement | undefined
     if (!node || !effect) return undefined;
     const located = locate(effect, node);
     const isSeen = done.some(({ item }) => item === located.item);
-    if (!isSeen && !isActivation(effect) && node.notChecked.length > 0) return undefined;
+    if (!isSeen && node.notChecked.some(({ what }) => mayHide(what, effect))) return undefined;
     planned.push(located);
   }
   return planned.length > 0 && done.length > 0 ? compareEffects(planned, done) : undefined;
@@ -59,6 +59,13 @@ export function describeAgreement(ticket: Ticket): readonly string[] {
 }
 
 const isActivation = ({ item }: Effect): boolean => item.startsWith(ACTIVATE);
+
+/** Most hosts lack some network tool, which says nothing about their files or about another table. */
+function mayHide(unread: string, effect: Effect): boolean {
+  if (isActivation(effect)) return false;
+  const table = NETWORK_TABLES.find((name) => name === unread);
+  return table === undefined || effect.item.startsWith(table === 'nftables' ? 'nft' : table);
+}
 
 /** Nodes on one host share its files, its network and its processes. */
 const locate = (effect: Effect, { host, node }: NodeRecovery): Effect => ({

@@ -76,6 +76,12 @@ describe('a plan that did not run', () => {
     ['the same process', 'same', [KILL, RESTART], { ended: [SQUATTER], ...AUTOMATIC }],
     ['a recovery by itself', undefined, ['start-node'], AUTOMATIC],
     ['a step that snapshots cannot show', undefined, ['fail-over'], RESTARTED],
+    [
+      'no edit, on a host without nft',
+      'different',
+      [EDIT],
+      { ...RESTARTED, notChecked: [{ what: 'nftables', why: '' }] },
+    ],
     ['an unread firewall', undefined, [UNBLOCK], { ...RESTARTED, notChecked: [{ what: 'iptables', why: '' }] }],
   ])('rates %s as %s', (...[, expected, plan, part]) => {
     expect(compare(plan, part)).toBe(expected);
