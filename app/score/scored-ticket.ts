@@ -56,15 +56,16 @@ function getEnding({ ticket, trail }: ArchivedSummary): ScoredTicket['ending'] {
   const nodes = ticket.recovery?.nodes ?? [];
   if (phase === 'resolved' && !fixedBy) return 'repaired';
   if (fixedBy || nodes.some(hasChanged)) return 'afterChange';
-  if (manualWork || firstActAt || isInquiry(id)) return 'unknown';
+  const hasOtherWork = nodes.some(({ restarts, commands }) => restarts.length + commands.length > 0);
+  if (hasOtherWork || manualWork || firstActAt || isInquiry(id)) return 'unknown';
   // The conclusion `transient` is no evidence of a false alarm: a fault that someone fixed quickly looks the same.
   const conclusion = phase === 'no-fault' && trail.findLast((event) => event.type === 'concluded')?.conclusion;
   if (conclusion === 'expected' || conclusion === 'monitoring-fault') return 'falseAlarm';
   return nodes.length > 0 && nodes.every(({ brokenAt }) => brokenAt !== null) ? 'unchanged' : 'unknown';
 }
 
-const hasChanged = ({ differences, restarts, ended, resumed, commands }: NodeRecovery): boolean =>
-  [differences, restarts, ended, resumed, commands].some(({ length }) => length > 0);
+const hasChanged = ({ differences, restarts, ended, resumed }: NodeRecovery): boolean =>
+  differences.length + ended.length + resumed.length > 0 || restarts.some(({ isOwn }) => isOwn);
 
 /** Measures up to the cause that the ticket ended with, so that an early guess which was dropped earns nothing. */
 function measureDiagnosis({ ticket, trail }: ArchivedSummary): number | null {

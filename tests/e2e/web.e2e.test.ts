@@ -181,6 +181,7 @@ describeWithBrowser('the web page in Chromium', () => {
       await page.getByRole('heading', { name: '1 ticket' }).waitFor();
       await visit('/manual/docs/team.md', 'manual');
       await visit('/tickets/tikv/999', 'error');
+      await visit('/score', 'score');
       await visit('/audit', 'audit');
       const [download] = await Promise.all([page.waitForEvent('download'), getButton('Download CSV').tap()]);
       expect(readFileSync(await download.path(), 'utf8')).toMatch(

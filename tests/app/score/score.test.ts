@@ -49,6 +49,11 @@ describe('the score', () => {
     ['an observed restart', build('tikv/1', RESTARTED), 'afterChange'],
     ['a recovery with no change', build('tikv/1', recoveredAfter({})), 'unchanged'],
     ['a node that was not read', build('tikv/1', recoveredAfter({ brokenAt: null })), 'unknown'],
+    [
+      'other work on the host',
+      conclude('expected', recoveredAfter({ commands: [{ ...WORK, command: 'ls' }] })),
+      'unknown',
+    ],
     ['an unobserved recovery', build('tikv/1'), 'unknown'],
     ['a ticket that a person closed', build('tikv/1', { phase: 'closed-by-person' }), 'unknown'],
     ['a transient fault', conclude('transient'), 'unknown'],
