@@ -1,8 +1,9 @@
-import { getTicketSubject, instant, msBetween } from '../src/domain/ids.js';
+import { getTicketSubject, instant, msBetween, type TicketId } from '../src/domain/ids.js';
 import { cacheBriefly } from '../src/util/cache-briefly.js';
 import type { IncidentActivities } from '../workflows/activity-contract.js';
 import type { DispatcherPort, GatePort } from '../workflows/contract.js';
 import { listFailingFingerprints } from './health.js';
+import { keepBrokenNodes } from './observe-recovery.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface IncidentDeps {
@@ -35,6 +36,13 @@ export function createIncidentActivities({ subjectContexts, dispatcher, gate, no
     now,
   );
 
+  /** An effect makes no queries, but may turn out to need a fix of its own. */
+  const keepEffect = async (ticket: TicketId) => {
+    const subject = getTicketSubject(ticket);
+    const violations = (await dispatcher.read(subject)).tickets.find(({ id }) => id === ticket)?.active ?? [];
+    await keepBrokenNodes(subjectContexts, { ticket, subject, violations, cleared: [], hypotheses: [] });
+  };
+
   return {
     async joinIncident({ hosts, looksAhead, ...presence }) {
       const service = getTicketSubject(presence.ticket);
@@ -48,6 +56,8 @@ export function createIncidentActivities({ subjectContexts, dispatcher, gate, no
         upstream,
         relatesOwnChecks: !context.kind?.startsWith('service '),
       });
+      // If this fails, the closed ticket says that its nodes were not read.
+      if (context.recoveries && place.lead && !place.lead.repair) keepEffect(presence.ticket).catch(() => {});
       if (!looksAhead || place.lead) return place;
       const services = presence.sign === 'alert' ? [...upstream, service] : upstream;
       const due = await Promise.all(services.map((one) => isTicketDue(one).catch(() => false)));

@@ -28,25 +28,25 @@ const TIMEOUT_MS = 40_000;
 const listSuspected = (hypotheses: readonly Pick<Hypothesis, 'status' | 'cause'>[]): Named[] =>
   hypotheses.flatMap(({ status, cause }) => (status === 'supported' || status === 'confirmed' ? cause : []));
 
-/** After a turn, stores how the nodes look during the fault. A node is read for this only once the queries are over. */
+/** Stores how the nodes look during the fault. While a ticket's own queries may still read a node, this does not. */
 export async function keepBrokenNodes(
   contexts: SubjectContexts,
-  input: ReasonerInput,
-  { nextStep, hypotheses }: ReasonerResult,
+  input: Symptoms & Pick<ReasonerInput, 'ticket' | 'reopenedAt' | 'hypotheses'>,
+  { nextStep, hypotheses = [] }: Partial<ReasonerResult> = {},
 ): Promise<void> {
   const { ticket, subject, violations, reopenedAt } = input;
   if (violations.length === 0 || isInquiry(ticket)) return;
-  const [start = input.at] = listAllViolations(input)
+  const [start = ''] = listAllViolations(input)
     .map((one) => one.since)
     .sort();
-  const planned = nextStep.kind === 'propose' ? [nextStep.proposal.cause, ...nextStep.proposal.steps] : [];
+  const planned = nextStep?.kind === 'propose' ? [nextStep.proposal.cause, ...nextStep.proposal.steps] : [];
   const named = [...planned, ...listSuspected([...hypotheses, ...input.hypotheses])];
   for (const service of new Set([subject, ...named.flatMap((one) => one.service ?? [])])) {
     const context = findVisibleService(contexts, subject, service);
     if (!context?.recoveries) continue;
     const nodes = await selectNodes(contexts, context, input, listTargets(named, service, subject));
     for (const node of nodes.slice(0, MAX_NODES))
-      await context.recoveries.keep(node, { ticket, since: reopenedAt ?? start }, nextStep.kind !== 'look');
+      await context.recoveries.keep(node, { ticket, since: reopenedAt ?? start }, nextStep?.kind !== 'look');
   }
 }
 
@@ -119,10 +119,11 @@ const unread = ({ subject: { name } }: SubjectContext, what: string, why: string
 const findLastStep = ({ trail }: Ticket): Instant | undefined =>
   trail.events.findLast(({ type }) => type === 'acted' || type === 'undid')?.at;
 
-/** The recovery of an effect is recorded by its lead. An alert that expired, or a node that is gone, did not recover. */
+/** An alert that expired, or a node that is gone, did not recover. */
 function isUnexplained(ticket: Ticket): boolean {
   const { phase, fixedBy, incident, applied } = ticket;
-  if (incident?.lead || listUnclearedAlerts(ticket).length > 0 || listRemovedNodes(ticket).length > 0) return false;
+  if (incident?.lead?.repair || listUnclearedAlerts(ticket).length > 0 || listRemovedNodes(ticket).length > 0)
+    return false;
   return fixedBy !== undefined || phase === 'self-cleared' || (phase !== 'resolved' && applied.length === 0);
 }
 

@@ -6,7 +6,6 @@ import { keepBrokenNodes, observeRecovery } from '../../../activities/observe-re
 import type { SubjectContext } from '../../../activities/subject-context.js';
 import { formatHit } from '../../../src/domain/diagnosis/memory.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { instant } from '../../../src/domain/ids.js';
 import { summariseOutcome } from '../../../src/domain/summary/outcome.js';
 import { getIncidentStart, listAllViolations, type Ticket } from '../../../src/domain/ticket/ticket.js';
@@ -95,7 +94,7 @@ function openServices(seconds: number, output: Output, isFailing = false) {
 }
 
 async function recover(broken: Output | null, healthy: Output, blamed: readonly string[] = []): Promise<Ticket> {
-  const input = { ...CLEARED, ticket: CLEARED.id, violations } as unknown as ReasonerInput;
+  const input = { ...CLEARED, ticket: CLEARED.id, violations };
   const hypotheses = blamed.map((service) => ({ status: 'supported', cause: { service, target: 'n1' } }));
   const turn = { nextStep: { kind: 'escalate' }, hypotheses } as unknown as ReasonerResult;
   if (broken) await keepBrokenNodes(openServices(10, broken), input, turn);
@@ -154,6 +153,18 @@ it("records nothing after Medic's own repair, or if a person closes a ticket tha
   expect(await observeRecovery(openServices(160, []), resolved, Date.now)).toBeUndefined();
   expect(await observeRecovery(openServices(160, [], true), closed, Date.now)).toBeUndefined();
   expect(await observeRecovery(openServices(160, []), closed, Date.now)).toBeDefined();
+});
+
+it('compares the nodes of an effect, unless its lead was repaired', async () => {
+  const follow = (repair?: string): Ticket => ({
+    ...CLEARED,
+    incident: { path: [], effects: [], lead: { ticket: resolved.id, until: at(900), repair } },
+  });
+  await keepBrokenNodes(openServices(10, []), { ...CLEARED, ticket: CLEARED.id, violations });
+  expect(await observeRecovery(openServices(160, []), follow(), Date.now)).toMatchObject({
+    nodes: [{ brokenAt: at(10) }],
+  });
+  expect(await observeRecovery(openServices(160, []), follow('restart'), Date.now)).toBeUndefined();
 });
 
 it('gives the next ticket a lead from the post-mortem, and no repair', async () => {
