@@ -2,6 +2,7 @@ import { formatTarget } from '../diagnosis/cause.js';
 import { getLeadingHypothesis, isUntested } from '../diagnosis/hypotheses.js';
 import { type Hypothesis, type KeyFact, MAX_KEY_FACTS } from '../diagnosis/hypothesis.js';
 import { describeAnsweredCall } from '../diagnosis/query.js';
+import { isKnowledgeQuery } from '../diagnosis/runbook.js';
 import type { EvidenceId, Target } from '../ids.js';
 import { getLastDiagnosis } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
@@ -113,7 +114,7 @@ function listLatestResults(ticket: Ticket): readonly ShownFact[] {
   if (ticket.agentRun) return [];
   const current = isClosed(ticket.phase) ? ticket.evidence : listCurrentEvidence(ticket);
   return current
-    .filter(({ at }) => at >= (ticket.symptomLog?.reopenedAt ?? ''))
+    .filter(({ at, call }) => at >= (ticket.symptomLog?.reopenedAt ?? '') && !isKnowledgeQuery(call))
     .flatMap(({ id, call, service, failure, line }) =>
       call ? [{ text: `${describeAnsweredCall(call, service)} -> ${failure ?? line}`, evidence: [id] }] : [],
     )

@@ -1,9 +1,11 @@
 import { expect, it } from '@jest/globals';
 import { EMPTY_KNOWLEDGE } from '../../../src/domain/diagnosis/memory.js';
+import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import type { RunbookUse } from '../../../src/domain/diagnosis/runbook.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { buildOverview } from '../../../src/domain/render/overview.js';
 import { summariseRunbooks } from '../../../src/domain/summary/runbooks.js';
+import { summariseTicket } from '../../../src/domain/summary/summary.js';
 import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
 import type { TimelineEventData } from '../../../src/domain/ticket/timeline.js';
 import { draftPostMortem } from '../../../src/knowledge/post-mortem.js';
@@ -25,7 +27,7 @@ function buildTicket(events: readonly TimelineEventData[]): Ticket {
   return {
     ...opened,
     memory: { ...EMPTY_KNOWLEDGE, runbooks: [{ name: 'lag', namedBy: 'alert' }] },
-    evidence: [buildQueryEvidence(2, { document: 'lag' })],
+    evidence: [buildQueryEvidence(2, { document: 'lag', call: parseQuery('knowledge GET /open?name=lag') })],
     proposals: [{ number: 2, by: 'ana', title: '', cause, ruling: null, end: null, note: '' }],
     trail: { events: events.map((event, seq) => ({ ...event, seq, at: opened.openedAt })), nextSeq: 9 },
   };
@@ -41,6 +43,9 @@ it.each([
 ])('if %s, the runbook has the status %s', (_, status, events) =>
   expect(summariseRunbooks(buildTicket(events))).toMatchObject([{ name: 'lag', status }]),
 );
+
+it('does not list a document as something that was observed', () =>
+  expect(summariseTicket(buildTicket([judge()])).facts).toEqual([]));
 
 it('shows the departure in the overview and the post-mortem', () => {
   const ticket = buildTicket([judge('outdated')]);

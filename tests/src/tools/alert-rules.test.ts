@@ -143,6 +143,18 @@ describe("an alert's ticket", () => {
     expect(text).not.toMatch(/<script>alert|href="javascript/);
   });
 
+  it('names its local runbook on the page, as text', async () => {
+    const [web, record] = [await createWeb(), await buildRecord(FULL, mockPrometheus({ 'used > 90': 95 }).ask)];
+    const memory = {
+      hits: [],
+      recurring: [],
+      settings: [],
+      runbooks: [{ name: '<i>disk', namedBy: 'alert' }],
+    } as const;
+    await web.archive.save({ ...record, ticket: { ...record.ticket, memory } });
+    expect((await web.get(`/tickets/${record.ticket.id}`)).text).toContain('<b>Runbook:</b> &lt;i&gt;disk');
+  });
+
   it('graphs the whole expression if its parts fail, and cannot verify with it', async () => {
     const { ask } = mockPrometheus({ 'used > 90': 95, 'up == 0': 0 });
     expect((await readAlert(ask, toViolation(FULL), NOW)).graph?.of).toBe('used > 90');
