@@ -25,7 +25,7 @@ interface WatchDeps extends CollectDeps {
   readonly canReload: (node: Target) => Promise<boolean>;
 }
 
-const FOLDER = 'fault-snapshots';
+const FOLDER = 'snapshots/_faults';
 const KEPT_MS = 14 * 86_400_000;
 const MAX_RECENT = 10;
 const MAX_EVENTS = 10;
