@@ -60,8 +60,9 @@ function getEnding({ ticket, trail }: ArchivedSummary): ScoredTicket['ending'] {
   if (hasOtherWork || manualWork || firstActAt || isInquiry(id)) return 'unknown';
   // The conclusion `transient` is no evidence of a false alarm: a fault that someone fixed quickly looks the same.
   const conclusion = phase === 'no-fault' && trail.findLast((event) => event.type === 'concluded')?.conclusion;
-  if (conclusion === 'expected' || conclusion === 'monitoring-fault') return 'falseAlarm';
-  return nodes.length > 0 && nodes.every(({ brokenAt }) => brokenAt !== null) ? 'unchanged' : 'unknown';
+  const isCompared = nodes.length > 0 && nodes.every(({ brokenAt }) => brokenAt !== null);
+  if (conclusion === 'expected' || (conclusion === 'monitoring-fault' && isCompared)) return 'falseAlarm';
+  return isCompared ? 'unchanged' : 'unknown';
 }
 
 const hasChanged = ({ differences, restarts, ended, resumed }: NodeRecovery): boolean =>

@@ -58,9 +58,10 @@ describe('the score', () => {
     ['a ticket that a person closed', build('tikv/1', { phase: 'closed-by-person' }), 'unknown'],
     ['a transient fault', conclude('transient'), 'unknown'],
     ['expected behaviour', conclude('expected'), 'falseAlarm'],
-    ['a monitoring fault', conclude('monitoring-fault'), 'falseAlarm'],
+    ['a monitoring fault', conclude('monitoring-fault', recoveredAfter({})), 'falseAlarm'],
+    ['a supposed monitoring fault on unread nodes', conclude('monitoring-fault'), 'unknown'],
     ['a supposed monitoring fault after a restart', conclude('monitoring-fault', RESTARTED), 'afterChange'],
-    ['a supposed monitoring fault after manual work', conclude('monitoring-fault', { manualWork: WORK }), 'unknown'],
+    ['expected behaviour after manual work', conclude('expected', { manualWork: WORK }), 'unknown'],
   ])('classifies %s', (_, record, ending) => {
     expect(score([record]).total.endings).toMatchObject({ [ending]: 1 });
   });
