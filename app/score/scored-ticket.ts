@@ -4,6 +4,8 @@ import type { NodeRecovery } from '../../src/domain/drift/recovery.js';
 import { type Instant, msBetween, type TicketId } from '../../src/domain/ids.js';
 import { findBlamedUpstream, summariseDiagnosis } from '../../src/domain/summary/diagnosis.js';
 import { summariseOutcome } from '../../src/domain/summary/outcome.js';
+import { listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
+import { listRemovedNodes } from '../../src/domain/ticket/gone-nodes.js';
 import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { getDiagnosisKey, getRatableDiagnosis } from '../../src/domain/ticket/rating.js';
@@ -83,9 +85,10 @@ function measureDiagnosis({ ticket, trail }: ArchivedSummary): number | null {
   return msBetween(reopenedAt && reopenedAt <= found.at ? reopenedAt : ticket.openedAt, found.at);
 }
 
-/** Closing a ticket is not a recovery. */
+/** Closing a ticket is not a recovery, and neither is an alert that expired or a node that was removed. */
 function measureRecovery(ticket: Ticket): number | null {
-  const last = ticket.violations.length === 0 ? ticket.cleared.at(-1) : undefined;
+  const left = [...ticket.violations, ...listUnclearedAlerts(ticket), ...listRemovedNodes(ticket)];
+  const last = left.length === 0 ? ticket.cleared.at(-1) : undefined;
   const clearedAt = ticket.recovery?.at ?? last?.at;
   return summariseOutcome(ticket)?.recoveredInMs ?? (clearedAt ? msBetween(getIncidentStart(ticket), clearedAt) : null);
 }

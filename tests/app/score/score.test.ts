@@ -113,6 +113,11 @@ describe('the score', () => {
     });
   });
 
+  it('times no recovery for a node that was removed', () => {
+    const violation = { ...cleared[0].violation, isGone: true, node: 'permanent' };
+    expect(score([build('tikv/1', { cleared: [{ at, violation }] })]).total.recovery.tickets).toBe(0);
+  });
+
   it('starts a week on Monday in UTC', () => {
     const times = ['2027-01-03T23:59:59.000Z', '2027-01-04T00:00:00.000Z'];
     const { weeks } = score(times.map((openedAt, n) => build(`tikv/${n + 1}`, { openedAt })));
