@@ -4,7 +4,7 @@ import type { PastProposal } from '../diagnosis/reasoner-input.js';
 import type { Ticket } from '../ticket/ticket.js';
 import type { TimelineEvent } from '../ticket/timeline.js';
 import { type Difference, EXISTENCE_KINDS, type FactKind } from './comparison.js';
-import type { NodeRecovery } from './recovery.js';
+import type { NodeRecovery, UnitEvent } from './recovery.js';
 
 /** How a plan that did not run compares with what was done instead. It never counts as a verified repair. */
 export type Agreement = 'same' | 'partly' | 'different';
@@ -38,6 +38,9 @@ export function compareWithRecovery(record: TicketRecord): Agreement | undefined
     const effect = node?.brokenAt && change && getEffect(change, node);
     if (!node || !effect) return undefined;
     const located = locate(effect, node);
+    // Work on another unit is related if the plan named that unit.
+    if (node.restarts.some((one) => !one.isAutomatic && toUnitEffect(one, target).item === effect.item))
+      done.push(located);
     const isSeen = done.some(({ item }) => item === located.item);
     if (!isSeen && node.notChecked.some(({ what }) => mayHide(what, effect))) return undefined;
     planned.push(located);
@@ -180,17 +183,19 @@ function listObserved(recovery: NodeRecovery): readonly Effect[] {
       .filter(({ kind }) => !CONSEQUENCE_KINDS.includes(kind))
       .map(toEffect)
       .filter(({ item, value }) => !item.startsWith('/') || value !== ''),
-    ...units.map(({ action, unit, isOwn }) => ({
-      item: action === 'stop' ? `stop ${unit}` : ACTIVATE + (isOwn ? node : unit),
-    })),
+    ...units.map((event) => toUnitEffect(event, node)),
     ...processes.map(({ pid }) => ({ item: `end ${pid}` })),
     ...(resumed.length > 0 ? [{ item: `resume ${node}` }] : []),
   ];
 }
 
-/** Lists the last thing that someone did to each unit, and the processes that did not just end with such a unit. */
+/**
+ * Lists the last thing that someone did to each unit, and the processes that did not just end with such a unit. Work on
+ * another unit of the host may be unrelated, so it counts only if that unit held something of the node's.
+ */
 export function listInterventions({ restarts, ended }: NodeRecovery) {
-  const asked = restarts.filter(({ isAutomatic }) => !isAutomatic);
+  const holders = ended.map(({ unit }) => unit?.replace(/\.service$/, ''));
+  const asked = restarts.filter(({ isAutomatic, isOwn, unit }) => !isAutomatic && (isOwn || holders.includes(unit)));
   const units = [...new Map(asked.map((event) => [event.unit, event])).values()];
   const processes = ended.filter(
     ({ unit, parent }) =>
@@ -198,6 +203,10 @@ export function listInterventions({ restarts, ended }: NodeRecovery) {
   );
   return { units, processes };
 }
+
+const toUnitEffect = ({ action, unit, isOwn }: UnitEvent, node: string): Effect => ({
+  item: action === 'stop' ? `stop ${unit}` : ACTIVATE + (isOwn ? node : unit),
+});
 
 function toEffect({ kind, name, healthy, hunks }: Difference): Effect {
   const item = EXISTENCE_KINDS.includes(kind) ? name : `${kind} ${name}`;

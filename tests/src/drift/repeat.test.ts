@@ -15,6 +15,7 @@ const UNBLOCK: Change = { kind: 'network', table: 'iptables', operation: 'delete
 const KILL: Change = { kind: 'signal-process', pid: 42, program: 'nc', signal: 'TERM' };
 const RESTARTED = { restarts: [ownEvent('stop'), ownEvent('start')] };
 const AUTOMATIC = { restarts: [{ ...ownEvent('restart'), isAutomatic: true }] };
+const ELSEWHERE = { restarts: [{ ...ownEvent('restart'), unit: 'cron', isOwn: false }] };
 const edited = (to = 'limit 100') => ({ differences: [editedFile('limit 1', to)], ...RESTARTED });
 
 describe('the steps of an observed recovery', () => {
@@ -26,6 +27,7 @@ describe('the steps of an observed recovery', () => {
       [EDIT, { kind: 'run-operation', name: 'reload' }],
     ],
     ['an edit during a crash loop', { ...edited(), ...AUTOMATIC }, [EDIT, RESTART]],
+    ['an edit during unrelated work', { ...edited(), ...ELSEWHERE }, [EDIT]],
     ['a deleted firewall rule', { differences: [RULE] }, [UNBLOCK]],
     ['a killed process', { ended: [SQUATTER, { ...SQUATTER, pid: 43, parent: 42 }] }, [KILL]],
     ['an automatic restart', AUTOMATIC, undefined],
@@ -74,6 +76,8 @@ describe('a plan that did not run', () => {
     ['the same resume', 'same', ['resume-process'], { resumed: [SQUATTER] }],
     ['the same firewall rule', 'same', [UNBLOCK], { differences: [RULE] }],
     ['the same process', 'same', [KILL, RESTART], { ended: [SQUATTER], ...AUTOMATIC }],
+    ['unrelated work', undefined, ['start-node'], ELSEWHERE],
+    ['the same restart of another unit', 'same', [{ ...RESTART, unit: 'cron.service' }], ELSEWHERE],
     ['a recovery by itself', undefined, ['start-node'], AUTOMATIC],
     ['a step that snapshots cannot show', undefined, ['fail-over'], RESTARTED],
     [

@@ -336,7 +336,8 @@ describe('an observed recovery', () => {
 
   it('stops a unit again only if that unit has taken the port', async () => {
     const taken: Difference = { ...RULE, kind: 'listener', name: 'tcp/7001', healthy: 'unit db', current: 'unit old' };
-    await (await observe({ restarts: [{ ...ownEvent('stop'), unit: 'old', isOwn: false }] }, [taken])).accept();
+    const restarts = [{ ...ownEvent('stop'), unit: 'old', isOwn: false }];
+    await (await observe({ restarts, ended: [{ ...SQUATTER, unit: 'old' }] }, [taken])).accept();
     expect((await runTurn('db-1', compare(taken))).nextStep.kind).toBe('propose');
     expect((await runTurn('db-1', compare({ ...taken, current: 'unit new' }))).nextStep.kind).toBe('escalate');
   });
