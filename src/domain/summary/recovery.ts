@@ -2,7 +2,7 @@ import { describeAgreement } from '../drift/agreement.js';
 import type { Difference } from '../drift/comparison.js';
 import { nameProcess } from '../drift/processes.js';
 import type { NodeRecovery, UnitEvent } from '../drift/recovery.js';
-import type { Instant } from '../ids.js';
+import { type Instant, isImplicitSubject } from '../ids.js';
 import { formatUtcTime } from '../render/format-time.js';
 import { formatFirst, joinWithAnd } from '../render/format-values.js';
 import { toOneLine } from '../text/plain-text.js';
@@ -25,8 +25,10 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
   const { recovery, subject } = ticket;
   if (!recovery) return null;
   const { nodes } = recovery;
-  const name = ({ service, node }: NodeRecovery) =>
-    service === subject || service === node ? node : `${service}/${node}`;
+  const name = ({ service, node, host }: NodeRecovery) => {
+    if (host && isImplicitSubject(service)) return host;
+    return service === subject || service === node ? node : `${service}/${node}`;
+  };
   const time = (at: Instant) => formatUtcTime(at, recovery.at);
   const changes = nodes.flatMap((node) => {
     const found = listChanges(node);
@@ -51,12 +53,14 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
     return unread.length > 0 ? `Not checked on ${name(node)}: ${formatFirst(unread)}` : [];
   });
   const nothing = brokenAt
-    ? `recovered with no change seen on ${joinFirst(compared)}`
+    ? `recovered with no change seen on ${joinFirst(unique(compared))}`
     : 'recovered, but Medic could not read what changed';
   const text =
     changes.length > 0
-      ? `recovered after ${joinFirst(changes)}`
+      ? `recovered after ${joinFirst(unique(changes))}`
       : `${nothing}${events.length > 0 ? '; the journal shows other work on the host' : ''}`;
+  // The journal covers the whole host, so it is a lead only if the nodes show nothing.
+  const clues = changes.length > 0 ? [...edits, ...ended] : events;
   return {
     text,
     details: [
@@ -65,10 +69,10 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
       ...(brokenAt && changes.length === 0
         ? [`Compared with ${time(brokenAt)}: startup files, settings, processes, network and firewall`]
         : []),
-      ...gaps,
+      ...unique(gaps),
       ...describeAgreement(ticket),
     ],
-    lead: changes.length + seen.length > 0 ? [text, ...seen.slice(0, MAX_LINES_PER_FILE)].join('; ') : null,
+    lead: changes.length + seen.length > 0 ? [text, ...clues.slice(0, MAX_LINES_PER_FILE)].join('; ') : null,
   };
 }
 
