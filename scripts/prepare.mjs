@@ -24,7 +24,7 @@ if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
 
 if (process.env.npm_command === 'pack' && !process.exitCode) {
   const { shrinkBuild } = await import('./setup/shrink.mjs');
-  shrinkBuild(join(root, 'dist'));
+  await shrinkBuild(join(root, 'dist'));
 }
 
 /** The package has only a compressed copy of the workflow bundle, which is by far its largest file. */

@@ -1,9 +1,9 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
-import { fileURLToPath } from 'node:url';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
+import { compiledFile } from '../../src/util/package-root.js';
 import { acquireLock } from '../../src/util/process-lock.js';
 import { createApi } from './api.js';
 import { getLabPaths, type LabFile, readLabFile, readStateFile, writeLabFile } from './files.js';
@@ -153,6 +153,6 @@ function buildLabFile({
 
 /** Installs the operator's `labctl` tool in the lab. */
 function writeLabctl(dir: string): void {
-  const script = fileURLToPath(new URL('./labctl.js', import.meta.url));
+  const script = compiledFile('lab/labd/labctl.ts');
   writeTool({ dir, name: 'labctl', command: [process.execPath, script, '--lab', dir] });
 }

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
+import { compiledFile } from '../../src/util/package-root.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { LabdConfig } from './labd.js';
 import type { NodeScripts } from './node-arguments.js';
@@ -52,8 +52,8 @@ export function parseLabdOptions(argv: readonly string[]): LabdOptions {
     basePort: parseCount('--base-port', values['base-port'], { min: 1024, max: 65_500 }),
     parentLink: values.detach ? 'none' : 'pipe',
     scripts: {
-      pd: values['pd-main'] ?? fileURLToPath(new URL('../pd/main.js', import.meta.url)),
-      store: values['store-main'] ?? fileURLToPath(new URL('../store/main.js', import.meta.url)),
+      pd: values['pd-main'] ?? compiledFile('lab/pd/main.ts'),
+      store: values['store-main'] ?? compiledFile('lab/store/main.ts'),
     },
   };
 }

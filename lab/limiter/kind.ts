@@ -1,4 +1,4 @@
-import { fileURLToPath } from 'node:url';
+import { compiledFile } from '../../src/util/package-root.js';
 import type { LabKind } from '../labd/kind.js';
 import { V8_FLAGS } from '../labd/node-arguments.js';
 import { writeTool } from '../labd/tool.js';
@@ -11,11 +11,11 @@ import { filterByRole, getLinkPort, getNodePort, type LimiterNode, type LimiterR
 export type LimiterShape = Readonly<Record<string, never>>;
 
 const SCRIPTS = {
-  link: './link/main.js',
-  limiter: './node/main.js',
-  clients: './clients/main.js',
-  job: './job/main.js',
-};
+  link: 'lab/limiter/link/main.ts',
+  limiter: 'lab/limiter/node/main.ts',
+  clients: 'lab/limiter/clients/main.ts',
+  job: 'lab/limiter/job/main.ts',
+} as const;
 
 /** Lab type for the rate limiter on a real Redis. */
 export const createLimiterLabKind = ({ server, cli }: RedisProgram): LabKind<LimiterShape, LimiterRole> => ({
@@ -25,12 +25,7 @@ export const createLimiterLabKind = ({ server, cli }: RedisProgram): LabKind<Lim
   command(node, { dir, nodes }) {
     if (node.role === 'redis') return [server, getConfPath(dir, node)];
     if (node.role === 'sentinel') return [server, getConfPath(dir, node), '--sentinel'];
-    return [
-      process.execPath,
-      ...V8_FLAGS,
-      resolveScript(SCRIPTS[node.role]),
-      ...buildNodeOptions(node, { dir, nodes }),
-    ];
+    return [process.execPath, ...V8_FLAGS, compiledFile(SCRIPTS[node.role]), ...buildNodeOptions(node, { dir, nodes })];
   },
   prepare(lab) {
     writeRedisConfs(lab);
@@ -39,12 +34,10 @@ export const createLimiterLabKind = ({ server, cli }: RedisProgram): LabKind<Lim
     writeTool({
       dir: lab.dir,
       name: 'limiterctl',
-      command: [process.execPath, resolveScript('./ctl.js'), '--lab', lab.dir],
+      command: [process.execPath, compiledFile('lab/limiter/ctl.ts'), '--lab', lab.dir],
     });
   },
 });
-
-const resolveScript = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 interface LabContext {
   readonly dir: string;

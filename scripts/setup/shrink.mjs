@@ -1,23 +1,21 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { minifySync } from '@swc/core';
 import ts from 'typescript';
+import { mergeModules } from './merge-modules.mjs';
 import { listFilesRecursively } from './stamp.mjs';
 
 /**
- * Makes the compiled files about 40% smaller for the package. Names that a module does not export are shortened, and
- * needless spaces are removed. A stack trace still names the file, and most statements keep a line of their own.
+ * Makes the compiled files about half as large for the package. Modules are merged, internal names are shortened, and
+ * needless spaces are removed. Most statements keep a line of their own, because Node prints the line that crashed.
  */
-export function shrinkBuild(dist) {
+export async function shrinkBuild(dist) {
+  await mergeModules(dist);
   removeUnreachableTypes(join(dist, 'types'));
-  const isShipped = (name) => /\.(js|d\.ts)$/.test(name) && !name.endsWith('workflow-bundle.js');
-  for (const file of listFilesRecursively(dist, isShipped)) {
+  for (const file of listFilesRecursively(dist, (name) => /\.(js|d\.ts)$/.test(name))) {
+    if (file === join(dist, 'workflow-bundle.js')) continue;
     const code = readFileSync(file, 'utf8');
-    const compact = file.endsWith('.js') ? shrinkScript(file, code) : code.replace(/^ +/gm, '');
-    if (compact === code) continue;
-    // Replace the file atomically, because a running Medic instance may load it at any moment.
-    writeFileSync(`${file}.${process.pid}`, compact);
-    renameSync(`${file}.${process.pid}`, file);
+    writeFileSync(file, file.endsWith('.js') ? shrinkScript(file, code) : code.replace(/^ +/gm, ''));
   }
 }
 

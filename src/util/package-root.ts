@@ -16,7 +16,10 @@ export function packageRoot(): string {
   );
 }
 
-/** For running a source file, such as `app/instance/process/keeper.ts`, as a separate process. */
+/**
+ * For running a source file, such as `app/instance/process/keeper.ts`, as a separate process. Write its path as one
+ * string: the package keeps the files that are named so, and merges the rest.
+ */
 export function compiledFile(source: `${string}.ts`): string {
   return join(packageRoot(), 'dist', source.replace(/\.ts$/, '.js'));
 }

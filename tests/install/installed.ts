@@ -105,7 +105,9 @@ export async function createGitRepository(folder: string): Promise<string> {
   for (const file of files) cpSync(file, join(folder, file), { errorOnExist: false });
   // npm installs every development dependency before it builds, and the build needs only the compilers and the types.
   const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
-  const tools = Object.entries(manifest.devDependencies).filter(([name]) => /^(typescript(-7)?$|@types\/)/.test(name));
+  const tools = Object.entries(manifest.devDependencies).filter(([name]) =>
+    /^(typescript(-7)?$|rolldown$|@types\/)/.test(name),
+  );
   writeFileSync(
     join(folder, 'package.json'),
     JSON.stringify({ ...manifest, devDependencies: Object.fromEntries(tools) }),
