@@ -69,16 +69,19 @@ export function parseJournal(records: Records, ownUnit: string | null, period: P
     const isMedic = by === records.output('login') && new RegExp(`^${NO_TERMINAL}`).test(fields);
     (isMedic ? medics : commands).push({ at, by, command: command.replace(/^(\/usr)?\/s?bin\//, '') });
   }
+  const all = listUnitEvents(jobs, ownUnit);
   const isMedicsJob = ({ unit, at }: UnitEvent) =>
     medics.some(
       (one) =>
         one.at <= at &&
         Date.parse(at) - Date.parse(one.at) < JOB_MS &&
         one.command.split(/\.service|[\s'";]/).includes(unit) &&
+        // A command accounts only for the first start after it.
+        !all.some((job) => job.unit === unit && job.action !== 'stop' && job.at >= one.at && job.at < at) &&
         !commands.some((later) => later.at > one.at && later.at <= at && later.command.includes(unit)),
     );
   const isInPeriod = ({ at }: { readonly at: string }) => Date.parse(at) >= period.fromMs;
-  const events = listUnitEvents(jobs, ownUnit).filter((one) => isInPeriod(one) && !isMedicsJob(one));
+  const events = all.filter((one) => isInPeriod(one) && !isMedicsJob(one));
   const latest = new Map(events.map((one) => [`${one.unit} ${one.action} ${one.isAutomatic}`, one]));
   return {
     restarts: [...latest.values()].sort((a, b) => a.at.localeCompare(b.at)),
