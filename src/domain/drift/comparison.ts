@@ -23,6 +23,7 @@ import type { ProcessTable } from './processes.js';
  * - `account`: the user that runs the node; `UID:GID` and its groups.
  * - `certificate`: path; `valid`, `expired` or `not yet valid`. `clock`: `offset`; `ok` or the offset from Medic's.
  * - `setting`: dotted name of a runtime setting of the service; its value.
+ * - `object`: a Kubernetes object's `kind/name`, followed by a field path unless it was created or deleted; its value.
  */
 export type FactKind =
   | 'file'
@@ -45,7 +46,8 @@ export type FactKind =
   | 'account'
   | 'certificate'
   | 'clock'
-  | 'setting';
+  | 'setting'
+  | 'object';
 
 /** The kinds of snapshot entry that record whether a path exists. */
 export const EXISTENCE_KINDS: readonly FactKind[] = ['file', 'program', 'entry'];
@@ -62,6 +64,10 @@ export interface Difference {
   readonly basis: 'snapshot' | 'peers';
   /** When the value changed, if the host records that. */
   readonly changedAt?: Instant;
+  /** The field manager that Kubernetes recorded, such as `kubectl-edit` or `helm`. It is a program, not a person. */
+  readonly changedBy?: string;
+  /** Set if the object belongs to a Service that the workload calls: that Service, as `service/NAME`. */
+  readonly upstream?: string;
   /** True if the node was seen healthy with the current value in effect, not merely awaiting a restart. */
   readonly wasHealthyWith?: true;
   /** Number of entries under a directory whose owner changed in the same way. They are not listed separately. */
@@ -295,6 +301,12 @@ export function buildLoneDiffCall(node: Target): HttpCall {
 
 /** Returns a key that identifies which property of a node changed, such as `mode /etc/app.conf`. */
 export const getDifferenceKey = ({ kind, name }: Pick<Difference, 'kind' | 'name'>): string => `${kind} ${name}`;
+
+/** Splits the name of an `object` difference. `field` is omitted if the whole object was created or deleted. */
+export function parseObjectFact(name: string): { readonly object: string; readonly field?: string } {
+  const at = name.indexOf(' ');
+  return at < 0 ? { object: name } : { object: name.slice(0, at), field: name.slice(at + 1) };
+}
 
 /**
  * Builds the query that rechecks one property of a node, such as a file's mode. The response is `same` if the property

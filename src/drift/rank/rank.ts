@@ -68,6 +68,9 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
     case 'space':
     case 'certificate':
       return listPathSignals(difference, comparison, clues);
+    case 'object':
+      // The failure modes of pods decide which object to blame.
+      return [];
     case 'data':
       return listDataSignals(clues);
     case 'listener':

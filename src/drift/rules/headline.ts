@@ -127,6 +127,8 @@ function nameChange(ranked: RankedDifference): string {
       return `a change to the account ${name}`;
     case 'certificate':
       return `the ${current === 'expired' || current === 'not yet valid' ? current : age} certificate ${name}`;
+    case 'object':
+      return `a change to ${difference.name}`;
     case 'clock':
       return 'a wrong clock';
     case 'ipset':

@@ -116,6 +116,8 @@ function describeObserved(difference: Difference, node: string): Fact {
     case 'setting':
     case 'interface':
       return compare(name);
+    case 'object':
+      return compare(difference.name);
     case 'clock':
       return { text: `the host's clock differs from Medic's: ${after}` };
     default:

@@ -213,6 +213,7 @@ function revertDifference(ranked: RankedDifference, comparison: NodeState): Reve
     case 'account':
     case 'certificate':
     case 'clock':
+    case 'object':
       return NO_TYPED_CHANGE;
   }
 }

@@ -5,7 +5,7 @@ import { redact, redactNamed } from '../../domain/text/redact.js';
  * Separates redacted text from a 16-bit hash of the original. The hash is long enough to reveal a change, but too short
  * to identify the secret.
  */
-const DIGEST_SEPARATOR = '\0';
+export const DIGEST_SEPARATOR = '\0';
 
 /** Returns the short hash of a line or value as it is on the host, whether or not it has been redacted since. */
 export const getDigest = (text: string): string =>

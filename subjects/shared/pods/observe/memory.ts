@@ -1,4 +1,6 @@
+import type { KubernetesObject } from '@kubernetes/client-node';
 import pLimit from 'p-limit';
+import type { Instant } from '../../../../src/domain/ids.js';
 import type { SubjectStateStore } from '../../../../src/subject/type.js';
 
 /** The content of a ConfigMap. Kubernetes keeps no history of it. */
@@ -6,6 +8,13 @@ export interface ConfigMapContent {
   readonly hash: string;
   readonly data: Readonly<Record<string, string>>;
   readonly binaryData: Readonly<Record<string, string>>;
+}
+
+/** A workload and the objects that it depends on, without their status and with possible secrets hidden. */
+export interface ObjectSnapshot {
+  readonly at: Instant;
+  /** By `kind/name`. */
+  readonly objects: Readonly<Record<string, KubernetesObject>>;
 }
 
 /** What Medic remembers about a service's workloads across restarts. */
@@ -16,11 +25,17 @@ export interface PodMemory {
   readonly goodConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The ConfigMap content that Medic overwrote when it last restored each ConfigMap, by `KIND/WORKLOAD/CONFIGMAP`. */
   readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;
+  /** The healthy state, by `KIND/WORKLOAD`. */
+  readonly snapshots: Readonly<Record<string, ObjectSnapshot>>;
   /** The pod that last had each IP address, oldest first. */
   readonly addresses: Readonly<Record<string, string>>;
 }
 
-const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps: {}, addresses: {} };
+const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps: {}, snapshots: {}, addresses: {} };
+
+/** Returns `object` as it was while `workload` was healthy. Both are given as `kind/name`. */
+export const getHealthyObject = (memory: PodMemory, workload: string, object: string): KubernetesObject | undefined =>
+  memory.snapshots[workload]?.objects[object];
 
 /** Keeps data such as the pods' last healthy revisions. Without `store`, it is lost when Medic exits. */
 export function openPodMemory(store: SubjectStateStore | undefined) {
