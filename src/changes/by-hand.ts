@@ -97,6 +97,10 @@ function listCommands(change: Change, unit: ChangedUnit | undefined): readonly s
     case 'admin-call':
     case 'run-operation':
     case 'run-statement':
+    case 'restore-object':
+    case 'patch-object':
+    case 'scale':
+    case 'restart-rollout':
       return [];
   }
 }

@@ -60,6 +60,7 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
       );
     }
     case 'restore-file':
+    case 'restore-object':
       return true;
     case 'move':
       return change.to === undefined
@@ -98,6 +99,9 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
     case 'admin-call':
     case 'run-operation':
     case 'run-statement':
+    case 'patch-object':
+    case 'scale':
+    case 'restart-rollout':
       return false;
   }
 }

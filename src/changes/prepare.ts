@@ -3,7 +3,7 @@ import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import type { Change } from '../domain/changes/change.js';
 import { describeChange } from '../domain/changes/describe.js';
-import { isPathChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
+import { isObjectChange, isPathChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
 import type { Target } from '../domain/ids.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
@@ -158,6 +158,7 @@ async function prepareChange(
   { open, planId, journalDir, applied = [], appliedBefore = [], self, secrets, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
   if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target, earlier }, signal);
+  if (isObjectChange(change)) return reject(`${open.subject.name} has no \`kubernetes\` setting`);
   const placements = listPlacements(open, state);
   const host = placements.find(({ node }) => node === target)?.host;
   if (!host) {

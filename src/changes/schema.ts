@@ -7,6 +7,8 @@ const MAX_EDIT_LENGTH = 4_096;
 const MAX_CONTENT_LENGTH = 8_192;
 const MAX_STATEMENT_LENGTH = 1_000;
 const MAX_EDITS = 10;
+const MAX_FIELDS = 50;
+const MAX_REPLICAS = 1_000;
 const MAX_PID = 2 ** 22;
 const MAX_PROGRAM_LENGTH = 64;
 const MAX_MEMORY_BYTES = 2 ** 44;
@@ -42,6 +44,13 @@ const name = z.string().regex(/^\w[\w.-]{0,127}$/, 'must have only letters, digi
 const edit = z
   .strictObject({ old: text(MAX_EDIT_LENGTH), new: text(MAX_EDIT_LENGTH) })
   .refine((value) => value.old !== value.new, '`old` and `new` must differ');
+
+const object = z.string().regex(/^[a-zA-Z][\w.-]{0,99}\/[a-z0-9][a-z0-9.:-]{0,252}$/, 'must be `kind/name`');
+const fieldEdit = z.strictObject({
+  field: line.min(1),
+  value: text(MAX_EDIT_LENGTH),
+  old: text(MAX_EDIT_LENGTH).min(1).optional(),
+});
 
 export const ChangeSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('edit-file'), path, edits: z.array(edit).min(1).max(MAX_EDITS) }),
@@ -112,4 +121,12 @@ export const ChangeSchema = z.discriminatedUnion('kind', [
       .refine((value) => DATABASE_NAME.test(value) || /^\{\{\w+\}\}$/.test(value), 'must be the name of a database')
       .optional(),
   }),
+  z.strictObject({
+    kind: z.literal('restore-object'),
+    object,
+    fields: z.array(line.min(1)).max(MAX_FIELDS).optional(),
+  }),
+  z.strictObject({ kind: z.literal('patch-object'), object, edits: z.array(fieldEdit).min(1).max(MAX_EDITS) }),
+  z.strictObject({ kind: z.literal('scale'), object, replicas: z.int().min(0).max(MAX_REPLICAS) }),
+  z.strictObject({ kind: z.literal('restart-rollout'), object }),
 ]) satisfies z.ZodType<Change>;

@@ -5,6 +5,7 @@ import {
   type ChangeSite,
   getEffectiveOperation,
   type HostChange,
+  isObjectChange,
   isServiceChange,
   type PreparedChange,
 } from '../domain/changes/prepared.js';
@@ -20,7 +21,7 @@ const COPIED_KIB_PER_SECOND = 20 * 1024;
 
 /** Returns `null` if the change is made through the service's API. */
 export const getHostInput = ({ change, site, before }: PreparedChange): HostChangeInput | null =>
-  site && !isServiceChange(change) ? { change, site, before } : null;
+  site && !isServiceChange(change) && !isObjectChange(change) ? { change, site, before } : null;
 
 /** Derives the step for a change on a host. The same input always gives the same commands. */
 export function buildHostStep(input: HostChangeInput, target: Target, diff: readonly string[]): Step {

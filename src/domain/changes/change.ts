@@ -59,7 +59,29 @@ export type Change =
   /** Sends one statement to the console that the service declares, such as a SQL client. It has no rollback. */
   | { readonly kind: 'run-statement'; readonly statement: string; readonly database?: string }
   /** Runs one of the operations that the service declares, such as `reload`. */
-  | { readonly kind: 'run-operation'; readonly name: string };
+  | { readonly kind: 'run-operation'; readonly name: string }
+  | ObjectChange;
+
+/**
+ * A change to a Kubernetes object in the service's namespace. `object` is such as `deployment/web`, and a field is a path
+ * such as `spec.template.spec.containers[web].image`.
+ */
+export type ObjectChange =
+  /** Gives `fields`, or else all fields, their healthy values. A deleted Service or ConfigMap is created again. */
+  | { readonly kind: 'restore-object'; readonly object: string; readonly fields?: readonly string[] }
+  | { readonly kind: 'patch-object'; readonly object: string; readonly edits: readonly FieldEdit[] }
+  | { readonly kind: 'scale'; readonly object: string; readonly replicas: number }
+  | { readonly kind: 'restart-rollout'; readonly object: string };
+
+/**
+ * `value` is JSON or plain text, and `null` removes the field. With `old`, it replaces only that text, which must occur
+ * once in the field.
+ */
+export interface FieldEdit {
+  readonly field: string;
+  readonly value: string;
+  readonly old?: string;
+}
 
 /**
  * One replacement in a text file. `old` is one or more whole lines that occur exactly once in the file, and `new`

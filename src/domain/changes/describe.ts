@@ -23,6 +23,9 @@ const SIGNAL_VERBS: Readonly<Record<ProcessSignal, string>> = {
 /** A structured value is too long for a line, and is shown only in the step's diff and request. */
 const isStructured = (value: string): boolean => value.startsWith('{"');
 
+const nameFields = (fields: readonly string[]): string =>
+  fields.length === 0 ? '' : `${fields.length === 1 ? fields[0] : `${fields.length} fields`} of `;
+
 export const nameUnit = ({ name, manager }: Pick<ChangedUnit, 'name' | 'manager'>): string =>
   manager === 'docker' || manager === 'podman' ? `the container ${name}` : name;
 
@@ -77,5 +80,13 @@ export function describeChange(change: Change, target = 'the node', unit?: Chang
       return `run in the console of ${target}${change.database ? `, in the database ${change.database}` : ''}: ${change.statement}`;
     case 'run-operation':
       return `run the operation ${change.name} on ${target}`;
+    case 'restore-object':
+      return `restore ${nameFields(change.fields ?? [])}${change.object} to the healthy version`;
+    case 'patch-object':
+      return `change ${nameFields(change.edits.map(({ field }) => field))}${change.object}`;
+    case 'scale':
+      return `scale ${change.object} to ${change.replicas}`;
+    case 'restart-rollout':
+      return `restart the pods of ${change.object}`;
   }
 }

@@ -1,5 +1,5 @@
 import type { Instant, Target } from '../ids.js';
-import type { Change, Permissions, UnitOperation } from './change.js';
+import type { Change, ObjectChange, Permissions, UnitOperation } from './change.js';
 
 /** A change and the prior state, read before approval. The step's command is built only from these fields. */
 export interface PreparedChange {
@@ -154,7 +154,9 @@ export type StatementChange = Extract<Change, { readonly kind: 'run-statement' }
 /** A change that runs a command which the service declares. */
 export type OperationChange = Extract<Change, { readonly kind: 'run-operation' }> | StatementChange;
 export type ServiceChange = Extract<Change, { readonly kind: 'set-service-setting' | 'admin-call' }> | OperationChange;
-export type HostChange = Exclude<Change, ServiceChange>;
+export type HostChange = Exclude<Change, ServiceChange | ObjectChange>;
+
+export const isObjectChange = (change: Change): change is ObjectChange => 'object' in change;
 
 export const isOperationChange = (change: Change): change is OperationChange =>
   change.kind === 'run-operation' || change.kind === 'run-statement';
