@@ -1,0 +1,58 @@
+import { MASK, redactNamed } from '../domain/text/redact.js';
+import { classifyName, isSecretValue } from '../domain/text/secrets/names.js';
+
+/** Annotations in which a tool keeps a copy of the whole object, and fields that hold only opaque data. */
+const OPAQUE = /last-applied|\/(original|applied)$|^(binaryData|stringData|encryptedData)$/;
+/** Fields whose keys and values the object's author chooses. */
+const FREE_FORM = /^(data|env|environment|extraEnv\w*)$/;
+
+const looksGenerated = (text: string): boolean => isSecretValue('', text, 'possible');
+
+/**
+ * Masks what may be secret in an environment variable or a ConfigMap's entry. This is stricter than the redactor,
+ * because a variable of any name may hold a secret. Addresses, numbers and words stay, since a diagnosis needs them.
+ */
+export function maskValue(name: string, value: string): string {
+  if (classifyName(name) && isSecretValue(name, value.trim(), 'secret')) return MASK;
+  const redacted = redactNamed(name, value, []);
+  if (value.trim().includes('\n')) return redacted;
+  if (looksGenerated(redacted.trim())) return MASK;
+  return redacted.replace(/[^\s:/@?&=,;"]+/g, (part) => (looksGenerated(part) ? MASK : part));
+}
+
+/** Copies an object of any kind, or a part of one, with possible secrets masked and without `managedFields`. */
+export const maskObject = <T>(object: T): T => mask(object, '', maskField) as T;
+
+type MaskText = (name: string, value: string) => string;
+
+const maskField: MaskText = (name, value) => redactNamed(name, value, []);
+const maskAll: MaskText = () => MASK;
+
+function mask(value: unknown, name: string, maskText: MaskText): unknown {
+  if (typeof value === 'string') return maskText(name, value);
+  if (Array.isArray(value))
+    return /^(args|command)$/.test(name) && value.every((word) => typeof word === 'string')
+      ? maskArguments(value)
+      : value.map((item) => mask(item, name, typeof item === 'string' ? maskText : maskField));
+  if (typeof value !== 'object' || value === null) return value;
+  const { managedFields: _, ...fields } = value as Record<string, unknown>;
+  const entries = Object.entries(fields).map(([key, field]) => {
+    if (maskText === maskAll || OPAQUE.test(key) || (key === 'data' && fields.kind === 'Secret'))
+      return [key, mask(field, key, maskAll)];
+    if (key === 'value' && typeof fields.name === 'string') return [key, mask(field, fields.name, maskValue)];
+    if (FREE_FORM.test(key)) return [key, mask(field, key, maskValue)];
+    return [key, mask(field, key, typeof field === 'string' ? maskText : maskField)];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** An argument may be a secret only because of the words before it, as in `--password WORD`. */
+function maskArguments(words: readonly string[]): string[] {
+  const line = maskField('', words.join(' '));
+  const count = (text: string, word: string) => text.split(word).length;
+  return words.map((word, at) => {
+    const alone = maskField(/^--?([\w.-]+)$/.exec(words[at - 1] ?? '')?.[1] ?? '', word);
+    const isHidden = word !== '' && count(` ${line} `, ` ${word} `) < count(` ${words.join(' ')} `, ` ${word} `);
+    return alone === word && isHidden ? MASK : alone;
+  });
+}
