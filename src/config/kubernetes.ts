@@ -59,9 +59,11 @@ export type KubernetesConfig = z.infer<typeof Kubernetes>;
 
 const MAX_WORKLOADS = 10;
 
-const Workload = z.string().regex(/^(statefulset|deployment|tidbcluster)\/[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, {
-  error: 'must be `statefulset/NAME`, `deployment/NAME` or `tidbcluster/NAME`',
-});
+const Workload = z
+  .string()
+  .regex(/^(statefulset|deployment|daemonset|tidbcluster)\/[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, {
+    error: 'must be `statefulset/NAME`, `deployment/NAME`, `daemonset/NAME` or `tidbcluster/NAME`',
+  });
 
 export const SubjectKubernetes = z
   .strictObject({

@@ -1,5 +1,6 @@
 import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubernetesAccess } from '../config/kubernetes.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { startTimeout } from '../host/responsive-clock.js';
@@ -28,6 +29,20 @@ export interface KubernetesClient {
 const MAX_RESPONSE_BYTES = 1024 ** 2;
 const CONTENT_TYPES = { GET: undefined, POST: 'application/json', PATCH: 'application/json-patch+json' } as const;
 
+const MAX_RETRY_AFTER_SECONDS = 60;
+
+const sharedClients = new WeakMap<Env, Map<string, KubernetesClient>>();
+
+/** Returns one client for all services that reach a cluster with the same credentials. */
+export function getSharedClient({ kubeconfig, url, token, tls, proxy }: KubernetesAccess, env: Env): KubernetesClient {
+  const access = { kubeconfig, url, token, tls, proxy };
+  const key = JSON.stringify(access);
+  const clients = sharedClients.get(env) ?? new Map<string, KubernetesClient>();
+  const client = clients.get(key) ?? createKubernetesClient(access, env);
+  sharedClients.set(env, clients.set(key, client));
+  return client;
+}
+
 /**
  * Creates a client. The official library reads the kubeconfig, runs exec plugins, and sets up TLS and proxies. Its
  * generated API classes are not used, because they drop the fields that they do not know, and a rollback must restore a
@@ -36,6 +51,25 @@ const CONTENT_TYPES = { GET: undefined, POST: 'application/json', PATCH: 'applic
 export function createKubernetesClient(settings: KubernetesAccess, env: Env): KubernetesClient {
   const access = withInClusterDefaults(settings, env);
   const source = createCredentialSource(access, env);
+  let throttled: { readonly untilMs: number; readonly result: HttpResult } | undefined;
+
+  /**
+   * After a 429, no read is sent until its `Retry-After` has passed. A read that cannot wait so long gets that 429.
+   * Writes are neither held nor repeated: a 429 is also how a disruption budget refuses an eviction.
+   */
+  async function readPatiently(sendOnce: () => Promise<Answer>, deadlineMs: number, signal: AbortSignal) {
+    for (;;) {
+      while (throttled && throttled.untilMs > performance.now()) {
+        if (throttled.untilMs >= deadlineMs) return throttled.result;
+        await sleep(Math.max(1, throttled.untilMs - performance.now()), undefined, { signal });
+      }
+      const { result, retryAfter } = await sendOnce();
+      if (result.status !== 429) return result;
+      const seconds = Math.min(Math.max(1, Number(retryAfter) || 1), MAX_RETRY_AFTER_SECONDS);
+      throttled = { untilMs: Math.max(throttled?.untilMs ?? 0, performance.now() + 1_000 * seconds), result };
+    }
+  }
+
   return {
     location: access.url ?? access.kubeconfig?.file ?? '',
     ...(access.url && { endpoint: new URL(access.url).host }),
@@ -46,10 +80,17 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
       const stop = signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal;
       let credentials: Credentials | undefined;
       try {
-        credentials = await untilAborted(source.get(), stop);
-        const response = await send(credentials, { ...request, signal: stop });
-        if (response.statusCode === 401) source.reset();
-        return { status: response.statusCode ?? null, body: await readBody(response, maxBytes), node: null };
+        const deadlineMs = performance.now() + timeoutMs;
+        const current = await untilAborted(source.get(), stop);
+        credentials = current;
+        const sendOnce = async (): Promise<Answer> => {
+          const response = await send(current, { ...request, signal: stop });
+          if (response.statusCode === 401) source.reset();
+          const result = { status: response.statusCode ?? null, body: await readBody(response, maxBytes), node: null };
+          return { result, retryAfter: response.headers['retry-after'] };
+        };
+        const isRead = (request.method ?? 'GET') === 'GET';
+        return isRead ? await readPatiently(sendOnce, deadlineMs, stop) : (await sendOnce()).result;
       } catch (error) {
         const why = timeout.signal.aborted ? `no response within ${timeoutMs / 1000} s` : describeError(error);
         if (credentials) return { status: null, body: '', failure: why, node: null };
@@ -59,6 +100,11 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
       }
     },
   };
+}
+
+interface Answer {
+  readonly result: HttpResult;
+  readonly retryAfter?: string;
 }
 
 const send = (

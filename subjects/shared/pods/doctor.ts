@@ -1,5 +1,6 @@
 import type { SubjectKubernetesConfig } from '../../../src/config/kubernetes.js';
 import { type Finding, fix, ok, unreachable } from '../../../src/domain/finding.js';
+import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
 import { createKubernetesClient } from '../../../src/kubernetes/client.js';
 import { KubernetesError } from '../../../src/kubernetes/objects.js';
 import {
@@ -8,6 +9,7 @@ import {
   type Permission,
   REPAIR_PERMISSIONS,
 } from '../../../src/kubernetes/permissions.js';
+import { createObjectReader } from '../../../src/kubernetes/reader.js';
 import type { Env } from '../../../src/util/env.js';
 import { describeReadiness } from './lookup.js';
 import { createPodWatcher } from './observe/directory.js';
@@ -24,7 +26,15 @@ interface SubjectInPods {
 export async function examineKubernetes({ name, autonomy, kubernetes }: SubjectInPods, env: Env): Promise<Finding[]> {
   const { namespace } = kubernetes;
   const client = createKubernetesClient(kubernetes, env);
-  const deps = { client, namespace, memory: openPodMemory(undefined), timings: POD_TIMINGS.real, now: Date.now };
+  const reader = createObjectReader(client, { now: Date.now, sampleMs: DEFAULT_WATCH.real.sampleMs });
+  const deps = {
+    client,
+    reader,
+    namespace,
+    memory: openPodMemory(undefined),
+    timings: POD_TIMINGS.real,
+    now: Date.now,
+  };
   const workloads = await createPodWatcher(kubernetes.workloads, deps).read(false);
   const hasOperator =
     kubernetes.workloads.some((one) => one.startsWith('tidbcluster/')) ||

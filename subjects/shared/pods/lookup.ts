@@ -19,11 +19,11 @@ export const isScaledToZero = (state: WithPods): boolean =>
 export const findPod = (state: WithPods, target: Target): PodInWorkload | undefined =>
   listPods(state).find(({ pod }) => pod.name === target || pod.nodes.includes(target));
 
-/** A pod that a Deployment has already replaced is matched by name prefix. */
+/** A pod that a Deployment or DaemonSet has already replaced is matched by name prefix. */
 export const findWorkload = (state: WithPods, target: Target): Workload | undefined =>
   findPod(state, target)?.workload ??
   listWorkloads(state)
-    .filter(({ kind, name }) => kind === 'deployment' && target.startsWith(`${name}-`))
+    .filter(({ kind, name }) => kind !== 'statefulset' && target.startsWith(`${name}-`))
     .sort((a, b) => b.name.length - a.name.length)[0];
 
 /** Checks refer to a pod by the names of the service nodes in it, or by its own name if there are none. */

@@ -2,7 +2,9 @@ import type { SubjectKubernetesConfig } from '../../../src/config/kubernetes.js'
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { mapReading } from '../../../src/domain/monitor/reading.js';
-import { createKubernetesClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
+import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
+import { getSharedClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
+import { createObjectReader, withShortTimeout } from '../../../src/kubernetes/reader.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import { attach } from '../../../src/subject/attach.js';
 import type { SubjectNode } from '../../../src/subject/members.js';
@@ -19,21 +21,19 @@ import { executeRepair } from './repair/execute.js';
 import { parseRepairCall } from './repair/requests.js';
 import type { WithPods, Workload } from './state.js';
 
-/** Timeout for each Kubernetes request during a sample, so that a hung API server cannot stall monitoring. */
-const SAMPLE_REQUEST_MS = 3_000;
-
 /** Each time Medic polls the service, it first asks Kubernetes for the nodes' current addresses. */
 export async function openInPods<P>(
   settings: SubjectKubernetesConfig,
   deps: Pick<OpenDeps, 'env' | 'now' | 'profile' | 'podMemory'>,
   openOwn: (pods: PodDirectory) => OpenSubject<P> | Promise<OpenSubject<P>>,
-  client: KubernetesClient = createKubernetesClient(settings, deps.env),
+  client: KubernetesClient = getSharedClient(settings, deps.env),
 ): Promise<OpenSubject> {
   const { namespace } = settings;
-  const context = { client, namespace, now: deps.now, memory: openPodMemory(deps.podMemory) };
+  const reader = createObjectReader(client, { now: deps.now, sampleMs: DEFAULT_WATCH[deps.profile].sampleMs });
+  const context = { client, reader, namespace, now: deps.now, memory: openPodMemory(deps.podMemory) };
   const watcher = createPodWatcher(settings.workloads, {
     ...context,
-    client: { ...client, request: (request) => client.request({ timeoutMs: SAMPLE_REQUEST_MS, ...request }) },
+    client: withShortTimeout(client),
     timings: POD_TIMINGS[deps.profile],
   });
   const own = (await openOwn(watcher)) as OpenSubject;

@@ -12,7 +12,7 @@ export interface KubernetesState {
 }
 
 export interface Workload {
-  readonly kind: 'statefulset' | 'deployment';
+  readonly kind: 'statefulset' | 'deployment' | 'daemonset';
   readonly name: string;
   readonly uid: string;
   readonly replicas: number;
@@ -44,7 +44,7 @@ export type UpdateStrategy =
   /** The same, but pods are replaced from the highest ordinal even while a pod with a lower ordinal is down. */
   | { readonly kind: 'parallel'; readonly partition: number; readonly maxUnavailable?: number }
   | { readonly kind: 'on-delete' }
-  /** A Deployment's rolling update, in which up to `maxUnavailable` pods may be down at the same time. */
+  /** The rolling update of a Deployment or DaemonSet, in which up to `maxUnavailable` pods may be down at once. */
   | { readonly kind: 'rolling'; readonly maxUnavailable: number }
   | { readonly kind: 'paused' };
 

@@ -38,6 +38,8 @@ export function createPodWatcher(entries: readonly string[], deps: WorkloadDeps)
   const getOrigin = () => ({ at: instant(now()), source: 'Kubernetes' });
   let latest: Reading<readonly Workload[]> = gap('the Kubernetes API has not been queried yet', getOrigin());
   let workloads: readonly Workload[] = [];
+  let reads = 0;
+  let supersededTurn = 0;
   let pods = new Map<string, Pod>();
 
   function findPodName(host: string): string | undefined {
@@ -87,20 +89,31 @@ export function createPodWatcher(entries: readonly string[], deps: WorkloadDeps)
     async read(isForTicket, signal) {
       const isThorough = isForTicket || !latest.known;
       if (isThorough) await memory.reload();
+      const turn = ++reads;
+      let oldestMs = Infinity;
+      const onShared = (atMs: number) => {
+        oldestMs = Math.min(oldestMs, atMs);
+      };
+      let reading: Reading<readonly Workload[]>;
       try {
         if (isThorough) await updateReaders(signal);
-        const found = await Promise.all([...readers.values()].map((read) => read(isForTicket, signal)));
-        workloads = found;
-        pods = new Map(found.flatMap((workload) => workload.pods.map((pod) => [pod.name, pod])));
-        latest = known(found, getOrigin());
+        const options = { age: isForTicket ? 'fresh' : 'sample', signal, onShared } as const;
+        const found = await Promise.all([...readers.values()].map((read) => read(options)));
+        reading = known(found, { ...getOrigin(), at: instant(Math.min(now(), oldestMs)) });
       } catch (error) {
         if (!(error instanceof KubernetesError)) throw error;
+        reading = gap(error.message, getOrigin());
         // A canceled request is not a Kubernetes failure, so leave `latest` unchanged for the other callers.
-        if (signal?.aborted) return gap(error.message, getOrigin());
-        latest = gap(error.message, getOrigin());
+        if (signal?.aborted) return reading;
       }
-      const reading = latest;
-      if (reading.known) await rememberAddresses();
+      // A sample that overlapped a ticket's read may hold older, shared data.
+      if (!isForTicket && turn <= supersededTurn) return latest;
+      if (isForTicket) supersededTurn = reads;
+      latest = reading;
+      if (!reading.known) return reading;
+      workloads = reading.value;
+      pods = new Map(workloads.flatMap((workload) => workload.pods.map((pod) => [pod.name, pod])));
+      await rememberAddresses();
       return reading;
     },
   };

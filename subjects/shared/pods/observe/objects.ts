@@ -1,4 +1,10 @@
-import type { V1Deployment, V1LabelSelector, V1ObjectMeta, V1StatefulSet } from '@kubernetes/client-node';
+import type {
+  V1DaemonSetStatus,
+  V1Deployment,
+  V1LabelSelector,
+  V1ObjectMeta,
+  V1StatefulSet,
+} from '@kubernetes/client-node';
 import type { KubernetesClient } from '../../../../src/kubernetes/client.js';
 import type { Owner, UpdateStrategy, Workload } from '../state.js';
 
@@ -8,7 +14,7 @@ export interface Namespace {
 }
 
 export type WorkloadRef = Pick<Workload, 'kind' | 'name'>;
-export type WorkloadObject = V1StatefulSet & V1Deployment;
+export type WorkloadObject = V1StatefulSet & V1Deployment & { readonly status?: Partial<V1DaemonSetStatus> };
 
 export interface TidbCluster {
   readonly metadata?: V1ObjectMeta;
@@ -29,6 +35,7 @@ const API_ROOTS = {
   configmaps: '/api/v1',
   persistentvolumeclaims: '/api/v1',
   statefulsets: '/apis/apps/v1',
+  daemonsets: '/apis/apps/v1',
   deployments: '/apis/apps/v1',
   controllerrevisions: '/apis/apps/v1',
   replicasets: '/apis/apps/v1',
@@ -68,12 +75,20 @@ export function findOwner({ name: own, ownerReferences = [] }: V1ObjectMeta = {}
   return { kind, name, uid, ...(component && { component }) };
 }
 
-export function getUpdateStrategy(kind: Workload['kind'], { spec }: WorkloadObject): UpdateStrategy {
-  const { replicas = 1, updateStrategy, podManagementPolicy, strategy, paused } = spec ?? {};
+/** A DaemonSet wants one pod on each Kubernetes node that it selects. */
+export const getReplicas = (kind: Workload['kind'], { spec, status }: WorkloadObject): number =>
+  kind === 'daemonset' ? (status?.desiredNumberScheduled ?? 0) : (spec?.replicas ?? 1);
+
+export function getUpdateStrategy(kind: Workload['kind'], object: WorkloadObject): UpdateStrategy {
+  const { updateStrategy, podManagementPolicy, strategy, paused } = object.spec ?? {};
+  const replicas = getReplicas(kind, object);
+  const round = kind === 'daemonset' ? Math.ceil : Math.floor;
   const toCount = (limit: number | string) =>
-    typeof limit === 'number' ? limit : Math.floor((replicas * Number.parseInt(limit, 10)) / 100);
+    typeof limit === 'number' ? limit : round((replicas * Number.parseInt(limit, 10)) / 100);
+  if (updateStrategy?.type === 'OnDelete') return { kind: 'on-delete' };
+  if (kind === 'daemonset')
+    return { kind: 'rolling', maxUnavailable: toCount(updateStrategy?.rollingUpdate?.maxUnavailable ?? 1) };
   if (kind === 'statefulset') {
-    if (updateStrategy?.type === 'OnDelete') return { kind: 'on-delete' };
     const { partition = 0, maxUnavailable: limit = 1 } = updateStrategy?.rollingUpdate ?? {};
     const maxUnavailable = Math.max(1, toCount(limit));
     return { kind: podManagementPolicy === 'Parallel' ? 'parallel' : 'ordered', partition, maxUnavailable };

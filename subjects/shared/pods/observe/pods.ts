@@ -7,12 +7,15 @@ import { getPodHealth, listContainerSpecs, listContainerStatuses, type PodClock,
 /** Reduces a pod to the facts that Medic uses. The caller fills in `nodes`. */
 export function summarizePod(pod: V1Pod, clock: PodClock): Pod {
   const { name = '', uid, labels, ownerReferences, creationTimestamp } = pod.metadata ?? {};
+  const owner = ownerReferences?.find(({ controller }) => controller);
+  const hash = labels?.['controller-revision-hash'];
   const mounts = listContainerSpecs(pod).flatMap(({ volumeMounts = [] }) => volumeMounts);
   return {
     name,
     uid,
     ip: pod.status?.podIP,
-    revision: labels?.['controller-revision-hash'] ?? ownerReferences?.find(({ controller }) => controller)?.name,
+    // A StatefulSet puts the revision's whole name in the label, and a DaemonSet only its suffix.
+    revision: owner?.kind === 'DaemonSet' ? `${owner.name}-${hash}` : (hash ?? owner?.name),
     createdAt: instant(toMs(creationTimestamp)),
     health: getPodHealth(pod, clock),
     containers: listContainers(pod),
@@ -39,6 +42,8 @@ function listContainers(pod: V1Pod): readonly Container[] {
   return containers.sort((a, b) => Number(b.name === main) - Number(a.name === main));
 }
 
+const NAME_ORDER = new Intl.Collator('en', { numeric: true });
+
 type Shape = Pick<Workload, 'kind' | 'name' | 'replicas' | 'strategy'> & { readonly firstOrdinal: number };
 
 /** Creates a function that adds a placeholder to a workload's pod list for each pod that should exist but does not. */
@@ -60,13 +65,14 @@ export function createMissingPodTracker() {
         : { kind: 'starting', message: isWaiting ? `is waiting for ${blocker.name} to be ready` : 'is being created' };
       return { name, health, containers: [], claims: [], nodes: [] };
     });
-    return [...pods, ...missing].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+    return [...pods, ...missing].sort((a, b) => NAME_ORDER.compare(a.name, b.name));
   };
 }
 
-/** A Deployment's pods have random names, so a single placeholder represents all of its missing pods. */
+/** Only a StatefulSet's pods have fixed names. One placeholder represents all missing pods of any other workload. */
 function listMissingNames({ kind, name, replicas, firstOrdinal }: Shape, pods: readonly Pod[]): readonly string[] {
-  if (kind === 'deployment') return pods.length < replicas ? [`${name}-missing`] : [];
+  if (kind !== 'statefulset') return pods.length < replicas ? [`${name}-missing`] : [];
   const wanted = Array.from({ length: replicas }, (_, at) => `${name}-${firstOrdinal + at}`);
-  return wanted.filter((podName) => !pods.some((pod) => pod.name === podName));
+  const existing = new Set(pods.map((pod) => pod.name));
+  return wanted.filter((podName) => !existing.has(podName));
 }

@@ -17,13 +17,13 @@ export interface RevisionHistory {
   readonly current?: string;
 }
 
-/** Reads the ControllerRevisions of a StatefulSet, or the ReplicaSets of a Deployment. */
+/** Reads the ControllerRevisions of a StatefulSet or DaemonSet, or the ReplicaSets of a Deployment. */
 export async function readRevisions(
   { client, namespace }: Namespace,
   { kind, object }: { readonly kind: Workload['kind']; readonly object: WorkloadObject },
   signal?: AbortSignal,
 ): Promise<RevisionHistory> {
-  const list = buildPath(namespace, kind === 'statefulset' ? 'controllerrevisions' : 'replicasets');
+  const list = buildPath(namespace, kind === 'deployment' ? 'replicasets' : 'controllerrevisions');
   const path = `${list}?${formatSelector(object.spec?.selector)}`;
   const owned = (await listObjects<V1ControllerRevision & V1ReplicaSet>(client, path, signal)).filter(({ metadata }) =>
     metadata?.ownerReferences?.some(({ uid }) => uid === object.metadata?.uid),

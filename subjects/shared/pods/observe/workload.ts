@@ -1,5 +1,6 @@
 import type { V1ConfigMap, V1Pod } from '@kubernetes/client-node';
-import { getObject, KubernetesError, listObjects } from '../../../../src/kubernetes/objects.js';
+import { KubernetesError } from '../../../../src/kubernetes/objects.js';
+import type { ObjectReader, ReadOptions } from '../../../../src/kubernetes/reader.js';
 import type { ConfigMapUse, Owner, Pod, Workload } from '../state.js';
 import { describeConfigMap, getConfigMapKey, getContent, hasRunWell, listConfigMapNames } from './config-maps.js';
 import type { PodMemoryStore } from './memory.js';
@@ -7,7 +8,7 @@ import {
   buildPath,
   findManagingTool,
   findOwner,
-  formatSelector,
+  getReplicas,
   getUpdateStrategy,
   type Namespace,
   type TidbCluster,
@@ -24,17 +25,18 @@ export const RAISED_LIMIT_ANNOTATION = 'medic/memory-limit';
 const MAX_PODS = 1_000;
 
 export interface WorkloadDeps extends Namespace {
+  readonly reader: ObjectReader;
   readonly memory: PodMemoryStore;
   readonly timings: PodTimings;
   readonly now: () => number;
 }
 
 /** ConfigMaps are read every time for a ticket, but only periodically during routine monitoring. */
-export type WorkloadReader = (isForTicket: boolean, signal?: AbortSignal) => Promise<Workload>;
+export type WorkloadReader = (options: ReadOptions) => Promise<Workload>;
 
 /** Creates the reader of one workload. It rejects with a `KubernetesError` if the workload or its pods cannot be read. */
 export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): WorkloadReader {
-  const { client, namespace, memory, timings, now } = deps;
+  const { reader, namespace, memory, timings, now } = deps;
   const { kind, name } = ref;
   const addMissingPods = createMissingPodTracker();
   let history: (RevisionHistory & { readonly version: string }) | null = null;
@@ -47,9 +49,12 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     return history;
   }
 
-  return async (isForTicket, signal) => {
-    const object = await getObject<WorkloadObject>(client, buildPath(namespace, `${kind}s`, name), signal);
-    const { replicas = 1, selector, ordinals, template } = object.spec ?? {};
+  return async (options) => {
+    const { signal } = options;
+    const isForTicket = options.age === 'fresh';
+    const object = await reader.get<WorkloadObject>(buildPath(namespace, `${kind}s`, name), options);
+    const replicas = getReplicas(kind, object);
+    const { selector, ordinals, template } = object.spec ?? {};
     if (replicas > MAX_PODS)
       throw new KubernetesError(
         `${kind}/${name} has ${replicas} replicas, but Medic supports at most ${MAX_PODS}`,
@@ -57,9 +62,9 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
       );
     const owner = findOwner(object.metadata);
     const [listed, revisions, desired] = await Promise.all([
-      listObjects<V1Pod>(client, `${buildPath(namespace, 'pods')}?${formatSelector(selector)}`, signal),
+      reader.list<V1Pod>(buildPath(namespace, 'pods'), options, selector?.matchLabels),
       getHistory(object, isForTicket, signal),
-      readDesiredState(deps, { object, owner }, signal),
+      readDesiredState(deps, { object, owner }, options),
     ]);
     const clock = { ...timings, nowMs: now() };
     const shape = { ...ref, replicas, strategy: getUpdateStrategy(kind, object) };
@@ -71,7 +76,8 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
       await memory.update((old) => ({ ...old, revisions: { ...old.revisions, [uid]: goodRevision } }));
     const lacksCopy = configMaps?.uses.some(({ current, goodHash }) => current && !goodHash);
     if (!configMaps || isForTicket || lacksCopy || now() - configMaps.atMs >= timings.stableMs / 2) {
-      const uses = listConfigMapNames(template?.spec).map((one) => readConfigMap(deps, { ref, pods }, one, signal));
+      const slow: ReadOptions = { age: isForTicket ? 'fresh' : 'slow', signal };
+      const uses = listConfigMapNames(template?.spec).map((one) => readConfigMap(deps, { ref, pods }, one, slow));
       configMaps = { uses: await Promise.all(uses), atMs: now() };
     }
     const [good, current] = [goodRevision, revisions.current].map((one) => revisions.all.find((r) => r.name === one));
@@ -92,20 +98,19 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
 /** A Deployment's terminating or finished pods are excluded, because it has already replaced them. */
 function isMember({ kind, name }: WorkloadRef, { metadata = {}, status }: V1Pod): boolean {
   const owner = findOwner(metadata);
-  if (kind === 'statefulset') return owner?.kind === 'StatefulSet' && owner.name === name;
+  if (kind !== 'deployment') return owner?.kind.toLowerCase() === kind && owner.name === name;
   const isEnding = metadata.deletionTimestamp !== undefined || ['Failed', 'Succeeded'].includes(status?.phase ?? '');
   return !isEnding && owner?.name === `${name}-${metadata.labels?.['pod-template-hash']}`;
 }
 
 /** Reads from the object that a repair would change: the `TidbCluster`, or else the workload itself. */
 async function readDesiredState(
-  { client, namespace }: Namespace,
+  { reader, namespace }: WorkloadDeps,
   { object, owner }: { readonly object: WorkloadObject; readonly owner: Owner | undefined },
-  signal?: AbortSignal,
+  options: ReadOptions,
 ): Promise<Pick<Workload, 'managedBy' | 'memoryLimits' | 'raisedLimit'>> {
   const { component, name = '' } = owner ?? {};
-  const cluster =
-    component && (await getObject<TidbCluster>(client, buildPath(namespace, 'tidbclusters', name), signal));
+  const cluster = component && (await reader.get<TidbCluster>(buildPath(namespace, 'tidbclusters', name), options));
   const limits = cluster
     ? [[component, cluster.spec?.[component]?.limits?.memory]]
     : (object.spec?.template.spec?.containers ?? []).map((one) => [one.name, one.resources?.limits?.memory]);
@@ -119,15 +124,13 @@ async function readDesiredState(
 
 /** If the current content is known to work, it is saved as the last known good copy before the comparison. */
 async function readConfigMap(
-  { client, namespace, memory }: WorkloadDeps,
+  { reader, namespace, memory }: WorkloadDeps,
   { ref, pods }: { readonly ref: WorkloadRef; readonly pods: readonly Pod[] },
   name: string,
-  signal?: AbortSignal,
+  options: ReadOptions,
 ): Promise<ConfigMapUse> {
   const key = getConfigMapKey(ref, name);
-  const object = await getObject<V1ConfigMap>(client, buildPath(namespace, 'configmaps', name), signal).catch(
-    () => null,
-  );
+  const object = await reader.get<V1ConfigMap>(buildPath(namespace, 'configmaps', name), options).catch(() => null);
   const getCopy = () => memory.current().goodConfigMaps[key];
   if (object && getCopy()?.hash !== getContent(object).hash && hasRunWell(object, pods, getCopy() === undefined))
     await memory.update((old) => {
