@@ -38,6 +38,44 @@ export const REPAIR_PERMISSIONS: readonly Permission[] = [
   { group: 'pingcap.com', resource: 'tidbclusters', verb: 'patch', operatorOnly: true },
 ];
 
+const grant = (verbs: readonly string[], byGroup: Readonly<Record<string, readonly string[]>>): readonly Permission[] =>
+  Object.entries(byGroup).flatMap(([group, resources]) =>
+    resources.flatMap((resource) => verbs.map((verb) => ({ group, resource, verb }))),
+  );
+
+/** What comparisons and queries read. An older role lacks some of these, and those objects are then not checked. */
+export const READ_PERMISSIONS = grant(['get', 'list', 'watch'], {
+  '': [
+    'pods',
+    'events',
+    'services',
+    'endpoints',
+    'configmaps',
+    'persistentvolumeclaims',
+    'resourcequotas',
+    'limitranges',
+  ],
+  apps: ['statefulsets', 'deployments', 'daemonsets', 'replicasets', 'controllerrevisions'],
+  'discovery.k8s.io': ['endpointslices'],
+  'networking.k8s.io': ['networkpolicies', 'ingresses'],
+  autoscaling: ['horizontalpodautoscalers'],
+  policy: ['poddisruptionbudgets'],
+  batch: ['jobs', 'cronjobs'],
+});
+
+/** What typed changes need besides `REPAIR_PERMISSIONS`. */
+export const OBJECT_PERMISSIONS = [
+  ...grant(['patch', 'create'], { '': ['services', 'configmaps'] }),
+  ...grant(['patch'], {
+    '': ['resourcequotas', 'limitranges'],
+    apps: ['daemonsets'],
+    autoscaling: ['horizontalpodautoscalers'],
+    'networking.k8s.io': ['networkpolicies'],
+  }),
+];
+
+export const EXEC_PERMISSIONS = grant(['get', 'create'], { '': ['pods/exec'] });
+
 /** @throws KubernetesError */
 export async function listMissingPermissions(
   client: KubernetesClient,

@@ -5,7 +5,14 @@ import type { V1ConfigMap, V1Role, V1RoleBinding, V1StatefulSet } from '@kuberne
 import { execa } from 'execa';
 import { parse, parseAllDocuments } from 'yaml';
 import { OPERATOR_RESOURCES } from '../../src/config/kubernetes.js';
-import { OBSERVE_PERMISSIONS, type Permission, REPAIR_PERMISSIONS } from '../../src/kubernetes/permissions.js';
+import {
+  EXEC_PERMISSIONS,
+  OBJECT_PERMISSIONS,
+  OBSERVE_PERMISSIONS,
+  type Permission,
+  READ_PERMISSIONS,
+  REPAIR_PERMISSIONS,
+} from '../../src/kubernetes/permissions.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import { installKubernetes } from '../support/kubernetes-node/programs.js';
 import { startReceiver } from '../support/receiver.js';
@@ -24,8 +31,6 @@ const IMAGE = { repository: 'registry.example.com/medic' };
 
 /** What the read-only `kubernetes` tool may get and list, besides the permissions that monitoring needs. */
 const TOOL_READS: Permission[] = [
-  ...['events', 'services', 'endpoints', 'persistentvolumeclaims'].map((resource) => ({ group: '', resource })),
-  ...['statefulsets', 'deployments', 'replicasets'].map((resource) => ({ group: 'apps', resource })),
   ...OPERATOR_RESOURCES.filter((resource) => resource !== 'tidbclusters').map((resource) => ({
     group: 'core.pingcap.com',
     resource,
@@ -70,8 +75,11 @@ describe('the Helm chart', () => {
   });
 
   it.each([false, true])('grants exactly what Medic uses, with rbac.tidbOperator %s', async (tidbOperator) => {
-    const roles = listObjects<V1Role>(await render({ config: CONFIG, rbac: { role: 'repair', tidbOperator } }), 'Role');
-    const [observe, repair] = roles.map(({ rules = [] }) =>
+    const roles = listObjects<V1Role>(
+      await render({ config: CONFIG, rbac: { role: 'repair', tidbOperator, objects: true, exec: true } }),
+      'Role',
+    );
+    const [observe, repair, objects, exec] = roles.map(({ rules = [] }) =>
       rules.flatMap(({ apiGroups = [], resources = [], verbs }) =>
         apiGroups.flatMap((group) => resources.flatMap((resource) => verbs.map((verb) => ({ group, resource, verb })))),
       ),
@@ -82,8 +90,10 @@ describe('the Helm chart', () => {
           .filter(({ operatorOnly }) => tidbOperator || !operatorOnly)
           .map(({ group, resource, verb }) => `${verb} ${resource} ${group}`),
       );
-    expect(toSet(observe)).toEqual(toSet([...OBSERVE_PERMISSIONS, ...TOOL_READS]));
+    expect(toSet(observe)).toEqual(toSet([...OBSERVE_PERMISSIONS, ...READ_PERMISSIONS, ...TOOL_READS]));
     expect(toSet(repair)).toEqual(toSet(REPAIR_PERMISSIONS));
+    expect(toSet(objects)).toEqual(toSet(OBJECT_PERMISSIONS));
+    expect(toSet(exec)).toEqual(toSet(EXEC_PERMISSIONS));
   });
 
   it('binds the chosen roles in each namespace to its own service account', async () => {
@@ -95,6 +105,9 @@ describe('the Helm chart', () => {
         )
         .sort();
     expect(await listBindings({})).toEqual(['ops/oncall-medic ops/oncall-medic']);
+    expect(await listBindings({ secretVersions: true, nodes: true })).toContain(
+      'ops/oncall-medic-secret-versions ops/oncall-medic',
+    );
     expect(await listBindings({ role: 'none' })).toEqual([]);
     expect(await listBindings({ role: 'repair', namespaces: ['a', 'b'] })).toEqual(
       ['a/oncall-medic', 'a/oncall-medic-repair', 'b/oncall-medic', 'b/oncall-medic-repair'].map(

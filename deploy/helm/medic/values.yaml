@@ -22,6 +22,14 @@ rbac:
   namespaces: []
   # Extends the roles to TiDB Operator's resources.
   tidbOperator: false
+  # With `role: repair`, also change Services, DaemonSets, autoscalers, quotas, limit ranges and network policies.
+  objects: false
+  # Run a pack's queries and operations inside pods.
+  exec: false
+  # Read the cluster's nodes, with a ClusterRole.
+  nodes: false
+  # Notice that a Secret has changed. Medic reads only its version, but the role allows reading its values.
+  secretVersions: false
 
 serviceAccount:
   annotations: {}

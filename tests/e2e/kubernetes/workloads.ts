@@ -1,7 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { OBSERVE_PERMISSIONS, REPAIR_PERMISSIONS } from '../../../src/kubernetes/permissions.js';
+import {
+  OBJECT_PERMISSIONS,
+  OBSERVE_PERMISSIONS,
+  READ_PERMISSIONS,
+  REPAIR_PERMISSIONS,
+} from '../../../src/kubernetes/permissions.js';
 import { BUSYBOX_IMAGE, type KubernetesNode } from '../../support/kubernetes-node/node.js';
 
 export const NAMESPACE = 'faults';
@@ -77,7 +82,11 @@ export const MOCK_TIDB_CRD = {
 
 /** Creates an account with exactly the permissions of a role, and a kubeconfig that gets its token from an exec plugin. */
 export async function createAccount(node: KubernetesNode, role: 'observe' | 'repair'): Promise<string> {
-  const permissions = [...OBSERVE_PERMISSIONS, ...(role === 'repair' ? REPAIR_PERMISSIONS : [])];
+  const permissions = [
+    ...OBSERVE_PERMISSIONS,
+    ...READ_PERMISSIONS,
+    ...(role === 'repair' ? [...REPAIR_PERMISSIONS, ...OBJECT_PERMISSIONS] : []),
+  ];
   const rules = permissions.map(({ group, resource, verb }) => ({
     apiGroups: [group],
     resources: [resource],

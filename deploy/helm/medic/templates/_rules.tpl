@@ -2,17 +2,29 @@
 {{- define "medic.rules.observe" -}}
 # Read-only access. This role does not allow reading Secrets.
 - apiGroups: [""]
-  resources: [pods, events, services, endpoints, persistentvolumeclaims]
-  verbs: [get, list]
+  resources: [pods, events, services, endpoints, configmaps, persistentvolumeclaims, resourcequotas, limitranges]
+  verbs: [get, list, watch]
 - apiGroups: [""]
-  resources: [pods/log, configmaps]
+  resources: [pods/log]
   verbs: [get]
 - apiGroups: [apps]
-  resources: [statefulsets, deployments, replicasets]
-  verbs: [get, list]
-- apiGroups: [apps]
-  resources: [controllerrevisions]
-  verbs: [list]
+  resources: [statefulsets, deployments, daemonsets, replicasets, controllerrevisions]
+  verbs: [get, list, watch]
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [get, list, watch]
+- apiGroups: [networking.k8s.io]
+  resources: [networkpolicies, ingresses]
+  verbs: [get, list, watch]
+- apiGroups: [autoscaling]
+  resources: [horizontalpodautoscalers]
+  verbs: [get, list, watch]
+- apiGroups: [policy]
+  resources: [poddisruptionbudgets]
+  verbs: [get, list, watch]
+- apiGroups: [batch]
+  resources: [jobs, cronjobs]
+  verbs: [get, list, watch]
 {{- if .Values.rbac.tidbOperator }}
 - apiGroups: [pingcap.com]
   resources: [tidbclusters]
@@ -45,4 +57,38 @@
   resources: [tidbclusters]
   verbs: [patch]
 {{- end }}
+{{- end }}
+
+{{- define "medic.rules.objects" -}}
+# Changes a Service or ConfigMap, or creates a deleted one again.
+- apiGroups: [""]
+  resources: [services, configmaps]
+  verbs: [patch, create]
+- apiGroups: [apps]
+  resources: [daemonsets]
+  verbs: [patch]
+- apiGroups: [autoscaling]
+  resources: [horizontalpodautoscalers]
+  verbs: [patch]
+# Medic only returns these to their healthy values.
+- apiGroups: [""]
+  resources: [resourcequotas, limitranges]
+  verbs: [patch]
+- apiGroups: [networking.k8s.io]
+  resources: [networkpolicies]
+  verbs: [patch]
+{{- end }}
+
+{{- define "medic.rules.exec" -}}
+# A WebSocket needs both verbs.
+- apiGroups: [""]
+  resources: [pods/exec]
+  verbs: [get, create]
+{{- end }}
+
+{{- define "medic.rules.secretVersions" -}}
+# Medic asks only for a Secret's version, but Kubernetes cannot limit a role to that.
+- apiGroups: [""]
+  resources: [secrets]
+  verbs: [get]
 {{- end }}

@@ -1,8 +1,12 @@
 {{- /* The repair role adds to the observe role, so that removing it takes away only the right to make changes. */}}
 {{- $roles := get (dict "none" (list) "observe" (list "observe") "repair" (list "observe" "repair")) .Values.rbac.role }}
+{{- if and .Values.rbac.objects (ne .Values.rbac.role "repair") }}{{ fail "`rbac.objects` needs `rbac.role: repair`." }}{{ end }}
+{{- range $extra := list "objects" "exec" "secretVersions" }}
+{{- if and $roles (get $.Values.rbac $extra) }}{{ $roles = append $roles $extra }}{{ end }}
+{{- end }}
 {{- range $namespace := .Values.rbac.namespaces | default (list .Release.Namespace) }}
 {{- range $role := $roles }}
-{{- $name := printf "%s%s" (include "medic.name" $) (eq $role "repair" | ternary "-repair" "") }}
+{{- $name := printf "%s%s" (include "medic.name" $) (eq $role "observe" | ternary "" (printf "-%s" (kebabcase $role))) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -24,4 +28,24 @@ subjects:
   # `namespace` is the namespace that Medic runs in.
   - { kind: ServiceAccount, name: {{ include "medic.name" $ }}, namespace: {{ quote $.Release.Namespace }} }
 {{- end }}
+{{- end }}
+{{- if and $roles .Values.rbac.nodes }}
+{{- $name := printf "%s-%s-nodes" .Release.Namespace (include "medic.name" .) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}
+  labels: {{ include "medic.labels" . }}
+rules:
+  - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $name }}
+  labels: {{ include "medic.labels" . }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ include "medic.name" . }}, namespace: {{ quote .Release.Namespace }} }
 {{- end }}
