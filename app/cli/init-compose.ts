@@ -1,22 +1,57 @@
-import { type DraftedSubject, toShortName } from '../../src/config/render-config.js';
+import { createNamer, type DraftedSubject, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { createLocalHost } from '../../src/host/local.js';
+import type { HostDraft } from '../../src/subject/onboarding.js';
 import { draftFromCompose } from '../../subjects/shared/compose-drafts.js';
+import type { FleetSubject } from '../config/subject.js';
 import { listComposeContainers } from './compose-containers.js';
 import type { Screen } from './screen.js';
 
 /** Also reports the containers that are left out of the draft. Throws `MEDIC_COMPOSE_UNREADABLE`. */
 export async function draftComposeSubjects(
-  { compose, subject }: { readonly compose: string; readonly subject?: string },
+  sources: readonly string[],
+  { subject, existing }: { readonly subject?: string; readonly existing: readonly FleetSubject[] },
   screen: Screen,
 ): Promise<readonly DraftedSubject[]> {
   // Run Docker with the same minimal environment as the worker, so that this command and the worker use the same
   // engine.
   const machine = createLocalHost({ name: 'here', path: process.env.PATH || '/usr/bin:/bin' });
-  const containers = await listComposeContainers(compose, machine);
-  const name = subject ?? toShortName(containers[0]?.project ?? 'compose', 'c');
-  const { subjects, skipped } = draftFromCompose(containers, { name, sudo: process.getuid?.() !== 0 });
-  for (const line of skipped) screen.err(`left out ${line}`);
-  if (subjects.length > 0) return subjects;
-  throw new MedicError('MEDIC_COMPOSE_UNREADABLE', `\`${compose}\` has no container that Medic can monitor`);
+  const drafts: DraftedSubject[] = [];
+  for (const source of sources) {
+    const containers = await listComposeContainers(source, machine);
+    const name = subject ?? toShortName(containers[0]?.project ?? 'compose', 'c');
+    const { subjects, skipped } = draftFromCompose(containers, { name, sudo: process.getuid?.() !== 0 });
+    for (const line of skipped) screen.err(`left out ${line}`);
+    if (subjects.length === 0)
+      throw new MedicError('MEDIC_COMPOSE_UNREADABLE', `\`${source}\` has no container that Medic can monitor`);
+    drafts.push(...subjects);
+  }
+  return keepNewServices(drafts, existing, screen);
+}
+
+/** Leaves out what is already monitored, and what would be mistaken for another project's container. */
+export function keepNewServices(
+  drafts: readonly DraftedSubject[],
+  existing: readonly FleetSubject[],
+  screen: Pick<Screen, 'err'>,
+): readonly DraftedSubject[] {
+  const claimName = createNamer(existing.map(({ name }) => name));
+  const taken: Pick<HostDraft, 'address' | 'container'>[] = existing.flatMap(({ hosts }) =>
+    hosts.filter(({ container }) => container),
+  );
+  return drafts.flatMap((draft) => {
+    const { hosts } = draft.sketch;
+    const same = taken.find(({ container }) => hosts.some((host) => host.container === container));
+    const clash = taken.find(({ address }) =>
+      hosts.some((host) => host.address.toLowerCase() === address.toLowerCase()),
+    );
+    if (same) screen.err(`left out ${draft.name}: ${same.container} is already monitored`);
+    else if (clash)
+      screen.err(
+        `left out ${draft.name}: its nodes use the name ${clash.address}, as ${clash.container} does. Rename one of them, or use a separate Medic instance.`,
+      );
+    if (same ?? clash) return [];
+    taken.push(...hosts);
+    return [{ ...draft, name: claimName(draft.name) }];
+  });
 }

@@ -1,20 +1,27 @@
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
-import type { V1StatefulSet } from '@kubernetes/client-node';
+import { isDeepStrictEqual } from 'node:util';
+import type { V1DaemonSet, V1Deployment, V1StatefulSet } from '@kubernetes/client-node';
 import { parse, stringify } from 'yaml';
+import type { PodSettings } from '../../src/config/kubernetes.js';
+import { createNamer, type DraftedSubject, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
-import { createKubernetesClient } from '../../src/kubernetes/client.js';
+import { createKubernetesClient, type KubernetesClient } from '../../src/kubernetes/client.js';
 import { KubernetesError, listObjects } from '../../src/kubernetes/objects.js';
 import type { SubjectDraft } from '../../src/subject/onboarding.js';
 import type { Env } from '../../src/util/env.js';
 import { draftKubernetesSubjects, type KubernetesDraft } from '../../subjects/shared/kubernetes-drafts.js';
 import type { TidbCluster } from '../../subjects/shared/pods/observe/objects.js';
+import type { FleetSubject } from '../config/subject.js';
+import type { Screen } from './screen.js';
 
 export interface KubeOptions {
-  /** `NAMESPACE` or `NAMESPACE/NAME`. */
-  readonly kube: string;
+  /** The name of the only service, or the prefix of each name. */
+  readonly subject?: string;
+  /** The services of the file that the draft is added to. */
+  readonly existing: readonly FleetSubject[];
   readonly kubeconfig?: string;
   readonly context?: string;
 }
@@ -26,21 +33,72 @@ interface Kubeconfig {
 
 const TARGET = /^([a-z0-9][a-z0-9-]{0,62})(?:\/([a-z0-9][a-z0-9.-]{0,252}))?$/;
 const MAX_LISTED_CHOICES = 10;
+const MAX_SERVICES = 500;
 
-/** Finds a StatefulSet or a TiDB Operator cluster, and drafts its entry in medic.yaml. */
+interface Found extends KubernetesDraft {
+  readonly namespace: string;
+}
+
+/** Drafts an entry for each service in `targets`, which are `NAMESPACE` or `NAMESPACE/NAME`. */
 export async function draftFromKubernetes(
+  targets: readonly string[],
   options: KubeOptions,
-  env: Env,
-): Promise<{ readonly type: string; readonly sketch: SubjectDraft }> {
-  const [, namespace, name] = TARGET.exec(options.kube) ?? [];
-  if (!namespace)
+  screen: Screen,
+): Promise<readonly DraftedSubject[]> {
+  const parsed = targets.map(parseTarget);
+  const kubeconfig = await resolveKubeconfig(options, process.env);
+  const client = createKubernetesClient({ kubeconfig }, process.env);
+  const declared = options.existing.flatMap((service) => (service as PodSettings).kubernetes ?? []);
+  // An entry without a kubeconfig may be for this cluster, because that line is removed before Medic is deployed.
+  const inCluster = declared.filter(
+    (one) => !one.kubeconfig || !kubeconfig || isDeepStrictEqual(one.kubeconfig, kubeconfig),
+  );
+  const found: Found[] = [];
+  for (const { namespace, name } of parsed) {
+    const drafts = draftKubernetesSubjects(namespace, await listWorkloads(client, namespace, screen));
+    for (const draft of chooseDrafts(drafts, namespace, name)) {
+      const isKnown = [...inCluster, ...found].some(
+        (one) => one.namespace === namespace && one.workloads.some((workload) => draft.workloads.includes(workload)),
+      );
+      const isIdle = draft.isScaledToZero && name === undefined && drafts.length > 1;
+      if (isKnown || isIdle)
+        screen.err(`left out ${namespace}/${draft.name}: it is ${isKnown ? 'already monitored' : 'scaled to zero'}`);
+      else found.push({ ...draft, namespace });
+    }
+  }
+  if (found.length > MAX_SERVICES)
     throw new MedicError(
       'MEDIC_USAGE',
-      `--kube must be NAMESPACE or NAMESPACE/NAME, not \`${toOneLine(options.kube, 80)}\``,
+      `there are ${found.length} services, but Medic drafts at most ${MAX_SERVICES}`,
+      'Pass fewer namespaces, or NAMESPACE/NAME.',
     );
-  const kubeconfig = await resolveKubeconfig(options, env);
-  const drafts = draftKubernetesSubjects(namespace, await listWorkloads(namespace, kubeconfig, env));
-  const { type, workloads, lines, ...draft } = chooseDraft(drafts, namespace, name);
+  return nameServices(found, options).map((one) => ({
+    name: one.name,
+    type: one.type,
+    sketch: toSketch(one, kubeconfig),
+  }));
+}
+
+function parseTarget(target: string) {
+  const [, namespace, name] = TARGET.exec(target) ?? [];
+  if (namespace) return { namespace, name };
+  throw new MedicError('MEDIC_USAGE', `--kube must be NAMESPACE or NAMESPACE/NAME, not \`${toOneLine(target, 80)}\``);
+}
+
+/** A name that occurs twice gets its namespace. `--service` names the only service, or the only stateful one. */
+function nameServices(found: readonly Found[], { subject, existing }: KubeOptions): readonly Found[] {
+  const stateful = found.filter(({ workloads }) => /^(statefulset|tidbcluster)\//.test(workloads[0] ?? ''));
+  const [main] = [found, stateful].find(({ length }) => length === 1) ?? [];
+  const claimName = createNamer(existing.map(({ name }) => name));
+  return found.map((one) => {
+    if (subject !== undefined && one === main) return { ...one, name: subject };
+    const isShared = [...existing, ...found].some((other) => other !== one && other.name === one.name);
+    const parts = [subject, isShared && one.namespace, one.name].filter(Boolean);
+    return { ...one, name: claimName(toShortName(parts.join('-'), 'c')) };
+  });
+}
+
+function toSketch({ namespace, workloads, lines, summary }: Found, kubeconfig?: Kubeconfig): SubjectDraft {
   const kubernetes = [
     'kubernetes:',
     `  namespace: ${toFlowYaml(namespace)}`,
@@ -53,7 +111,7 @@ export async function draftFromKubernetes(
       : []),
   ];
   const from = `the Kubernetes namespace ${namespace}`;
-  return { type, sketch: { ...draft, from, hosts: [], lines: [...kubernetes, ...lines] } };
+  return { from, summary, hosts: [], lines: [...kubernetes, ...lines] };
 }
 
 /**
@@ -90,10 +148,15 @@ async function readCurrentContext(file: string): Promise<string> {
   throw new MedicError('MEDIC_USAGE', `the kubeconfig ${file} has no current context`, 'Pass `--context NAME`.');
 }
 
-async function listWorkloads(namespace: string, kubeconfig: Kubeconfig | undefined, env: Env) {
-  const client = createKubernetesClient({ kubeconfig }, env);
+async function listWorkloads(client: KubernetesClient, namespace: string, screen: Screen) {
   const list = <T>(api: string, resource: string) =>
     listObjects<T>(client, `/apis/${api}/namespaces/${namespace}/${resource}`);
+  const listIfAllowed = <T>(resource: string) =>
+    list<T>('apps/v1', resource).catch((error: unknown) => {
+      if (!(error instanceof KubernetesError && error.status === 403)) throw error;
+      screen.err(`left out the ${resource} of ${namespace}: this account may not list them`);
+      return [];
+    });
   try {
     const statefulSets = await list<V1StatefulSet>('apps/v1', 'statefulsets');
     // List `TidbCluster` resources only if a StatefulSet is owned by such a resource. This way, users without TiDB
@@ -103,6 +166,8 @@ async function listWorkloads(namespace: string, kubeconfig: Kubeconfig | undefin
     );
     return {
       statefulSets,
+      deployments: await listIfAllowed<V1Deployment>('deployments'),
+      daemonSets: await listIfAllowed<V1DaemonSet>('daemonsets'),
       tidbClusters: isOperated ? await list<TidbCluster>('pingcap.com/v1alpha1', 'tidbclusters') : [],
     };
   } catch (error) {
@@ -115,13 +180,15 @@ async function listWorkloads(namespace: string, kubeconfig: Kubeconfig | undefin
   }
 }
 
-function chooseDraft(drafts: readonly KubernetesDraft[], namespace: string, name?: string): KubernetesDraft {
+function chooseDrafts(
+  drafts: readonly KubernetesDraft[],
+  namespace: string,
+  name?: string,
+): readonly KubernetesDraft[] {
   const getNames = ({ workloads }: KubernetesDraft) => workloads.map((workload) => workload.replace(/^\w+\//, ''));
-  const [match, another] = drafts.filter((draft) => name === undefined || getNames(draft).includes(name));
-  if (match && (!another || name !== undefined)) return match;
-  const problem = match
-    ? `the namespace ${namespace} has ${drafts.length} services`
-    : `the namespace ${namespace} has no StatefulSet or TidbCluster${name === undefined ? '' : ` named ${name}`}`;
+  const matches = drafts.filter((draft) => name === undefined || getNames(draft).includes(name));
+  if (matches.length > 0) return matches;
+  const problem = `the namespace ${namespace} has no StatefulSet, Deployment, DaemonSet or TidbCluster${name === undefined ? '' : ` named ${name}`}`;
   const choices = drafts
     .slice(0, MAX_LISTED_CHOICES)
     .map((draft) => `\`--kube ${namespace}/${getNames(draft)[0]}\` (${draft.summary})`);
@@ -131,7 +198,7 @@ function chooseDraft(drafts: readonly KubernetesDraft[], namespace: string, name
     problem,
     choices.length > 0
       ? `Choose ${choices.join(', ')}${more}.`
-      : 'List the StatefulSets with `kubectl get statefulsets --all-namespaces`.',
+      : 'List the workloads with `kubectl get statefulsets,deployments,daemonsets --all-namespaces`.',
   );
 }
 

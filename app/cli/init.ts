@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { keepError } from '../../src/config/config-issue.js';
 import { NAME } from '../../src/config/name.js';
@@ -6,7 +7,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { SubjectDraft } from '../../src/subject/onboarding.js';
 import { quoteIfNeeded } from '../../src/util/quote.js';
-import { getDefaultConfigFile } from '../config/medic.js';
+import { getDefaultConfigFile, loadMedicConfig } from '../config/medic.js';
 import {
   buildSubjectFromFlags,
   type DiscoveryCliOptions,
@@ -33,15 +34,17 @@ export interface InitOptions extends HostOptions {
   readonly append?: boolean;
   /** The name of a folder in `templates/`. */
   readonly template?: string;
-  /** Where to look for the service in Kubernetes, as `NAMESPACE` or `NAMESPACE/NAME`. */
-  readonly kube?: string;
-  /** A Compose file or the name of a Compose project. */
-  readonly compose?: string;
+  /** Where to look for services in Kubernetes, as `NAMESPACE` or `NAMESPACE/NAME`. */
+  readonly kube?: string | readonly string[];
+  /** Compose files, or the names of Compose projects. */
+  readonly compose?: string | readonly string[];
   /** The URL of the team's Prometheus. No services are drafted then. */
   readonly prometheus?: string;
 }
 
 type Options = InitOptions & DiscoveryCliOptions;
+
+const MAX_SOURCES = 100;
 
 /**
  * Writes a validated starter medic.yaml, and never overwrites a file. If no option says where the service is, it asks,
@@ -106,13 +109,11 @@ async function initFromSource(options: Options, screen: Screen): Promise<number>
 }
 
 async function draftServices(options: Options, screen: Screen): Promise<ConfigDraft> {
-  const { host, inventory, compose, subject } = options;
+  const { host, inventory, compose, kube, subject } = options;
   if ((host ?? inventory) !== undefined) return (await import('./init-host/draft.js')).draftFromHosts(options, screen);
-  if (compose !== undefined) {
-    const { draftComposeSubjects } = await import('./init-compose.js');
-    return { subjects: await draftComposeSubjects({ compose, subject }, screen) };
-  }
-  const { type, sketch } = await discoverSubject(options);
+  if ((compose ?? kube) !== undefined) return { subjects: await draftFromPlatform(options, screen) };
+  const entered = requireDiscoveryTarget('init', options);
+  const [type, sketch] = [entered.type.name, await buildConfigDraft(entered)];
   return { subjects: [{ name: subject ?? toShortName(sketch.name ?? type, 'c'), type, sketch }] };
 }
 
@@ -143,14 +144,23 @@ function printNextSteps(out: string, screen: Screen, needsAccess = false, next =
   screen.err(`next: ${next.map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);
 }
 
-async function discoverSubject(options: Options): Promise<{ type: string; sketch: SubjectDraft }> {
-  const { kube } = options;
-  if (kube === undefined) {
-    const entered = requireDiscoveryTarget('init', options);
-    return { type: entered.type.name, sketch: await buildConfigDraft(entered) };
-  }
-  const { draftFromKubernetes } = await import('./init-kube.js');
-  return draftFromKubernetes({ ...options, kube }, process.env);
+async function draftFromPlatform(options: Options, screen: Screen): Promise<ConfigDraft['subjects']> {
+  const { kube, compose = [], out, append } = options;
+  const sources = kube === undefined ? [compose].flat() : [kube].flat().flatMap((list) => list.split(/, */));
+  if (sources.length > MAX_SOURCES)
+    throw new MedicError('MEDIC_USAGE', `init reads at most ${MAX_SOURCES} namespaces or projects at a time`);
+  const existing = append && existsSync(out) ? (await loadMedicConfig(resolve(out))).subjects : [];
+  const draft =
+    kube === undefined
+      ? (await import('./init-compose.js')).draftComposeSubjects
+      : (await import('./init-kube.js')).draftFromKubernetes;
+  const subjects = await draft(sources, { ...options, existing }, screen);
+  if (subjects.length > 0) return subjects;
+  throw new MedicError(
+    existing.length > 0 ? 'MEDIC_INIT_EXISTS' : 'MEDIC_USAGE',
+    'every service was left out',
+    'No file was changed.',
+  );
 }
 
 async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft> {

@@ -102,17 +102,21 @@ function describeNode(
   const role = findRole(container);
   const isScaled = all.some((other) => other !== container && other.service === service);
   const advertised = role === 'other' ? undefined : findAdvertised(command)?.host;
-  // Use the node's advertised address if it has one. Failing that, use the Compose service name for a TiKV or Redis
-  // node that is its service's only container. In all other cases, use the container name, which cannot clash with a
-  // name in another Compose project.
-  const address = advertised ?? (isScaled || role === 'other' ? name : service);
+  // Peers know a node by its advertised address, or else by its Compose service. A node without peers gets its
+  // container's name, which cannot clash with a name in another Compose project.
+  const isRedis = (one: ComposeContainer) => ['redis', 'sentinel'].includes(findRole(one));
+  const hasPeers = role === 'redis' ? all.filter(isRedis).length > 1 : role !== 'other';
+  const address = advertised ?? (hasPeers && !isScaled ? service : name);
   const shortName = isScaled && name.startsWith(project) ? name.slice(project.length) : service;
   const host = { name: toShortName(shortName, 'c'), address, transport: 'local', container: name } as const;
   return { ...container, role, host: { ...host, ...(sudo && { sudo }) } };
 }
 
+/** For example, `registry:5000/library/redis:7` becomes `redis`. */
+export const getImageName = (image: string): string => image.replace(/@.*/, '').replace(/^.*\//, '').replace(/:.*/, '');
+
 function findRole({ command, image }: ComposeContainer): Role {
-  const imageName = image.replace(/@.*/, '').replace(/^.*\//, '').replace(/:.*/, '');
+  const imageName = getImageName(image);
   const found = ROLES.find(({ program }) => program.test(command)) ?? ROLES.find((one) => one.image.test(imageName));
   if (found) return found.role;
   // Treat a container that uses the Redis image as a server unless it runs a client tool. A server's command need not

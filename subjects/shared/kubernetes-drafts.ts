@@ -1,5 +1,6 @@
-import type { V1Container, V1StatefulSet } from '@kubernetes/client-node';
+import type { V1Container, V1DaemonSet, V1Deployment, V1StatefulSet } from '@kubernetes/client-node';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { getImageName } from './compose-drafts.js';
 import type { TidbCluster } from './pods/observe/objects.js';
 import { findJoinedCluster } from './pods/observe/workload-refs.js';
 
@@ -12,7 +13,24 @@ export interface KubernetesDraft {
   /** The settings specific to the service type, as unindented YAML lines. */
   readonly lines: readonly string[];
   readonly summary: string;
+  /** Set if no pod is meant to run, which Medic would report as an outage. */
+  readonly isScaledToZero?: boolean;
 }
+
+export interface NamespaceContents {
+  readonly statefulSets: readonly V1StatefulSet[];
+  readonly deployments?: readonly V1Deployment[];
+  readonly daemonSets?: readonly V1DaemonSet[];
+  readonly tidbClusters: readonly TidbCluster[];
+}
+
+type WorkloadObject = V1StatefulSet | V1Deployment | V1DaemonSet;
+
+/** The packs whose defaults fit an official image, and the ports on which they do. */
+const PACKS = [
+  { name: 'nginx', image: /^nginx(-unprivileged)?$/, port: /(?<!443)$/ },
+  { name: 'postgresql', image: /^postgres$/, port: /^5432$/ },
+];
 
 /** A container is matched by its command, then by its ports, then by its image. The first match wins. */
 const PROGRAMS = [
@@ -45,16 +63,13 @@ interface Member {
 }
 
 /** StatefulSets of the same kind belong together, unless their `app.kubernetes.io/instance` labels differ. */
-export function draftKubernetesSubjects(
-  namespace: string,
-  found: { readonly statefulSets: readonly V1StatefulSet[]; readonly tidbClusters: readonly TidbCluster[] },
-): KubernetesDraft[] {
+export function draftKubernetesSubjects(namespace: string, found: NamespaceContents): KubernetesDraft[] {
   const operated = new Set(found.tidbClusters.map(getName));
-  const sets = found.statefulSets.filter(
-    (set) =>
-      !set.metadata?.ownerReferences?.some(({ kind, name }) => kind === 'TidbCluster' && operated.has(name)) &&
-      !listContainers(set).some(({ name }) => name === 'medic'),
-  );
+  const isWanted = (object: WorkloadObject) =>
+    !object.metadata?.ownerReferences?.some(({ kind, name }) => kind === 'TidbCluster' && operated.has(name)) &&
+    !listContainers(object).some(({ name }) => name === 'medic');
+  const { deployments = [], daemonSets = [] } = found;
+  const sets = found.statefulSets.filter(isWanted);
   const members = sets.flatMap(listMembers);
   const getGroup = ({ type, set }: Member) => `${type}/${set.metadata?.labels?.['app.kubernetes.io/instance'] ?? ''}`;
   const groups = [...new Set(members.map(getGroup))].map((group) => members.filter((one) => getGroup(one) === group));
@@ -64,7 +79,12 @@ export function draftKubernetesSubjects(
   return [
     ...groupTidbClusters(namespace, found.tidbClusters).map((group) => draftTidbCluster(namespace, group)),
     ...known.map((group) => draftGroup(namespace, group)),
-    ...others.map(draftService),
+    ...others.map((one) => draftService('statefulset', one, getReplicas(one))),
+    // These pods have no lasting names to list as endpoints, so even Redis is drafted as a plain service.
+    ...deployments.filter(isWanted).map((one) => draftService('deployment', one, getReplicas(one))),
+    ...daemonSets
+      .filter(isWanted)
+      .map((one) => draftService('daemonset', one, one.status?.desiredNumberScheduled ?? 1)),
   ];
 }
 
@@ -80,12 +100,11 @@ function listMembers(set: V1StatefulSet): Member[] {
 
 function identifyProgram({ command = [], args = [], image = '', ports = [] }: V1Container) {
   const line = [...command, ...args].join(' ');
-  const imageName = image.replace(/@.*/, '').replace(/^.*\//, '').replace(/:.*/, '');
   return (
     PROGRAMS.find((program) => program.command.test(line)) ??
     // etcd uses PD's port, so that port alone does not identify PD.
     PROGRAMS.find(({ role, port }) => role !== 'pd' && ports.some(({ containerPort }) => containerPort === port)) ??
-    PROGRAMS.find((program) => program.image.test(imageName))
+    PROGRAMS.find((program) => program.image.test(getImageName(image)))
   );
 }
 
@@ -155,21 +174,31 @@ function draftGroup(namespace: string, group: readonly Member[]): KubernetesDraf
         ]
       : ['pd:', ...formatEndpoints(addresses.map((address) => `http://${address}`))],
     summary: `${isRedis ? 'Redis' : 'TiKV'}${withRole('sentinel').length > 0 ? ' with Sentinel' : ''} in ${countPods(sets)}`,
+    isScaledToZero: sets.every((set) => getReplicas(set) === 0),
   };
 }
 
-function draftService(set: V1StatefulSet): KubernetesDraft {
-  const port = listContainers(set)[0]?.ports?.find(({ protocol = 'TCP' }) => protocol === 'TCP')?.containerPort;
+function draftService(
+  kind: 'statefulset' | 'deployment' | 'daemonset',
+  object: WorkloadObject,
+  pods: number,
+): KubernetesDraft {
+  const { image = '', ports = [] } = listContainers(object)[0] ?? {};
+  const port = ports.find(({ protocol = 'TCP' }) => protocol === 'TCP')?.containerPort;
+  const pack = port && PACKS.find((one) => one.image.test(getImageName(image)) && one.port.test(`${port}`));
+  const mayVote = kind === 'statefulset';
   return {
-    name: getName(set),
+    name: getName(object),
     type: 'service',
-    workloads: [`statefulset/${getName(set)}`],
+    workloads: [`${kind}/${getName(object)}`],
     lines: [
+      ...(pack ? [`use: ${pack.name}`] : []),
       ...(port === undefined ? [] : [`port: ${port}`]),
-      '# The minimum number of pods that must stay up during a repair. Set here to a majority of the replicas.',
-      `minUp: ${Math.floor(getReplicas(set) / 2) + 1}`,
+      `# The minimum number of pods that must stay up during a repair.${mayVote ? ' Set here to a majority of the replicas.' : ''}`,
+      `minUp: ${mayVote ? Math.floor(pods / 2) + 1 : Number(pods > 1)}`,
     ],
-    summary: `a service in ${countPods([set])}`,
+    summary: `${pack ? pack.name : 'a service'} in ${formatCountWithNoun(pods, 'pod')}`,
+    isScaledToZero: pods === 0,
   };
 }
 
@@ -187,9 +216,9 @@ const formatEndpoints = (endpoints: readonly string[]) => [
   ...endpoints.map((endpoint) => `    - ${endpoint}`),
 ];
 
-const getName = (object: TidbCluster | V1StatefulSet | undefined) => object?.metadata?.name ?? '';
-const getReplicas = (set: V1StatefulSet) => set.spec?.replicas ?? 1;
-const listContainers = (set: V1StatefulSet) => set.spec?.template.spec?.containers ?? [];
+const getName = (object: TidbCluster | WorkloadObject | undefined) => object?.metadata?.name ?? '';
+const getReplicas = (set: V1StatefulSet | V1Deployment) => set.spec?.replicas ?? 1;
+const listContainers = (object: WorkloadObject) => object.spec?.template.spec?.containers ?? [];
 const countPods = (sets: readonly V1StatefulSet[]) =>
   formatCountWithNoun(
     sets.reduce((sum, set) => sum + getReplicas(set), 0),

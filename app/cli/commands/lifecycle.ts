@@ -71,7 +71,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .option(
       '--host <host>',
       'Draft the systemd services of a host: `local`, or [USER@]HOST[:PORT] over SSH. Can be repeated',
-      (host, earlier: string[] | undefined) => [...(earlier ?? []), host],
+      collect,
     )
     .option('--inventory <path>', 'Draft the systemd services of every host in an Ansible inventory')
     .addOption(
@@ -84,12 +84,17 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
       '--template <name>',
       'Write an entry that uses a pack: etcd, haproxy, mariadb, mysql, nginx, patroni or postgresql',
     )
-    .option('--kube <namespace[/name]>', 'Discover a StatefulSet or a TiDB Operator cluster in Kubernetes')
+    .option(
+      '--kube <namespace[/name]>',
+      'Draft the workloads and TiDB Operator clusters of a Kubernetes namespace. Can be repeated',
+      collect,
+    )
     .option('--kubeconfig <file>', 'Kubeconfig for --kube (default: as for kubectl)')
     .option('--context <name>', 'Kubeconfig context for --kube (default: the current one)')
     .option(
       '--compose <file>',
-      'Discover the nodes of a Docker Compose deployment, given its Compose file or project name',
+      'Draft the services of a Docker Compose project, given its file or name. Can be repeated',
+      collect,
     )
     .addOption(serviceOption('Name for the service (default: its TiUP name, or tikv)'))
     .option('--out <file>', 'Output file; an existing file is never overwritten', 'medic.yaml')
@@ -142,3 +147,5 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .addOption(homeOption())
     .action(run(async () => (await import('../down.js')).down));
 }
+
+const collect = (value: string, earlier: string[] = []): string[] => [...earlier, value];

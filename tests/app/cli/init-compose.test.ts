@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { listComposeContainers } from '../../../app/cli/compose-containers.js';
+import { keepNewServices } from '../../../app/cli/init-compose.js';
 import { parseMedicConfig } from '../../../app/config/medic.js';
 import { renderMedicConfig } from '../../../src/config/render-config.js';
 import { EMPTY_OUTCOME, type Host } from '../../../src/host/host.js';
@@ -37,6 +38,25 @@ describe('the draft medic.yaml for a Compose project', () => {
         ],
       },
     ]);
+  });
+
+  it.each([
+    [['redis'], ['shop-redis', 'shop-web', 'blog-redis', 'blog-web']],
+    [
+      ['redis', 'replica'],
+      ['shop-redis', 'shop-web', 'blog-web'],
+    ],
+  ])('never lets two projects with the services %j share an address', (servers, names) => {
+    const drafts = ['shop', 'blog', 'shop'].flatMap((project) => {
+      const containers = [...servers, 'web'].map((service) =>
+        container(service, service === 'web' ? 'nginx' : 'redis-server', { project, name: `${project}-${service}-1` }),
+      );
+      return draftFromCompose(containers, { name: project, sudo: false }).subjects;
+    });
+    const reasons: string[] = [];
+    const text = renderMedicConfig({ subjects: keepNewServices(drafts, [], { err: (line) => reasons.push(line) }) });
+    expect(parseMedicConfig({ path: '/etc/medic.yaml', text }).subjects.map(({ name }) => name)).toEqual(names);
+    expect(reasons).toHaveLength(drafts.length - names.length);
   });
 
   it('distinguishes servers, Sentinels and other services, and copies no password', () => {

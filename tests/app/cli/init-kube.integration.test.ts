@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
@@ -8,7 +8,11 @@ import { runCli } from './command-runner.js';
 
 const buildSet = (name: string, containerPort: number, metadata = {}) => ({
   metadata: { name, ...metadata },
-  spec: { serviceName: name, replicas: 3, template: { spec: { containers: [{ name, ports: [{ containerPort }] }] } } },
+  spec: {
+    serviceName: name,
+    replicas: 3,
+    template: { spec: { containers: [{ name, image: name, ports: [{ containerPort }] }] } },
+  },
 });
 
 const LISTS: Readonly<Record<string, readonly object[]>> = {
@@ -17,6 +21,14 @@ const LISTS: Readonly<Record<string, readonly object[]>> = {
     buildSet('sentinel', 26379),
     buildSet('web', 80),
   ],
+  '/apis/apps/v1/namespaces/blog/statefulsets': [],
+  '/apis/apps/v1/namespaces/blog/deployments': [
+    buildSet('web', 80),
+    buildSet('nginx', 8080),
+    { ...buildSet('old', 80), spec: { ...buildSet('old', 80).spec, replicas: 0 } },
+  ],
+  '/apis/apps/v1/namespaces/blog/daemonsets': [buildSet('logs', 2020)],
+  '/apis/apps/v1/namespaces/huge/statefulsets': Array.from({ length: 501 }, (_, index) => buildSet(`s${index}`, 80)),
   '/apis/apps/v1/namespaces/empty/statefulsets': [],
   '/apis/apps/v1/namespaces/db/statefulsets': [
     buildSet('basic-pd', 2379, { ownerReferences: [{ kind: 'TidbCluster', name: 'basic' }] }),
@@ -66,6 +78,30 @@ describe('medic init --kube', () => {
     ]);
   });
 
+  it.each([[['--kube', 'shop', '--kube', 'blog']], [['--kube', 'shop,blog']]])(
+    'drafts every workload of %j',
+    async (args) => {
+      const { err } = await init(...args);
+      expect((await loadMedicConfig(out)).subjects).toMatchObject([
+        { name: 'redis' },
+        { name: 'shop-web', minUp: 2 },
+        { name: 'blog-web', minUp: 1, kubernetes: { namespace: 'blog', workloads: ['deployment/web'] } },
+        { name: 'nginx', use: 'nginx', port: 8080 },
+        { name: 'logs', kubernetes: { workloads: ['daemonset/logs'] } },
+      ]);
+      expect(err).toMatch(/left out the deployments of shop.*left out blog\/old/s);
+    },
+  );
+
+  it('appends only what is new, and keeps every line of the file', async () => {
+    await init('--kube', 'shop/web,shop/redis');
+    const before = readFileSync(out, 'utf8').split('\n');
+    await init('--kube', 'shop,blog/web', '--append');
+    expect((await loadMedicConfig(out)).subjects.map(({ name }) => name)).toEqual(['web', 'redis', 'blog-web']);
+    expect(readFileSync(out, 'utf8').split('\n')).toEqual(expect.arrayContaining(before));
+    expect((await init('--kube', 'shop', '--append')).err).toContain('MEDIC_INIT_EXISTS');
+  });
+
   it('prefers --kubeconfig and --context', async () => {
     process.env.KUBECONFIG = join(folder, 'other');
     await init('--kube', 'db', '--kubeconfig', kubeconfig, '--context', 'staging');
@@ -75,7 +111,7 @@ describe('medic init --kube', () => {
   });
 
   it.each([
-    [['--kube', 'shop'], 2, /2 services.*--kube shop\/redis.*--kube shop\/web/s],
+    [['--kube', 'huge'], 2, /501 services.*at most 500/s],
     [['--kube', 'shop/wep'], 2, /named wep.*--kube shop\/web/s],
     [['--kube', 'empty'], 2, /has no StatefulSet/],
     [['--kube', 'secret'], 4, /MEDIC_SERVICE_UNREADABLE.*403.*forbidden/s],
