@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { isSeq, parseDocument } from 'yaml';
+import { isSeq } from 'yaml';
 import { MedicError } from '../../src/domain/errors.js';
 import { packageRoot } from '../../src/util/package-root.js';
-import { addToList, editConfig } from '../config/edit-config.js';
+import { addToList, editConfig, parseForEditing } from '../config/edit-config.js';
 import { loadMedicConfig, parseMedicConfig } from '../config/medic.js';
 
 export const listTemplates = async (): Promise<string[]> => (await readdir(join(packageRoot(), 'templates'))).sort();
@@ -43,7 +43,7 @@ export async function writeDraft(text: string, { out, append }: { out: string; a
 
 async function appendServices(text: string, file: string): Promise<void> {
   const taken = (await loadMedicConfig(file)).subjects.map(({ name }) => name);
-  const draft = parseDocument(text);
+  const draft = parseForEditing(text);
   const clash = draft.toJS().subjects.find(({ name }: { name: string }) => taken.includes(name));
   if (clash)
     throw new MedicError(

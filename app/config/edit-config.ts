@@ -4,6 +4,15 @@ import { parseMedicConfig } from './medic.js';
 
 type Path = readonly (string | number)[];
 
+/** An indented comment that is followed by top-level comments, and then by a top-level key or the end of the file. */
+const LAST_COMMENT_OF_BLOCK = /^ +#.*\n(?=\n*#.*(?:\n(?:#.*)?)*(?:\n\w|(?![\s\S])))/gm;
+
+/** The parser joins adjacent comments, and would indent them all as the first. A temporary key keeps them apart. */
+export const parseForEditing = (text: string): Document =>
+  parseDocument(
+    text.replaceAll('\r\n', '\n').replace(LAST_COMMENT_OF_BLOCK, (line, at) => `${line}end-of-block-${at}:\n`),
+  );
+
 /** Adds items to a list, which is created if it is missing. */
 export function addToList(document: Document, path: Path, items: readonly unknown[]): void {
   if (!isSeq(document.getIn(path))) document.setIn(path, document.createNode([]));
@@ -21,9 +30,9 @@ export const addToConfigList = (file: string, locate: (document: Document) => Pa
  * @throws MedicError `MEDIC_CONFIG_*` if the result would be invalid. The file is then left unchanged.
  */
 export async function editConfig(file: string, edit: (document: Document) => void): Promise<boolean> {
-  const document = parseDocument(await readFile(file, 'utf8'));
+  const document = parseForEditing(await readFile(file, 'utf8'));
   edit(document);
-  const text = document.toString({ lineWidth: 0 });
+  const text = document.toString({ lineWidth: 0 }).replace(/^end-of-block-\d+:\n/gm, '');
   parseMedicConfig({ path: file, text });
   try {
     // Written in place, so that the file keeps its owner and mode, and a bind mount of it sees the change.
