@@ -3,6 +3,7 @@ import { type Call, ESTATE_API, type HttpCall, type ShellCall } from '../src/dom
 import { DIFF_API } from '../src/domain/drift/comparison.js';
 import { parseDiffPath } from '../src/drift/diff-api.js';
 import { classify, parseCommand } from '../src/policy/classify.js';
+import { redirectKubectl } from '../src/policy/kubectl.js';
 import { explainUnknownService, findVisibleService, listVisibleServices, SEARCH_ADVICE } from './estate.js';
 import { listPlaces, listResidents, omitHiddenToolHosts, type Resident, surveyHosts } from './host-sight.js';
 import { formatNames, getDescribedService, hasNeighbours, listApis } from './neighbours.js';
@@ -20,6 +21,8 @@ export interface Route {
   readonly residents: readonly Resident[];
   /** Set if several services on the host could have answered, so that the response is not about `owner`. */
   readonly isShared?: boolean;
+  /** The request that answers a command instead of a host. */
+  readonly request?: HttpCall;
   /** Set if the query must not run. */
   readonly refusal?: QueryFailure;
   /** What would work instead, for a query that gets no response. */
@@ -38,6 +41,10 @@ export function routeQuery(deps: RouteDeps, from: string, call: Call): Route {
   const named = findVisibleService(contexts, from, name);
   if (!named) return refuse(own, explainUnknownService(contexts, from, name));
   if (call.kind === 'http') return routeHttp(contexts, own, named, call);
+  const request = redirectKubectl(call, named.subject.tools, named.hosts.keys());
+  const isHost = () =>
+    own.otherHosts?.hosts.has(call.host) || listServicesWithHost(contexts, own, call.host).length > 0;
+  if (request.kind === 'http' && !isHost()) return { ...routeHttp(contexts, own, named, request), request };
   const route = named === own ? routeShell(deps, own, call) : routeElsewhere(deps, own, [named], call);
   return { ...route, owner: omitHiddenToolHosts(contexts, from, route.owner) };
 }

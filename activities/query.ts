@@ -175,6 +175,10 @@ async function runQuery(deps: QueryDeps, route: TicketRoute, call: Call): Promis
       body: '',
       ...route.refusal,
     };
+  if (route.request) {
+    const response = await runHttpQuery(deps, route, route.request);
+    return { ...response, exit: response.exit && (isSuccessful(route.request, response) ? 0 : 1) };
+  }
   return call.kind === 'shell' ? runShellQuery(deps, route.owner, call) : runHttpQuery(deps, route, call);
 }
 

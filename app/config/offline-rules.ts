@@ -30,13 +30,15 @@ export async function loadOfflineRules({
   const { subjects } = await loadMedicConfig(config, await knownNames());
   const known = await Promise.all(
     subjects.map(async (fleetSubject) => ({
+      // A service in pods has no host, so it is chosen by its own name.
+      inPods: 'kubernetes' in fleetSubject ? fleetSubject.name : undefined,
       hosts: fleetSubject.hosts.flatMap(({ name, address }) => [name, address]),
       rules: withToolRules(
         await getSubjectType(fleetSubject.type).rules(
           fleetSubject,
           openJsonStore(home, `subjects/${fleetSubject.name}.json`),
         ),
-        openTools(getSubjectTools(fleetSubject), process.env),
+        openTools(getSubjectTools(fleetSubject), process.env, { own: fleetSubject, all: subjects }),
       ),
     })),
   );
@@ -48,12 +50,17 @@ export async function loadOfflineRules({
   };
   const lab = await SUBJECT_TYPES[0].describe();
   return (host) => {
-    const found = host === undefined ? known[0] : known.find(({ hosts }) => hosts.includes(host));
-    if (found) return { host: host ?? found.hosts[0] ?? 'hosts', rules: { ...found.rules, hosts: found.hosts, self } };
+    const found =
+      host === undefined ? known[0] : known.find(({ hosts, inPods }) => hosts.includes(host) || inPods === host);
+    if (found)
+      return {
+        host: host ?? found.hosts[0] ?? found.inPods ?? 'hosts',
+        rules: { ...found.rules, hosts: found.hosts, self },
+      };
     if (host !== undefined && host !== 'lab')
       throw unknownHostError(
         host,
-        known.flatMap(({ hosts }) => hosts),
+        known.flatMap(({ hosts, inPods = [] }) => hosts.concat(inPods)),
       );
     return {
       host: 'lab',

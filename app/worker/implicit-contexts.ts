@@ -56,7 +56,9 @@ export class EstateContexts extends Map<string, SubjectContext> {
     const { name, environment } = implicit;
     const { open: own, isClosed } = openImplicitSubject(implicit, this, deps);
     const hosts = implicit.host ? [implicit.host] : [];
-    const tools = this.#tools.get(implicit.tools) ?? openTools(implicit.tools, deps.env);
+    const tools =
+      this.#tools.get(implicit.tools) ??
+      openTools(implicit.tools, deps.env, { own: { name, environment }, all: settings.subjects });
     this.#tools.set(implicit.tools, tools);
     const access = { name: 'access', promptContext: isClosed ? undefined : describeAccess(hosts) };
     const compared = openDrift(attach(own, { contribution: access }), { ...deps, onWarnings: undefined });

@@ -134,7 +134,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
 
     return attachTools(
       { ...open, fileRepairs: openRepairs(open, config) },
-      config ? openTools(getSubjectTools(config), env) : [],
+      config ? openTools(getSubjectTools(config), env, { own: config, all: subjects }) : [],
     );
   }
 

@@ -2,6 +2,7 @@ import type { PodSettings } from '../config/kubernetes.js';
 import type { ToolsConfig } from '../config/tools.js';
 import { createAlertmanager } from './alertmanager.js';
 import { createKubernetes } from './kubernetes.js';
+import { buildScope, type ScopedService } from './kubernetes-scope.js';
 import { createLoki } from './loki.js';
 import { createMcpTool } from './mcp.js';
 import { createPrometheus } from './prometheus.js';
@@ -22,10 +23,11 @@ export function getSubjectTools({
 export const openTools = (
   { prometheus, alertmanager, loki, kubernetes, mcp = [] }: ToolsConfig,
   env: NodeJS.ProcessEnv,
+  sight?: { readonly own: ScopedService; readonly all: readonly ScopedService[] },
 ): readonly Tool[] => [
   ...(prometheus ? [createPrometheus(prometheus, env)] : []),
   ...(alertmanager ? [createAlertmanager(alertmanager, env)] : []),
   ...(loki ? [createLoki(loki, env)] : []),
-  ...(kubernetes ? [createKubernetes(kubernetes, env)] : []),
+  ...(kubernetes ? [createKubernetes(kubernetes, env, sight && buildScope(kubernetes, sight.own, sight.all))] : []),
   ...mcp.map((server) => createMcpTool(server, env)),
 ];

@@ -1,6 +1,7 @@
 import type { Call } from '../../domain/diagnosis/query.js';
 import { restrictedQuery } from '../classifier.js';
 import { type Classification, type ClassificationRules, classify } from '../classify.js';
+import { redirectKubectl } from '../kubectl.js';
 import { planFilters } from './plan.js';
 
 /**
@@ -10,8 +11,11 @@ import { planFilters } from './plan.js';
  * @param runsAs - A `query` has its sources redacted first. A `step` of a plan runs exactly as written.
  */
 export function classifyChosenCall(call: Call, rules: ClassificationRules, runsAs: 'query' | 'step'): Classification {
-  const found = classify(call, rules);
-  if (call.kind !== 'shell' || found.worst.kind !== 'read') return found;
+  const sent = runsAs === 'query' ? redirectKubectl(call, rules.toolApis, rules.hosts) : call;
+  const found = classify(sent, rules);
+  if (call.kind !== 'shell') return found;
+  if (sent !== call) return { ...found, parts: found.parts.map((part) => ({ ...part, text: call.command })) };
+  if (found.worst.kind !== 'read') return found;
   const plan = planFilters(call.command);
   if (plan.kind === 'direct' || (plan.kind === 'staged' && runsAs === 'query')) return found;
   const worst = restrictedQuery(

@@ -145,7 +145,7 @@ describe('a Kubernetes API server', () => {
         const reached = { url: server.url, token: { env: 'MEDIC_TEST_ACCOUNT' }, tls: { ca: { file: server.ca } } };
         const tools = Tools.parse({ kubernetes: { ...subject?.tools?.kubernetes, ...reached } });
 
-        const { tell, ask, subjectContext } = createQueryHelpers(tools);
+        const { tell, ask, reply, subjectContext } = createQueryHelpers(tools);
         expect(await tell(`kubernetes GET ${PODS}`)).toBe(
           `e1 kubernetes GET ${PODS} -> 1 pod: basic-tikv-2 0/1 CrashLoopBackOff 12 (see kubectl get --namespace ${NAMESPACE} pods)`,
         );
@@ -160,6 +160,19 @@ describe('a Kubernetes API server', () => {
         const pod = await ask({ kind: 'http', api: 'kubernetes', method: 'GET', path: `${PODS}/basic-tikv-2` });
         expect(pod.head).toMatch(/^NAME +READY +STATUS/);
         expect(pod.head).not.toContain('hunter2');
+        const kubectl = (words: string) => ask({ kind: 'shell', host: 'basic-tikv-2', command: `kubectl ${words}` });
+        const described = await reply({
+          kind: 'shell',
+          host: 'basic-tikv-2',
+          command: 'kubectl describe po basic-tikv-2',
+        });
+        expect(described.body).toMatch(/name: PASSWORD.*CrashLoopBackOff.*Events:.*Back-off restarting/s);
+        expect(described.body).not.toContain('hunter2');
+        expect(await kubectl("get TiKVGroup tikv -o jsonpath='{.status.conditions[*].type}'")).toMatchObject({
+          exit: 0,
+          head: 'Ready',
+        });
+        expect(await kubectl('get pod missing')).toMatchObject({ exit: 1 });
 
         await withKubelet(server, async () => {
           expect(await tell(`kubernetes GET ${PODS}/basic-tikv-2/log?tailLines=50`)).toContain(
