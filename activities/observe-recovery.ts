@@ -12,7 +12,7 @@ import { isInquiry } from '../src/domain/ticket/inquiry.js';
 import { getLastDiagnosis, getLastRecovery } from '../src/domain/ticket/manual-fix.js';
 import { getIncidentStart, listAllViolations, type Ticket } from '../src/domain/ticket/ticket.js';
 import { planRepeat } from '../src/drift/rules/repeat.js';
-import type { NodeDescription } from '../src/subject/members.js';
+import type { WatchedNode } from '../src/subject/type.js';
 import { findVisibleService, listVisibleServices } from './estate.js';
 import { listFailingFingerprints, listUnknownChecks } from './health.js';
 import { listPlaces, listResidents, surveyHosts } from './host-sight.js';
@@ -59,12 +59,13 @@ async function selectNodes(
   context: SubjectContext,
   symptoms: Symptoms,
   targets: readonly Target[],
-): Promise<readonly NodeDescription[]> {
+): Promise<readonly WatchedNode[]> {
   const isOwn = context.subject.name === symptoms.subject;
   const violations = isOwn ? listAllViolations(symptoms) : [];
   const names = new Set([...targets, ...violations.flatMap(({ target, involves = [] }) => [target, ...involves])]);
   const survey = isOwn ? null : surveyHosts(contexts, symptoms.subject);
-  const all = ((await context.listNodes?.()) ?? []).filter(({ host }) => survey?.isOpen(context, host) ?? true);
+  const nodes = await (context.recoveries?.listNodes?.() ?? context.listNodes?.());
+  const all = (nodes ?? []).filter(({ host }) => survey?.isOpen(context, host) ?? true);
   const named = [...names].flatMap((name) => all.find((one) => one.name === name) ?? []);
   const down = all.filter(({ isUp }) => !isUp);
   return [...new Set(named.length === 0 ? [...down, ...all] : [...named, ...(violations.some(isAlert) ? down : [])])];

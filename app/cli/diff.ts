@@ -59,7 +59,7 @@ function buildSections(comparison: Comparison): readonly Section[] {
     gaps !== null && hasBasis && (isCutShort || differences.length === 0) ? [toOneLine(gaps, LIMITS.lineLength)] : [];
   const none = hasBasis && !isCutShort ? ['no differences in the items checked'] : [];
   return [
-    ['node', [`${node} on ${host}, process ${process}`, describeBasis(comparison)]],
+    ['node', [host === null ? node : `${node} on ${host}, process ${process}`, describeBasis(comparison)]],
     ['errors', errors],
     ['differs', [...caveat, ...(differences.length === 0 ? none : differences)]],
     ['elsewhere', related],

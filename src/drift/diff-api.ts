@@ -34,7 +34,10 @@ const RULES_VERSION = 'drift-6';
 
 const MAX_NODES_FOR_ALERT = 3;
 
-const NODE_PATH = /^\/nodes\/[^/?]+$/;
+export const DIFF_USAGE = `the ${DIFF_API} API only has /nodes/NODE and /nodes/NODE?fact=KIND NAME`;
+
+/** A workload is named `kind/name`. */
+const NODE_PATH = /^\/nodes\/((deployment|statefulset|daemonset)\/)?[^/?]+$/;
 
 export function parseDiffPath(
   path: string,
@@ -45,7 +48,7 @@ export function parseDiffPath(
   }
   const isPeerCheck = path.endsWith(PEER_CHECK_SUFFIX);
   const [, node, key, line, faulty] =
-    /^\/nodes\/([^/?]+)(?:\?fact=(.+?)(?:&line=(.+)|&faulty=(.+))?)?$/s.exec(
+    /^\/nodes\/((?:(?:deployment|statefulset|daemonset)\/)?[^/?]+)(?:\?fact=(.+?)(?:&line=(.+)|&faulty=(.+))?)?$/s.exec(
       isPeerCheck ? path.slice(0, -PEER_CHECK_SUFFIX.length) : path,
     ) ?? [];
   try {

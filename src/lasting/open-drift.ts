@@ -14,7 +14,7 @@ import { failure } from '../domain/result.js';
 import { NodeComparer } from '../drift/compare/comparer.js';
 import type { NodeInCluster } from '../drift/compare/related.js';
 import { serializeComparison } from '../drift/compare/serialize.js';
-import { contributeDiff, parseDiffPath } from '../drift/diff-api.js';
+import { contributeDiff, DIFF_USAGE, isDiffCall, parseDiffPath } from '../drift/diff-api.js';
 import { FaultSnapshots } from '../drift/recovery/watch.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from '../drift/snapshot/keeper.js';
 import { NodeSecrets } from '../drift/snapshot/node-secrets.js';
@@ -69,6 +69,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const { subject, observer, hosts } = open;
   if (!subject.describeNodes || hosts.size === 0) return open;
   const { now, secrets, watch, interval } = deps;
+  const hasPods = subject.tools?.includes(DIFF_API);
   const describeNodes = (state: unknown) => listNodes(open, state);
   const store = interval === 'off' ? NO_BASELINES : openBaselineStore(deps.objects, subject.name);
   const closing = new AbortController();
@@ -161,10 +162,11 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     return response;
   };
 
-  const answer = async ({ path }: HttpCall, signal?: AbortSignal): Promise<HttpResult> => {
-    const request = parseDiffPath(path);
-    if (!request) return toFailure(`the ${DIFF_API} API only has /nodes/NODE and /nodes/NODE?fact=KIND NAME`);
+  const answer = async (call: HttpCall, signal?: AbortSignal): Promise<HttpResult> => {
+    const request = parseDiffPath(call.path);
+    if (!request) return toFailure(DIFF_USAGE);
     const target = await findNode(request.node, signal);
+    if (hasPods && (!target || request.fact?.kind === 'object')) return observer.http(call, signal);
     if (!target)
       return {
         status: null,
@@ -186,13 +188,14 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   };
 
   return attach(open, {
-    contribution: contributeDiff(),
+    contribution: hasPods ? { name: 'host-diff', ownsCall: isDiffCall } : contributeDiff(),
     ...(interval !== 'off' && { recoveries }),
     async readSecrets(host) {
       if (host !== undefined) await nodeSecrets.refresh(host, now(), () => readNewNodes(host));
       return nodeSecrets.list(host);
     },
     onSample(state, results) {
+      open.onSample?.(state, results);
       const nodes = describeNodes(state);
       history?.onSample(nodes);
       if (interval === 'off') return;

@@ -12,6 +12,7 @@ import type { CheckResult, Violation } from '../domain/monitor/violation.js';
 import type { ProfileName } from '../domain/profile.js';
 import type { Result } from '../domain/result.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
+import type { ObjectStore } from '../evidence/object-store.js';
 import type { Host } from '../host/host.js';
 import type { Env } from '../util/env.js';
 import type { CheckOnTarget, RecordedCheck } from './check-outcome.js';
@@ -37,6 +38,8 @@ export interface OpenDeps {
    * exits.
    */
   readonly podMemory?: SubjectStateStore;
+  /** Keeps the key for hashed values, and how workloads looked during faults. */
+  readonly objects?: ObjectStore;
   readonly warn: (why: string) => void;
   readonly now: () => number;
   /**
@@ -182,9 +185,13 @@ export interface RecoveryRequest extends TicketFault {
   readonly signal: AbortSignal;
 }
 
-export interface RecoveryWatch {
+export type WatchedNode = Pick<NodeDescription, 'name' | 'host' | 'isUp'>;
+
+export interface RecoveryWatch<Node extends WatchedNode = WatchedNode> {
+  /** Lists what is compared, if that is not the service's nodes on hosts. */
+  listNodes?(): Promise<readonly Node[]>;
   /** Stores the first reading of a node during a fault. If there is none yet, `mayRead` allows one. */
-  keep(node: NodeDescription, fault: TicketFault, mayRead: boolean): Promise<void>;
+  keep(node: Node, fault: TicketFault, mayRead: boolean): Promise<void>;
   listKept(fault: TicketFault): Promise<readonly Target[]>;
-  observe(node: NodeDescription, request: RecoveryRequest): Promise<RecoveredNode>;
+  observe(node: Node, request: RecoveryRequest): Promise<RecoveredNode>;
 }

@@ -38,8 +38,8 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
   const edits = unique(nodes.flatMap(({ differences }) => differences.flatMap(showDifference)));
   const events = unique(
     nodes
-      .flatMap(({ host, restarts, commands }) => [
-        ...restarts.map((one) => ({ ...one, text: `${host}: ${describeEvent(one)}` })),
+      .flatMap(({ host, node, restarts, commands }) => [
+        ...restarts.map((one) => ({ ...one, text: `${host ?? node}: ${describeEvent(one)}` })),
         ...commands.map(({ at, by, command }) => ({ at, text: `${host}: ${by} ran sudo ${command}` })),
       ])
       .sort((a, b) => a.at.localeCompare(b.at))
@@ -59,6 +59,9 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
     changes.length > 0
       ? `recovered after ${joinFirst(unique(changes))}`
       : `${nothing}${events.length > 0 ? '; the journal shows other work on the host' : ''}`;
+  const scope = nodes.some((node) => node.brokenAt && node.host !== null)
+    ? 'startup files, settings, processes, network and firewall'
+    : 'the workload, its pods and the objects that it depends on';
   // The journal covers the whole host, so it is a lead only if the nodes show nothing.
   const clues = changes.length > 0 ? [...edits, ...ended] : events;
   return {
@@ -66,9 +69,7 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
     details: [
       ...seen.slice(0, MAX_LINES),
       ...(seen.length > MAX_LINES ? [`and ${seen.length - MAX_LINES} more`] : []),
-      ...(brokenAt && changes.length === 0
-        ? [`Compared with ${time(brokenAt)}: startup files, settings, processes, network and firewall`]
-        : []),
+      ...(brokenAt && changes.length === 0 ? [`Compared with ${time(brokenAt)}: ${scope}`] : []),
       ...unique(gaps),
       ...describeAgreement(ticket),
     ],
@@ -99,18 +100,21 @@ const describeEvent = ({ action, unit, isAutomatic }: UnitEvent): string =>
 function nameDifference({ kind, name, current, healthy }: Difference): string {
   const label = kind === 'iptables' || kind === 'nftables' ? 'firewall rule' : kind;
   const thing = toOneLine(
-    kind === 'file' || kind === 'entry' ? name : `the ${label} ${name.startsWith('/') ? 'of ' : ''}${name}`,
+    kind === 'file' || kind === 'entry' || kind === 'object'
+      ? name
+      : `the ${label} ${name.startsWith('/') ? 'of ' : ''}${name}`,
     MAX_LINE_CHARS / 2,
   );
   if (current === null || healthy === null) return `the ${healthy === null ? 'removal' : 'addition'} of ${thing}`;
   return kind === 'file' ? `an edit of ${thing}` : `a change to ${thing}`;
 }
 
-function showDifference({ kind, name, current, healthy, hunks }: Difference): readonly string[] {
+function showDifference({ kind, name, current, healthy, hunks, changedBy }: Difference): readonly string[] {
   const show = (lines: readonly string[]) => toOneLine(lines.join(' / '), MAX_LINE_CHARS / 3) || '(nothing)';
-  if (!hunks) return [`${kind} ${name}: ${current ?? 'absent'} -> ${healthy ?? 'absent'}`];
+  const by = changedBy ? ` (by ${changedBy})` : '';
+  if (!hunks) return [`${kind} ${name}: ${current ?? 'absent'} -> ${healthy ?? 'absent'}${by}`];
   return hunks
     .slice(0, MAX_LINES_PER_FILE + 1)
-    .map((one) => `${name}:${one.line}: ${show(one.current)} -> ${show(one.healthy)}`)
+    .map((one) => `${name}:${one.line}: ${show(one.current)} -> ${show(one.healthy)}${by}`)
     .fill(`${name}: and more`, MAX_LINES_PER_FILE);
 }

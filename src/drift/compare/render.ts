@@ -11,7 +11,7 @@ import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { formatAge } from '../../domain/text/age.js';
 import { escapeControls, toOneLine, truncateText } from '../../domain/text/plain-text.js';
 import { rankDifferences } from '../rank/rank.js';
-import { describeSpaceUser, describeSyntaxError, hasRedactedChange } from '../rules/describe.js';
+import { describeSpaceUser, describeSyntaxError, hasRedactedChange, listOrigin } from '../rules/describe.js';
 import { getExposure, isSameChange } from '../rules/same-change.js';
 
 export interface RenderLimits {
@@ -175,6 +175,7 @@ export function describeDifference(difference: Difference): string {
     ...(movedTo ? [`now at ${movedTo}`] : []),
     ...(targetAccess ? [`its target is ${targetAccess.current} instead of ${targetAccess.healthy}`] : []),
     ...(filledBy ? [describeSpaceUser(filledBy)] : []),
+    ...(kind === 'object' ? listOrigin(difference) : []),
     ...(wasHealthyWith ? ['the node was healthy with this value'] : []),
   ];
   return `${kind} ${name}: ${describeChange(difference)}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
@@ -187,7 +188,7 @@ function describeChange({ kind, healthy, current, basis, hunks }: Difference): s
   if (current === null) return isOwn ? 'missing' : 'missing, but present on its peers';
   if (healthy === null)
     return `${isOwn ? 'new' : 'not on its peers'}${current === 'present' || hunks ? '' : `, ${current}`}`;
-  if (hunks && kind === 'file') {
+  if (hunks && (kind === 'file' || kind === 'object')) {
     const keys = take([...new Set(hunks.flatMap((hunk) => hunk.keys ?? []))], MAX_NAMED_KEYS);
     const lines = take([...new Set(hunks.map(({ line }) => line))], MAX_NAMED_KEYS);
     const place =

@@ -46,7 +46,18 @@ export function compareReadings(
   };
   const isLate = ({ kind, name }: Difference) =>
     kind === 'file' && (healthy.inodes[name]?.modifiedAtMs ?? 0) - offsetMs > toMs;
-  const changes = all.filter((one) => !isConsequence(one) && !isLate(one));
+  return limitChanges(
+    all.filter((one) => !isConsequence(one)),
+    isLate,
+  );
+}
+
+/** Keeps as much as a ticket has room for, and nothing that was written after the recovery. */
+export function limitChanges(
+  all: readonly Difference[],
+  isLate: (difference: Difference) => boolean,
+): Pick<NodeRecovery, 'differences' | 'notChecked'> {
+  const changes = all.filter((one) => !isLate(one));
   const kept = changes.slice(0, MAX_DIFFERENCES);
   const isLong = (one: Difference) => JSON.stringify(one).length > MAX_DIFFERENCE_CHARS;
   const omitted = changes.length - MAX_DIFFERENCES;

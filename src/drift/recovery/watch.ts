@@ -1,4 +1,3 @@
-import { gunzipSync, gzipSync } from 'node:zlib';
 import { describeWholeHost } from '../../domain/drift/comparison.js';
 import { describeUnreadNode, type NodeRecovery, type RecoveredNode } from '../../domain/drift/recovery.js';
 import type { Target } from '../../domain/ids.js';
@@ -15,6 +14,7 @@ import { Records } from '../snapshot/records.js';
 import type { BaselineStore } from '../snapshot/store.js';
 import { compareReadings, type FaultReading, inferStart, listResumed, listSuspects } from './changes.js';
 import { buildJournalCommand, MAX_ENTRIES, type Period, parseJournal } from './journal.js';
+import { FaultStore } from './store.js';
 
 interface WatchDeps extends CollectDeps {
   readonly service: string;
@@ -25,8 +25,6 @@ interface WatchDeps extends CollectDeps {
   readonly canReload: (node: Target) => Promise<boolean>;
 }
 
-const FOLDER = 'snapshots/_faults';
-const KEPT_MS = 14 * 86_400_000;
 const MAX_RECENT = 10;
 const MAX_EVENTS = 10;
 const MAX_COMMAND_CHARS = 200;
@@ -35,12 +33,14 @@ const GRACE_MS = 2_000;
 const JOURNAL = 'reloads and sudo commands';
 
 /** Keeps a ticket's first reading of each node, and compares it with the node after the recovery. */
-export class FaultSnapshots implements RecoveryWatch {
+export class FaultSnapshots implements RecoveryWatch<NodeDescription> {
+  readonly #kept: FaultStore<FaultReading>;
   readonly #deps: WatchDeps;
   #recent: readonly FaultReading[] = [];
 
   constructor(deps: WatchDeps) {
     this.#deps = deps;
+    this.#kept = new FaultStore(deps.objects, deps.service);
   }
 
   /** Receives what comparisons read, so that most nodes need no further read. */
@@ -51,28 +51,25 @@ export class FaultSnapshots implements RecoveryWatch {
   }
 
   async keep(node: NodeDescription, fault: TicketFault, mayRead: boolean): Promise<void> {
-    const { objects, store, limit, signal, now } = this.#deps;
-    if (await this.#load(node, fault)) return;
+    const { store, limit, signal, now } = this.#deps;
+    if (await this.#kept.read(node.name, fault)) return;
     if (mayRead && !this.#findRecent(node, fault)) {
       const known = listKnownDependencies((await store.read(node)) ?? undefined, { isOwn: true });
       await limit(async () => this.onRead(await collect(node, { known, readsErrors: true, signal }, this.#deps)));
     }
     const reading = this.#findRecent(node, fault);
     if (!reading || signal.aborted) return;
-    await objects.write(`${FOLDER}/${this.#getName(fault, node.name)}`, gzipSync(JSON.stringify(reading)));
-    await objects.removeOlder(FOLDER, now() - KEPT_MS);
+    await this.#kept.write(node.name, fault, reading, now());
   }
 
-  async listKept(fault: TicketFault): Promise<readonly Target[]> {
-    const prefix = this.#getName(fault, '');
-    const names = await this.#deps.objects.list(FOLDER);
-    return names.flatMap((name) => (name.startsWith(prefix) ? decodeURIComponent(name.slice(prefix.length)) : []));
+  listKept(fault: TicketFault): Promise<readonly Target[]> {
+    return this.#kept.list(fault);
   }
 
   async observe(node: NodeDescription, request: RecoveryRequest): Promise<RecoveredNode> {
     const { service, store } = this.#deps;
     const { since, until, signal } = request;
-    const kept = (await this.#load(node, request)) ?? this.#findRecent(node, request);
+    const kept = (await this.#kept.read(node.name, request)) ?? this.#findRecent(node, request);
     const broken = kept && kept.snapshot.at < until ? kept : undefined;
     const latest = (await store.read(node))?.latest ?? broken?.snapshot;
     const known = listKnownDependencies(latest && { atStart: broken?.snapshot ?? latest, latest }, { isOwn: true });
@@ -141,22 +138,7 @@ export class FaultSnapshots implements RecoveryWatch {
     return new Records((await runAndCollect(host, { ...request, canShareConnection: true }, signal)).output);
   }
 
-  #getName({ ticket }: TicketFault, node: Target): string {
-    return [ticket, this.#deps.service, node].map(encodeURIComponent).join('@');
-  }
-
   #findRecent({ name }: NodeDescription, { since }: TicketFault): FaultReading | undefined {
     return this.#recent.find(({ snapshot }) => snapshot.identity.name === name && snapshot.at >= since);
-  }
-
-  /** A damaged reading counts as none. */
-  async #load({ name }: NodeDescription, fault: TicketFault): Promise<FaultReading | undefined> {
-    const content = await this.#deps.objects.read(`${FOLDER}/${this.#getName(fault, name)}`);
-    try {
-      const reading: FaultReading | null = content && JSON.parse(String(gunzipSync(content)));
-      return reading && reading.snapshot.at >= fault.since ? reading : undefined;
-    } catch {
-      return undefined;
-    }
   }
 }

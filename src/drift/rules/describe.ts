@@ -33,6 +33,13 @@ export function describeSpaceUser({ path, example, isDeleted, heldBy }: SpaceUse
   return `filled by ${what}${heldBy ? `, which is held open by ${heldBy}` : ''}`;
 }
 
+/** Says who made a change, when, and how it concerns the node, as far as each is known. */
+export const listOrigin = ({ changedBy, changedAt, upstream }: Difference): readonly string[] => [
+  ...(changedBy ? [`by ${changedBy}`] : []),
+  ...(changedAt ? [`at ${changedAt.replace(/\.\d+Z$/, 'Z')}`] : []),
+  ...(upstream ? [`its configuration names ${upstream}`] : []),
+];
+
 export const describeSyntaxError = ({ format, line }: NonNullable<Difference['syntaxError']>): string =>
   `does not parse as ${format} at line ${line}`;
 
@@ -76,14 +83,14 @@ function describeChange({ difference, lines }: RankedDifference): string {
   if (kind === 'account' && healthy !== null && current !== null)
     return `the UID, GID and groups of the account ${name} changed from \`${healthy}\` to \`${current}\``;
   const subject =
-    kind === 'file' || kind === 'entry'
+    kind === 'file' || kind === 'entry' || kind === 'object'
       ? name
       : name.startsWith('/')
         ? `the ${kind} of ${name}`
         : `${kind} \`${name}\``;
   if (current === null) return movedTo ? `${subject} was moved to ${movedTo}` : `${subject} is missing`;
   const getText = (side: 'healthy' | 'current') =>
-    kind === 'file' && difference.hunks
+    (kind === 'file' || kind === 'object') && difference.hunks
       ? lines.flatMap((line) => dropComments(line[side])).join(' ')
       : (difference[side] ?? '');
   const quote = (side: 'healthy' | 'current') =>

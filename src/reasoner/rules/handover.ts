@@ -14,7 +14,7 @@ import {
 import { startSentence } from '../../domain/render/format-values.js';
 import { describeGaps } from '../../drift/compare/render.js';
 import { type RankedDifference, rankDifferences } from '../../drift/rank/rank.js';
-import { describeDifference } from '../../drift/rules/describe.js';
+import { describeDifference, listOrigin } from '../../drift/rules/describe.js';
 import { writeAdvice } from './advice.js';
 import { type DifferenceInput, isRevertedByKnownRepair, PROCESS_EXITS } from './differences.js';
 import { getLatestEvidence } from './facts.js';
@@ -107,9 +107,9 @@ function listChanges(changes: readonly RankedDifference[]): string {
     .toSorted((a, b) => isOld(a) - isOld(b))
     .slice(0, MAX_LISTED)
     .map((one) => {
-      const { changedAt, wasHealthyWith } = one.difference;
+      const { wasHealthyWith } = one.difference;
       const notes = [
-        ...(changedAt ? [`at ${changedAt.replace(/\.\d+Z$/, 'Z')}`] : []),
+        ...listOrigin(one.difference),
         ...(wasHealthyWith ? ['the node was healthy with this value'] : []),
       ];
       return `${describeDifference(one)}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`;

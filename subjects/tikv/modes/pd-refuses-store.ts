@@ -104,7 +104,8 @@ export const pdRefusesStore: FailureMode<TikvState> = {
 /** PD's record of a store has the labels and version with which it last started. */
 function predictRefusal(state: TikvState, target: Target): Refusal | undefined {
   const admission = state.admission && getValueOrNull(state.admission);
-  if (!admission || !('hasDiffApi' in state)) return undefined;
+  // A pod's comparison has no log lines.
+  if (!admission || !('hasDiffApi' in state) || 'kubernetes' in state) return undefined;
   const suspects = state.health.stores.filter(
     (store) =>
       (findStore(state, target) ?? store) === store &&

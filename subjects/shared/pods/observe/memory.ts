@@ -12,9 +12,16 @@ export interface ConfigMapContent {
 
 /** A workload and the objects that it depends on, without their status and with possible secrets hidden. */
 export interface ObjectSnapshot {
-  readonly at: Instant;
-  /** By `kind/name`. */
-  readonly objects: Readonly<Record<string, KubernetesObject>>;
+  /** Omitted while Medic has only the first copies of the ConfigMaps. */
+  readonly at?: Instant;
+  /** By `kind/name`. `null` means that the object did not exist. */
+  readonly objects: Readonly<Record<string, KubernetesObject | null>>;
+  /** For each object that belongs to a Service that the workload calls, that Service. */
+  readonly upstreams?: Readonly<Record<string, string>>;
+  /** Why a kind or an object was not read. */
+  readonly unread?: Readonly<Record<string, string>>;
+  /** Identifies the key with which values were hashed. */
+  readonly keyId?: string;
 }
 
 /** What Medic remembers about a service's workloads across restarts. */
@@ -35,7 +42,7 @@ const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps
 
 /** Returns `object` as it was while `workload` was healthy. Both are given as `kind/name`. */
 export const getHealthyObject = (memory: PodMemory, workload: string, object: string): KubernetesObject | undefined =>
-  memory.snapshots[workload]?.objects[object];
+  memory.snapshots[workload]?.objects[object] ?? undefined;
 
 /** Keeps data such as the pods' last healthy revisions. Without `store`, it is lost when Medic exits. */
 export function openPodMemory(store: SubjectStateStore | undefined) {
