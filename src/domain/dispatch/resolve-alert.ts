@@ -100,7 +100,10 @@ function findService({ labels, workload, findNode }: Clues, services: AlertEstat
 function ownsWorkload({ kubernetes }: AlertMatcher, { namespace, kind, name = '' }: Workload): boolean {
   const owner = kind === 'pod' ? `statefulset/${name.replace(/-\d+$/, '')}` : `${kind}/${name}`;
   const cluster = owner.replace(/^statefulset(.+)-(pd|tikv)$/, 'tidbcluster$1');
-  return kubernetes?.namespace === namespace && kubernetes.workloads.some((one) => one === owner || one === cluster);
+  const daemonSet = kind === 'pod' && `daemonset/${name.replace(/-[^aeiou-]{5}$/, '')}`;
+  return (
+    kubernetes?.namespace === namespace && kubernetes.workloads.some((one) => [owner, cluster, daemonSet].includes(one))
+  );
 }
 
 /** Compares whole words. For example, `PostgreSQLDown` matches `postgresql`. */

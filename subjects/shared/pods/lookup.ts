@@ -15,9 +15,17 @@ export const listPods = (state: WithPods): readonly PodInWorkload[] =>
 export const isScaledToZero = (state: WithPods): boolean =>
   listWorkloads(state).length > 0 && listWorkloads(state).every(({ replicas }) => replicas === 0);
 
+/** Callers look up every pod in turn, and a workload can have 1,000. */
+const podIndexes = new WeakMap<WithPods['kubernetes'], ReadonlyMap<Target, PodInWorkload>>();
+
 /** Finds a pod by its name, or by the name of a service node that runs in it. */
-export const findPod = (state: WithPods, target: Target): PodInWorkload | undefined =>
-  listPods(state).find(({ pod }) => pod.name === target || pod.nodes.includes(target));
+export function findPod(state: WithPods, target: Target): PodInWorkload | undefined {
+  const toEntries = (found: PodInWorkload) =>
+    [found.pod.name, ...found.pod.nodes].map((name) => [name, found] as const);
+  const index = podIndexes.get(state.kubernetes) ?? new Map(listPods(state).flatMap(toEntries));
+  podIndexes.set(state.kubernetes, index);
+  return index.get(target);
+}
 
 /** A pod that a Deployment or DaemonSet has already replaced is matched by name prefix. */
 export const findWorkload = (state: WithPods, target: Target): Workload | undefined =>

@@ -14,8 +14,12 @@ const TLS = join(packageRoot(), 'tests/fixtures/tls');
 const folder = mkdtempSync(join(tmpdir(), 'medic-kubeconfig-'));
 const [cert, key] = ['server.pem', 'server.key'].map((name) => readFileSync(join(TLS, name)));
 
+/** The `Retry-After` of each of the next responses, which are 429s. */
+const refusals: string[] = [];
+
 /** A mock API server that echoes the bearer token and serves a paginated list of 600 numbers. */
 const server = createServer({ cert, key }, ({ url = '', headers: { authorization = '' } }, response) => {
+  if (refusals.length > 0) return void response.writeHead(429, { 'retry-after': refusals.shift() }).end();
   const query = new URL(url, 'https://mock').searchParams;
   const [from, limit] = [Number(query.get('continue')), Number(query.get('limit'))];
   if (!limit) return void response.writeHead(authorization.endsWith('revoked') ? 401 : 200).end(authorization);
@@ -116,3 +120,17 @@ it('reads all pages of a list, and never returns part of one', async () => {
   expect(await listObjects(client, '/pods?labelSelector=a')).toEqual(Array.from({ length: 600 }, (_, at) => at));
   await expect(listObjects(client, '/expiring')).rejects.toMatchObject({ status: 410, message: 'HTTP 410: too old' });
 }, 60_000);
+
+it('repeats a read after a 429, but not a write', async () => {
+  const client = connectAs({ token: 'a' });
+  refusals.push('1', '1');
+  expect(await client.request({ method: 'POST', path: '/', body: {} })).toMatchObject({ status: 429 });
+  expect(await client.request({ path: '/' })).toMatchObject({ status: 200 });
+});
+
+it('sends no read before `Retry-After` has passed', async () => {
+  const client = connectAs({ token: 'a' });
+  refusals.push('60');
+  expect(await client.request({ path: '/' })).toMatchObject({ status: 429 });
+  expect(await client.request({ path: '/other' })).toMatchObject({ status: 429 });
+});

@@ -8,7 +8,7 @@ const ESTATE = estateOf(
     ['shop', { ...on('10.0.0.1'), units: ['shopd'] }],
     ['cache', on('10.0.0.1')],
     ['orders', on('10.0.0.2')],
-    ['queue', { ...on('mq-0'), kubernetes: { namespace: 'prod', workloads: ['statefulset/mq'] } }],
+    ['queue', { ...on('mq-0'), kubernetes: { namespace: 'prod', workloads: ['statefulset/mq', 'daemonset/relay'] } }],
   ],
   {
     'web-1': '10.0.0.1',
@@ -44,6 +44,7 @@ it.each<[Record<string, string>, string]>([
   [STATE_METRICS, 'alerts.other null'],
   [{ ...STATE_METRICS, namespace: 'prod', pod: 'mq-0' }, 'queue node'],
   [{ ...STATE_METRICS, namespace: 'prod', statefulset: 'mq' }, 'queue null'],
+  [{ ...STATE_METRICS, namespace: 'prod', pod: 'relay-b2x7k' }, 'queue null'],
   [{ ...STATE_METRICS, namespace: 'test', pod: 'mq-0' }, 'alerts.k8s test/pod/mq-0'],
   [{ namespace: 'prod', pod: 'api-7d9f8b6c5-q2w4x', node: 'pg-1' }, 'alerts.k8s prod/deployment/api'],
   [{ ...STATE_METRICS, ...EXPORTER_POD, deployment: 'api' }, 'alerts.k8s prod/deployment/api'],
