@@ -27,7 +27,9 @@ export function openDependencies(subjects: readonly FleetSubject[], { stateDir, 
       memory: openJsonStore(stateDir, `subjects/${name}.connections.json`),
     }));
     const graph = new DependencyGraph(members, now);
-    const hasAccess = services.some(({ hosts }) => hosts.some(({ transport }) => transport !== 'none'));
+    const hasAccess = services.some(
+      ({ kubernetes, hosts }) => kubernetes || hosts.some(({ transport }) => transport !== 'none'),
+    );
     for (const { name } of services) {
       graphs.set(name, graph);
       if (hasAccess && services.length > 1) learning.add(name);
@@ -49,11 +51,14 @@ export function openDependencies(subjects: readonly FleetSubject[], { stateDir, 
       listDependencies: () => graph.listDependencies(name),
       onSample(state, results) {
         context.onSample?.(state, results);
-        if (!learning.has(name) || rounds.has(name) || now() < dueAtMs) return;
+        if (!learning.has(name) || rounds.has(name)) return;
+        const links = subject.contributions.flatMap((one) => one.listLinks?.(state) ?? []);
+        // A failing call must be known before the ticket for it opens.
+        if (now() < dueAtMs && links.every(({ calls }) => calls.length === 0)) return;
         dueAtMs = now() + (ROUND_SAMPLES - 0.5) * watch.sampleMs;
         const addresses = subject.nodes?.(state).flatMap(({ parameters }) => parameters.address ?? []) ?? [];
         const done = learner
-          .learn(subject.describeNodes?.(state) ?? [], addresses)
+          .learn(subject.describeNodes?.(state) ?? [], addresses, links)
           .catch((error: unknown) => warn(`could not record the connections of ${name}: ${String(error)}`))
           .finally(() => rounds.delete(name));
         rounds.set(name, { stop, done });

@@ -92,6 +92,8 @@ export interface Assessment {
   readonly because: string;
   /** Takes the place of the candidate's claim, if the evidence allows a more specific one. */
   readonly claim?: string;
+  /** Takes the place of the candidate's advice. */
+  readonly advice?: string;
   /** Takes the place of the candidate's repair, if the steps depend on what a query returned. */
   readonly repair?: RepairPlan;
   /** The decisive facts, if the cause is supported. Each must cite evidence that is in `for`. */

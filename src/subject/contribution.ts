@@ -30,10 +30,17 @@ export interface Contribution<P> extends Partial<Members<P> & Sources<P> & Queri
   initialQueries?(ticket: TicketFacts<P>): readonly Call[];
   /** Like `initialQueries`, but ahead of those of earlier contributions. Only the first eight in all are run. */
   leadingQueries?(ticket: TicketFacts<P>): readonly Call[];
+  /** Lists the platform's names under which the service is reached, and those that it was seen to call. */
+  listLinks?(state: P): NamedLinks;
   /** Limits this contribution's formatting of responses to its own calls. */
   ownsCall?(call: Call): boolean;
   /** Converts the cluster state to and from its stored form, if released versions used other keys. */
   readonly storage?: { write(state: P): unknown; read(stored: unknown): unknown };
+}
+
+export interface NamedLinks {
+  readonly serves: readonly string[];
+  readonly calls: readonly string[];
 }
 
 /** The only ways in which one contribution can affect what the others add. */

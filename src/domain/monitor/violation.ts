@@ -85,6 +85,8 @@ export interface CheckFailure {
   readonly involves?: readonly Target[];
   /** The checks that fail, on any target, as a result of this particular failure. */
   readonly explains?: readonly string[];
+  /** Set if the target was dead or did not do its job. The monitor sets it for a node's own checks. */
+  readonly isDown?: true;
 }
 
 /** Nothing takes the place of a `permanent` node, such as a store, when it is removed. */
@@ -127,8 +129,6 @@ export interface Violation extends CheckFailure {
   readonly node?: NodeKind;
   /** The host of that node, if it has one. */
   readonly host?: string;
-  /** Set if this is one of the node's own checks, and its process was dead or did not do its job. */
-  readonly isDown?: true;
   /** Set with `isDown` if the host answered, and said that the process was not running. */
   readonly isStopped?: true;
   /** Set on a cleared violation whose node no longer exists. */

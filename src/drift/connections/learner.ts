@@ -4,6 +4,7 @@ import type { Host } from '../../host/host.js';
 import { keepPerLogin } from '../../host/logins.js';
 import { pollStatus } from '../../host/polls.js';
 import { type Address, formatAddress, isLoopback, parseAddress, WILDCARDS } from '../../subject/address.js';
+import type { NamedLinks } from '../../subject/contribution.js';
 import type { NodeDescription } from '../../subject/members.js';
 import type { BaselineStore } from '../snapshot/store.js';
 import type { DependencyGraph, Footprint } from './graph.js';
@@ -50,11 +51,20 @@ export class DependencyLearner {
   }
 
   /** @param addresses - The `host:port` of all the service's nodes, including those on hosts that Medic cannot enter. */
-  async learn(nodes: readonly NodeDescription[], addresses: readonly string[]): Promise<void> {
+  async learn(
+    nodes: readonly NodeDescription[],
+    addresses: readonly string[],
+    links: readonly NamedLinks[] = [],
+  ): Promise<void> {
     const { name, graph, now } = this.#deps;
     const before = await graph.load(name);
     const declared = addresses.map(parseAddress).filter(({ host, port }) => port && isIP(host) && !isLoopback(host));
     const seen: Seen = { serves: declared.map(formatAddress), accepted: [], uses: [], hostUses: [] };
+    seen.serves.push(...links.flatMap(({ serves }) => serves));
+    for (const key of links.flatMap(({ calls }) => calls)) {
+      const server = (await graph.readIndex()).findServer(key);
+      if (server && server !== name) seen.uses.push(server);
+    }
     const read = await pLimit(2).map(nodes, async (node) => {
       const table = node.isUp && (await this.#readTable(node, Math.max(READ_MS, nodes.length * READ_MS_PER_NODE)));
       if (!table || table.addresses.length === 0) return false;

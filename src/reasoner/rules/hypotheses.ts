@@ -25,7 +25,8 @@ export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], fa
 
 function assess<P>(candidate: CandidateCause<P>, facts: Facts<P>): ScoredCause<P> {
   const assessment = candidate.assess(facts);
-  return { candidate: assessment.repair ? { ...candidate, repair: assessment.repair } : candidate, assessment };
+  const { repair, advice } = assessment;
+  return { candidate: { ...candidate, ...(repair && { repair }), ...(advice && { advice }) }, assessment };
 }
 
 function applyOutranking<P>(own: ScoredCause<P>, _: number, all: Hypotheses<P>): ScoredCause<P> {

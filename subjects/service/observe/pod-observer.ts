@@ -1,6 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
 import { formatAddress } from '../../../src/subject/address.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
+import { isPlaceholder } from '../../shared/pods/lookup.js';
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
 import type { Pod } from '../../shared/pods/state.js';
 import { buildRules, getDefaultRole } from '../layout.js';
@@ -21,6 +22,7 @@ export const observePods =
     const replicas = workloads.reduce((sum, workload) => sum + workload.replicas, 0);
     const nodes = workloads
       .flatMap((workload) => workload.pods)
+      .filter((pod) => !isPlaceholder(pod))
       .map(async (pod) => {
         const node = toNodeLayout(pod, settings.port, getDefaultRole(settings));
         const process = pods.getProcessStatus(pod.name, node.address);

@@ -2,19 +2,22 @@ import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { CandidateCause } from '../../../src/subject/candidate.js';
 import type { Contribution } from '../../../src/subject/contribution.js';
+import { defineSymptom } from '../../../src/subject/definition.js';
 import { explainSymptom, findSymptom, listCandidates } from '../../../src/subject/diagnosis.js';
 import type { Inquiry, Symptom } from '../../../src/subject/failure-mode.js';
 import type { Members } from '../../../src/subject/members.js';
-import { POD_READY, waitForStartingPods } from './checks.js';
+import { POD_READY, ROLLOUT_PROGRESS, SERVICE_ENDPOINTS, waitForStartingPods } from './checks.js';
 import { toFailureMode } from './diagnosis.js';
 import { PODS_HEALTH } from './impact.js';
-import { describePod, describeReadiness, findPod, listPods } from './lookup.js';
+import { describePod, describeReadiness, findPod, isPlaceholder, listPods, listWorkloads } from './lookup.js';
 import { badConfigMap } from './modes/bad-configmap.js';
 import { crashLoopBackOff, failingProbe, oomKilled, podUnresponsive } from './modes/failing-container.js';
 import { missingImage, podStarting, podStuck, unschedulable } from './modes/not-started.js';
+import { noEndpoints, objectChanged } from './modes/objects.js';
 import { badRollout, stuckRollout } from './modes/rollout.js';
+import { upstreamUnreachable } from './modes/upstream.js';
 import { fullVolume, unboundVolume } from './modes/volumes.js';
-import { POD_CHECK, WORKLOADS_API } from './names.js';
+import { POD_CHECK, ROLLOUT_CHECK, SERVICE_CHECK, WORKLOADS_API } from './names.js';
 import { parseReport, summarizeReport } from './queries.js';
 import { addPodsToQuorum } from './quorum.js';
 import { buildPodActions } from './repair/actions.js';
@@ -36,6 +39,7 @@ const MODES = [
   badRollout,
   fullVolume,
   unboundVolume,
+  upstreamUnreachable,
   failingProbe,
   oomKilled,
   crashLoopBackOff,
@@ -59,10 +63,18 @@ export function contributePods(
   return {
     name: 'kubernetes',
     isPlatform: true,
-    rulesVersion: 'pods-2',
-    checks: [POD_READY],
-    symptoms: [podNotReady],
-    modes: MODES.map((mode) => toFailureMode(mode, actions)),
+    rulesVersion: 'pods-3',
+    checks: [POD_READY, ROLLOUT_PROGRESS, SERVICE_ENDPOINTS],
+    symptoms: [podNotReady, defineSymptom('workload-failing', [SERVICE_CHECK, ROLLOUT_CHECK])],
+    modes: [objectChanged, noEndpoints, ...MODES.map((mode) => toFailureMode(mode, actions))],
+    listLinks: (state) => ({
+      serves: listWorkloads(state).flatMap(({ services = [] }) =>
+        services.map(({ name }) => `${name}.${state.kubernetes.namespace}.svc`),
+      ),
+      calls: listWorkloads(state).flatMap(({ upstream }) =>
+        upstream ? `${upstream.name}.${upstream.namespace}.svc` : [],
+      ),
+    }),
     commandClassifiers: [KUBECTL_GUARD],
     httpClassifiers: buildWorkloadClassifiers(getLatest),
     tools: [WORKLOADS_API],
@@ -74,7 +86,13 @@ export function contributePods(
       return { namespace: state.kubernetes.namespace, ...(pod && { pod }) };
     },
     missingSources: ({ kubernetes: { workloads } }) =>
-      workloads.known ? [] : [{ name: 'Kubernetes', reason: workloads.reason, unavailable: false }],
+      workloads.known
+        ? workloads.value
+            .flatMap(({ servicesError: error }) =>
+              error ? { name: 'Kubernetes Services', reason: error.reason, unavailable: error.isDenied } : [],
+            )
+            .slice(0, 1)
+        : [{ name: 'Kubernetes', reason: workloads.reason, unavailable: false }],
     ownsCall: (call) => call.kind === 'http' && call.api === WORKLOADS_API,
     describeResponse(_, body) {
       const report = parseReport(body);
@@ -148,7 +166,9 @@ function getIdentityFacts(own: readonly ApprovalFact[], state: WithPods, target:
   ];
   return [
     ...own.filter(({ fact }) => pod.health.kind === 'ready' || !['process', 'stopped by request'].includes(fact)),
-    { fact: 'pod', value: `${pod.name} (${pod.uid?.slice(0, 8) ?? 'missing'})`, compare: 'equal' },
+    ...(isPlaceholder(pod)
+      ? []
+      : [{ fact: 'pod', value: `${pod.name} (${pod.uid?.slice(0, 8) ?? 'missing'})`, compare: 'equal' } as const]),
     ...managed.flatMap(({ object, tool }) =>
       tool
         ? [{ fact: object, value: `managed by ${tool}, so a change to it may be reverted`, compare: 'equal' } as const]

@@ -9,12 +9,20 @@ import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { findErrorLine, findLastLine, shortenLogLine } from '../processes/log-errors.js';
 import { addClues, type Clue, tooEarly, undecided } from '../verdicts/assessment.js';
 import { no, unknown, yes } from '../verdicts/verdict.js';
-import { describePod, findPod, findWorkload, formatWorkload, isProblem, type PodInWorkload } from './lookup.js';
+import {
+  describePod,
+  findPod,
+  findWorkload,
+  formatWorkload,
+  isProblem,
+  namePod,
+  type PodInWorkload,
+} from './lookup.js';
 import type { PodActionName } from './names.js';
 import { buildReportQuery, getPodFacts, listLogQueries, type PodFacts } from './queries.js';
 import { buildRepairPlan, describeDefinition } from './repair/describe.js';
-import { planRepair } from './repair/plan.js';
-import type { Pod, PodEvent, PodHealth, WithPods } from './state.js';
+import { type PlannedRepair, planRepair } from './repair/plan.js';
+import type { Pod, PodEvent, PodHealth, WithPods, Workload } from './state.js';
 
 /** A failure mode that Kubernetes data can reveal, whichever service runs in the pod. */
 export interface PodMode {
@@ -30,6 +38,8 @@ export interface PodMode {
   readonly action?: PodActionName;
   /** Returns false if the action would not help in this state of the pod. */
   canRepair?(pod: Pod): boolean;
+  /** Set if the action restarts the pod without removing a known cause. */
+  readonly isRestartAGuess?: true;
 }
 
 interface AdviceNames extends PodInWorkload {
@@ -59,9 +69,11 @@ function diagnose(mode: PodMode, { service, state, target }: Inquiry<WithPods>):
   const quorum = service.quorum(state);
   const nodeProblem = findUnresponsiveNode(target, quorum);
   if (pod.health.kind === 'ready' && nodeProblem === null) return null;
-  const planned = action && (mode.canRepair?.(pod) ?? true) ? planRepair(action, { ...found, quorum }) : undefined;
+  const earlier = mode.isRestartAGuess ? checkEarlierRestart(workload, quorum) : undefined;
+  const planned: PlannedRepair | undefined =
+    action && (mode.canRepair?.(pod) ?? true) ? (earlier ?? planRepair(action, { ...found, quorum })) : undefined;
   return {
-    claim: `pod ${pod.name} ${mode.claim}`,
+    claim: `${namePod(pod)} ${mode.claim}`,
     queries: [buildReportQuery(pod), ...listLogQueries(namespace, pod)],
     advice: mode.advise(getAdviceNames(namespace, found)),
     ...(planned?.repair && { repair: buildRepairPlan(planned.repair, workload, target) }),
@@ -71,14 +83,30 @@ function diagnose(mode: PodMode, { service, state, target }: Inquiry<WithPods>):
     assess(facts) {
       const podFacts = getPodFacts(facts, pod);
       if (!podFacts)
-        return undecided(`pod ${pod.name} has not been read`, { checkNext: `\`kubectl describe pod ${pod.name}\`` });
+        return undecided(`${namePod(pod)} has not been read`, { checkNext: getAdviceNames(namespace, found).describe });
       if (podFacts.pod.health.kind !== pod.health.kind || podFacts.pod.uid !== pod.uid)
         return tooEarly(0.3, `the status has just changed: ${describePod(pod)}`);
       const assessed = mode.assess(podFacts, nodeProblem ?? '');
       const refusal = assessed.status === 'supported' && planned?.refusal;
+      if (refusal && earlier?.isPending) return waitFor(refusal, podFacts);
       return refusal ? addClues(assessed, [{ text: refusal, id: podFacts.reportId }]) : assessed;
     },
   };
+}
+
+/** The pods of a workload are alike, so a restart that did not cure one is not tried on any of them again. */
+function checkEarlierRestart({ restartedAt, pods }: Workload, quorum: QuorumState) {
+  if (!restartedAt) return undefined;
+  // Kubernetes rounds creation times down to the second.
+  const newer = pods.filter(({ createdAt }) => !createdAt || msBetween(restartedAt, createdAt) > -1_000);
+  const isFailing = ({ health, nodes }: Pod) =>
+    health.kind === 'ready'
+      ? health.isStable && nodes.some((node) => findUnresponsiveNode(node, quorum))
+      : isProblem(health);
+  const done = 'Medic has already restarted a pod of this workload';
+  if (newer.some(isFailing)) return { refusal: `${done}, and that did not help`, isPending: false };
+  const isPending = newer.some(({ health }) => health.kind === 'starting');
+  return isPending ? { refusal: `${done}, and its replacement is not ready yet`, isPending } : undefined;
 }
 
 function getAdviceNames(namespace: string, { pod, workload }: PodInWorkload): AdviceNames {
@@ -99,7 +127,7 @@ function findUnresponsiveNode(target: Target, { members }: QuorumState): string 
 }
 
 /** A Deployment's replacement pod has a different name, so all of the Deployment's pods must then be ready. */
-function checkReady(state: WithPods, target: Target): CheckVerdict {
+export function checkReady(state: WithPods, target: Target): CheckVerdict {
   const { workloads } = state.kubernetes;
   if (!workloads.known) return unknown(`Kubernetes cannot be read: ${workloads.reason}`);
   const own = findPod(state, target)?.pod;
@@ -109,7 +137,7 @@ function checkReady(state: WithPods, target: Target): CheckVerdict {
     if (pod.health.kind !== 'ready') return no(describePod(pod));
     if (pod.health.hasJustRestarted) return no(`a container of pod ${pod.name} has just restarted`);
   }
-  return yes(own ? describePod(own) : `${target} was replaced, and all ${pods.length} pods are ready`);
+  return yes(own ? describePod(own) : `all ${pods.length} pods of the workload are ready`);
 }
 
 /** Confidence in a diagnosis that only restates the pod's status. One that explains the status ranks higher. */
@@ -136,7 +164,7 @@ export function quoteLog({ pod, log, reportId }: PodFacts, chosen?: string | nul
 
 export const waitFor = (why: string, { pod, reportId }: PodFacts): Assessment => ({
   ...tooEarly(0.6, `waiting for Kubernetes: ${why}`, { for: [reportId] }),
-  decidedBy: `whether pod ${pod.name} becomes ready (${why})`,
+  decidedBy: `whether ${namePod(pod)} becomes ready (${why})`,
 });
 
 export const findRecentEvent = ({ events, at }: PodFacts, withinMs: number, test: (event: PodEvent) => boolean) =>

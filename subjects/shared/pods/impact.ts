@@ -1,5 +1,5 @@
 import { type HealthReport, type NodeObservation, toGauge } from '../../../src/subject/health-report.js';
-import { findPod, isScaledToZero, listPods } from './lookup.js';
+import { findPod, isPlaceholder, isScaledToZero, listPods, listWorkloads } from './lookup.js';
 import type { PodHealth, WithPods } from './state.js';
 
 const OBSERVATIONS: Readonly<Record<PodHealth['kind'], NodeObservation>> = {
@@ -16,14 +16,19 @@ const OBSERVATIONS: Readonly<Record<PodHealth['kind'], NodeObservation>> = {
 export const PODS_HEALTH: HealthReport<WithPods> = {
   observeNode(state, name) {
     const pod = findPod(state, name)?.pod;
-    if (!pod) return null;
+    if (!pod || isPlaceholder(pod)) return null;
     const { health, nodes } = pod;
     const isStale = 'isStale' in health && health.isStale;
     const seen = isStale ? ({ condition: 'unreachable' } as const) : OBSERVATIONS[health.kind];
     return nodes.length === 0 ? { ...seen, role: 'pod' } : seen;
   },
-  findOutage: (state) =>
-    isScaledToZero(state) ? { nodes: [], reason: 'the service is scaled to 0', isCertain: true } : null,
+  findOutage(state) {
+    if (isScaledToZero(state)) return { nodes: [], reason: 'the service is scaled to 0', isCertain: true };
+    const services = listWorkloads(state).flatMap((workload) => workload.services ?? []);
+    const isCutOff = services.length > 0 && services.every(({ problem }) => problem);
+    // Clients may also reach the pods directly.
+    return isCutOff ? { nodes: [], reason: 'no Service leads to the pods', isCertain: false } : null;
+  },
   nouns: { pod: 'pod' },
   listGauges(state) {
     const containers = listPods(state).flatMap(({ pod }) => pod.containers);

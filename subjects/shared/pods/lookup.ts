@@ -30,6 +30,7 @@ export function findPod(state: WithPods, target: Target): PodInWorkload | undefi
 /** A pod that a Deployment or DaemonSet has already replaced is matched by name prefix. */
 export const findWorkload = (state: WithPods, target: Target): Workload | undefined =>
   findPod(state, target)?.workload ??
+  listWorkloads(state).find((workload) => formatWorkload(workload) === target) ??
   listWorkloads(state)
     .filter(({ kind, name }) => kind !== 'statefulset' && target.startsWith(`${name}-`))
     .sort((a, b) => b.name.length - a.name.length)[0];
@@ -45,15 +46,22 @@ export const formatWorkload = ({ kind, name }: Pick<Workload, 'kind' | 'name'>):
 export const isProblem = (health: PodHealth): health is PodProblem =>
   health.kind !== 'ready' && health.kind !== 'starting';
 
+/** The pods that a Deployment or DaemonSet lacks have no names, so one entry has the workload's, as `deployment/web`. */
+export const isPlaceholder = ({ name }: Pick<Pod, 'name'>): boolean => name.includes('/');
+
+export const namePod = (pod: Pick<Pod, 'name'>): string => (isPlaceholder(pod) ? pod.name : `pod ${pod.name}`);
+
+/** Checks whether a pod's problem is in a container that has started, and so has a log. */
+export const hasRun = ({ health }: Pick<Pod, 'health'>): boolean =>
+  'isInit' in health || ['crash-loop', 'out-of-memory', 'not-ready'].includes(health.kind);
+
+export const listReadyPods = ({ pods }: Pick<Workload, 'pods'>): readonly Pod[] =>
+  pods.filter(({ health }) => health.kind === 'ready');
+
 export const describePod = ({ name, health }: Pick<Pod, 'name' | 'health'>): string =>
-  `pod ${name} ${health.kind === 'ready' ? 'is ready' : health.message}`;
+  `${namePod({ name })} ${health.kind === 'ready' ? 'is ready' : health.message}`;
 
 export const getOrdinal = ({ name }: Pick<Pod, 'name'>): number => Number(name.slice(name.lastIndexOf('-') + 1));
 
 export const describeReadiness = (workloads: readonly Workload[]): string =>
-  workloads
-    .map(
-      (one) =>
-        `${formatWorkload(one)} ${one.pods.filter(({ health }) => health.kind === 'ready').length} of ${one.replicas} ready`,
-    )
-    .join(', ');
+  workloads.map((one) => `${formatWorkload(one)} ${listReadyPods(one).length} of ${one.replicas} ready`).join(', ');

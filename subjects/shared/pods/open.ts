@@ -1,6 +1,6 @@
 import type { SubjectKubernetesConfig } from '../../../src/config/kubernetes.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { Target } from '../../../src/domain/ids.js';
+import { instant, type Target } from '../../../src/domain/ids.js';
 import { mapReading } from '../../../src/domain/monitor/reading.js';
 import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
 import { getSharedClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
@@ -49,7 +49,7 @@ export async function openInPods<P>(
     const { workloads } = state.kubernetes;
     if (!workloads.known) return { ...noResponse(workloads.reason), sent: false };
     if (call.method === 'GET') {
-      const found = findPod(state, call.path.replace(/^\/pods\//, ''));
+      const found = findPod(state, call.path.replace(/^\/pods\//, '').replace(/^(deployment|daemonset):/, '$1/'));
       if (!found) return respond(404, `${call.path} is not a pod of this service`);
       return respond(200, JSON.stringify(await buildPodReport(context, found, signal)));
     }
@@ -57,7 +57,11 @@ export async function openInPods<P>(
     const workload = listWorkloads(state).find((one) => formatWorkload(one) === repair?.workload);
     if (!repair || !workload)
       return respond(400, 'the request is not a supported repair for any workload of this service');
-    return executeRepair(repair, { ...context, workload, signal });
+    const at = instant(deps.now());
+    const result = await executeRepair(repair, { ...context, workload, signal });
+    if (repair.action === 'restart-pod' && result.status === 200)
+      await context.memory.update((old) => ({ ...old, restarts: { ...old.restarts, [repair.workload]: at } }));
+    return result;
   }
 
   return attach(own, {

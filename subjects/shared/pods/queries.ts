@@ -4,16 +4,17 @@ import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
 import type { Facts } from '../../../src/subject/candidate.js';
 import { KUBERNETES } from '../../../src/tools/kubernetes.js';
 import { splitNonEmptyLines } from '../processes/manager.js';
-import { describePod, isProblem } from './lookup.js';
+import { describePod, hasRun, isProblem } from './lookup.js';
 import { WORKLOADS_API } from './names.js';
 import { buildPath } from './observe/objects.js';
 import type { Pod, PodReport, WithPods } from './state.js';
 
+/** A workload's missing pods are requested as `KIND:NAME`. */
 export const buildReportQuery = ({ name }: Pod): HttpCall => ({
   kind: 'http',
   api: WORKLOADS_API,
   method: 'GET',
-  path: `/pods/${name}`,
+  path: `/pods/${name.replace('/', ':')}`,
 });
 
 const LOG_LINES = 50;
@@ -24,9 +25,9 @@ const LOG_LINES = 50;
  * or may already have removed the previous run.
  */
 export function listLogQueries(namespace: string, { name, health }: Pod): readonly HttpCall[] {
-  if (!isProblem(health) || !['crash-loop', 'out-of-memory', 'not-ready'].includes(health.kind)) return [];
+  if (!isProblem(health) || !hasRun({ health })) return [];
   const path = `${buildPath(namespace, 'pods', name)}/log?container=${health.container}&tailLines=${LOG_LINES}`;
-  const paths = health.kind === 'not-ready' ? [path] : [`${path}&previous=true`, path];
+  const paths = health.kind === 'not-ready' || health.kind === 'stuck' ? [path] : [`${path}&previous=true`, path];
   return paths.map((one) => ({ kind: 'http', api: KUBERNETES, method: 'GET', path: one }));
 }
 
@@ -41,6 +42,7 @@ export function summarizeReport({ pod, events }: PodReport): string {
 }
 
 export interface PodFacts extends PodReport {
+  readonly namespace: string;
   readonly reportId: EvidenceId;
   /** The end of the failing container's log. Omitted if it could not be read. */
   readonly log?: { readonly id: EvidenceId; readonly lines: readonly string[] };
@@ -57,5 +59,10 @@ export function getPodFacts({ state, getResponse }: Facts<WithPods>, pod: Pod): 
     const { evidence, body = '' } = getResponse(query) ?? {};
     return evidence?.exit === 200 && !NO_LOG.test(body) ? [{ id: evidence.id, lines: splitNonEmptyLines(body) }] : [];
   });
-  return { ...report, reportId: response.evidence.id, log: logs.find(({ lines }) => lines.length > 0) ?? logs[0] };
+  return {
+    ...report,
+    namespace: state.kubernetes.namespace,
+    reportId: response.evidence.id,
+    log: logs.find(({ lines }) => lines.length > 0) ?? logs[0],
+  };
 }

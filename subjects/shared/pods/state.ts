@@ -33,6 +33,33 @@ export interface Workload {
   readonly templateChanges: readonly TemplateChange[];
   readonly configMaps: readonly ConfigMapUse[];
   readonly pods: readonly Pod[];
+  /** Omitted if they could not be read, and in states that earlier releases stored. */
+  readonly services?: readonly ServiceUse[];
+  readonly servicesError?: { readonly reason: string; readonly isDenied: boolean };
+  /** The Service that the log of the first failing pod blames. */
+  readonly upstream?: Upstream['service'];
+  /** When Medic last restarted one of the pods. Omitted once that has proved to help. */
+  readonly restartedAt?: Instant;
+}
+
+export interface ServiceUse {
+  readonly name: string;
+  readonly problem?: {
+    readonly kind: 'deleted' | 'selector' | 'port' | 'empty';
+    /** A phrase that follows the Service's name. */
+    readonly message: string;
+    /** The labels of the selector that the pod template does not match. */
+    readonly labels?: readonly string[];
+  };
+}
+
+/** Something that a pod cannot reach, according to a `line` of its log. */
+export interface Upstream {
+  readonly line: string;
+  readonly host?: string;
+  readonly service?: { readonly name: string; readonly namespace: string };
+  /** Whether the Service exists and has ready endpoints. Omitted if that was not checked. */
+  readonly status?: 'ready' | 'empty' | 'missing';
 }
 
 export type UpdateStrategy =
@@ -60,6 +87,8 @@ export interface TemplateChange {
   /** The field, such as `spec.containers[web].image`. */
   readonly path: string;
   readonly text: string;
+  /** The images, objects and keys that the field now refers to. */
+  readonly references?: readonly string[];
 }
 
 export interface ConfigMapUse {
@@ -117,6 +146,7 @@ export interface PodProblem {
   readonly message: string;
   /** The container that has the problem. Omitted if the problem concerns the whole pod. */
   readonly container?: string;
+  readonly isInit?: true;
   /** Set if the pod's status may be out of date, because its Kubernetes node has stopped reporting. */
   readonly isStale?: true;
 }
@@ -129,6 +159,7 @@ export interface PodReport {
   readonly events: readonly PodEvent[];
   readonly claims: readonly Claim[];
   readonly workload: Omit<Workload, 'pods'>;
+  readonly upstream?: Upstream;
   /** The parts of the report that could not be read, each with the reason. */
   readonly unreadable: readonly string[];
 }

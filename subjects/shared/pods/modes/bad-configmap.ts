@@ -1,6 +1,7 @@
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
 import { open, refuted, supported, withFacts } from '../../verdicts/assessment.js';
 import { describeExit, type PodMode, quoteLog } from '../diagnosis.js';
+import { hasRun } from '../lookup.js';
 import { describeConfigChange } from '../repair/describe.js';
 import { listChangedConfigMaps } from '../repair/plan.js';
 import type { ConfigChange } from '../state.js';
@@ -13,7 +14,7 @@ export const badConfigMap: PodMode = {
   id: 'bad-configmap',
   title: 'a change to a ConfigMap broke the pod',
   claim: 'was broken by a ConfigMap change',
-  behind: ['crash-loop', 'out-of-memory', 'not-ready', 'stuck'],
+  behind: ({ pod }) => hasRun(pod) || (pod.health.kind === 'stuck' && pod.uid !== undefined),
   action: 'restore-configmap',
   advise: ({ pod, workload, definition }) =>
     `Revert the change to the ConfigMap${workload.owner ? ` in ${definition}` : ''}, then restart pod ${pod.name}`,

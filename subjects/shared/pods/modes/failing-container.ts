@@ -13,6 +13,7 @@ export const failingProbe: PodMode = {
   claim: 'fails its Kubernetes health probe',
   behind: ['crash-loop', 'not-ready'],
   action: 'restart-pod',
+  isRestartAGuess: true,
   // If a liveness probe fails, the kubelet already restarts the container.
   canRepair: ({ health }) => health.kind === 'not-ready',
   advise: ({ describe, definition }) =>
@@ -72,6 +73,7 @@ export const podUnresponsive: PodMode = {
   claim: 'is hung, but Kubernetes reports it as ready',
   behind: ['ready'],
   action: 'restart-pod',
+  isRestartAGuess: true,
   advise: ({ pod }) =>
     `Check that Medic can reach the pod's network, then restart pod ${pod.name}. With a liveness probe, Kubernetes would restart the container automatically`,
   /**

@@ -1,8 +1,9 @@
 import type { Assessment } from '../../../../src/subject/candidate.js';
-import { refuted, supported } from '../../verdicts/assessment.js';
-import { findRecentEvent, type PodMode, SYMPTOM, waitFor } from '../diagnosis.js';
-import { describePod } from '../lookup.js';
+import { refuted, supported, withFacts } from '../../verdicts/assessment.js';
+import { describeExit, findRecentEvent, type PodMode, quoteLog, SYMPTOM, waitFor } from '../diagnosis.js';
+import { describePod, hasRun, namePod } from '../lookup.js';
 import type { PodFacts } from '../queries.js';
+import { describeReason, explainReason } from '../reasons.js';
 import type { PodEvent } from '../state.js';
 
 export const missingImage: PodMode = {
@@ -37,8 +38,21 @@ export const podStuck: PodMode = {
   title: 'Kubernetes cannot create, start or remove the pod',
   claim: 'is stuck',
   behind: ['stuck'],
-  advise: ({ describe }) => `Read the events with ${describe}, and check that the Kubernetes node is ready`,
-  assess: assessStatus,
+  advise({ pod, describe, kubectl, container }) {
+    if (hasRun(pod))
+      return `Find out what the init container waits for with ${kubectl(`logs ${pod.name} -c ${container}`)}`;
+    return 'isStale' in pod.health
+      ? `Read the events with ${describe}, and check that the Kubernetes node is ready`
+      : `Fix the reason that Kubernetes gives, which ${describe} shows in full`;
+  },
+  assess(facts) {
+    const { pod, namespace } = facts;
+    if (hasRun(pod))
+      return withFacts(supported(SYMPTOM, describeExit(facts), { for: [facts.reportId] }), quoteLog(facts));
+    const found = assessStatus(facts);
+    const known = explainReason(found.because, namespace);
+    return known ? { ...found, claim: `${namePod(pod)} is stuck because ${known.claim}`, advice: known.advice } : found;
+  },
 };
 
 export const podStarting: PodMode = {
@@ -46,18 +60,13 @@ export const podStarting: PodMode = {
   title: 'Kubernetes is replacing or restarting the pod',
   claim: 'is being restarted by Kubernetes',
   behind: () => true,
-  advise: podStuck.advise,
+  advise: ({ describe }) => `Follow its progress with ${describe}`,
   assess: (facts) =>
     facts.pod.health.kind === 'starting'
       ? waitFor(describePod(facts.pod), facts)
       : refuted(describePod(facts.pod), { against: [facts.reportId] }),
 };
 
-/** The newest warning event explains why an image pull, a mount or creating a pod or container failed. */
-function assessStatus({ pod, events, reportId }: PodFacts): Assessment {
-  const isDetailed = ({ type, message }: PodEvent) => type === 'Warning' && !/^(Error: \w+$|Back-off )/.test(message);
-  const warning = events.find(isDetailed);
-  const isNew = warning && !describePod(pod).includes(warning.message.slice(0, 60));
-  const detail = isNew ? `; ${warning.reason}: ${warning.message}` : '';
-  return supported(SYMPTOM, `${describePod(pod)}${detail}`, { for: [reportId] });
+function assessStatus(facts: PodFacts): Assessment {
+  return supported(SYMPTOM, describeReason(facts), { for: [facts.reportId] });
 }

@@ -1,20 +1,12 @@
 import { open, refuted, supported, withFacts } from '../../verdicts/assessment.js';
 import { describeExit, type PodMode, quoteLog } from '../diagnosis.js';
-import { describePod, formatWorkload, isProblem } from '../lookup.js';
+import { describePod, formatWorkload, hasRun, isProblem } from '../lookup.js';
+import { describeReason, namesChange } from '../reasons.js';
 import { listTemplateChanges } from '../repair/describe.js';
 import { isRolloutStuck } from '../repair/plan.js';
-import type { PodHealth } from '../state.js';
+import type { PodReport, TemplateChange } from '../state.js';
 
-/**
- * The pod template fields that can cause each kind of problem. For a kind that is not listed, any field except the
- * `restartedAt` annotation can be the cause.
- */
-const RELEVANT_FIELDS: Partial<Record<PodHealth['kind'], RegExp>> = {
-  image: /\.image$|\.imagePull/,
-  unschedulable:
-    /\.resources\.|\.hostPort$|^spec\.(nodeSelector|affinity|tolerations|topologySpread|volumes|schedulerName|priority)/,
-};
-const RESTART_STAMP = /^metadata\.annotations\..*restartedAt$/;
+const RESTART_STAMP = /^metadata\.annotations\b.*restartedAt/;
 
 export const stuckRollout: PodMode = {
   id: 'stuck-rollout',
@@ -50,13 +42,24 @@ export const badRollout: PodMode = {
     if (revision === goodRevision)
       return refuted(`${name} is at revision ${revision}, which is its last known good revision`, cited);
     if (pod.uid && pod.revision !== revision) return refuted(`${pod.name} does not run the new revision`, cited);
-    const relevant = RELEVANT_FIELDS[pod.health.kind];
-    const changes = templateChanges.filter(({ path }) => relevant?.test(path) ?? !RESTART_STAMP.test(path));
-    if (changes.length === 0) return refuted(`no change in revision ${revision} could cause the problem`, cited);
+    const changes = templateChanges.filter((one) => canCause(one, facts));
+    if (changes.length === 0)
+      return refuted(`nothing that revision ${revision} changed has run, or is named in Kubernetes' reason`, cited);
     const change = `${name} changed ${listTemplateChanges(changes)}`;
-    const found = supported(0.9, `${change}, and since then ${describeExit(facts)}`, {
-      for: [reportId, facts.log?.id ?? null],
-    });
-    return withFacts(found, { text: change, id: reportId }, quoteLog(facts));
+    const effect = hasRun(pod) ? describeExit(facts) : describeReason(facts);
+    const found = supported(0.9, `${change}, and since then ${effect}`, { for: [reportId, facts.log?.id ?? null] });
+    return withFacts(
+      found,
+      { text: change, id: reportId },
+      hasRun(pod) ? quoteLog(facts) : { text: effect, id: reportId },
+    );
   },
 };
+
+function canCause(change: TemplateChange, report: PodReport): boolean {
+  const { pod } = report;
+  if (RESTART_STAMP.test(change.path)) return false;
+  if (!hasRun(pod)) return namesChange(describeReason(report), change);
+  // The main containers do not start before the init containers have finished.
+  return !('isInit' in pod.health && /^(spec\.containers\[|metadata\.labels)/.test(change.path));
+}

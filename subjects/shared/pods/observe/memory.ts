@@ -24,6 +24,12 @@ export interface ObjectSnapshot {
   readonly keyId?: string;
 }
 
+export interface KnownService {
+  /** The last accepted `targetPort` of each port, or `declared` if a container declared that number. */
+  readonly targets: Readonly<Record<string, string>>;
+  readonly deletedAtMs?: number;
+}
+
 /** What Medic remembers about a service's workloads across restarts. */
 export interface PodMemory {
   /** The last healthy revision, by the UID of its workload. */
@@ -34,11 +40,23 @@ export interface PodMemory {
   readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The healthy state, by `KIND/WORKLOAD`. */
   readonly snapshots: Readonly<Record<string, ObjectSnapshot>>;
+  /** The Services that have led to each `KIND/WORKLOAD`, by name. */
+  readonly services: Readonly<Record<string, Readonly<Record<string, KnownService>>>>;
+  /** When Medic last restarted a pod of each `KIND/WORKLOAD`. */
+  readonly restarts: Readonly<Record<string, Instant>>;
   /** The pod that last had each IP address, oldest first. */
   readonly addresses: Readonly<Record<string, string>>;
 }
 
-const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps: {}, snapshots: {}, addresses: {} };
+const EMPTY: PodMemory = {
+  revisions: {},
+  goodConfigMaps: {},
+  replacedConfigMaps: {},
+  snapshots: {},
+  services: {},
+  restarts: {},
+  addresses: {},
+};
 
 /** Returns `object` as it was while `workload` was healthy. Both are given as `kind/name`. */
 export const getHealthyObject = (memory: PodMemory, workload: string, object: string): KubernetesObject | undefined =>

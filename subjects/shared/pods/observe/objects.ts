@@ -33,6 +33,8 @@ const API_ROOTS = {
   pods: '/api/v1',
   events: '/api/v1',
   configmaps: '/api/v1',
+  services: '/api/v1',
+  endpointslices: '/apis/discovery.k8s.io/v1',
   persistentvolumeclaims: '/api/v1',
   statefulsets: '/apis/apps/v1',
   daemonsets: '/apis/apps/v1',

@@ -1,8 +1,16 @@
-import type { V1Container, V1ContainerStatus, V1Pod, V1PodCondition, V1Probe } from '@kubernetes/client-node';
+import type {
+  V1Container,
+  V1ContainerStatus,
+  V1Deployment,
+  V1Pod,
+  V1PodCondition,
+  V1Probe,
+} from '@kubernetes/client-node';
 import type { ProfileName } from '../../../../src/domain/profile.js';
 import { formatCountWithNoun } from '../../../../src/domain/render/format-values.js';
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
-import type { PodHealth, PodProblem } from '../state.js';
+import { isProblem } from '../lookup.js';
+import type { Pod, PodHealth, PodProblem } from '../state.js';
 
 export interface PodTimings {
   /** Time that Kubernetes gets to start or remove a pod, in addition to the delays that the pod's probes declare. */
@@ -82,15 +90,17 @@ function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs 
     : state.waiting?.reason === 'CrashLoopBackOff' || (isBetweenRuns && (wasShortRun || exit.reason === 'StartError'));
   if (!isLooping) return null;
   const restarts = formatCountWithNoun(restartCount, 'restart');
+  const who = `${isInit ? 'init ' : ''}container ${name}`;
+  const place = { container: name, ...(isInit && { isInit }) };
   if (exit.reason !== 'OOMKilled') {
     const detail = exit.message ? `: ${shorten(exit.message)}` : '';
-    const message = `is in CrashLoopBackOff: container ${name} exited with code ${exit.exitCode} (${restarts})${detail}`;
-    return { kind: 'crash-loop', container: name, message };
+    const message = `is in CrashLoopBackOff: ${who} exited with code ${exit.exitCode} (${restarts})${detail}`;
+    return { kind: 'crash-loop', ...place, message };
   }
   const limit = listContainerSpecs(pod).find((spec) => spec.name === name)?.resources?.limits?.memory;
   const where = limit ? `at its memory limit of ${limit}` : 'while running without a memory limit';
-  const message = `is OOMKilled: container ${name} was killed ${where} (${restarts})`;
-  return { kind: 'out-of-memory', container: name, message };
+  const message = `is OOMKilled: ${who} was killed ${where} (${restarts})`;
+  return { kind: 'out-of-memory', ...place, message };
 }
 
 /** Maps the `reason` of a waiting container to the kind of problem and to whether a retry may still succeed. */
@@ -124,7 +134,15 @@ function explainNotReady(pod: V1Pod, { nowMs, startMs }: PodClock): PodHealth {
   if (!status?.state?.running) {
     const reason = status?.state?.waiting?.reason ?? status?.state?.terminated?.reason ?? pod.status?.phase;
     if (nowMs - unreadySinceMs < startMs) return starting(`is starting (${reason})`);
-    return { kind: 'stuck', message: `has not started (${reason})` };
+    const init = pod.status?.initContainerStatuses?.find((one) => one.state?.running && !one.ready)?.name;
+    return init
+      ? {
+          kind: 'stuck',
+          container: init,
+          isInit: true,
+          message: `has not started: init container ${init} is still running`,
+        }
+      : { kind: 'stuck', message: `has not started (${reason})` };
   }
   const { name } = status;
   const { startupProbe, readinessProbe, livenessProbe } =
@@ -139,6 +157,31 @@ function explainNotReady(pod: V1Pod, { nowMs, startMs }: PodClock): PodHealth {
   const probe = status.started === false ? 'startup' : 'readiness';
   return { kind: 'not-ready', container: name, message: `is not ready: container ${name} fails its ${probe} probe` };
 }
+
+/** Returns Kubernetes' reason why a Deployment makes no progress, unless one of its pods shows a better one. */
+export function findRolloutBlock(
+  { metadata, spec, status }: V1Deployment,
+  pods: readonly Pod[],
+  clock: PodClock,
+): string | null {
+  if (status?.observedGeneration !== metadata?.generation) return null;
+  const [failure, progress] = ['ReplicaFailure', 'Progressing'].map((type) =>
+    status?.conditions?.find((one) => one.type === type),
+  );
+  if (spec?.paused && pods.length >= (spec.replicas ?? 1)) return null;
+  // Under a tight quota, a healthy rollout is refused pods until old ones have gone.
+  const idleMs = clock.nowMs - Math.max(toMs(failure?.lastTransitionTime), toMs(progress?.lastUpdateTime));
+  const isMoving = idleMs < clock.stableMs || pods.some(({ health }) => health.kind === 'starting');
+  const hasGivenUp = progress?.status === 'False';
+  if (failure?.reason === 'FailedCreate' && (hasGivenUp || !isMoving))
+    return `cannot create pods: ${shorten(failure.message && omitRefusedPod(failure.message))}`;
+  if (!hasGivenUp || pods.some(({ health }) => isProblem(health))) return null;
+  return `cannot finish its rollout (${progress.reason}): ${shorten(progress.message)}`;
+}
+
+/** The API server names each pod that it refuses, although that pod never exists. */
+export const omitRefusedPod = (message: string): string =>
+  message.replace(/pods? "[^"]*" is (forbidden|invalid): /i, '');
 
 /** Returns the longest time until a failing probe makes the kubelet act. */
 function getProbeBudgetMs(probe: V1Probe | undefined): number {

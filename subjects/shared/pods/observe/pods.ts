@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { instant } from '../../../../src/domain/ids.js';
-import { getOrdinal } from '../lookup.js';
+import { formatWorkload, getOrdinal } from '../lookup.js';
 import type { Container, Pod, Workload } from '../state.js';
 import { getPodHealth, listContainerSpecs, listContainerStatuses, type PodClock, toMs } from './pod-health.js';
 
@@ -44,7 +44,11 @@ function listContainers(pod: V1Pod): readonly Container[] {
 
 const NAME_ORDER = new Intl.Collator('en', { numeric: true });
 
-type Shape = Pick<Workload, 'kind' | 'name' | 'replicas' | 'strategy'> & { readonly firstOrdinal: number };
+type Shape = Pick<Workload, 'kind' | 'name' | 'replicas' | 'strategy'> & {
+  readonly firstOrdinal: number;
+  /** Kubernetes' reason why the workload makes no progress. */
+  readonly block: string | null;
+};
 
 /** Creates a function that adds a placeholder to a workload's pod list for each pod that should exist but does not. */
 export function createMissingPodTracker() {
@@ -52,17 +56,21 @@ export function createMissingPodTracker() {
   return (workload: Shape, pods: readonly Pod[], { nowMs, startMs }: PodClock): readonly Pod[] => {
     const names = listMissingNames(workload, pods);
     missingSince = new Map(names.map((name) => [name, missingSince.get(name) ?? nowMs]));
+    const hasNames = workload.kind === 'statefulset';
+    const count = `has ${pods.length} of ${workload.replicas} pods`;
+    const creating = hasNames ? 'is being created' : 'is creating pods';
     const missing = names.map((name): Pod => {
       const blocker = pods.find((pod) => pod.health.kind !== 'ready' && getOrdinal(pod) < getOrdinal({ name }));
       const isWaiting = workload.strategy.kind === 'ordered' && blocker !== undefined;
       if (isWaiting) missingSince.set(name, nowMs);
       const isOverdue = nowMs - (missingSince.get(name) ?? nowMs) >= startMs;
-      const health: Pod['health'] = isOverdue
-        ? {
-            kind: 'stuck',
-            message: `has not been created: the workload has ${pods.length} of ${workload.replicas} pods`,
-          }
-        : { kind: 'starting', message: isWaiting ? `is waiting for ${blocker.name} to be ready` : 'is being created' };
+      const health: Pod['health'] =
+        isOverdue || workload.block
+          ? {
+              kind: 'stuck',
+              message: workload.block ?? (hasNames ? `has not been created: the workload ${count}` : count),
+            }
+          : { kind: 'starting', message: isWaiting ? `is waiting for ${blocker.name} to be ready` : creating };
       return { name, health, containers: [], claims: [], nodes: [] };
     });
     return [...pods, ...missing].sort((a, b) => NAME_ORDER.compare(a.name, b.name));
@@ -70,8 +78,11 @@ export function createMissingPodTracker() {
 }
 
 /** Only a StatefulSet's pods have fixed names. One placeholder represents all missing pods of any other workload. */
-function listMissingNames({ kind, name, replicas, firstOrdinal }: Shape, pods: readonly Pod[]): readonly string[] {
-  if (kind !== 'statefulset') return pods.length < replicas ? [`${name}-missing`] : [];
+function listMissingNames(
+  { kind, name, replicas, firstOrdinal, block }: Shape,
+  pods: readonly Pod[],
+): readonly string[] {
+  if (kind !== 'statefulset') return block || pods.length < replicas ? [formatWorkload({ kind, name })] : [];
   const wanted = Array.from({ length: replicas }, (_, at) => `${name}-${firstOrdinal + at}`);
   const existing = new Set(pods.map((pod) => pod.name));
   return wanted.filter((podName) => !existing.has(podName));

@@ -5,14 +5,16 @@ import { getObject, KubernetesError, listObjects } from '../../../../src/kuberne
 import type { PodInWorkload } from '../lookup.js';
 import type { Claim, Pod, PodEvent, PodReport } from '../state.js';
 import { buildPath, type Namespace } from './objects.js';
-import { toMs } from './pod-health.js';
+import { omitRefusedPod, toMs } from './pod-health.js';
+import type { ServiceReader } from './services.js';
+import { readUpstream } from './upstream.js';
 
 const MAX_EVENTS = 20;
 const MAX_MESSAGE_LENGTH = 400;
 
 /** Collects what `kubectl describe` would show about a pod, its persistent volume claims and its workload. */
 export async function buildPodReport(
-  deps: Namespace & { readonly now: () => number },
+  deps: Namespace & ServiceReader & { readonly now: () => number },
   { pod, workload: { pods: _, ...workload } }: PodInWorkload,
   signal?: AbortSignal,
 ): Promise<PodReport> {
@@ -22,11 +24,12 @@ export async function buildPodReport(
     return [];
   };
   const creator = workload.kind === 'deployment' ? (workload.revision ?? workload.name) : workload.name;
-  const [events, ...claims] = await Promise.all([
+  const [upstream, events, ...claims] = await Promise.all([
+    readUpstream(deps, pod, { age: 'fresh', signal }),
     readEvents(deps, pod.uid ? `uid=${pod.uid}` : `name=${creator}`, signal).catch(orNothing('events')),
     ...pod.claims.map((claim) => readClaim(deps, claim, signal).catch(orNothing(`claim ${claim.name}`))),
   ]);
-  return { at: instant(deps.now()), pod, events, claims: claims.flat(), workload, unreadable };
+  return { at: instant(deps.now()), pod, events, claims: claims.flat(), workload, upstream, unreadable };
 }
 
 /** The API server sorts events by name rather than by time, so all pages must be read to find the newest. */
@@ -42,7 +45,7 @@ async function readEvents({ client, namespace }: Namespace, field: string, signa
       at: instant(getTimeMs(event)),
       type: event.type ?? '',
       reason: event.reason ?? '',
-      message: toOneLine(event.message?.replace(/\.$/, '') ?? '', MAX_MESSAGE_LENGTH),
+      message: toOneLine(omitRefusedPod(event.message?.replace(/\.$/, '') ?? ''), MAX_MESSAGE_LENGTH),
     }));
 }
 

@@ -1,4 +1,4 @@
-import type { V1ControllerRevision, V1PodTemplateSpec, V1ReplicaSet } from '@kubernetes/client-node';
+import type { V1ControllerRevision, V1EnvVar, V1PodTemplateSpec, V1ReplicaSet } from '@kubernetes/client-node';
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
 import { redact } from '../../../../src/domain/text/redact.js';
 import { listObjects } from '../../../../src/kubernetes/objects.js';
@@ -79,8 +79,22 @@ export function diffTemplates(before: V1PodTemplateSpec, after: V1PodTemplateSpe
     .map((path) => {
       const show = (value = 'unset') => toOneLine(redact(value, { known: [] }).text, MAX_VALUE_LENGTH);
       const isHidden = HIDDEN_ENTRY.test(path);
-      return { path, text: `${path} ${isHidden ? 'changed' : `${show(old.get(path))} -> ${show(current.get(path))}`}` };
+      const references = listReferences(path, current.get(path)).filter(
+        (name) => !listReferences(path, old.get(path)).includes(name),
+      );
+      return {
+        path,
+        references,
+        text: `${path} ${isHidden ? 'changed' : `${show(old.get(path))} -> ${show(current.get(path))}`}`,
+      };
     });
+}
+
+function listReferences(path: string, value: string | undefined): readonly string[] {
+  if (value === undefined) return [];
+  if (!HIDDEN_ENTRY.test(path)) return /(?<!\])\.name$|Name$|\.(image|key|path)$/.test(path) ? [value] : [];
+  const { secretKeyRef, configMapKeyRef } = (JSON.parse(value) as V1EnvVar).valueFrom ?? {};
+  return [secretKeyRef, configMapKeyRef].flatMap((one) => (one?.name ? [one.name, one.key] : []));
 }
 
 /** Flattens an object into `[path, value]` pairs. A list entry is keyed by its mount path, name or index. */

@@ -15,9 +15,10 @@ import {
   type WorkloadObject,
   type WorkloadRef,
 } from './objects.js';
-import type { PodTimings } from './pod-health.js';
+import { findRolloutBlock, type PodTimings } from './pod-health.js';
 import { createMissingPodTracker, summarizePod } from './pods.js';
 import { chooseGoodRevision, diffTemplates, type RevisionHistory, readRevisions } from './revisions.js';
+import { createSignalReader } from './signals.js';
 
 /** The annotation in which Medic records the memory limit that it set, as `CONTAINER=LIMIT`. */
 export const RAISED_LIMIT_ANNOTATION = 'medic/memory-limit';
@@ -39,6 +40,7 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
   const { reader, namespace, memory, timings, now } = deps;
   const { kind, name } = ref;
   const addMissingPods = createMissingPodTracker();
+  const readSignals = createSignalReader(deps);
   let history: (RevisionHistory & { readonly version: string }) | null = null;
   let configMaps: { readonly uses: readonly ConfigMapUse[]; readonly atMs: number } | null = null;
 
@@ -69,7 +71,8 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     const clock = { ...timings, nowMs: now() };
     const shape = { ...ref, replicas, strategy: getUpdateStrategy(kind, object) };
     const existing = listed.filter((pod) => isMember(ref, pod)).map((pod) => summarizePod(pod, clock));
-    const pods = addMissingPods({ ...shape, firstOrdinal: ordinals?.start ?? 0 }, existing, clock);
+    const block = findRolloutBlock(object, existing, clock);
+    const pods = addMissingPods({ ...shape, block, firstOrdinal: ordinals?.start ?? 0 }, existing, clock);
     const uid = object.metadata?.uid ?? '';
     const goodRevision = chooseGoodRevision(revisions, pods, memory.current().revisions[uid]);
     if (goodRevision && goodRevision !== memory.current().revisions[uid])
@@ -84,6 +87,7 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     return {
       ...shape,
       ...desired,
+      ...(await readSignals({ ...ref, pods, labels: template?.metadata?.labels ?? {} }, options)),
       uid,
       owner,
       revision: revisions.current,

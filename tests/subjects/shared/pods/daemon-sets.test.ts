@@ -43,7 +43,7 @@ it("reads a DaemonSet's pods and revisions, and plans the rollback of a bad one"
     replicas: 3,
     revision: 'agent-new',
     goodRevision: 'agent-good',
-    pods: [{ nodes: ['agent-b2x7k'] }, { revision: 'agent-new' }, { name: 'agent-missing' }],
+    pods: [{ nodes: ['agent-b2x7k'] }, { revision: 'agent-new' }, { name: 'daemonset/agent' }],
   });
   expect(await decide(open, 'agent-c9q4z', 'roll-back-revision')).toHaveProperty('call.path', '/roll-back-revision');
 });

@@ -207,7 +207,7 @@ it('reports pods as unknown, not as broken or healthy, while Kubernetes cannot b
   const { observer, subject } = await openWeb(cluster);
   cluster.isDown = true;
   const state = await observer.observe('placement');
-  expect(subject.checks.map(({ check }) => check(state))).toMatchObject(Array(3).fill({ known: false, broken: [] }));
+  expect(subject.checks.map(({ check }) => check(state))).toMatchObject(Array(5).fill({ known: false, broken: [] }));
   expect(subject.quorum(state).members.map(({ alive }) => alive)).toEqual(Array(3).fill('unknown'));
   expect(subject.modes.at(-1)?.isGone(state, 'web-0').verdict).toBe('unknown');
 });
