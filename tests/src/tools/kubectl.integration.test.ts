@@ -60,7 +60,8 @@ describe('kubectl without a host', () => {
   it.each([
     ['get svc', /web +80->8081 +app=web/],
     ['-n shop describe Service -l app=web', /@db:5432.*Events:/s],
-    ['get services -ojson', /port = 80/],
+    ['get services -ojson', /"targetPort": 8081/],
+    ['get services -o yaml', /port = 80/],
     ["get svc -o jsonpath='{.items[0].spec.env[*].value}'", /^\[redacted\] postgres:/],
   ])('runs `%s`, and masks secrets', async (words, expected) => {
     const { worst, exit, body } = await run(words);
