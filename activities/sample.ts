@@ -3,6 +3,7 @@ import { describeProbeSample, type ProbeRun } from '../src/domain/diagnosis/prob
 import { buildLoneDiffCall, type Comparison, parseComparisonBody } from '../src/domain/drift/comparison.js';
 import { hasDifferentError } from '../src/domain/drift/recorded.js';
 import { getActionSubject, type Instant, instant, msBetween, type Target } from '../src/domain/ids.js';
+import { limitAlike } from '../src/domain/monitor/consequences.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import { type CheckResult, fingerprint, type Violation } from '../src/domain/monitor/violation.js';
 import { isInTicketScope, type SymptomKey, type TicketScope } from '../src/domain/ticket/ticket-scope.js';
@@ -95,7 +96,9 @@ export function createSampleActivities({
           .filter((one) => one.state === 'target-down')
           .map((one) => `Prometheus cannot scrape the target of ${one.fingerprint}`),
       ];
-      const consequences = broken.flatMap((one) =>
+      const before = new Set(concern.before);
+      const listed = limitAlike(broken, (one) => !before.has(one.fingerprint));
+      const consequences = listed.flatMap((one) =>
         isLateEffect(context.subject, one, { cause, before: concern.before }) ? one.fingerprint : [],
       );
       const exit = findExit(owner, ownerState, site);
@@ -131,10 +134,11 @@ export function createSampleActivities({
         ...(alerts.length > 0 && { alerts }),
         ...(consequences.length > 0 && { consequences }),
         ...(broken.length > 0 && !withoutRepair && { violations: broken.slice(0, MAX_VIOLATIONS) }),
-        broken: broken.map((v) => v.fingerprint),
+        broken: listed.map((v) => v.fingerprint),
         causeGone: gone.verdict,
         reason: [
-          ...broken.map((v) => v.message),
+          ...broken.slice(0, MAX_VIOLATIONS).map((v) => v.message),
+          ...(broken.length > MAX_VIOLATIONS ? [`${broken.length - MAX_VIOLATIONS} more failures`] : []),
           ...unknown.map(({ invariant }) => `the result of the health check \`${invariant}\` is unknown`),
           ...(broken.length > 0 ? [] : lingering),
           gone.reason,

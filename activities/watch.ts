@@ -1,6 +1,6 @@
 import { Context } from '@temporalio/activity';
 import { type Instant, instant } from '../src/domain/ids.js';
-import { groupByCause } from '../src/domain/monitor/consequences.js';
+import { groupByCause, limitFindings } from '../src/domain/monitor/consequences.js';
 import { type CheckHistories, type Coverage, trackUnknownChecks } from '../src/domain/monitor/unknown-checks.js';
 import { type CheckResult, isFullyEvaluated } from '../src/domain/monitor/violation.js';
 import {
@@ -183,7 +183,10 @@ function createSampler(deps: WatchDeps, subjectContext: SubjectContext, memory: 
     memory.histories = unknown.histories;
     const grouped = groupByCause(next.findings, { ...subjectContext.watch, subject, at, definitions, checks });
     const evaluated = checks.filter(isFullyEvaluated).length;
-    const findings = { ...grouped, evaluated, active: [...grouped.active, ...unknown.violations] };
+    const findings = limitFindings(
+      { ...grouped, evaluated, active: [...grouped.active, ...unknown.violations] },
+      ({ fingerprint }) => memory.uncleared.has(fingerprint),
+    );
     deps.onSample(subject, at, await sendReport(findings, at, clusterState), collectSampleGaps(checks, sources));
     const unconfirmed = listUnconfirmedViolations(state);
     const definite = unconfirmed.filter(

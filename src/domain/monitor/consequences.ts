@@ -134,3 +134,34 @@ export function groupByCause(findings: WatchFindings, sample: SampleContext): Wa
     suspect: [...findings.suspect, ...linked.filter(mustWait).map((one) => one.fingerprint)],
   };
 }
+
+const MAX_ALIKE = 100;
+const MAX_SUSPECTS = 5_000;
+
+/**
+ * Keeps at most 100 violations with the same check, severity and cause, and any that is a cause itself. Without a limit,
+ * an outage of 1,000 nodes would outgrow Temporal's payloads and time out the workflows that handle it.
+ */
+export function limitAlike(violations: readonly Violation[], isPreferred: (one: Violation) => boolean): Violation[] {
+  const kept = new Set(violations.map(({ causedBy }) => causedBy));
+  const counts = new Map<string, number>();
+  for (const one of [...violations.filter(isPreferred), ...violations.filter((other) => !isPreferred(other))]) {
+    const key = `${one.invariant} ${one.severity} ${one.causedBy}`;
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    if (count <= MAX_ALIKE) kept.add(one.fingerprint);
+  }
+  return violations.filter((one) => kept.has(one.fingerprint));
+}
+
+/** The violations that are left out become suspects, so that none of them is taken to have cleared. */
+export function limitFindings(findings: WatchFindings, isReported: (one: Violation) => boolean): WatchFindings {
+  const active = new Set(limitAlike(findings.active, isReported));
+  const suspect = [...findings.suspect, ...findings.active.flatMap((one) => (active.has(one) ? [] : one.fingerprint))];
+  return {
+    ...findings,
+    active: [...active],
+    suspect: suspect.slice(0, MAX_SUSPECTS),
+    judged: suspect.length > MAX_SUSPECTS ? [] : findings.judged,
+  };
+}

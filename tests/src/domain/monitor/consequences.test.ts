@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../../src/domain/ids.js';
-import { groupByCause, linkConsequences } from '../../../../src/domain/monitor/consequences.js';
+import { groupByCause, limitFindings, linkConsequences } from '../../../../src/domain/monitor/consequences.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { violation } from '../../../workflows/ticket-double.js';
 
@@ -70,5 +70,23 @@ describe('a violation whose possible cause has no data yet', () => {
       },
     );
     expect([active.length, suspect.length]).toEqual([count, 1 - count]);
+  });
+});
+
+describe('an outage of many nodes', () => {
+  const report = (nodes: number) => {
+    const active = [...Array.from({ length: nodes }, (_, at) => violation('disk', `n${at}`)), violation('gc', 'n0')];
+    return limitFindings({ active, suspect: [], judged: ['disk'] }, ({ target }) => target === 'n999');
+  };
+
+  it('reports 100 alike failures, those already reported among them, and holds the others as suspects', () => {
+    const { active, suspect, judged } = report(1_000);
+    expect([active.length, suspect.length, judged]).toEqual([101, 900, ['disk']]);
+    expect(active.slice(-2)).toMatchObject([{ target: 'n999' }, { invariant: 'gc' }]);
+  });
+
+  it('clears nothing while there are too many suspects to list', () => {
+    const { suspect, judged } = report(30_000);
+    expect([suspect.length, judged]).toEqual([5_000, []]);
   });
 });
