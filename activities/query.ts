@@ -6,6 +6,7 @@ import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js
 import { type Call, ESTATE_API, type HttpCall, type ShellCall } from '../src/domain/diagnosis/query.js';
 import { isKnowledgeQuery } from '../src/domain/diagnosis/runbook.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
+import { limitAlike } from '../src/domain/monitor/consequences.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { redact } from '../src/domain/text/redact.js';
 import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
@@ -91,9 +92,10 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       ]);
       const lines = context.subject.summary(clusterState);
       const clients = context.subject.clients?.(clusterState);
-      const broken = listViolations(context.subject, clusterState, instant(began)).filter((one) =>
+      const inScope = listViolations(context.subject, clusterState, instant(began)).filter((one) =>
         isInTicketScope({ targets: about, checks, onlyChecks }, one),
       );
+      const broken = limitAlike(inScope, ({ target }) => about.includes(target ?? ''));
       const route = { owner: context, residents: [] };
       const evidence = await describe(route, {
         id,
