@@ -4,13 +4,16 @@ import { parseMedicConfig } from './medic.js';
 
 type Path = readonly (string | number)[];
 
-/** An indented comment that is followed by top-level comments, and then by a top-level key or the end of the file. */
-const LAST_COMMENT_OF_BLOCK = /^ +#.*\n(?=\n*#.*(?:\n(?:#.*)?)*(?:\n\w|(?![\s\S])))/gm;
+/** A comment that is followed by less indented ones, and then by a key at their level or, at the top level, by nothing. */
+const LAST_COMMENT_OF_BLOCK =
+  /^( *) +#.*\n(?=\n*\1#.*(?:\n(?:\1#.*)?)*\n\1\w+:)|^ +#.*\n(?=(?:\n*#.*$)+\n*(?![\s\S]))/gm;
 
 /** The parser joins adjacent comments, and would indent them all as the first. A temporary key keeps them apart. */
 export const parseForEditing = (text: string): Document =>
   parseDocument(
-    text.replaceAll('\r\n', '\n').replace(LAST_COMMENT_OF_BLOCK, (line, at) => `${line}end-of-block-${at}:\n`),
+    text
+      .replaceAll('\r\n', '\n')
+      .replace(LAST_COMMENT_OF_BLOCK, (line, indent = '', at) => `${line}${indent}end-of-block-${at}: 0\n`),
   );
 
 /** Adds items to a list, which is created if it is missing. */
@@ -32,7 +35,7 @@ export const addToConfigList = (file: string, locate: (document: Document) => Pa
 export async function editConfig(file: string, edit: (document: Document) => void): Promise<boolean> {
   const document = parseForEditing(await readFile(file, 'utf8'));
   edit(document);
-  const text = document.toString({ lineWidth: 0 }).replace(/^end-of-block-\d+:\n/gm, '');
+  const text = document.toString({ lineWidth: 0 }).replace(/^ *end-of-block-\d+: 0\n/gm, '');
   parseMedicConfig({ path: file, text });
   try {
     // Written in place, so that the file keeps its owner and mode, and a bind mount of it sees the change.

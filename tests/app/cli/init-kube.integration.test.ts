@@ -98,7 +98,8 @@ describe('medic init --kube', () => {
     const before = readFileSync(out, 'utf8').split('\n');
     await init('--kube', 'shop,blog/web', '--append');
     expect((await loadMedicConfig(out)).subjects.map(({ name }) => name)).toEqual(['web', 'redis', 'blog-web']);
-    expect(readFileSync(out, 'utf8').split('\n')).toEqual(expect.arrayContaining(before));
+    const after = readFileSync(out, 'utf8').split('\n');
+    expect(before.filter((line) => !after.includes(line))).toEqual([]);
     expect((await init('--kube', 'shop', '--append')).err).toContain('MEDIC_INIT_EXISTS');
   });
 
