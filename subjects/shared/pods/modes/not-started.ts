@@ -1,7 +1,7 @@
 import type { Assessment } from '../../../../src/subject/candidate.js';
 import { refuted, supported, withFacts } from '../../verdicts/assessment.js';
 import { describeExit, findRecentEvent, type PodMode, quoteLog, SYMPTOM, waitFor } from '../diagnosis.js';
-import { describePod, hasRun, namePod } from '../lookup.js';
+import { describePod, formatWorkload, hasRun, namePod } from '../lookup.js';
 import type { PodFacts } from '../queries.js';
 import { describeReason, explainReason } from '../reasons.js';
 import type { PodEvent } from '../state.js';
@@ -46,12 +46,13 @@ export const podStuck: PodMode = {
       : `Fix the reason that Kubernetes gives, which ${describe} shows in full`;
   },
   assess(facts) {
-    const { pod, namespace } = facts;
+    const { pod, workload, namespace } = facts;
     if (hasRun(pod))
       return withFacts(supported(SYMPTOM, describeExit(facts), { for: [facts.reportId] }), quoteLog(facts));
     const found = assessStatus(facts);
     const known = explainReason(found.because, namespace);
-    return known ? { ...found, claim: `${namePod(pod)} is stuck because ${known.claim}`, advice: known.advice } : found;
+    const name = pod.uid ? namePod(pod) : formatWorkload(workload);
+    return known ? { ...found, claim: `${name} is stuck because ${known.claim}`, advice: known.advice } : found;
   },
 };
 

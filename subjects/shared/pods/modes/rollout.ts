@@ -1,6 +1,6 @@
 import { open, refuted, supported, withFacts } from '../../verdicts/assessment.js';
 import { describeExit, type PodMode, quoteLog } from '../diagnosis.js';
-import { describePod, formatWorkload, hasRun, isProblem } from '../lookup.js';
+import { describePod, formatWorkload, hasRun, isProblem, type PodInWorkload } from '../lookup.js';
 import { describeReason, namesChange } from '../reasons.js';
 import { listTemplateChanges } from '../repair/describe.js';
 import { isRolloutStuck } from '../repair/plan.js';
@@ -27,7 +27,7 @@ export const badRollout: PodMode = {
   id: 'bad-rollout',
   title: 'the latest revision of the pod template does not work',
   claim: 'was broken by the latest rollout',
-  behind: ({ pod }) => isProblem(pod.health),
+  behind: (found) => isProblem(found.pod.health) && !failsOnGoodRevision(found),
   action: 'roll-back-revision',
   advise: ({ kubectl, workload, definition }) =>
     workload.owner
@@ -55,6 +55,12 @@ export const badRollout: PodMode = {
     );
   },
 };
+
+/** Going back cannot help if every pod that is left of the good revision has the same problem. */
+function failsOnGoodRevision({ pod, workload }: PodInWorkload): boolean {
+  const old = workload.pods.filter(({ uid, revision }) => uid && revision === workload.goodRevision);
+  return old.length > 0 && !old.includes(pod) && old.every(({ health }) => health.kind === pod.health.kind);
+}
 
 function canCause(change: TemplateChange, report: PodReport): boolean {
   const { pod } = report;

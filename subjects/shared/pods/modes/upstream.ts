@@ -16,9 +16,10 @@ export const upstreamUnreachable: PodMode = {
   behind: ({ pod }) => pod.health.kind === 'ready' || (hasRun(pod) && pod.health.kind !== 'out-of-memory'),
   advise: () => 'Check the upstream that the log names, and the network path to it, before you restart any pod',
   assess(facts) {
-    const { pod, upstream, reportId } = facts;
-    // A crash loop is quoted and left alone anyway, so a line without an address adds nothing.
-    if (!upstream || (!upstream.host && pod.health.kind === 'crash-loop'))
+    const { pod, workload, upstream, reportId } = facts;
+    const isPeer = upstream?.status && workload.services?.some(({ name }) => name === upstream.service?.name);
+    // A line without an address is enough only to keep a failing probe from leading to a restart.
+    if (!upstream || isPeer || (!upstream.host && pod.health.kind !== 'not-ready'))
       return open(0.1, 'no recent log line names an upstream that the pod cannot reach');
     const { line, host = 'its upstream', service, status = 'unknown' } = upstream;
     const name = service && status !== 'unknown' ? `service/${service.name}` : host;

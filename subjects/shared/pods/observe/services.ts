@@ -117,10 +117,13 @@ async function findWrongPort(
       if (slices.some((slice) => slice.ports?.some((one) => (one.name ?? '') === name))) continue;
       return wrong('but no ready pod has a port of that name');
     }
-    if (was === targets[port]) continue;
-    const host = protocol === 'TCP' ? pods[0]?.ip : undefined;
+    // A pod without a readiness probe is ready before it listens.
+    const stable = pods.find(({ health }) => health.kind === 'ready' && health.isStable);
+    if (was === targets[port] || (!was && !stable)) continue;
+    const pod = stable ?? pods[0];
+    const host = protocol === 'TCP' ? pod?.ip : undefined;
     const tried = host ? await probePort({ host, port: targetPort }, { timeoutMs: PROBE_TIMEOUT_MS }) : null;
-    if (tried?.kind === 'refused') return wrong(`on which pod ${pods[0]?.name} refuses connections`);
+    if (tried?.kind === 'refused') return wrong(`on which pod ${pod?.name} refuses connections`);
     if (tried?.kind !== 'open' && was === DECLARED) return wrong('which no ready pod declares');
   }
   return undefined;

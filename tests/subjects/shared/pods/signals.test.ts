@@ -175,6 +175,17 @@ describe('a failing pod', () => {
     expect(JSON.stringify(cause)).not.toMatch(/restart-pod|hunter2/);
   });
 
+  it('does not blame a release if the old pods fail in the same way', async () => {
+    const change = { rollout: buildTemplate({ image: 'app:2' }), log: 'cannot connect to rds.example.com:5432' };
+    const { cause } = await breakShop(change, { 'web-0': pod({ unreadySeconds: 100 }, 'new'), 'web-1': UNREADY });
+    expect(cause?.name).toBe('upstream-unreachable');
+  });
+
+  it('does not take a peer for an upstream', async () => {
+    const { cause } = await breakShop({ log: 'cannot connect to web-0.web.db.svc:80' }, { 'web-1': UNREADY });
+    expect(cause?.name).toBe('failing-probe');
+  });
+
   it('depends on the service that its log blames', async () => {
     const { open, state } = await breakShop({ log: 'ECONNREFUSED 10.96.0.7:5432' }, { 'web-1': pod(crashing()) });
     const now = () => NOW_MS;
