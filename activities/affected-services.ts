@@ -4,6 +4,7 @@ import { readComparison } from '../src/changes/healthy-state.js';
 import { listPlacements } from '../src/changes/placement.js';
 import { cacheResponses } from '../src/changes/prepare.js';
 import type { AffectedService, Step } from '../src/domain/approval/proposal.js';
+import type { ObjectIdentity } from '../src/domain/changes/object-site.js';
 import {
   type ChangeSite,
   getEffectiveOperation,
@@ -72,6 +73,8 @@ export async function findAffectedServices(
   files: FileCache,
 ): Promise<AffectedService[]> {
   const { call, change, inverse, isCheck, patch } = step;
+  const object = change?.object ?? (call.kind === 'http' && own.objectChanges?.findSharedObject(call));
+  if (object) return findObjectUsers(subjectContexts, own, object);
   if (
     isCheck ||
     patch ||
@@ -96,6 +99,19 @@ export async function findAffectedServices(
     const marks = { ...(isInUnit && { isInUnit }), ...(hasUnknownData && { hasUnknownData }) };
     return { service: name, host: all[0]?.host ?? call.host, nodes, effect, ...marks };
   });
+}
+
+async function findObjectUsers(contexts: SubjectContexts, own: SubjectContext, object: ObjectIdentity) {
+  const { signal } = limitSurvey(SURVEY_MS);
+  const others = [...contexts.keys()].filter((name) => name !== own.subject.name).sort();
+  const found = others.map(async (service): Promise<AffectedService[]> => {
+    const nodes = await contexts
+      .get(service)
+      ?.objectChanges?.listUsers(object, signal)
+      .catch(() => []);
+    return nodes ? [{ service, host: object.name, nodes, effect: 'touches' }] : [];
+  });
+  return (await Promise.all(found)).flat();
 }
 
 async function listNeighbours(survey: Survey, host: string): Promise<Neighbour[]> {

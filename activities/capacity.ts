@@ -39,6 +39,8 @@ function isCapacityStep(
 ): boolean {
   const declared = findAction(subject, step.action)?.capacity;
   if (declared === 'always') return true;
+  const typed = step.change?.change.kind;
+  if (typed === 'scale' || (typed === 'restart-rollout' && isHealthy(step.target))) return true;
   if (step.change?.site) {
     const { change, site } = step.change;
     const stops = change.kind === 'control-unit' && ['stop', 'restart'].includes(getEffectiveOperation(change, site));

@@ -79,6 +79,13 @@ export async function confirmChange(host: Host, input: HostChangeInput, signal?:
 
 /** Returns `null` if the effect cannot be queried. The step's own response is then the only evidence. */
 export async function checkChangeEffect(context: SubjectContext, step: Step): Promise<CheckVerdict | null> {
+  if (step.change?.object) {
+    const { id, name } = step.change.object;
+    const effect = (await context.objectChanges?.readEffect(id, getCancellationSignal())) ?? 'unknown';
+    if (effect === 'unknown') return { verdict: 'unknown', reason: `${name} cannot be read, or has changed again` };
+    const verdict = effect === (step.change.isRollback ? 'absent' : 'applied') ? 'yes' : 'no';
+    return { verdict, reason: `the change to ${name} is ${effect === 'applied' ? '' : 'not '}in effect` };
+  }
   const input = step.change && getHostInput(step.change);
   if (!input) return checkSetting(context, step, 'end');
   const host = context.hosts.get(input.site.host);

@@ -105,6 +105,8 @@ async function judgeAsOwnStep(
   affected: AffectedService,
 ): Promise<PolicyDecision> {
   const { effect, host } = affected;
+  // Such a request changes a shared object, and replaces only the pods of its own service.
+  if (original.call.kind === 'http' && !original.change) return { kind: 'needs-approval', reason: `it uses ${host}` };
   const { members } = context.subject.quorum(request.facts.clusterState);
   const onHost = members.filter((member) => (member.host ?? host) === host).map(({ id }) => id);
   const nodes = affected.nodes.length > 0 ? affected.nodes : onHost;

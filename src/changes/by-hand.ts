@@ -12,6 +12,7 @@ type Service = Pick<OpenSubject, 'formatAsCommand'>;
 /** Turns a step into what a person would type. A typed change gets plain commands in place of its script. */
 export function toManualStep({ call, change: prepared, describe, target }: Step, service: Service): ManualStep {
   const { change, site, diff = [], node = target } = prepared ?? {};
+  if (prepared?.object) return { text: describe, host: null, commands: [prepared.object.command], diff };
   if (!change || !site) return { text: describe, ...formatCall(call, service), diff };
   const commands = listCommands(change, site.unit);
   return {

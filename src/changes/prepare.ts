@@ -7,13 +7,14 @@ import { isObjectChange, isPathChange, isServiceChange, type PreparedChange } fr
 import type { Target } from '../domain/ids.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
-import { type Refusal, reject } from '../policy/changes/refusal.js';
+import { forbid, type Refusal, reject } from '../policy/changes/refusal.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
 import { type ChangeAction, getTargetNode } from '../subject/action.js';
 import { findAction, isChangeDraft } from '../subject/plan.js';
 import type { OpenSubject } from '../subject/type.js';
 import { findHostData, guardData, type HostData } from './data-dirs.js';
 import { readComparison, restoresHealthyValue } from './healthy-state.js';
+import { buildObjectStep } from './object-step.js';
 import { addValidation } from './operation.js';
 import { listPlacements } from './placement.js';
 import { type HostChangeRequest, prepareHostChange } from './prepare-host.js';
@@ -32,7 +33,7 @@ const MAX_COMMAND_BYTES = 38 * 1024;
 export interface PrepareOptions {
   readonly open: Pick<
     OpenSubject,
-    'subject' | 'observer' | 'hosts' | 'readSecrets' | 'planRestoration' | 'listNeighbourData'
+    'subject' | 'observer' | 'hosts' | 'readSecrets' | 'planRestoration' | 'listNeighbourData' | 'objectChanges'
   >;
   /** The services that the drafts name. `open` is the service of the other drafts. */
   readonly others?: ReadonlyMap<string, PrepareOptions['open']>;
@@ -79,7 +80,7 @@ export async function prepareChanges(
     const node = action ? getTargetNode(draft.target) : draft.target;
     // A host's files and units are the same for all its services, but each service has its own settings.
     const earlier = [...steps].flatMap(([at, step]) =>
-      !isServiceChange(change) || drafts[at]?.service === draft.service ? step : [],
+      !(isServiceChange(change) || isObjectChange(change)) || drafts[at]?.service === draft.service ? step : [],
     );
     const built = await prepareChange(change, { ...plan, target: node, index, earlier, action }, options);
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
@@ -158,7 +159,17 @@ async function prepareChange(
   { open, planId, journalDir, applied = [], appliedBefore = [], self, secrets, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
   if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target, earlier }, signal);
-  if (isObjectChange(change)) return reject(`${open.subject.name} has no \`kubernetes\` setting`);
+  if (isObjectChange(change)) {
+    const sites = earlier.flatMap((step) => step.change?.object ?? []);
+    const prepared = await open.objectChanges?.prepare(change, {
+      stepId: `${planId} ${index}`,
+      earlier: sites,
+      secrets,
+      signal,
+    });
+    if (!prepared) return forbid(`${open.subject.name} declares no Kubernetes workload that uses ${change.object}`);
+    return 'code' in prepared ? prepared : buildObjectStep(prepared, prepared.object, target);
+  }
   const placements = listPlacements(open, state);
   const host = placements.find(({ node }) => node === target)?.host;
   if (!host) {

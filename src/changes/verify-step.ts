@@ -8,6 +8,7 @@ import type { Target } from '../domain/ids.js';
 import type { ChangeFacts } from '../policy/changes/classify-change.js';
 import type { OpenSubject } from '../subject/type.js';
 import { buildReleasedPrefix, type HostChangeInput } from './commands.js';
+import { buildObjectStep } from './object-step.js';
 import { findOperation } from './operation.js';
 import { listPlacements } from './placement.js';
 import { ChangeSchema } from './schema.js';
@@ -52,12 +53,14 @@ type Open = Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
 export function getChangeFacts(open: Open, state: unknown, step: Step, prepared: PreparedChange): ChangeFacts {
   const { change, site, node: target = step.target } = prepared;
   const host = site && open.hosts.get(site.host);
+  const effect = prepared.object?.[prepared.isRollback ? 'undo' : 'apply'];
   return {
     isDerived: ChangeSchema.safeParse(change).success && isDerived(open, state, step, prepared),
     neighbours: listPlacements(open, state).flatMap((placement) => (placement.host === host ? [placement.node] : [])),
     unlisted: listUnlistedNodes(open, state, change),
     confinedTo: host?.control?.confinedTo,
     ...(change.kind === 'set-service-setting' && { isVetted: isVettedSetting(change, { ...open, state, target }) }),
+    ...(effect && { pods: open.subject.assessPodEffect?.(state, open.subject.quorum(state), effect) }),
     ...(isOperationChange(change) && { operation: findOperation(change, { ...open, state, target }) }),
   };
 }
@@ -82,7 +85,9 @@ function isDerived(open: Open, state: unknown, step: Step, prepared: PreparedCha
   if (host && input.site.sudo !== (host.control?.sudo ?? false)) return false;
   const expected = isServiceChange(change)
     ? buildServiceStep(change, before, { ...open, state, target: node })
-    : input && buildHostStep(input, node, diff);
+    : prepared.object
+      ? buildObjectStep(prepared, prepared.object, node)
+      : input && buildHostStep(input, node, diff);
   if (!expected || 'code' in expected) return false;
   const { inverse } = expected;
   const call = input && !isRollback && isReleasedCall(input, step.call) ? step.call : expected.call;

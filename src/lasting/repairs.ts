@@ -1,5 +1,6 @@
 import { readComparison, restoresHealthyValue } from '../changes/healthy-state.js';
 import type { Step } from '../domain/approval/proposal.js';
+import type { ObjectSite } from '../domain/changes/object-site.js';
 import { isPathChange, type PathChange } from '../domain/changes/prepared.js';
 import type { Difference } from '../domain/drift/comparison.js';
 import { type Instant, instant, type Target, type TicketId } from '../domain/ids.js';
@@ -26,11 +27,16 @@ interface FileRepair {
   readonly change: PathChange;
 }
 
-interface PastRepair extends FileRepair {
+interface ObjectRepair {
+  readonly node: Target;
+  readonly object: Pick<ObjectSite, 'id' | 'name' | 'owner'>;
+}
+
+type PastRepair = (FileRepair | ObjectRepair) & {
   readonly ticket: TicketId;
   readonly at: Instant;
   readonly fingerprints: readonly string[];
-}
+};
 
 /** Long enough for a weekly run of a configuration tool. */
 const REMEMBERED_MS = 8 * 86_400_000;
@@ -69,20 +75,21 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
     async trace(steps, signal) {
       const found = await match(reuseRecentResponses(open), keepDistinct(listRepairs(steps)), signal);
       const origins = await Promise.all(found.slice(0, MAX_TRACED).map((one) => findOrigin(one, deps)));
-      return origins.filter(({ owner, fix }) => owner || fix);
+      return [...origins, ...listObjectRepairs(steps).map(toObjectOrigin)].filter(({ owner, fix }) => owner || fix);
     },
     async explainRepeat(steps) {
       const repairs = listRepairs(steps);
-      const isSame = (past: PastRepair) =>
+      const isSame = (past: FileRepair) =>
         repairs.some((one) => one.node === past.node && getKey(one) === getKey(past));
-      const past = repairs.length > 0 ? (await recall()).findLast(isSame) : undefined;
+      const past = repairs.length > 0 ? (await recall()).filter((one) => 'change' in one).findLast(isSame) : undefined;
       return (
         past &&
         `${past.ticket} made the same repair to ${past.change.path} and it did not last, so a person must decide`
       );
     },
     async remember(ticket) {
-      const repairs = ticket.phase === 'resolved' ? listRepairs(ticket.applied.filter(({ service }) => !service)) : [];
+      const steps = ticket.phase === 'resolved' ? ticket.applied.filter(({ service }) => !service) : [];
+      const repairs = [...listRepairs(steps), ...listObjectRepairs(steps)];
       if (repairs.length === 0) return;
       const fingerprints = listAllViolations(ticket).map(({ fingerprint }) => fingerprint);
       const added = repairs.map(
@@ -94,11 +101,33 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
     async findReturned(violations, signal): Promise<ReturnedChange | null> {
       const concerns = ({ node, fingerprints }: PastRepair) =>
         violations.some(({ target, fingerprint }) => target === node || fingerprints.includes(fingerprint));
-      const [found] = await match(open, (await recall()).filter(concerns).reverse(), signal);
+      const all = (await recall()).reverse();
+      // Replaced pods have new names, so only the check is compared.
+      const checks = violations.map(({ fingerprint }) => fingerprint.split(':')[0]);
+      const alike = all.filter(({ fingerprints }) => fingerprints.some((one) => checks.includes(one.split(':')[0])));
+      for (const past of alike.filter((one) => 'object' in one).slice(0, MAX_TRACED))
+        if ((await open.objectChanges?.readEffect(past.object.id, signal)) === 'absent')
+          return { ...toObjectOrigin(past), ticket: past.ticket, at: instant(now()) };
+      const [found] = await match(open, all.filter((one) => 'change' in one).filter(concerns), signal);
       return found ? { ...(await findOrigin(found, deps)), ticket: found.repair.ticket, at: instant(now()) } : null;
     },
   };
 }
+
+const listObjectRepairs = (steps: readonly Step[]): readonly ObjectRepair[] =>
+  steps.flatMap(({ target: node, change: { change, object } = {} }) =>
+    object && change?.kind !== 'restart-rollout'
+      ? { node, object: { id: object.id, name: object.name, owner: object.owner } }
+      : [],
+  );
+
+const toObjectOrigin = ({ node, object: { name, owner } }: ObjectRepair): FileOrigin => ({
+  node,
+  path: name,
+  owner: owner ? { kind: 'tool', name: owner, evidence: 'its metadata says so' } : null,
+  fix: owner ? `make the same change in ${owner}, or it may bring the fault back` : null,
+  patch: null,
+});
 
 const listRemovedLines = (change: PathChange): readonly string[] =>
   change.kind === 'edit-file'

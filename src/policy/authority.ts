@@ -73,6 +73,7 @@ export function canApproveFromSlack(authority: Authority, name: string, approval
 
 export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string | null {
   const final = steps.findIndex(isIrreversible);
+  if (steps[final]?.change?.object?.addsCode) return `step ${final + 1} adds code that the pods will run`;
   if (final >= 0)
     return `step ${final + 1} ${steps[final]?.change?.site?.addsCode ? 'adds code that the host will run' : 'cannot be rolled back'}`;
   return ruling === 'unproven' ? 'the plan cannot be verified as safe' : null;
@@ -119,5 +120,5 @@ const coversStep = (names: readonly string[], step: ApprovalRequest['steps'][num
 function isIrreversible({ inverse, change: prepared }: Pick<Step, 'inverse' | 'change'>): boolean {
   const { change, site } = prepared ?? {};
   if (change?.kind === 'signal-process' && site?.process) return needsTwoApprovers(change, site.process);
-  return inverse.kind === 'irreversible' || site?.addsCode === true;
+  return inverse.kind === 'irreversible' || (site ?? prepared?.object)?.addsCode === true;
 }

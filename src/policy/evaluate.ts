@@ -152,6 +152,7 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
   const isDisruptive = influence.takesAway.length > 0;
   const ruling: PolicyDecision = (refusal && createDecision('forbidden', refusal.code, refusal.reason)) ??
     checkPhase(input) ??
+    (change.object ? decideObjectChange(input) : null) ??
     checkManagedChange(change, influence, input) ??
     checkIndirectStart(change, input.changeFacts?.neighbours ?? [], input.quorum) ??
     (input.step.action === null ? null : decideNamedChange(change, influence, input)) ??
@@ -168,9 +169,18 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
     approvalFacts: buildChangeFacts({ ...input, influence }),
     commands: [],
     margin: isDisruptive ? describeQuorumMargin(input.quorum, influence.takesAway) : '',
-    stops: listStoppedMembers(influence, input.quorum),
+    stops: input.changeFacts?.pods?.stops ?? listStoppedMembers(influence, input.quorum),
     rate: findPreApproval(input)?.max ?? null,
   };
+}
+
+/** No policy can pre-approve it, even as a playbook's step. */
+function decideObjectChange(input: StepPolicyInput): PolicyDecision {
+  const objections = [checkPrecondition(UNKNOWN_MUTATION, input), input.changeFacts?.pods?.objection];
+  return getStrictestDecision([
+    { kind: 'needs-approval', reason: 'a change to a Kubernetes object always needs approval' },
+    ...objections.flatMap((one) => one ?? []),
+  ]);
 }
 
 /**

@@ -90,6 +90,7 @@ export function defineService<P>(name: string, contributions: readonly Contribut
     adminCalls: join((one) => one.adminCalls),
     findOperation: latest('findOperation'),
     resolveStatement: latest('resolveStatement'),
+    assessPodEffect: latest('assessPodEffect'),
     managedFiles: join((one) => one.managedFiles),
   };
   return service;

@@ -1,9 +1,11 @@
+import type { PodEffect } from '../domain/changes/object-site.js';
 import type { StatementChange } from '../domain/changes/prepared.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Result } from '../domain/result.js';
-import type { OperationEffect } from '../policy/changes/classify-change.js';
+import type { ObjectAssessment, OperationEffect } from '../policy/changes/classify-change.js';
 import type { Refusal } from '../policy/changes/refusal.js';
+import type { QuorumState } from '../policy/quorum-state.js';
 import type { NamedAction } from './action.js';
 import type { RepairPlan } from './candidate.js';
 
@@ -25,6 +27,8 @@ export interface Operations<P> {
   findOperation?(state: P, target: Target, name: string): Result<NodeOperation>;
   /** Resolves a statement for the service's console on a node. */
   resolveStatement?(state: P, target: Target, change: StatementChange): NodeOperation | Refusal;
+  /** Judges what a change to a Kubernetes object does to the service's pods. */
+  assessPodEffect?(state: P, quorum: QuorumState, effect: PodEffect): ObjectAssessment;
 }
 
 export interface NodeOperation extends OperationEffect {

@@ -19,6 +19,7 @@ import type { CheckOnTarget, RecordedCheck } from './check-outcome.js';
 import type { ServiceDefinition } from './definition.js';
 import type { CheckVerdict } from './health-check.js';
 import type { NodeDescription } from './members.js';
+import type { ObjectChanges } from './object-changes.js';
 import type { HttpResult, SubjectObserver } from './observer.js';
 import type { SourceSettings } from './settings.js';
 
@@ -88,6 +89,8 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   /** The names of the declared queries. */
   readonly queryNames?: readonly string[];
   readonly fileRepairs?: FileRepairs;
+  /** Omitted unless the service runs in pods. */
+  readonly objectChanges?: ObjectChanges;
   /** Omitted if Medic takes no snapshots of the service. */
   readonly recoveries?: RecoveryWatch;
   planRestoration?(node: Target, path: string, signal?: AbortSignal): Promise<Result<Restoration>>;

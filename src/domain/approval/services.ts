@@ -27,6 +27,7 @@ export function viewStepFrom(
   target: Target = nodes[0] ?? host,
 ): Step {
   const step = { describe, action: null, target, call: { ...call, host }, inverse, timeoutMs };
+  if (change?.object) return { ...step, change: { ...change, node: target } };
   if (!change?.site) return step;
   const { unit, process } = change.site;
   const member = isInUnit ? target : null;

@@ -5,6 +5,7 @@ import { describeCall } from '../diagnosis/query.js';
 export function describeStep(step: Pick<Step, 'call' | 'change' | 'describe' | 'service' | 'runsAs'>): string {
   const { call, change, describe, service, runsAs } = step;
   if (change?.change.kind === 'run-statement') return service ? `${service}: ${describe}` : describe;
+  if (change?.object) return `${service ? `${service} in ` : ''}namespace ${change.object.namespace}: ${describe}`;
   const shown = runsAs && call.kind === 'shell' ? { ...call, host: `${runsAs}@${call.host}` } : call;
   const text = change?.site ? `${change.site.host}: ${describe}` : describeCall(shown);
   return service ? `${service} on ${text}` : text;

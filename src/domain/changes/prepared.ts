@@ -1,5 +1,6 @@
 import type { Instant, Target } from '../ids.js';
 import type { Change, ObjectChange, Permissions, UnitOperation } from './change.js';
+import type { ObjectSite } from './object-site.js';
 
 /** A change and the prior state, read before approval. The step's command is built only from these fields. */
 export interface PreparedChange {
@@ -13,6 +14,8 @@ export interface PreparedChange {
   readonly diff: readonly string[];
   /** Where and how the change is applied on a host. Omitted for a change made through the service's API. */
   readonly site?: ChangeSite;
+  /** Set for a change to a Kubernetes object. */
+  readonly object?: ObjectSite;
   /** The node that is changed, if the step's target is that of a named action, such as `tikv-1 /data/core.1`. */
   readonly node?: Target;
   /** Set if the change belongs to a named action, and only restores a value from when its node was healthy. */

@@ -39,13 +39,14 @@ const nameOwner = ({ kind, name }: Pick<FileOwner, 'kind' | 'name'>): string =>
   kind === 'package' ? `the package ${name}` : name;
 
 export function describeOwner(path: string, owner: FileOrigin['owner']): string {
-  if (!owner) return `nothing on the host shows what writes ${path}`;
+  if (!owner) return `nothing ${path.startsWith('/') ? 'on the host ' : ''}shows what writes ${path}`;
   const verb = owner.madeChange ? 'wrote' : { tool: 'manages', job: 'writes', package: 'installed' }[owner.kind];
   return `${nameOwner(owner)} ${verb} ${path}: ${owner.evidence}`;
 }
 
 export function describeReturn({ ticket, node, path, owner }: ReturnedChange): string {
   const change = `the change to ${path} on ${node} that ${ticket} reverted`;
+  const isFile = path.startsWith('/');
   if (owner?.madeChange) return `${nameOwner(owner)} brought back ${change}`;
-  return `${change} is back, and ${owner ? `the file belongs to ${nameOwner(owner)}` : 'the host does not show what wrote it'}`;
+  return `${change} is back, and ${owner ? `the ${isFile ? 'file' : 'object'} belongs to ${nameOwner(owner)}` : `the ${isFile ? 'host' : 'object'} does not show what wrote it`}`;
 }

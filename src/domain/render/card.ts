@@ -136,7 +136,9 @@ function buildStepSection(name: string, step: Step, stepDecision: StepPolicyDeci
       ? [remark('dry-run output:'), ...stepDecision.trial.map((line) => code(`    ${line}`))]
       : []),
     remark(`undo: ${describeRollback(step)}`),
-    ...(step.inverse.kind === 'restore' && !step.change?.site ? [code(`    ${describeCall(step.inverse.call)}`)] : []),
+    ...(step.inverse.kind === 'restore' && !step.change?.site && !step.change?.object
+      ? [code(`    ${describeCall(step.inverse.call)}`)]
+      : []),
   ];
   const remarks = lines.flatMap(({ isRemark }, index) => (isRemark ? [index] : []));
   return [name, lines.map(({ text }) => text), { id: 'step', remarks }];

@@ -1,4 +1,4 @@
-import type { Step } from '../../domain/approval/proposal.js';
+import type { PolicyDecision, Step } from '../../domain/approval/proposal.js';
 import type { PreparedChange } from '../../domain/changes/prepared.js';
 import { getEffectiveOperation } from '../../domain/changes/prepared.js';
 import type { Target } from '../../domain/ids.js';
@@ -23,6 +23,14 @@ export interface ChangeFacts {
   readonly isVetted?: boolean;
   /** For a declared operation, what the service says that it does, or why it does not apply to the node. */
   readonly operation?: Result<OperationEffect>;
+  /** Set if a change to a Kubernetes object adds, removes or replaces pods. */
+  readonly pods?: ObjectAssessment;
+}
+
+export interface ObjectAssessment {
+  readonly objection: PolicyDecision | null;
+  /** The running members that a controller will stop, although not all at once. */
+  readonly stops: readonly Target[];
 }
 
 export interface OperationEffect {
@@ -59,6 +67,7 @@ export function classifyChange(
     const reason = 'the command does not match the one that Medic generates for this change';
     return { refusal: { code: 'MEDIC_POLICY_FORBIDDEN', reason }, influence: harmless };
   }
+  if (prepared.object) return { refusal: prepared.object.refusal ?? null, influence: harmless };
   if (!site) {
     const { worst, code } = classify(step.call, rules);
     const isCleared = facts.isVetted && worst.kind === 'forbidden';

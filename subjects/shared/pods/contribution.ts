@@ -6,6 +6,7 @@ import { defineSymptom } from '../../../src/subject/definition.js';
 import { explainSymptom, findSymptom, listCandidates } from '../../../src/subject/diagnosis.js';
 import type { Inquiry, Symptom } from '../../../src/subject/failure-mode.js';
 import type { Members } from '../../../src/subject/members.js';
+import { assessPodEffect } from './changes/safety.js';
 import { POD_READY, ROLLOUT_PROGRESS, SERVICE_ENDPOINTS, waitForStartingPods } from './checks.js';
 import { toFailureMode } from './diagnosis.js';
 import { PODS_HEALTH } from './impact.js';
@@ -28,9 +29,14 @@ import type { WithPods } from './state.js';
 
 const PROMPT_CONTEXT = `The nodes run in Kubernetes pods, so there are no shell commands for them. \`GET /pods/NAME\` on the API \`${WORKLOADS_API}\` returns a pod's
 status, its events (newest first), its volume claims, and what changed in its pod template and ConfigMaps since they last ran well. For a crash loop, read the
-log with \`previous=true\`. Wait while Kubernetes is starting or replacing a pod. Repair pods only with the actions restart-pod, roll-back-revision,
+log with \`previous=true\`. Wait while Kubernetes is starting or replacing a pod. Repair pods with the actions restart-pod, roll-back-revision,
 restore-configmap and raise-memory-limit, whose target is the node. The last three also evict the broken pods if that is needed. Secrets cannot be read, and
-volume claims cannot be deleted.`;
+volume claims cannot be deleted.
+Otherwise use a change whose object is "kind/name": restore-object (preferred; the given fields or all, or a deleted Service or ConfigMap), patch-object, scale
+or restart-rollout. A field is such as spec.template.spec.containers[web].env[MODE].value, spec.ports[0].targetPort or data[app.conf]. Its value is JSON or
+text, and "null" removes it. With old, the value replaces only those whole lines. Broken pods are replaced for you, so add restart-rollout only if ready pods
+must reread a ConfigMap. A new image or command needs two approvers. Quotas, limit ranges, network policies, scheduling and Secret references can only be
+restored. RBAC, security contexts, claims, host access and exposing a Service are refused. For another service's object, set the step's service.`;
 
 /** Causes come before the symptoms that they explain. */
 const MODES = [
@@ -108,6 +114,7 @@ export function contributePods(
       ('changes' in action || action.readsOnlyMembers || action.call(target, state)?.kind === 'shell')
         ? `${target} runs in a pod, so Kubernetes manages its process`
         : null,
+    assessPodEffect,
     refineQuorum: addPodsToQuorum,
     refineIdentity: getIdentityFacts,
     refineQueries(usual, ticket) {

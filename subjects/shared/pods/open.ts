@@ -1,8 +1,10 @@
+import { parseObjectCall } from '../../../src/changes/object-step.js';
 import type { SubjectKubernetesConfig } from '../../../src/config/kubernetes.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import { mapReading } from '../../../src/domain/monitor/reading.js';
 import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
+import { openKeyedHash } from '../../../src/drift/snapshot/keyed-hash.js';
 import { getSharedClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
 import { createObjectReader, withShortTimeout } from '../../../src/kubernetes/reader.js';
 import { parseAddress } from '../../../src/subject/address.js';
@@ -10,6 +12,8 @@ import { attach } from '../../../src/subject/attach.js';
 import type { SubjectNode } from '../../../src/subject/members.js';
 import { type HttpResult, noResponse } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import { openObjectChanges } from './changes/open.js';
+import { runChange } from './changes/run.js';
 import { contributePods } from './contribution.js';
 import { findPod, formatWorkload, listWorkloads } from './lookup.js';
 import { WORKLOADS_API } from './names.js';
@@ -17,7 +21,8 @@ import { createPodWatcher, type PodDirectory } from './observe/directory.js';
 import { openPodMemory } from './observe/memory.js';
 import { POD_TIMINGS } from './observe/pod-health.js';
 import { buildPodReport } from './observe/report.js';
-import { executeRepair } from './repair/execute.js';
+import { addPodsToQuorum } from './quorum.js';
+import { executeRepair, toResponse } from './repair/execute.js';
 import { parseRepairCall } from './repair/requests.js';
 import type { WithPods, Workload } from './state.js';
 
@@ -53,6 +58,13 @@ export async function openInPods<P>(
       if (!found) return respond(404, `${call.path} is not a pod of this service`);
       return respond(200, JSON.stringify(await buildPodReport(context, found, signal)));
     }
+    const change = parseObjectCall(call);
+    if (change && ticketState) {
+      const quorum = addPodsToQuorum(own.subject.quorum(ticketState), state);
+      return toResponse(
+        runChange(change.id, change.direction, { ...context, workloads: workloads.value, quorum, signal }),
+      );
+    }
     const repair = parseRepairCall(call);
     const workload = listWorkloads(state).find((one) => formatWorkload(one) === repair?.workload);
     if (!repair || !workload)
@@ -76,6 +88,9 @@ export async function openInPods<P>(
       return state;
     },
     answer,
+    objectChanges: openObjectChanges({ getHash: () => openKeyedHash(), ...context }, async (signal) =>
+      toState(await watcher.read(true, signal)),
+    ),
     getViewLink: (call) =>
       call.kind === 'http' && call.api === WORKLOADS_API && /^\/pods\/[\w.-]+$/.test(call.path)
         ? `kubectl describe --namespace ${namespace} ${call.path.slice(1)}`

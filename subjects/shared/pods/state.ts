@@ -1,3 +1,4 @@
+import type { UpdateStrategy } from '../../../src/domain/changes/object-site.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 
@@ -61,19 +62,6 @@ export interface Upstream {
   /** Whether the Service exists and has ready endpoints. Omitted if that was not checked. */
   readonly status?: 'ready' | 'empty' | 'missing';
 }
-
-export type UpdateStrategy =
-  /**
-   * Pods are replaced `maxUnavailable` at a time, and only while all pods are ready. Pods with an ordinal below
-   * `partition` are not updated. States that earlier releases stored lack `maxUnavailable`.
-   */
-  | { readonly kind: 'ordered'; readonly partition: number; readonly maxUnavailable?: number }
-  /** The same, but pods are replaced from the highest ordinal even while a pod with a lower ordinal is down. */
-  | { readonly kind: 'parallel'; readonly partition: number; readonly maxUnavailable?: number }
-  | { readonly kind: 'on-delete' }
-  /** The rolling update of a Deployment or DaemonSet, in which up to `maxUnavailable` pods may be down at once. */
-  | { readonly kind: 'rolling'; readonly maxUnavailable: number }
-  | { readonly kind: 'paused' };
 
 export interface Owner {
   readonly kind: string;

@@ -1,6 +1,8 @@
 import type { KubernetesObject } from '@kubernetes/client-node';
 import pLimit from 'p-limit';
+import type { ObjectSite } from '../../../../src/domain/changes/object-site.js';
 import type { Instant } from '../../../../src/domain/ids.js';
+import type { FieldChange } from '../../../../src/kubernetes/fields.js';
 import type { SubjectStateStore } from '../../../../src/subject/type.js';
 
 /** The content of a ConfigMap. Kubernetes keeps no history of it. */
@@ -30,6 +32,21 @@ export interface KnownService {
   readonly deletedAtMs?: number;
 }
 
+/** `index` is the position of a list item that is added or removed. */
+export type StoredEdit = FieldChange & { readonly index?: number };
+
+/** A planned change to an object, with the values that its step and its rollback need. */
+export interface StoredChange {
+  readonly atMs: number;
+  readonly site: Pick<ObjectSite, 'name' | 'uid' | 'apply' | 'undo'>;
+  /** Identifies the object's content before the change. */
+  readonly version: string;
+  readonly edits: readonly StoredEdit[];
+  readonly created?: KubernetesObject;
+  /** The plan's earlier changes to ConfigMaps, which this one puts into effect. */
+  readonly activates: readonly string[];
+}
+
 /** What Medic remembers about a service's workloads across restarts. */
 export interface PodMemory {
   /** The last healthy revision, by the UID of its workload. */
@@ -44,6 +61,8 @@ export interface PodMemory {
   readonly services: Readonly<Record<string, Readonly<Record<string, KnownService>>>>;
   /** When Medic last restarted a pod of each `KIND/WORKLOAD`. */
   readonly restarts: Readonly<Record<string, Instant>>;
+  /** By ID, oldest first. */
+  readonly changes: Readonly<Record<string, StoredChange>>;
   /** The pod that last had each IP address, oldest first. */
   readonly addresses: Readonly<Record<string, string>>;
 }
@@ -55,6 +74,7 @@ const EMPTY: PodMemory = {
   snapshots: {},
   services: {},
   restarts: {},
+  changes: {},
   addresses: {},
 };
 

@@ -5,8 +5,9 @@ import type {
   V1ObjectMeta,
   V1StatefulSet,
 } from '@kubernetes/client-node';
+import type { UpdateStrategy } from '../../../../src/domain/changes/object-site.js';
 import type { KubernetesClient } from '../../../../src/kubernetes/client.js';
-import type { Owner, UpdateStrategy, Workload } from '../state.js';
+import type { Owner, Workload } from '../state.js';
 
 export interface Namespace {
   readonly client: KubernetesClient;

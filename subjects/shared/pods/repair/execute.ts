@@ -1,33 +1,29 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { V1ConfigMap, V1ObjectMeta } from '@kubernetes/client-node';
+import type { V1ConfigMap } from '@kubernetes/client-node';
+import { getField, setField } from '../../../../src/kubernetes/fields.js';
 import { getObject, KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
 import { type HttpResult, noResponse } from '../../../../src/subject/observer.js';
 import { formatWorkload } from '../lookup.js';
 import { getConfigMapKey, getContent } from '../observe/config-maps.js';
-import { buildPath, type TidbCluster, type WorkloadObject } from '../observe/objects.js';
+import { buildPath, type WorkloadObject } from '../observe/objects.js';
 import { readRevisions } from '../observe/revisions.js';
 import { RAISED_LIMIT_ANNOTATION } from '../observe/workload.js';
+import { explainBrokenBudget } from './budgets.js';
 import { restartViaOperator } from './operator-restart.js';
-import {
-  CONFLICT,
-  type PodRef,
-  patch,
-  type RepairContext,
-  readExpected,
-  refuse,
-  set,
-  setAnnotations,
-} from './patch.js';
+import { CONFLICT, FORBIDDEN, type PodRef, type RepairContext, readExpected, refuse, writeObject } from './patch.js';
 import { type Repair, type RepairOf, toBytes } from './requests.js';
 
-/** Carries out a repair. A status of `null` means that a write may or may not have reached the server. */
-export async function executeRepair(repair: Repair, context: RepairContext): Promise<HttpResult> {
+export const executeRepair = (repair: Repair, context: RepairContext): Promise<HttpResult> =>
+  toResponse(
+    repair.action === 'restart-pod'
+      ? restartPod(repair, context)
+      : applyRepair(repair, context).then(async (line) => [line, ...(await evictAfterChange(repair.evict, context))]),
+  );
+
+/** A status of `null` means that a write may or may not have reached the server. */
+export async function toResponse(report: Promise<readonly string[]>): Promise<HttpResult> {
   try {
-    const lines =
-      repair.action === 'restart-pod'
-        ? await restartPod(repair, context)
-        : [await applyChange(repair, context), ...(await evictAfterChange(repair, context))];
-    return { status: 200, body: lines.join('; '), node: null };
+    return { status: 200, body: (await report).join('; '), node: null };
   } catch (error) {
     if (!(error instanceof KubernetesError)) throw error;
     // A server error, such as a timeout, does not show that the write failed.
@@ -53,14 +49,17 @@ async function evictPod({ name, uid }: PodRef, { client, namespace, signal }: Re
   return `evicted pod ${name}`;
 }
 
-function applyChange(repair: Exclude<Repair, { action: 'restart-pod' }>, context: RepairContext): Promise<string> {
+export function applyRepair(
+  repair: Exclude<Repair, { action: 'restart-pod' }>,
+  context: RepairContext,
+): Promise<string> {
   switch (repair.action) {
     case 'roll-back-revision':
       return setRevision(repair, context);
     case 'restore-configmap':
       return setConfigMap(repair, context);
     case 'raise-memory-limit':
-      return context.workload.owner ? setOperatorMemoryLimit(repair, context) : setMemoryLimit(repair, context);
+      return setMemoryLimit(repair, context);
   }
 }
 
@@ -71,7 +70,8 @@ async function setRevision({ uid, from, to }: RepairOf<'roll-back-revision'>, co
   const template = all.find(({ name }) => name === to)?.template;
   if (current !== from) refuse(`${formatWorkload(workload)} is no longer at revision ${from}`);
   if (!template) refuse(`Kubernetes no longer has revision ${to}`);
-  await patch(context, getWorkloadPath(context), object.metadata, [set('/spec/template', template)]);
+  await checkBudgets(object, context, to);
+  await writeObject(context, getWorkloadPath(context), object, setField(object, 'spec.template', template));
   return `set ${formatWorkload(workload)} to revision ${to}`;
 }
 
@@ -84,39 +84,37 @@ async function setConfigMap({ uid, configMap, from, to }: RepairOf<'restore-conf
   const object = await readExpected<V1ConfigMap>(context, path, uid);
   const current = getContent(object);
   if (current.hash !== from) refuse(`configmap/${configMap} has changed again`);
-  await memory.update((old) => ({ ...old, replacedConfigMaps: { ...old.replacedConfigMaps, [key]: current } }));
-  await patch(context, path, object.metadata, [set('/data', wanted.data), set('/binaryData', wanted.binaryData)]);
+  if (!context.isDryRun)
+    await memory.update((old) => ({ ...old, replacedConfigMaps: { ...old.replacedConfigMaps, [key]: current } }));
+  const restored: V1ConfigMap = { ...object, data: wanted.data, binaryData: wanted.binaryData };
+  await writeObject(context, path, object, restored);
   return `set configmap/${configMap} to copy ${to}`;
 }
 
-async function setMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: RepairContext) {
-  const path = getWorkloadPath(context);
-  const { metadata, spec } = await readExpected<WorkloadObject>(context, path, repair.uid);
-  const containers = spec?.template.spec?.containers ?? [];
-  const at = containers.findIndex(({ name }) => name === repair.container);
-  const field = `/spec/template/spec/containers/${at}/resources/limits/memory`;
-  return patchLimit(repair, context, { path, metadata, field, value: containers[at]?.resources?.limits?.memory });
-}
-
-/** Changes the `TidbCluster`, because TiDB Operator would revert a change made directly to the StatefulSet. */
-async function setOperatorMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: RepairContext) {
-  const { name, component } = context.workload.owner ?? {};
-  if (!component) refuse(`a Kubernetes operator other than TiDB Operator controls ${formatWorkload(context.workload)}`);
-  const path = buildPath(context.namespace, 'tidbclusters', name);
-  const { metadata, spec } = await readExpected<TidbCluster>(context, path, repair.uid);
-  const field = `/spec/${component}/limits/memory`;
-  return patchLimit(repair, context, { path, metadata, field, value: spec?.[component]?.limits?.memory });
-}
-
-async function patchLimit(
-  { container, from, to }: RepairOf<'raise-memory-limit'>,
-  context: RepairContext,
-  { path, metadata, field, value }: { path: string; metadata?: V1ObjectMeta; field: string; value?: string },
-): Promise<string> {
-  if (toBytes(value) !== toBytes(from)) refuse(`the memory limit of ${container} is ${value ?? 'unset'}, not ${from}`);
-  const record = setAnnotations(metadata, { [RAISED_LIMIT_ANNOTATION]: `${container}=${to}` });
-  await patch(context, path, metadata, [set(field, to), ...record]);
+/** Under TiDB Operator, this changes the `TidbCluster`, because the operator would revert a change to the StatefulSet. */
+async function setMemoryLimit({ uid, container, from, to }: RepairOf<'raise-memory-limit'>, context: RepairContext) {
+  const { owner } = context.workload;
+  if (owner && !owner.component)
+    refuse(`a Kubernetes operator other than TiDB Operator controls ${formatWorkload(context.workload)}`);
+  const [path, field] = owner
+    ? [buildPath(context.namespace, 'tidbclusters', owner.name), `spec.${owner.component}.limits.memory`]
+    : [getWorkloadPath(context), `spec.template.spec.containers[${container}].resources.limits.memory`];
+  const object = await readExpected<WorkloadObject>(context, path, uid);
+  const value = String(getField(object, field) ?? 'unset');
+  if (toBytes(value) !== toBytes(from)) refuse(`the memory limit of ${container} is ${value}, not ${from}`);
+  if (!owner) await checkBudgets(object, context);
+  const marked = setField(object, `metadata.annotations[${RAISED_LIMIT_ANNOTATION}]`, `${container}=${to}`);
+  await writeObject(context, path, object, setField(marked, field, to));
   return `set the memory limit of ${container} to ${to}`;
+}
+
+/** These actions must keep working with the role of an earlier release, which cannot read budgets. */
+async function checkBudgets(definition: WorkloadObject, context: RepairContext, revision?: string): Promise<void> {
+  const user = { workload: context.workload, definition };
+  const broken = await explainBrokenBudget(context, user, { rollout: { revision } }).catch((error: KubernetesError) => {
+    if (error.status !== FORBIDDEN) throw error;
+  });
+  if (broken) refuse(broken);
 }
 
 const CONTROLLER_POLLS = 40;
@@ -127,7 +125,7 @@ const CONTROLLER_POLL_MS = 250;
  * first, so that the replacement pods use it. A refused eviction does not fail the repair, because the edit alone may
  * be enough. Later health checks show whether it was.
  */
-async function evictAfterChange({ evict }: Repair, context: RepairContext): Promise<readonly string[]> {
+export async function evictAfterChange(evict: Repair['evict'], context: RepairContext): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const [name, uid] of Object.entries(evict)) {
     try {

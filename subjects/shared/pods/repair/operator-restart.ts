@@ -2,15 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { V1Pod } from '@kubernetes/client-node';
 import { getObject, ignoreMissing, KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
 import { buildPath } from '../observe/objects.js';
-import {
-  CONFLICT,
-  getAnnotationPath,
-  type PodRef,
-  patch,
-  type RepairContext,
-  readExpected,
-  setAnnotations,
-} from './patch.js';
+import { CONFLICT, type PodRef, type RepairContext, readExpected, writeObject } from './patch.js';
 
 const REQUEST = 'tidb.pingcap.com/evict-leader';
 /** TiDB Operator 1.5 and later drop the request after this time, even if Medic is no longer running. */
@@ -31,7 +23,8 @@ export async function restartViaOperator(pod: PodRef, context: RepairContext): P
   const expiry = new Date(untilMs).toISOString();
   const restarted = `TiDB Operator is replacing pod ${pod.name}`;
   try {
-    await patch(context, path, metadata, setAnnotations(metadata, { [REQUEST]: 'delete-pod', [EXPIRY]: expiry }));
+    const annotations = { ...metadata?.annotations, [REQUEST]: 'delete-pod', [EXPIRY]: expiry };
+    await writeObject(context, path, { metadata }, { metadata: { ...metadata, annotations } });
     while (context.now() < untilMs && !context.signal?.aborted) {
       // One failed read is no reason to give up.
       if ((await readRunningPod(pod, context).catch(() => undefined)) === null) return restarted;
@@ -58,6 +51,8 @@ async function readRunningPod({ name, uid }: PodRef, { client, namespace, signal
   const pod = await getObject<V1Pod>(client, buildPath(namespace, 'pods', name), signal).catch(ignoreMissing);
   return pod?.metadata?.uid === uid && !pod.metadata.deletionTimestamp ? pod : null;
 }
+
+const getAnnotationPath = (name: string): string => `/metadata/annotations/${name.replace('/', '~1')}`;
 
 /** Removes only this step's request, even if the step was cancelled. Returns false if the pod has been deleted. */
 async function withdraw(pod: PodRef, expiry: string, context: RepairContext): Promise<boolean> {

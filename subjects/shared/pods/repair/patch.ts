@@ -1,18 +1,26 @@
-import type { V1ObjectMeta } from '@kubernetes/client-node';
+import { isDeepStrictEqual } from 'node:util';
+import type { KubernetesObject, V1ObjectMeta } from '@kubernetes/client-node';
+import { getChild, isMap } from '../../../../src/kubernetes/fields.js';
 import { getObject, KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
 import type { PodMemoryStore } from '../observe/memory.js';
 import type { Namespace } from '../observe/objects.js';
 import type { Workload } from '../state.js';
 
-export interface RepairContext extends Namespace {
+export interface ChangeContext extends Namespace {
   readonly memory: PodMemoryStore;
-  readonly workload: Workload;
   readonly now: () => number;
   readonly signal?: AbortSignal;
+  /** If set, the server checks each write and stores nothing. */
+  readonly isDryRun?: true;
+}
+
+export interface RepairContext extends ChangeContext {
+  readonly workload: Workload;
 }
 
 export type PodRef = Required<Pick<V1ObjectMeta, 'name' | 'uid'>>;
 
+export const FORBIDDEN = 403;
 export const CONFLICT = 409;
 
 export async function readExpected<T extends { metadata?: V1ObjectMeta }>(
@@ -25,30 +33,50 @@ export async function readExpected<T extends { metadata?: V1ObjectMeta }>(
   return object;
 }
 
-export const set = (path: string, value: unknown) => ({ op: 'add', path, value });
-
-export const getAnnotationPath = (name: string): string => `/metadata/annotations/${name.replace('/', '~1')}`;
-
-export const setAnnotations = (metadata: V1ObjectMeta | undefined, values: Readonly<Record<string, string>>) =>
-  metadata?.annotations
-    ? Object.entries(values).map(([name, value]) => set(getAnnotationPath(name), value))
-    : [set('/metadata/annotations', values)];
+/** Lists the operations of a JSON patch. They contain no value that stays the same, since it could be a secret. */
+export function toJsonPatch(before: unknown, after: unknown, path = ''): readonly object[] {
+  if (isDeepStrictEqual(before, after)) return [];
+  if (after === undefined) return [{ op: 'remove', path }];
+  if (isMap(before) && isMap(after))
+    return Object.keys({ ...before, ...after }).flatMap((key) =>
+      toJsonPatch(
+        getChild(before, key),
+        getChild(after, key),
+        `${path}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`,
+      ),
+    );
+  if (!Array.isArray(before) || !Array.isArray(after))
+    return [{ op: before === undefined ? 'add' : 'replace', path, value: after }];
+  if (before.length === after.length)
+    return before.flatMap((item, at) => toJsonPatch(item, after[at], `${path}/${at}`));
+  const isAdded = after.length > before.length;
+  const at = (isAdded ? after : before).findIndex((_, index) => !isDeepStrictEqual(before[index], after[index]));
+  const next = isAdded ? before.toSpliced(at, 0, after[at]) : before.toSpliced(at, 1);
+  const [from, to] = isAdded ? [undefined, after[at]] : [before[at], undefined];
+  return [...toJsonPatch(from, to, `${path}/${at}`), ...toJsonPatch(next, after, path)];
+}
 
 /**
- * Patches an object only if it has not changed since it was read. For a workload, this compares `generation`, which
- * counts only changes to the spec. Comparing `resourceVersion` would fail too often, because controllers constantly
- * update a workload's status.
+ * Turns `read` into `desired`, only if the object has not changed since it was read, or creates it. For a workload, this
+ * compares `generation`, which counts only changes to the spec. Comparing `resourceVersion` would fail too often, because
+ * controllers constantly update a workload's status.
  */
-export async function patch(
-  context: RepairContext,
+export async function writeObject(
+  { client, signal, isDryRun }: ChangeContext,
   path: string,
-  read: V1ObjectMeta | undefined,
-  changes: readonly object[],
-) {
-  const fields = ['uid', read?.generation === undefined ? 'resourceVersion' : 'generation'] as const;
-  const tests = fields.map((field) => ({ op: 'test', path: `/metadata/${field}`, value: read?.[field] }));
-  const body = [...tests, ...changes];
-  await sendJson(context.client, { method: 'PATCH', path: `${path}?fieldManager=medic`, body, signal: context.signal });
+  read: KubernetesObject | null,
+  desired: KubernetesObject,
+): Promise<KubernetesObject> {
+  const query = `?fieldManager=medic&fieldValidation=Strict${isDryRun ? '&dryRun=All' : ''}`;
+  const fields = ['uid', read?.metadata?.generation === undefined ? 'resourceVersion' : 'generation'] as const;
+  const tests = fields.map((field) => ({ op: 'test', path: `/metadata/${field}`, value: read?.metadata?.[field] }));
+  const request = read
+    ? ({ method: 'PATCH', path: path + query, body: [...tests, ...toJsonPatch(read, desired)] } as const)
+    : ({ method: 'POST', path: path.replace(/\/[^/]+$/, query), body: desired } as const);
+  return sendJson<KubernetesObject>(client, { ...request, signal }).catch(({ message, status }: KubernetesError) => {
+    // If the server cannot decode an object, it quotes all of it, with any secrets.
+    throw new KubernetesError(message.replace(/"(\{|map\[).*/, 'a field is unknown or has the wrong type'), status);
+  });
 }
 
 export function refuse(why: string): never {

@@ -121,12 +121,12 @@ function checkUpdatable({ pod, workload }: RepairTarget): Refused | null {
 
 /**
  * Lists the pods to evict after a change to the pod template. Only a plain StatefulSet needs evictions, because it can
- * wait forever for a broken pod to become ready. A Deployment replaces broken pods itself, and pods that a Kubernetes
+ * wait forever for a broken pod to become ready. A rolling update replaces broken pods itself, and pods that a Kubernetes
  * operator manages are left to that operator.
  */
 function listLeftBehind(target: RepairTarget, revision?: string): Repair['evict'] {
-  const { kind, owner } = target.workload;
-  if (kind === 'deployment' || owner) return {};
+  const { kind, owner, strategy } = target.workload;
+  if (kind === 'deployment' || strategy.kind === 'rolling' || owner) return {};
   return toEvictions(listBrokenPods(target).filter((pod) => revision === undefined || pod.revision !== revision));
 }
 
@@ -138,5 +138,5 @@ const listBrokenPods = ({ pod, workload, quorum }: RepairTarget): readonly Pod[]
       (one === pod || (one.health.kind === pod.health.kind && isPodDown(one, quorum) && !findUnsafeStart(one, quorum))),
   );
 
-const toEvictions = (pods: readonly Pod[]): Repair['evict'] =>
+export const toEvictions = (pods: readonly Pod[]): Repair['evict'] =>
   Object.fromEntries(pods.flatMap(({ name, uid }) => (uid ? [[name, uid]] : [])).slice(0, MAX_EVICTIONS));

@@ -76,6 +76,7 @@ export class MockCluster implements KubernetesClient {
   /** The spec of each TidbCluster, by name. */
   tidbClusters: Record<string, object> = { basic: { pd: {}, tikv: CONTAINER.resources } };
   events: readonly object[] = [];
+  budgets: readonly object[] = [];
   log = '';
   isDown = false;
   writeStatus = 200;
@@ -113,6 +114,7 @@ export class MockCluster implements KubernetesClient {
     const template = this.rollout ?? buildTemplate();
     const objects: Readonly<Record<string, object | undefined>> = {
       pods: name ? this.pods.get(name) : { items: pods },
+      poddisruptionbudgets: { items: this.budgets },
       events: { items: this.events },
       configmaps: {
         metadata: { uid: 'uid-conf', resourceVersion: '7', managedFields: [{ time: this.configEditedAt }] },

@@ -1,0 +1,163 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { V1Container, V1Service } from '@kubernetes/client-node';
+import { failure, type Result, success } from '../../../../src/domain/result.js';
+import { diffFields, type FieldChange, getField, parseFieldPath } from '../../../../src/kubernetes/fields.js';
+import { isBehind } from '../compare/references.js';
+import type { WorkloadObject } from '../observe/objects.js';
+import type { Kind } from './kinds.js';
+
+/** What a change does to an object, according to the server's dry run. */
+export interface ObjectDifference {
+  readonly kind: Kind;
+  readonly fields: readonly FieldChange[];
+  /** `null` if the object is created. */
+  readonly before: unknown;
+  readonly after: unknown;
+  readonly healthy: unknown;
+  /** The workloads that use the object. */
+  readonly users: readonly WorkloadObject[];
+}
+
+/** Every listed field may return to its healthy value. Another value needs one approver, or two for `code`. */
+type Freedom = 'any' | 'code' | 'raise' | 'healthy';
+type Rule = readonly [Freedom, RegExp];
+
+/** A pattern covers the fields below it. `*` is any item of a list. */
+const allow = (freedom: Freedom, parent: string, ...fields: readonly string[]): Rule => [
+  freedom,
+  new RegExp(`^${`${parent}.(${fields.join('|')})`.replace(/[.*]/g, '\\$&')}(\\.|$)`),
+];
+
+const POD = 'spec.template.spec';
+const CONTAINER = `${POD}.(initC|c)ontainers.*`;
+const PROBE = `${CONTAINER}.(liveness|readiness|startup)Probe`;
+
+const WORKLOAD_RULES = [
+  allow('any', 'spec', 'replicas', 'paused', 'minReadySeconds', 'progressDeadlineSeconds'),
+  allow('any', 'spec.template.metadata.annotations', 'kubectl.kubernetes.io/restartedAt$'),
+  allow('any', CONTAINER, 'resources.(limits|requests).(cpu|memory|ephemeral-storage)$', 'imagePullPolicy'),
+  allow('any', CONTAINER, 'env.*.(name|value)', 'ports.*.(name|containerPort|protocol)'),
+  allow('any', PROBE, '\\w+(Seconds|Threshold)', '(httpGet|tcpSocket|grpc).(path|port|scheme|service)'),
+  allow('raise', POD, 'terminationGracePeriodSeconds'),
+  allow('code', PROBE, 'exec'),
+  allow('code', CONTAINER, 'image', 'command', 'args', 'workingDir', 'lifecycle.\\w+.(exec|sleep)'),
+  allow('code', CONTAINER, 'env.*.valueFrom.configMapKeyRef', 'envFrom.*.configMapRef'),
+  allow('code', POD, 'volumes.*.configMap'),
+  allow('healthy', 'spec', 'strategy', 'updateStrategy', 'revisionHistoryLimit'),
+  allow('healthy', 'spec.template.metadata', 'labels', 'annotations(?!\\S+security)'),
+  allow('healthy', POD, 'nodeSelector', 'affinity', 'tolerations', 'topologySpreadConstraints', 'priorityClassName'),
+  allow('healthy', POD, 'dnsPolicy', 'dnsConfig', 'hostAliases', 'readinessGates', 'schedulerName', 'imagePullSecrets'),
+  allow('healthy', POD, 'volumes.*.(name|secret|emptyDir)'),
+  allow('healthy', CONTAINER, 'name', 'env', 'envFrom', 'resources', 'volumeMounts', 'lifecycle', '\\w+Probe'),
+  allow('healthy', CONTAINER, 'terminationMessage(Path|Policy)'),
+];
+const GUARD_RAIL = [allow('healthy', 'spec', '\\w+')];
+
+/** The first rule that matches decides. Anything else is forbidden, including fields that Kubernetes adds later. */
+const RULES: Readonly<Record<Kind, readonly Rule[]>> = {
+  deployment: WORKLOAD_RULES,
+  statefulset: WORKLOAD_RULES,
+  daemonset: WORKLOAD_RULES,
+  service: [
+    allow('any', 'spec', 'selector', 'ports.*.(name|port|targetPort|protocol|appProtocol)'),
+    allow('healthy', 'spec', 'ports', 'sessionAffinity(Config)?', '\\w+TrafficPolicy', 'publishNotReadyAddresses'),
+  ],
+  configmap: [allow('any', 'data', '\\S+'), allow('healthy', 'binaryData', '\\S+')],
+  horizontalpodautoscaler: [
+    allow('raise', 'spec', '(min|max)Replicas'),
+    allow('healthy', 'spec', 'metrics', 'behavior'),
+  ],
+  resourcequota: GUARD_RAIL,
+  limitrange: GUARD_RAIL,
+  networkpolicy: GUARD_RAIL,
+};
+
+/** Decides whether Medic may make a change, and whether it brings text or an image that the pods will run. */
+export function checkDifference(difference: ObjectDifference): Result<{ readonly addsCode: boolean }> {
+  const { kind, fields, before, after, healthy } = difference;
+  if (before === null)
+    return isExposed(after) ? failure('the Service would be reachable from outside') : success({ addsCode: false });
+  // A mixture of two versions can admit more than either of them.
+  if (RULES[kind] === GUARD_RAIL && diffFields(getField(after, 'spec'), getField(healthy, 'spec')).length > 0)
+    return failure(`a ${kind} can only return to its healthy version as a whole`);
+  let addsCode = false;
+  for (const field of fields) {
+    const isHealthy = healthy !== undefined && isDeepStrictEqual(getField(healthy, field.path), field.after);
+    const leaves = listLeaves(field, difference);
+    const freedoms = leaves.map((leaf) => RULES[kind].find(([, pattern]) => pattern.test(leaf))?.[0]);
+    if (freedoms.includes(undefined) || movesData(field, difference))
+      return failure(`${field.path} is not a field that Medic may change`);
+    if (isHealthy) continue;
+    const isLowered = freedoms.includes('raise') && !(Number(field.after) > Number(field.before));
+    if (freedoms.includes('healthy') || isLowered || isExposed(after))
+      return failure(`${field.path} can only ${isLowered ? 'be raised or ' : ''}return to its healthy value`);
+    if (field.path.startsWith('spec.selector') && !difference.users.some((user) => isBehind(user, after as V1Service)))
+      return failure("the selector would not match the service's own pods");
+    addsCode ||= field.after !== undefined && (freedoms.includes('code') || isExecuted(field, difference));
+  }
+  return success({ addsCode });
+}
+
+/** Names every value that a change adds, alters or removes, so that no field can hide inside a new list item. */
+function listLeaves(field: FieldChange, { before, after }: ObjectDifference): readonly string[] {
+  const expand = (value: unknown, path: string): readonly string[] =>
+    typeof value === 'object' && value !== null && Object.keys(value).length > 0
+      ? Object.entries(value).flatMap(([key, one]) => expand(one, `${path}.${Array.isArray(value) ? '*' : key}`))
+      : [path];
+  const shape = field.path.replace(/\[([^\]]+)\]/g, (_, key: string, at: number) =>
+    [before, after].some((side) => Array.isArray(getField(side, field.path.slice(0, at)))) ? '.*' : `.${key}`,
+  );
+  return [field.before, field.after].flatMap((side) => (side === undefined ? [] : expand(side, shape)));
+}
+
+function isExposed(object: unknown): boolean {
+  const { type = 'ClusterIP', externalIPs = [] } = (object as V1Service).spec ?? {};
+  return type !== 'ClusterIP' || externalIPs.length > 0;
+}
+
+/** Only configuration and scratch space may be mounted or unmounted, never a claim or a path of the host. */
+function movesData({ path }: FieldChange, { before, after }: ObjectDifference): boolean {
+  const [container] = /^spec\.template\.spec\.\w+ontainers\[[^\]]+\]/.exec(path) ?? [];
+  const [from, to] = [before, after].map((side) =>
+    ((getField(side, container ?? '') as V1Container | undefined)?.volumeMounts ?? []).filter(({ name }) =>
+      ['configMap', 'secret', 'emptyDir'].every((type) => !getField(side, `${POD}.volumes[${name}].${type}`)),
+    ),
+  );
+  return !isDeepStrictEqual(from, to);
+}
+
+/** Variables that make a loader, shell or runtime run something. */
+const CODE_VARIABLE =
+  /^(LD_|BASH_|PYTHON|PERL|RUBY|GCONV_)|^(ENV|SHELL|(CLASS|NODE_)?PATH)$|(^|_)(OPTS|OPTIONS|ARGS|CMD|COMMAND|SCRIPT)$/;
+const SCRIPT_FILE = /\.(\w*sh|py|[cm]?js|rb|pl|php|lua|sql|groovy)$|cron/;
+const SETTINGS_FILE = /\.(conf|cfg|cnf|ini|toml|ya?ml|json|xml|properties)$/;
+
+/** Checks whether a variable or a ConfigMap's entry gets new text that is run, or that becomes part of a command. */
+function isExecuted({ path, before, after }: FieldChange, { kind, healthy, users }: ObjectDifference): boolean {
+  const name = kind === 'configmap' ? parseFieldPath(path)?.[1] : /\.env\[([^\]]+)\]/.exec(path)?.[1];
+  // Variables that share a name are compared by position.
+  if (name === undefined || /^\d+$/.test(name)) return path.includes('.env');
+  const text = typeof after === 'string' ? after : JSON.stringify(after);
+  const known = new Set([before, getField(healthy, path)].flatMap((one) => String(one ?? '').split('\n')));
+  if (text.split('\n').every((line) => known.has(line))) return false;
+  const pods = users.flatMap(({ spec }) => spec?.template.spec ?? []);
+  const containers = pods.flatMap((pod) => [...pod.containers, ...(pod.initContainers ?? [])]);
+  const aliases = containers.flatMap(({ env = [] }) =>
+    env.flatMap((one) => (one.valueFrom?.configMapKeyRef?.key === name ? one.name : [])),
+  );
+  const words = containers
+    .flatMap((one) => [
+      one,
+      one.livenessProbe?.exec,
+      one.readinessProbe?.exec,
+      one.startupProbe?.exec,
+      one.lifecycle?.postStart?.exec,
+      one.lifecycle?.preStop?.exec,
+      { command: one.args },
+    ])
+    .flatMap((one) => one?.command?.join(' ').split(/[^\w.-]+/) ?? []);
+  const isRun = (one: string) =>
+    CODE_VARIABLE.test(one) || SCRIPT_FILE.test(one) || (words.includes(one) && !SETTINGS_FILE.test(one));
+  // `$(NAME)` copies another variable, which may come from a Secret.
+  return [name, ...aliases].some(isRun) || (kind === 'configmap' ? text.startsWith('#!') : text.includes('$('));
+}

@@ -1,0 +1,65 @@
+import type { KeyedHash } from '../../../../src/drift/snapshot/keyed-hash.js';
+import { KubernetesError } from '../../../../src/kubernetes/objects.js';
+import { forbid, reject } from '../../../../src/policy/changes/refusal.js';
+import type { ObjectChanges } from '../../../../src/subject/object-changes.js';
+import { formatWorkload, listTargets } from '../lookup.js';
+import { WORKLOADS_API } from '../names.js';
+import { applyRepair } from '../repair/execute.js';
+import { type ChangeContext, FORBIDDEN } from '../repair/patch.js';
+import { parseRepairCall } from '../repair/requests.js';
+import type { WithPods } from '../state.js';
+import { parseObjectName, readLive } from './kinds.js';
+import { prepareObjectChange } from './prepare.js';
+import { readEffect } from './run.js';
+import { listUsers } from './users.js';
+
+export function openObjectChanges(
+  context: ChangeContext & { readonly getHash: () => Promise<KeyedHash> },
+  read: (signal?: AbortSignal) => Promise<WithPods>,
+): ObjectChanges {
+  async function readWorkloads(signal?: AbortSignal) {
+    const { workloads } = (await read(signal)).kubernetes;
+    if (!workloads.known) throw new KubernetesError(workloads.reason, null);
+    return workloads.value;
+  }
+
+  return {
+    prepare: (change, request) =>
+      readWorkloads(request.signal)
+        .then((workloads) => prepareObjectChange(change, { ...context, ...request, workloads }))
+        .catch(toRefusal),
+    readEffect: (id, signal) => readEffect(id, { ...context, signal }).catch(() => 'unknown'),
+    async tryAction(call, signal) {
+      const repair = call.api === WORKLOADS_API ? parseRepairCall(call) : null;
+      if (!repair || repair.action === 'restart-pod') return null;
+      try {
+        const workload = (await readWorkloads(signal)).find((one) => formatWorkload(one) === repair.workload);
+        if (workload) await applyRepair(repair, { ...context, workload, signal, isDryRun: true });
+        return null;
+      } catch (error) {
+        return toRefusal(error);
+      }
+    },
+    findSharedObject(call) {
+      const repair = call.api === WORKLOADS_API ? parseRepairCall(call) : null;
+      return repair?.action === 'restore-configmap'
+        ? { name: `configmap/${repair.configMap}`, namespace: context.namespace, uid: repair.uid }
+        : undefined;
+    },
+    async listUsers({ name, namespace, uid }, signal) {
+      const ref = parseObjectName(name);
+      if (!ref || namespace !== context.namespace) return null;
+      const workloads = await readWorkloads(signal);
+      const live = await readLive({ ...context, signal }, ref);
+      // Another cluster can have an object of the same name.
+      if (live?.metadata?.uid !== uid) return null;
+      const users = await listUsers({ ...context, signal }, workloads, { ref, live });
+      return users.length > 0 ? users.flatMap(({ workload }) => workload.pods.slice(0, 1).flatMap(listTargets)) : null;
+    },
+  };
+}
+
+function toRefusal(error: unknown) {
+  if (!(error instanceof KubernetesError)) throw error;
+  return (error.status === FORBIDDEN ? forbid : reject)(`the dry run failed (${error.message})`);
+}

@@ -1,0 +1,50 @@
+import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
+import type { PodEffect } from '../../../../src/domain/changes/object-site.js';
+import { listObjects } from '../../../../src/kubernetes/objects.js';
+import type { ObjectUser } from '../changes/users.js';
+import { selects } from '../compare/references.js';
+import { getOrdinal } from '../lookup.js';
+import type { Workload } from '../state.js';
+import type { ChangeContext } from './patch.js';
+
+/**
+ * Kubernetes enforces a disruption budget only for evictions, so Medic checks it for a rollout or a scale-down.
+ *
+ * @throws KubernetesError
+ */
+export async function explainBrokenBudget(
+  { client, namespace, signal }: ChangeContext,
+  { workload, definition }: ObjectUser,
+  effect: Omit<PodEffect, 'workload'>,
+): Promise<string | null> {
+  const lost = countLostPods(workload, effect);
+  if (lost <= 0) return null;
+  const path = `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`;
+  const budget = (await listObjects<V1PodDisruptionBudget>(client, path, signal)).find(
+    ({ spec, status }) =>
+      spec?.selector && selects(definition, spec.selector) && lost > (status?.disruptionsAllowed ?? 0),
+  );
+  return budget
+    ? `the disruption budget ${budget.metadata?.name} lets ${budget.status?.disruptionsAllowed ?? 0} of the ready pods go, and this step takes ${lost}`
+    : null;
+}
+
+/** Returns how far the number of ready pods can fall below what it is now. */
+function countLostPods(workload: Workload, { rollout, scalesDownTo }: Omit<PodEffect, 'workload'>): number {
+  const strategy = rollout?.strategy ?? workload.strategy;
+  const ready = workload.pods.filter(({ health }) => health.kind === 'ready');
+  const replicas = Math.min(scalesDownTo ?? workload.replicas, workload.replicas);
+  // A StatefulSet keeps its first pods, whether or not they are ready.
+  const kept =
+    workload.kind === 'statefulset'
+      ? workload.pods
+          .toSorted((a, b) => getOrdinal(a) - getOrdinal(b))
+          .slice(0, replicas)
+          .filter((pod) => ready.includes(pod))
+      : ready.slice(0, replicas);
+  if (!rollout || strategy.kind === 'on-delete' || strategy.kind === 'paused')
+    return scalesDownTo === undefined ? 0 : ready.length - kept.length;
+  const outdated = kept.filter(({ revision }) => !revision || revision !== rollout.revision).length;
+  const unready = strategy.kind === 'parallel' ? 0 : replicas - kept.length;
+  return ready.length - kept.length + Math.max(0, Math.min(outdated, (strategy.maxUnavailable ?? 1) - unready));
+}
