@@ -5,8 +5,14 @@ import { CRASH_LOOP_RESTARTS } from '../../shared/processes/condition.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import type { NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
 
-export const findNode = <Node extends NodeLayout>({ nodes }: ServiceLayout<Node>, name: Target): Node | undefined =>
-  nodes.find((node) => node.name === name);
+/** Callers look up every node in turn, and a service in pods can have thousands. */
+const positions = new WeakMap<readonly NodeLayout[], ReadonlyMap<Target, number>>();
+
+export function findNode<Node extends NodeLayout>({ nodes }: ServiceLayout<Node>, name: Target): Node | undefined {
+  const index = positions.get(nodes) ?? new Map(nodes.map((node, at) => [node.name, at]));
+  positions.set(nodes, index);
+  return nodes[index.get(name) ?? -1];
+}
 
 export const getProcessStatus = (state: ServiceState, name: Target): Reading<ProcessStatus> =>
   findNode(state, name)?.process ??

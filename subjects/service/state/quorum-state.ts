@@ -11,20 +11,21 @@ import { explainUnsafeStart } from './unsafe-start.js';
 
 export function buildQuorumState(state: ServiceState): QuorumState {
   const { at, nodes } = state;
+  const nodesPerHost = new Map<string, number>();
+  for (const { hostname } of nodes) nodesPerHost.set(hostname, (nodesPerHost.get(hostname) ?? 0) + 1);
   const manager = describeManager(state);
   return {
     observedAt: at,
     ...buildGroups(state),
     ...(manager && { manager }),
-    members: nodes.map((node) => toMember(state, node)),
+    members: nodes.map((node) => toMember(state, node, nodesPerHost.get(node.hostname) === 1)),
     gap: null,
   };
 }
 
-function toMember(state: ServiceState, node: ServiceNode): Member {
+function toMember(state: ServiceState, node: ServiceNode, isAlone: boolean): Member {
   const { name, host, hostname, address } = node;
   const { isUp, problem } = getNodeHealth(state, node);
-  const isAlone = state.nodes.every((other) => other === node || other.hostname !== hostname);
   const aliases = [...(address ? [address] : []), ...(isAlone ? [host, hostname] : [])];
   const unsafeStart = explainUnsafeStart(state, name);
   return {

@@ -17,13 +17,14 @@ export const listHolders = ({ nodes }: ServiceState, role: string): readonly Ser
 export function explainTakeover(state: ServiceState, node: ServiceNode): string | null {
   const { name, role, discovered } = node;
   const contested = listSingleRoles(state).filter((single) => role === single || role === UNKNOWN_ROLE);
+  if (contested.length === 0) return null;
   const peers = state.nodes.filter((peer) => peer !== node);
   const holder = peers.find((peer) => contested.includes(peer.role) && peer.discovered?.hasCurrentRole);
   const was =
     role === UNKNOWN_ROLE ? `Medic has never seen the role of ${name}` : `${name} was last seen as the ${role}`;
   if (holder) return `it is unsafe to start or resume ${name}: ${was}, and ${holder.name} is the ${holder.role} now`;
   const unread = peers.find((peer) => !peer.discovered?.hasCurrentRole);
-  return contested.length > 0 && unread && !discovered?.hasCurrentRole
+  return unread && !discovered?.hasCurrentRole
     ? `it is not known to be safe to start or resume ${name}: ${was}, and the current role of ${unread.name} cannot be read`
     : null;
 }

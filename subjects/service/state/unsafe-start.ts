@@ -48,14 +48,13 @@ export function listGuards(
   node: ServiceNode,
   checks: readonly RecordedCheck[] = getChecksState(state)?.results ?? [],
 ): CheckOnTarget[] {
-  const peers = state.nodes.filter(({ name }) => name !== node.name);
   const rules =
     state.unsafeStart?.filter((rule) => covers(rule, node)) ??
     (state.replication?.role ? [] : inferRules(node, checks));
   return rules.flatMap(({ check: id, on }) => {
     const check = checks.find((one) => one.id === id);
     if (!check || check.scope === 'cluster') return [{ id, target: CLUSTER }];
-    return (on === 'self' ? [node] : peers)
+    return (on === 'self' ? [node] : state.nodes.filter(({ name }) => name !== node.name))
       .filter((one) => covers(check, one))
       .map(({ name }) => ({ id, target: name }));
   });
