@@ -92,9 +92,14 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     const type = getSubjectType(config.type);
     const memory = openMemory(`subjects/${config.name}`);
     const podMemory = openMemory(`subjects/${config.name}.pods`);
+    const objects = openHomeStore(snapshotDir);
     const hosts = openHosts(listGrantedHosts(config), env);
     shareReads(config.hosts, hosts);
-    return buildContext(type, await type.open(config, { ...deps, profile, memory, podMemory, watched, hosts }), config);
+    return buildContext(
+      type,
+      await type.open(config, { ...deps, profile, memory, podMemory, objects, watched, hosts }),
+      config,
+    );
   }
 
   /** Adds the contributions that any service can have, in this order. Those that are not configured are left out. */

@@ -96,6 +96,12 @@ export interface HypothesisRefinements<P> {
   overrule?(inquiry: Inquiry<P>): readonly CandidateCause<P>[] | null;
   /** Returns a hypothesis with this contribution's evidence weighed in, which can overturn the hypothesis's own. */
   refineCandidate?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): CandidateCause<P>;
+  /** Names what to compare with its healthy state, if the first known target is not a node on a host. */
+  chooseCompared?(
+    service: Pick<Members<P>, 'describeNodes'>,
+    state: P,
+    targets: readonly (Target | null)[],
+  ): Target | undefined;
   /** Offers weaker evidence for a hypothesis, which is used only if its own evidence leaves it open. */
   findFallback?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): Fallback<P> | null;
 }

@@ -20,12 +20,16 @@ export interface ComparedNodes {
 }
 
 export function chooseNodesToCompare<P>(
-  service: Pick<ServiceDefinition<P>, 'tools' | 'nodes' | 'describeNodes' | 'processStatus'>,
+  service: Pick<ServiceDefinition<P>, 'tools' | 'nodes' | 'describeNodes' | 'processStatus' | 'contributions'>,
   state: P,
   { target, symptoms }: { readonly target: Target | null; readonly symptoms: readonly Violation[] },
 ): ComparedNodes {
-  const names = service.tools?.includes(DIFF_API) ? (service.nodes?.(state).map(({ name }) => name) ?? []) : [];
+  if (!service.tools?.includes(DIFF_API)) return { affected: null, others: [] };
   const named = [target, ...symptoms.map((symptom) => symptom.target)];
+  // A workload's pods share its objects, so one comparison covers them all.
+  const [workload] = service.contributions.flatMap((one) => one.chooseCompared?.(service, state, named) ?? []);
+  if (workload) return { affected: workload, others: [] };
+  const names = service.nodes?.(state).map(({ name }) => name) ?? [];
   const ordered = [...new Set([...named.flatMap((one) => names.filter((name) => name === one)), ...names])];
   const lead = target === null ? [] : [{ target, severity: 'info' as const }];
   const affected = names.length > 0 ? findNodeToCompare(service, state, names, [...lead, ...symptoms]) : null;

@@ -1,5 +1,7 @@
 import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
+import { buildDiffCall } from '../../../src/domain/drift/comparison.js';
 import type { Target } from '../../../src/domain/ids.js';
+import { sortBySeverity } from '../../../src/domain/monitor/violation.js';
 import type { CandidateCause } from '../../../src/subject/candidate.js';
 import type { Contribution } from '../../../src/subject/contribution.js';
 import { defineSymptom } from '../../../src/subject/definition.js';
@@ -10,7 +12,16 @@ import { assessPodEffect } from './changes/safety.js';
 import { POD_READY, ROLLOUT_PROGRESS, SERVICE_ENDPOINTS, waitForStartingPods } from './checks.js';
 import { toFailureMode } from './diagnosis.js';
 import { PODS_HEALTH } from './impact.js';
-import { describePod, describeReadiness, findPod, isPlaceholder, listPods, listWorkloads } from './lookup.js';
+import {
+  describePod,
+  describeReadiness,
+  findPod,
+  findWorkload,
+  formatWorkload,
+  isPlaceholder,
+  listPods,
+  listWorkloads,
+} from './lookup.js';
 import { badConfigMap } from './modes/bad-configmap.js';
 import { crashLoopBackOff, failingProbe, oomKilled, podUnresponsive } from './modes/failing-container.js';
 import { missingImage, podStarting, podStuck, unschedulable } from './modes/not-started.js';
@@ -106,6 +117,15 @@ export function contributePods(
     },
     condenseResponse: () => null,
     maskResponse: (_, body) => body,
+    chooseCompared,
+    leadingQueries({ service, state, violations }) {
+      const compared = chooseCompared(
+        service,
+        state,
+        sortBySeverity(violations).map(({ target }) => target),
+      );
+      return compared && 'hasDiffApi' in state ? [buildDiffCall(compared)] : [];
+    },
     tuneCheck: waitForStartingPods,
     // The actions that read only members start or resume a process, and have no command without a host.
     refuseAction: (action, state, target) =>
@@ -190,4 +210,19 @@ function summarizePods(state: WithPods): string {
   if (!workloads.known) return `Kubernetes cannot be read: ${workloads.reason}`;
   const unready = listPods(state).find(({ pod }) => pod.health.kind !== 'ready');
   return `Kubernetes: ${describeReadiness(workloads.value)}${unready ? `; ${describePod(unready.pod)}` : ''}`;
+}
+
+/** An alert, or a failure of the whole service, may name no pod. */
+function chooseCompared(
+  service: Pick<Members<WithPods>, 'describeNodes'>,
+  state: WithPods,
+  targets: readonly (Target | null)[],
+): Target | undefined {
+  const hosted = service.describeNodes?.(state).map(({ name }) => name) ?? [];
+  const named = targets
+    .flatMap((target) => target ?? [])
+    .find((target) => hosted.includes(target) || findWorkload(state, target));
+  if (named !== undefined) return hosted.includes(named) ? undefined : named;
+  const workload = listPods(state).find(({ pod }) => pod.health.kind !== 'ready')?.workload ?? listWorkloads(state)[0];
+  return workload && hosted.length === 0 ? formatWorkload(workload) : undefined;
 }

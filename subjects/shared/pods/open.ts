@@ -4,7 +4,7 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import { mapReading } from '../../../src/domain/monitor/reading.js';
 import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
-import { openKeyedHash } from '../../../src/drift/snapshot/keyed-hash.js';
+import { type KeyedHash, openKeyedHash } from '../../../src/drift/snapshot/keyed-hash.js';
 import { getSharedClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
 import { createObjectReader, withShortTimeout } from '../../../src/kubernetes/reader.js';
 import { parseAddress } from '../../../src/subject/address.js';
@@ -14,6 +14,7 @@ import { type HttpResult, noResponse } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { openObjectChanges } from './changes/open.js';
 import { runChange } from './changes/run.js';
+import { addComparison } from './compare/open.js';
 import { contributePods } from './contribution.js';
 import { findPod, formatWorkload, listWorkloads } from './lookup.js';
 import { WORKLOADS_API } from './names.js';
@@ -29,13 +30,19 @@ import type { WithPods, Workload } from './state.js';
 /** Each time Medic polls the service, it first asks Kubernetes for the nodes' current addresses. */
 export async function openInPods<P>(
   settings: SubjectKubernetesConfig,
-  deps: Pick<OpenDeps, 'env' | 'now' | 'profile' | 'podMemory'>,
+  deps: Pick<OpenDeps, 'env' | 'now' | 'profile' | 'podMemory' | 'objects' | 'warn'>,
   openOwn: (pods: PodDirectory) => OpenSubject<P> | Promise<OpenSubject<P>>,
   client: KubernetesClient = getSharedClient(settings, deps.env),
 ): Promise<OpenSubject> {
   const { namespace } = settings;
   const reader = createObjectReader(client, { now: deps.now, sampleMs: DEFAULT_WATCH[deps.profile].sampleMs });
-  const context = { client, reader, namespace, now: deps.now, memory: openPodMemory(deps.podMemory) };
+  let hash: KeyedHash | undefined;
+  const getHash = async () => {
+    const opened = hash ?? (await openKeyedHash(deps.objects));
+    hash ??= opened;
+    return hash;
+  };
+  const context = { client, getHash, reader, namespace, now: deps.now, memory: openPodMemory(deps.podMemory) };
   const watcher = createPodWatcher(settings.workloads, {
     ...context,
     client: withShortTimeout(client),
@@ -76,7 +83,7 @@ export async function openInPods<P>(
     return result;
   }
 
-  return attach(own, {
+  const open = attach(own, {
     ...(own.hosts.size === 0 && { noHostReason: 'the nodes run in pods' }),
     contribution: contributePods(own.subject, () => ticketState),
     async observe(tier, signal, proving) {
@@ -88,9 +95,7 @@ export async function openInPods<P>(
       return state;
     },
     answer,
-    objectChanges: openObjectChanges({ getHash: () => openKeyedHash(), ...context }, async (signal) =>
-      toState(await watcher.read(true, signal)),
-    ),
+    objectChanges: openObjectChanges(context, async (signal) => toState(await watcher.read(true, signal))),
     getViewLink: (call) =>
       call.kind === 'http' && call.api === WORKLOADS_API && /^\/pods\/[\w.-]+$/.test(call.path)
         ? `kubectl describe --namespace ${namespace} ${call.path.slice(1)}`
@@ -101,6 +106,7 @@ export async function openInPods<P>(
       return own.findNodeAt?.(address) ?? (only && !other ? only.name : null);
     },
   });
+  return addComparison(open, { ...deps, ...context, timings: POD_TIMINGS[deps.profile] });
 }
 
 const respond = (status: number, body: string): HttpResult => ({ status, body, node: null });

@@ -65,7 +65,8 @@ export class ObjectKeeper {
     const mayBeUsed = (name: string) =>
       !['node', 'persistentvolumeclaim'].includes(getKind(name)) &&
       (held.has(formatWorkload(workload)) || held.has(old.upstreams?.[name] ?? ''));
-    const isKept = (name: string) => used.has(name) || held.has(name) || isPartial || mayBeUsed(name);
+    const isKept = (name: string) =>
+      used.has(name) || used.has(getKind(name)) || held.has(name) || isPartial || mayBeUsed(name);
     const accepted = Object.entries(reading.objects).filter(([name]) => !held.has(name));
     const objects = Object.entries({ ...old.objects, ...Object.fromEntries(accepted) }).filter(([name]) =>
       isKept(name.replace(/^endpoints\//, 'service/')),

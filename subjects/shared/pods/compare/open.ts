@@ -74,7 +74,8 @@ export function addComparison(open: OpenSubject, deps: Deps): OpenSubject {
         const keeper = keepers.get(name) ?? new ObjectKeeper(deps);
         keepers.set(name, keeper);
         const others = new Set(workloads.flatMap((one) => (one === workload ? [] : one.pods.flatMap(listTargets))));
-        const passesChecks = failing.every((target) => others.has(target ?? ''));
+        const passesChecks =
+          !workload.services?.some(({ problem }) => problem) && failing.every((target) => others.has(target ?? ''));
         const task: Promise<unknown> = keeper
           .onSample(workload, passesChecks)
           // The monitor reports an API server that cannot be read.

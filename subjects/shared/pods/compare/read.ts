@@ -27,7 +27,7 @@ export interface ObjectReading extends Required<ObjectSnapshot> {
   readonly at: Instant;
   /** The objects as the API server returned them. They must not be stored or shown. */
   readonly live: ReadonlyMap<string, KubernetesObject | null>;
-  /** The objects that the workload depends on now. The others were read because `also` names them. */
+  /** The objects that the workload depends on now, and the kinds for which that is unknown. */
   readonly used: ReadonlySet<string>;
 }
 

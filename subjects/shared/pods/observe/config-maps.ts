@@ -5,17 +5,13 @@ import { toOneLine } from '../../../../src/domain/text/plain-text.js';
 import { redactNamed } from '../../../../src/domain/text/redact.js';
 import { buildHunks } from '../../../../src/drift/compare/hunks.js';
 import { formatWorkload } from '../lookup.js';
-import type { ConfigChange, ConfigMapUse, Pod } from '../state.js';
-import type { ConfigMapContent } from './memory.js';
+import type { ConfigChange, ConfigMapUse } from '../state.js';
+import { type ConfigMapContent, getHealthyObject, type PodMemory } from './memory.js';
 import { findManagingTool, findOwner, type WorkloadRef } from './objects.js';
-import { toMs } from './pod-health.js';
 
-const MAX_CONFIG_MAPS = 10;
 const MAX_KEYS = 5;
 const MAX_LINES = 5;
 const MAX_LINE_LENGTH = 160;
-/** The kubelet can take this long to update a mounted ConfigMap in an existing pod. */
-const VOLUME_SYNC_MS = 120_000;
 
 export function listConfigMapNames({ volumes = [], containers = [], initContainers = [] }: Partial<V1PodSpec> = {}) {
   const references = [
@@ -28,7 +24,7 @@ export function listConfigMapNames({ volumes = [], containers = [], initContaine
       ...envFrom.map(({ configMapRef }) => configMapRef),
     ]),
   ];
-  return [...new Set(references.flatMap((reference) => reference?.name ?? []))].slice(0, MAX_CONFIG_MAPS);
+  return [...new Set(references.flatMap((reference) => reference?.name ?? []))];
 }
 
 export const getConfigMapKey = (workload: WorkloadRef, name: string): string => `${formatWorkload(workload)}/${name}`;
@@ -38,17 +34,9 @@ export function getContent({ data = {}, binaryData = {} }: V1ConfigMap): ConfigM
   return { hash, data, binaryData };
 }
 
-/**
- * Checks whether a ConfigMap's content is known to work. A bad edit does no harm until a pod next starts, so the
- * content counts as working only if a pod started after the last edit and stayed ready. If Medic has no earlier copy of
- * the ConfigMap (`isFirst`), it is enough that all pods are ready.
- */
-export function hasRunWell({ metadata }: V1ConfigMap, pods: readonly Pod[], isFirst: boolean): boolean {
-  if (isFirst && pods.length > 0 && pods.every(({ health }) => health.kind === 'ready')) return true;
-  const editedMs = Math.max(0, ...(metadata?.managedFields ?? []).map(({ time }) => toMs(time)));
-  const hasStartedSince = ({ createdAt, containers }: Pod) =>
-    toMs(createdAt) > editedMs || toMs(containers[0]?.startedAt) > editedMs + VOLUME_SYNC_MS;
-  return editedMs > 0 && pods.some((pod) => pod.health.kind === 'ready' && pod.health.isStable && hasStartedSince(pod));
+export function getGoodContent(memory: PodMemory, workload: WorkloadRef, name: string): ConfigMapContent | undefined {
+  const copy = getHealthyObject(memory, formatWorkload(workload), `configmap/${name}`);
+  return copy && getContent(copy);
 }
 
 /** Compares a ConfigMap with its last known good content. `object` is `null` if the ConfigMap could not be read. */

@@ -1,4 +1,4 @@
-import type { KubernetesObject } from '@kubernetes/client-node';
+import type { KubernetesObject, V1ConfigMap } from '@kubernetes/client-node';
 import pLimit from 'p-limit';
 import type { ObjectSite } from '../../../../src/domain/changes/object-site.js';
 import type { Instant } from '../../../../src/domain/ids.js';
@@ -51,8 +51,6 @@ export interface StoredChange {
 export interface PodMemory {
   /** The last healthy revision, by the UID of its workload. */
   readonly revisions: Readonly<Record<string, string>>;
-  /** The last content of each ConfigMap with which pods were healthy, keyed by `KIND/WORKLOAD/CONFIGMAP`. */
-  readonly goodConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The ConfigMap content that Medic overwrote when it last restored each ConfigMap, by `KIND/WORKLOAD/CONFIGMAP`. */
   readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The healthy state, by `KIND/WORKLOAD`. */
@@ -69,7 +67,6 @@ export interface PodMemory {
 
 const EMPTY: PodMemory = {
   revisions: {},
-  goodConfigMaps: {},
   replacedConfigMaps: {},
   snapshots: {},
   services: {},
@@ -82,12 +79,38 @@ const EMPTY: PodMemory = {
 export const getHealthyObject = (memory: PodMemory, workload: string, object: string): KubernetesObject | undefined =>
   memory.snapshots[workload]?.objects[object] ?? undefined;
 
+/** Adds a ConfigMap's content to a workload's snapshot, unless that has a copy. */
+export function addFirstCopy(
+  memory: PodMemory,
+  workload: string,
+  name: string,
+  { data, binaryData }: V1ConfigMap,
+): PodMemory {
+  const snapshot = memory.snapshots[workload];
+  const copy: V1ConfigMap = { ...(data && { data }), ...(binaryData && { binaryData }) };
+  const objects = { [`configmap/${name}`]: copy, ...snapshot?.objects };
+  return { ...memory, snapshots: { ...memory.snapshots, [workload]: { ...snapshot, objects } } };
+}
+
+/** Earlier releases kept only ConfigMaps, by `KIND/WORKLOAD/CONFIGMAP`. */
+function upgrade({
+  goodConfigMaps = {},
+  ...stored
+}: Partial<PodMemory & { goodConfigMaps: PodMemory['replacedConfigMaps'] }>): PodMemory {
+  let memory = { ...EMPTY, ...stored };
+  for (const [key, content] of Object.entries(goodConfigMaps)) {
+    const [kind, workload, name = ''] = key.split('/');
+    memory = addFirstCopy(memory, `${kind}/${workload}`, name, content);
+  }
+  return memory;
+}
+
 /** Keeps data such as the pods' last healthy revisions. Without `store`, it is lost when Medic exits. */
 export function openPodMemory(store: SubjectStateStore | undefined) {
   const inOrder = pLimit(1);
   let memory = EMPTY;
   const load = async () => {
-    if (store) memory = { ...EMPTY, ...((await store.read()) as Partial<PodMemory> | null) };
+    if (store) memory = upgrade((await store.read()) ?? {});
     return memory;
   };
   return {

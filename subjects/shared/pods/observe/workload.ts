@@ -1,9 +1,10 @@
 import type { V1ConfigMap, V1Pod } from '@kubernetes/client-node';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import type { ObjectReader, ReadOptions } from '../../../../src/kubernetes/reader.js';
+import { formatWorkload } from '../lookup.js';
 import type { ConfigMapUse, Owner, Pod, Workload } from '../state.js';
-import { describeConfigMap, getConfigMapKey, getContent, hasRunWell, listConfigMapNames } from './config-maps.js';
-import type { PodMemoryStore } from './memory.js';
+import { describeConfigMap, getGoodContent, listConfigMapNames } from './config-maps.js';
+import { addFirstCopy, type PodMemoryStore } from './memory.js';
 import {
   buildPath,
   findManagingTool,
@@ -23,6 +24,7 @@ import { createSignalReader } from './signals.js';
 /** The annotation in which Medic records the memory limit that it set, as `CONTAINER=LIMIT`. */
 export const RAISED_LIMIT_ANNOTATION = 'medic/memory-limit';
 
+const MAX_CONFIG_MAPS = 10;
 const MAX_PODS = 1_000;
 
 export interface WorkloadDeps extends Namespace {
@@ -80,7 +82,9 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     const lacksCopy = configMaps?.uses.some(({ current, goodHash }) => current && !goodHash);
     if (!configMaps || isForTicket || lacksCopy || now() - configMaps.atMs >= timings.stableMs / 2) {
       const slow: ReadOptions = { age: isForTicket ? 'fresh' : 'slow', signal };
-      const uses = listConfigMapNames(template?.spec).map((one) => readConfigMap(deps, { ref, pods }, one, slow));
+      const uses = listConfigMapNames(template?.spec)
+        .slice(0, MAX_CONFIG_MAPS)
+        .map((one) => readConfigMap(deps, { ref, pods }, one, slow));
       configMaps = { uses: await Promise.all(uses), atMs: now() };
     }
     const [good, current] = [goodRevision, revisions.current].map((one) => revisions.all.find((r) => r.name === one));
@@ -126,24 +130,17 @@ async function readDesiredState(
   };
 }
 
-/** If the current content is known to work, it is saved as the last known good copy before the comparison. */
+/** Ready pods are enough for a first copy, so a ConfigMap can be restored even if some check has never passed. */
 async function readConfigMap(
   { reader, namespace, memory }: WorkloadDeps,
   { ref, pods }: { readonly ref: WorkloadRef; readonly pods: readonly Pod[] },
   name: string,
   options: ReadOptions,
 ): Promise<ConfigMapUse> {
-  const key = getConfigMapKey(ref, name);
   const object = await reader.get<V1ConfigMap>(buildPath(namespace, 'configmaps', name), options).catch(() => null);
-  const getCopy = () => memory.current().goodConfigMaps[key];
-  if (object && getCopy()?.hash !== getContent(object).hash && hasRunWell(object, pods, getCopy() === undefined))
-    await memory.update((old) => {
-      // Keep only the most recent copies. Generated ConfigMaps get a new name with each change, so their copies would
-      // otherwise accumulate forever.
-      const others = Object.entries(old.goodConfigMaps).filter(([other]) => other !== key);
-      return { ...old, goodConfigMaps: Object.fromEntries([...others.slice(-MAX_COPIES), [key, getContent(object)]]) };
-    });
-  return describeConfigMap(name, object, getCopy());
+  const workload = formatWorkload(ref);
+  const isFirst = memory.current().snapshots[workload]?.objects[`configmap/${name}`] === undefined;
+  if (object && isFirst && pods.length > 0 && pods.every(({ health }) => health.kind === 'ready'))
+    await memory.update((old) => addFirstCopy(old, workload, name, object));
+  return describeConfigMap(name, object, getGoodContent(memory.current(), ref, name));
 }
-
-const MAX_COPIES = 100;

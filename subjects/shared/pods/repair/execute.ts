@@ -4,7 +4,7 @@ import { getField, setField } from '../../../../src/kubernetes/fields.js';
 import { getObject, KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
 import { type HttpResult, noResponse } from '../../../../src/subject/observer.js';
 import { formatWorkload } from '../lookup.js';
-import { getConfigMapKey, getContent } from '../observe/config-maps.js';
+import { getConfigMapKey, getContent, getGoodContent } from '../observe/config-maps.js';
 import { buildPath, type WorkloadObject } from '../observe/objects.js';
 import { readRevisions } from '../observe/revisions.js';
 import { RAISED_LIMIT_ANNOTATION } from '../observe/workload.js';
@@ -78,8 +78,10 @@ async function setRevision({ uid, from, to }: RepairOf<'roll-back-revision'>, co
 async function setConfigMap({ uid, configMap, from, to }: RepairOf<'restore-configmap'>, context: RepairContext) {
   const { namespace, memory, workload } = context;
   const [path, key] = [buildPath(namespace, 'configmaps', configMap), getConfigMapKey(workload, configMap)];
-  const { goodConfigMaps, replacedConfigMaps } = await memory.reload();
-  const wanted = [goodConfigMaps[key], replacedConfigMaps[key]].find((copy) => copy?.hash === to);
+  const stored = await memory.reload();
+  const wanted = [getGoodContent(stored, workload, configMap), stored.replacedConfigMaps[key]].find(
+    (copy) => copy?.hash === to,
+  );
   if (!wanted) refuse(`Medic has no saved copy of version ${to} of configmap/${configMap}`);
   const object = await readExpected<V1ConfigMap>(context, path, uid);
   const current = getContent(object);
