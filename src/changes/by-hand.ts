@@ -6,6 +6,7 @@ import { type Call, describeCall } from '../domain/diagnosis/query.js';
 import { isAcceptRule } from '../policy/changes/disruption.js';
 import type { OpenSubject } from '../subject/type.js';
 import { quote, quoteIfNeeded } from '../util/quote.js';
+import { listUpdateArguments } from './scripts/containers.js';
 
 type Service = Pick<OpenSubject, 'formatAsCommand'>;
 
@@ -85,6 +86,8 @@ function listCommands(change: Change, unit: ChangedUnit | undefined): readonly s
       return [`kill -${change.signal} ${change.pid}`];
     case 'set-memory-limit':
       return unit ? [join(unit.manager, 'update', '--memory', String(change.bytes), unit.name)] : [];
+    case 'set-container':
+      return unit ? [join(unit.manager, ...listUpdateArguments(change), unit.name)] : [];
     case 'network':
       return NETWORK_COMMANDS[change.table](change.entry.trim(), change.operation === 'add');
     case 'set-interface':
@@ -108,7 +111,7 @@ function listCommands(change: Change, unit: ChangedUnit | undefined): readonly s
 
 function listUnitCommands(change: Extract<Change, { kind: 'control-unit' }>, unit: ChangedUnit | undefined) {
   const { name = change.unit, manager = 'systemd' } = unit ?? {};
-  if (name === undefined) return [];
+  if (name === undefined || change.recreate) return [];
   if (!manager.startsWith('systemd')) return [join(manager, change.operation, name)];
   const systemctl = manager === 'systemd' ? 'systemctl' : 'systemctl --user';
   const reload = change.operation.endsWith('start') ? [`${systemctl} daemon-reload`] : [];

@@ -3,6 +3,7 @@ import type { ChangedUnit, ChangeSite, HostChange } from '../domain/changes/prep
 import { getEffectiveOperation, isPathChange } from '../domain/changes/prepared.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { chainCommands, quote, quoteIfNeeded } from '../util/quote.js';
+import { buildContainerPart, buildRecreatePart } from './scripts/containers.js';
 import { buildDescribePart } from './scripts/describe-path.js';
 import {
   buildCreateDirectoryPart,
@@ -112,7 +113,7 @@ const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => s
  * `sudo` for individual commands instead, so that the sudoers file needs to allow only those commands.
  */
 export function runsAsRoot({ change, site }: Pick<HostChangeInput, 'change' | 'site'>): boolean {
-  if ((change.kind !== 'control-unit' && change.kind !== 'set-memory-limit') || !site.unit)
+  if ((change.kind !== 'control-unit' && change.kind !== 'set-memory-limit') || !site.unit || site.recreation)
     return site.sudo && site.unit?.manager !== 'systemd-user';
   return needsSudo(site, site.unit) && site.unit.member === null;
 }
@@ -142,13 +143,17 @@ function buildKindPart(change: HostChange, site: ChangeSite): ScriptPart {
     case 'mount':
       return buildMountPart(change);
     case 'control-unit':
-      return buildUnitPart(getEffectiveOperation(change, site), site);
+      return change.recreate
+        ? buildRecreatePart(change.recreate.file, site)
+        : buildUnitPart(getEffectiveOperation(change, site), site);
     case 'set-process-limit':
       return buildLimitPart(change);
     case 'signal-process':
       return buildSignalPart(change, site);
     case 'set-memory-limit':
       return buildMemoryPart(change);
+    case 'set-container':
+      return buildContainerPart(change);
     case 'network':
       return buildEntryPart(change);
     case 'set-interface':

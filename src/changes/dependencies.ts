@@ -29,6 +29,8 @@ export function dependsOn(later: Placed, earlier: Placed): boolean {
       return false;
     case 'set-memory-limit':
       return first.kind === second.kind && isSameUnit(later.site, earlier.site);
+    case 'set-container':
+      return first.kind === second.kind && first.property === second.property && isSameUnit(later.site, earlier.site);
     case 'network':
       return (
         first.kind === 'set-interface' ||

@@ -50,6 +50,8 @@ export function getWantedState({ change }: Pick<HostChangeInput, 'change'>): str
     case 'set-process-limit':
     case 'set-interface':
       return change.value;
+    case 'set-container':
+      return change.property.startsWith('Network.') ? `connected, with the aliases: ${change.value}` : change.value;
     case 'set-memory-limit':
       return `${change.bytes} bytes`;
     case 'set-sysctl':
@@ -99,7 +101,7 @@ function listChangedLines(input: HostChangeInput, { lines, entry }: Inspection):
   }
 }
 
-const formatEdit = (edit: TextEdit, line: string | undefined): readonly string[] => [
+export const formatEdit = (edit: TextEdit, line: string | undefined): readonly string[] => [
   ...(edit.old === '' ? ['at the end:'] : line === undefined ? [] : [`line ${line}:`]),
   ...prefixLines('-', edit.old),
   ...prefixLines('+', edit.new),

@@ -90,6 +90,8 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
       return has('sysctl', change.name, change.value);
     case 'set-process-limit':
       return has('limit', change.resource, change.value);
+    case 'set-container':
+      return has('unit', change.property, change.value);
     case 'set-memory-limit':
       return has('unit', 'Memory', String(change.bytes));
     case 'set-service-setting':

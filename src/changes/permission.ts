@@ -33,7 +33,10 @@ function refuseSudo(host: Host, words: Words, purpose = ''): Refusal {
 }
 
 const controlsOwnUnit = ({ change, site }: PlacedChange): boolean =>
-  change.kind === 'control-unit' && Boolean(site.unit?.member) && /start|stop/.test(change.operation);
+  change.kind === 'control-unit' &&
+  !change.recreate &&
+  Boolean(site.unit?.member) &&
+  /start|stop/.test(change.operation);
 
 /** Refuses a typed change that needs the level `repair`, before Medic tries to inspect the host as root. */
 export const checkChangeLevel = (host: Host, input: PlacedChange): Refusal | null =>

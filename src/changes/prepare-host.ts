@@ -41,6 +41,7 @@ export interface HostChangeRequest {
   readonly units: ReadonlyMap<Target, string>;
   readonly data: Pick<ChangeSite, 'dataDirs' | 'hasUnknownData' | 'dataOwners'>;
   readonly restored?: ChangeSite['restored'];
+  readonly marks?: Pick<ChangeSite, 'recreation' | 'addsCode'>;
   /** The folder on the host in which this step saves the prior state, for its rollback. */
   readonly folder: string;
   readonly earlier: readonly HostChangeInput[];
@@ -66,6 +67,7 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
     sudo: host.control?.sudo ?? false,
     folder,
     ...data,
+    ...request.marks,
     ...(request.restored && { restored: request.restored }),
     ...(unit && { unit }),
   };
@@ -153,7 +155,8 @@ const withSuffix = (name: string): string =>
 
 /** If the change names no unit, the target's own unit is used. */
 function findUnit({ change, target, host, units }: HostChangeRequest, named?: string): ChangedUnit | undefined {
-  if (!['control-unit', 'set-process-limit', 'set-memory-limit'].includes(change.kind)) return undefined;
+  if (!['control-unit', 'set-process-limit', 'set-memory-limit', 'set-container'].includes(change.kind))
+    return undefined;
   const manager = host.control?.manager ?? 'systemd';
   const isSystemd = manager.startsWith('systemd');
   const [member, name] =
@@ -170,7 +173,8 @@ function completeSite(draft: ChangeSite, inspection: Inspection, request: HostCh
   const { journal, realPath, realTo, aliases, toAliases } = inspection;
   const named = draft.unit?.member === null && inspection.unit ? findUnit(request, inspection.unit) : draft.unit;
   const status = predictStatus({ ...draft, unit: named }, earlier) ?? inspection.status;
-  const isRestart = change.kind === 'control-unit' && change.operation === 'restart' && status === 'running';
+  const isRestart =
+    change.kind === 'control-unit' && change.operation === 'restart' && !change.recreate && status === 'running';
   const activates = [...applied, ...earlier]
     .filter((other) => isPathChange(other.change))
     .map(({ site }) => basename(site.folder));

@@ -17,6 +17,8 @@ export async function prepareRestore(
   const found = await request.planRestoration?.(request.target, path, signal);
   if (!found?.ok) return reject(found?.why ?? 'the node has no healthy snapshot');
   const { value } = found;
+  if ('pieces' in value)
+    return reject('it defines a container: restart the node with `recreate`, this file and no edits');
   if (value.isSuperseded && request.isNamed) return reject('the node has been healthy with the current version');
   const step = await prepareHostChange(
     'link' in value

@@ -18,6 +18,7 @@ import { buildObjectStep } from './object-step.js';
 import { addValidation } from './operation.js';
 import { listPlacements } from './placement.js';
 import { type HostChangeRequest, prepareHostChange } from './prepare-host.js';
+import { prepareRecreate } from './prepare-recreate.js';
 import { prepareRestore } from './prepare-restore.js';
 import { prepareSignal } from './prepare-signal.js';
 import { ChangeSchema } from './schema.js';
@@ -179,7 +180,8 @@ async function prepareChange(
     );
   }
   const here = placements.filter((placement) => placement.host === host);
-  const needsData = isPathChange(change) || change.kind === 'signal-process';
+  const recreation = change.kind === 'control-unit' ? change.recreate : undefined;
+  const needsData = isPathChange(change) || recreation || change.kind === 'signal-process';
   if (needsData && !dataByHost.has(host.name))
     dataByHost.set(host.name, await findHostData({ ...open, observer: comparisons }, host, here, signal));
   const found = needsData ? dataByHost.get(host.name) : undefined;
@@ -200,6 +202,7 @@ async function prepareChange(
     appliedBefore: listOnHost(appliedBefore),
     getComparison: () => readComparison(comparisons, target, signal),
   };
+  if (recreation) return prepareRecreate(recreation, { ...request, planRestoration: open.planRestoration }, signal);
   if (change.kind === 'restore-file')
     return prepareRestore(
       change.path,

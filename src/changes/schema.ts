@@ -70,6 +70,7 @@ export const ChangeSchema = z.discriminatedUnion('kind', [
       .regex(/^\w[\w:.@\\-]{0,254}$/, 'must be the name of one unit')
       .optional(),
     operation: z.enum(['start', 'stop', 'restart', 'enable', 'disable', 'mask', 'unmask']),
+    recreate: z.strictObject({ file: line, edits: z.array(edit).max(MAX_EDITS) }).optional(),
   }),
   z.strictObject({
     kind: z.literal('set-process-limit'),
@@ -99,6 +100,14 @@ export const ChangeSchema = z.discriminatedUnion('kind', [
     device: z.string().regex(/^\w[\w.-]{0,14}$/, 'must be the name of an interface'),
     setting: z.enum(['mtu', 'state']),
     value: z.string().regex(/^(\d{2,5}|up|down)$/, 'must be an MTU, `up` or `down`'),
+  }),
+  z.strictObject({
+    kind: z.literal('set-container'),
+    property: line.regex(
+      /^(NanoCpus|CpuQuota|PidsLimit|Network\.\w[\w.-]*)$/,
+      'must be NanoCpus, CpuQuota, PidsLimit or Network.NAME',
+    ),
+    value: line.regex(/^\w[\w.-]*( \w[\w.-]*)*$/, 'must be a number, aliases or `none`'),
   }),
   z.strictObject({ kind: z.literal('set-sysctl'), name, value: line }),
   z.strictObject({

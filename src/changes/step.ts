@@ -47,6 +47,8 @@ const SIGNAL_INVERSES: Readonly<Record<ProcessSignal, Inverse>> = {
 
 function buildInverse(input: HostChangeInput): Inverse {
   if (input.change.kind === 'signal-process') return SIGNAL_INVERSES[input.change.signal];
+  if (input.change.kind === 'control-unit' && input.change.recreate?.file === '')
+    return { kind: 'irreversible', why: 'no file describes the old container' };
   const undo = describeUndo(input);
   return undo === null
     ? { kind: 'none', why: 'the step only returns the unit to service, so a rollback leaves the unit running' }
@@ -86,6 +88,7 @@ const OPPOSITES = { stop: 'start', enable: 'disable', disable: 'enable', mask: '
 
 function describeUnitUndo(change: Extract<HostChange, { kind: 'control-unit' }>, site: ChangeSite): string | null {
   const { unit, activates = [] } = site;
+  if (change.recreate) return `restore the saved copy of ${change.recreate.file}, and recreate ${unit?.name} from it`;
   const operation = getEffectiveOperation(change, site);
   if (operation === 'restart')
     return activates.length > 0 ? `roll back the earlier file changes, then restart ${unit?.name} again` : null;

@@ -8,6 +8,7 @@ import {
   PEER_CHECK_SUFFIX,
   parseComparisonBody,
 } from '../domain/drift/comparison.js';
+import type { ContainerReport } from '../domain/drift/container.js';
 import type { Target } from '../domain/ids.js';
 import { isAlert, sortBySeverity, type Violation } from '../domain/monitor/violation.js';
 import { toOneLine } from '../domain/text/plain-text.js';
@@ -30,7 +31,7 @@ export interface WithDiffApi {
 }
 
 /** Version of the rules that blame and revert a difference. Change it whenever their result can change. */
-const RULES_VERSION = 'drift-6';
+const RULES_VERSION = 'drift-7';
 
 const MAX_NODES_FOR_ALERT = 3;
 
@@ -154,9 +155,20 @@ function condense(comparison: Comparison): string {
       ...(related.length > 0 ? ['other nodes:', ...related] : []),
       ...(nextDoor.length > 0 ? ['next door (SERVICE/NODE):', ...nextDoor] : []),
       ...(processes.length > 0 ? ['processes:', ...processes] : []),
+      ...(comparison.container ? listContainerLines(comparison.container, limits) : []),
       ...(notChecked.length > 0 ? ['not checked:', ...notChecked] : []),
     ].join('\n');
     if (Buffer.byteLength(text) <= MAX_COMPARISON_EXCERPT_BYTES) break;
   }
   return text;
 }
+
+const listContainerLines = (
+  { files, settings, peers }: ContainerReport,
+  { lineLength }: RenderLimits,
+): readonly string[] =>
+  Object.entries({
+    'Compose files, on the machine': files,
+    container: settings,
+    'on its networks': peers.map(({ name, state, ips }) => [name, state, ...ips].join(' ')),
+  }).flatMap(([label, items]) => (items.length > 0 ? toOneLine(`${label}: ${items.join('; ')}`, 2 * lineLength) : []));

@@ -17,6 +17,7 @@ import { serializeComparison } from '../drift/compare/serialize.js';
 import { contributeDiff, DIFF_USAGE, isDiffCall, parseDiffPath } from '../drift/diff-api.js';
 import { FaultSnapshots } from '../drift/recovery/watch.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from '../drift/snapshot/keeper.js';
+import { openKeyedHash } from '../drift/snapshot/keyed-hash.js';
 import { NodeSecrets } from '../drift/snapshot/node-secrets.js';
 import { type BaselineStore, openBaselineStore } from '../drift/snapshot/store.js';
 import type { ObjectStore } from '../evidence/object-store.js';
@@ -76,7 +77,8 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const nodeSecrets = new NodeSecrets();
   const onSecrets = nodeSecrets.remember.bind(nodeSecrets);
   const settleMs = SETTLE_SAMPLES * watch.sampleMs;
-  const shared = { hosts, http: observer.http, secrets, onSecrets, now, store, settleMs };
+  const getHash = () => openKeyedHash(deps.objects);
+  const shared = { getHash, hosts, http: observer.http, secrets, onSecrets, now, store, settleMs };
   const restarts = new RestartWatch({
     ...deps,
     ...shared,

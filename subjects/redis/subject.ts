@@ -5,6 +5,7 @@ import { defineService, defineSymptom } from '../../src/subject/definition.js';
 import { listSymptomQueries } from '../../src/subject/diagnosis.js';
 import type { Knowledge } from '../../src/subject/lift.js';
 import { contributeHosts } from '../shared/host-diagnostics/contribution.js';
+import { contributeContainers } from '../shared/processes/containers/health.js';
 import { contributeProcesses } from '../shared/processes/contribution.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
@@ -116,7 +117,11 @@ export const DATA: Knowledge<RedisState> = {
 };
 
 /** `listUnits` returns the units or containers that Medic can control. It is omitted for a lab. */
-export const defineRedis = (name: string, listUnits?: () => readonly Service[]): ServiceDefinition<RedisState> =>
+export const defineRedis = (
+  name: string,
+  listUnits?: () => readonly Service[],
+  hasContainers = listUnits?.().some(({ engine }) => engine),
+): ServiceDefinition<RedisState> =>
   defineService(name, [
     describeDeployment(listUnits ? createServicesManager(listUnits) : LABCTL),
     // `primary-lost` comes first, so that it wins its tie with `stopped-by-request`.
@@ -125,6 +130,7 @@ export const defineRedis = (name: string, listUnits?: () => readonly Service[]):
     SERVERS,
     DATA,
     contributeHosts(HOST_VIEW, listUnits),
+    ...(listUnits && hasContainers ? [contributeContainers(HOST_VIEW, listUnits)] : []),
   ]);
 
 /** Redis in Medic's test lab, where `labctl` runs the servers. */

@@ -2,6 +2,7 @@ import type { Call } from '../../src/domain/diagnosis/query.js';
 import { defineService, type ServiceDefinition } from '../../src/subject/definition.js';
 import type { Symptom, TicketFacts } from '../../src/subject/failure-mode.js';
 import { contributeHosts } from '../shared/host-diagnostics/contribution.js';
+import { contributeContainers } from '../shared/processes/containers/health.js';
 import { contributeProcesses } from '../shared/processes/contribution.js';
 import { describeProcessResponse } from '../shared/processes/describe-response.js';
 import { listPlannedStop } from '../shared/processes/modes/stopped.js';
@@ -64,9 +65,17 @@ export function createServiceSubject(
     },
     contributeProcesses(PROCESS_ROLE),
     contributeHosts(HOST_VIEW, () => listUnits(layout)),
+    ...(listUnits(layout).some(({ engine }) => engine)
+      ? [contributeContainers({ ...HOST_VIEW, canReload }, () => listUnits(layout))]
+      : []),
     // Last, so that the guard of the data directories has the first say on every command.
     { name: 'commands', commandClassifiers: buildCommandClassifiers(layout, getState) },
   ]);
+}
+
+function canReload(state: ServiceState, node: string): boolean {
+  const reload = findOperation(state, node, 'reload');
+  return reload.ok && !reload.value.stops;
 }
 
 const NODE_DOWN: Symptom<ServiceState> = {

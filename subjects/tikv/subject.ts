@@ -1,7 +1,8 @@
 import { renameKey } from '../../src/domain/text/json.js';
-import { defineService, type ServiceDefinition } from '../../src/subject/definition.js';
+import { defineService, extendService, type ServiceDefinition } from '../../src/subject/definition.js';
 import { listSymptomQueries } from '../../src/subject/diagnosis.js';
 import { contributeHosts } from '../shared/host-diagnostics/contribution.js';
+import { contributeContainers } from '../shared/processes/containers/health.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { TIKV_CHANGES } from './changes.js';
 import { buildHealthChecks, type ClientData } from './checks.js';
@@ -46,6 +47,7 @@ export interface FleetOptions {
   readonly units: () => readonly Service[];
   readonly hosts: readonly string[];
   readonly hasClients?: boolean;
+  readonly hasContainers?: boolean;
 }
 
 /**
@@ -53,9 +55,16 @@ export interface FleetOptions {
  * host only if it knows the node's service unit. A diagnosis still lists the queries that could not run, along with the
  * access that they need.
  */
-export function createFleetTikv({ name, units, hosts, hasClients }: FleetOptions): ServiceDefinition<TikvState> {
+export function createFleetTikv({
+  name,
+  units,
+  hosts,
+  hasClients,
+  hasContainers = units().some(({ engine }) => engine),
+}: FleetOptions): ServiceDefinition<TikvState> {
   const [manager, hostPrompt] = [createServicesManager(units), describeHostAccess(hosts)];
-  return createTikvSubject({ name, manager, clientData: hasClients ? 'metrics' : 'none', units, hostPrompt });
+  const service = createTikvSubject({ name, manager, clientData: hasClients ? 'metrics' : 'none', units, hostPrompt });
+  return hasContainers ? extendService(service, contributeContainers(HOST_VIEW, units)) : service;
 }
 
 export interface TikvDeployment {

@@ -23,13 +23,20 @@ export type Change =
   /** Sets or clears the immutable (`i`) or append-only (`a`) attribute. */
   | { readonly kind: 'set-attribute'; readonly path: string; readonly attribute: 'i' | 'a'; readonly on: boolean }
   /** Controls a systemd unit, container or test process. `unit` defaults to the one that runs the target node. */
-  | { readonly kind: 'control-unit'; readonly unit?: string; readonly operation: UnitOperation }
+  | {
+      readonly kind: 'control-unit';
+      readonly unit?: string;
+      readonly operation: UnitOperation;
+      readonly recreate?: Recreation;
+    }
   /** Changes a limit of the target's running process. `resource` is a `prlimit` name, and `value` is `SOFT:HARD`. */
   | { readonly kind: 'set-process-limit'; readonly resource: string; readonly value: string }
   /** Sends a signal to one process on the target's host. `program` is the kernel's short name for it. */
   | { readonly kind: 'signal-process'; readonly pid: number; readonly program: string; readonly signal: ProcessSignal }
   /** Raises the memory limit of the target's container. */
   | { readonly kind: 'set-memory-limit'; readonly bytes: number }
+  /** Raises `NanoCpus`, `CpuQuota` or `PidsLimit` of the target's container, or connects `Network.NAME` with aliases. */
+  | { readonly kind: 'set-container'; readonly property: string; readonly value: string }
   /** Adds or deletes one network entry. `entry` has the format that {@link NetworkTable} describes. */
   | {
       readonly kind: 'network';
@@ -92,6 +99,18 @@ export interface TextEdit {
   readonly old: string;
   readonly new: string;
 }
+
+/**
+ * Makes a restart create the node's container again with Compose. `file`, a Compose or env file on the machine, is first
+ * edited or, without edits, restored. If it is empty, the files are used as they are.
+ */
+export interface Recreation {
+  readonly file: string;
+  readonly edits: readonly TextEdit[];
+}
+
+export const isRecreation = (change: Change): boolean =>
+  change.kind === 'control-unit' && change.recreate !== undefined;
 
 export interface Permissions {
   readonly owner: string;

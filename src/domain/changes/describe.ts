@@ -56,8 +56,15 @@ export function describeChange(change: Change, target = 'the node', unit?: Chang
       return `let the owner read and write ${change.path} and everything in it`;
     case 'set-attribute':
       return `${change.on ? 'set' : 'clear'} the ${change.attribute === 'i' ? 'immutable' : 'append-only'} attribute of ${change.path}`;
-    case 'control-unit':
-      return `${change.operation} ${unit ? nameUnit(unit) : (change.unit ?? target)}`;
+    case 'control-unit': {
+      const { recreate } = change;
+      const first = recreate?.file ? `${recreate.edits.length > 0 ? 'edit' : 'restore'} ${recreate.file} and ` : '';
+      return `${first}${recreate ? 'recreate' : change.operation} ${unit ? nameUnit(unit) : (change.unit ?? target)}`;
+    }
+    case 'set-container':
+      return change.property.startsWith('Network.')
+        ? `connect ${target} to the network ${change.property.slice('Network.'.length)}`
+        : `set ${change.property} of ${target} to ${change.value === '0' ? 'unlimited' : change.value}`;
     case 'set-process-limit':
       return `set the ${change.resource} limit of ${target} to ${change.value}`;
     case 'signal-process':

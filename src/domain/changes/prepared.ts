@@ -54,6 +54,8 @@ export interface ChangeSite {
   /** The services on the host, the step's own first, so that a refusal can name the one that it protects. */
   readonly dataOwners?: readonly DataOwner[];
   readonly restored?: RestoredFile;
+  /** The new content of a Compose or env file, and the checksum of the project that was judged with it. */
+  readonly recreation?: { readonly pieces: RestoredFile['pieces']; readonly resolved: string };
   /** The absolute path of the directory on the host in which Medic records the commands that it runs. */
   readonly journal?: string;
   readonly unit?: ChangedUnit;
@@ -106,6 +108,8 @@ export interface RestoredFile extends Permissions {
 /** `isSuperseded` is set if the snapshot is of an earlier run, because the latest already has the current version. */
 export type Restoration = { readonly at: Instant; readonly isSuperseded?: true } & (
   | { readonly link: string }
+  /** A Compose or env file. */
+  | { readonly pieces: RestoredFile['pieces']; readonly diff: readonly string[] }
   | { readonly file: RestoredFile; readonly diff: readonly string[] }
 );
 
@@ -172,7 +176,9 @@ export const isServiceChange = (change: Change): change is ServiceChange =>
  * start. The step then takes nothing out of service, even if the unit has recovered by the time the step runs.
  */
 export const getEffectiveOperation = (
-  { operation }: Extract<Change, { kind: 'control-unit' }>,
+  { operation, recreate }: Extract<Change, { kind: 'control-unit' }>,
   { unit }: ChangeSite,
 ): UnitOperation =>
-  operation === 'restart' && (unit?.status === 'failing' || unit?.status === 'stopped') ? 'start' : operation;
+  operation === 'restart' && !recreate && (unit?.status === 'failing' || unit?.status === 'stopped')
+    ? 'start'
+    : operation;

@@ -2,6 +2,7 @@ import { NETWORK_TABLES, type NetworkTable, type TextEdit } from '../changes/cha
 import type { Call, HttpCall } from '../diagnosis/query.js';
 import type { Instant, Target } from '../ids.js';
 import type { FileOwner } from '../lasting/origin.js';
+import type { ContainerReport } from './container.js';
 import type { ProcessTable } from './processes.js';
 
 /**
@@ -68,6 +69,8 @@ export interface Difference {
   readonly changedBy?: string;
   /** Set if the object belongs to a Service that the workload calls: that Service, as `service/NAME`. */
   readonly upstream?: string;
+  /** Set for a Compose or env file. It is on the container's machine, and applies only to a new container. */
+  readonly definesContainer?: true;
   /** True if the node was seen healthy with the current value in effect, not merely awaiting a restart. */
   readonly wasHealthyWith?: true;
   /** Number of entries under a directory whose owner changed in the same way. They are not listed separately. */
@@ -186,6 +189,7 @@ export interface Dependencies {
 /** A node compared with its healthy snapshot and its healthy peers. All text is redacted. */
 export interface Comparison {
   readonly node: Target;
+  readonly container?: ContainerReport;
   readonly host: string | null;
   readonly at: Instant;
   readonly snapshotAt: Instant | null;

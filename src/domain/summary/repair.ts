@@ -46,7 +46,7 @@ export function summariseRepair(pending: PendingProposal): Repair {
 export function summariseStep(step: Step): RepairStep {
   const { call, change, target, describe, service } = step;
   const owner = service ? `${service}: ` : '';
-  if (change?.site && change.change.kind === 'control-unit') {
+  if (change?.site && change.change.kind === 'control-unit' && !change.change.recreate) {
     // The restart of a unit that is down only starts it, which is clearer said once.
     const text = describeChange(
       { ...change.change, operation: getEffectiveOperation(change.change, change.site) },

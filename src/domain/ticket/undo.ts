@@ -73,7 +73,7 @@ export function listRestoredPaths(steps: readonly AppliedStep[]): readonly strin
   const paths = steps.flatMap(({ change: prepared, inverse }) => {
     const { change, site } = prepared ?? {};
     if (change && isPathChange(change)) return [change.path, site?.realPath ?? change.path];
-    const isRestart = change?.kind === 'control-unit' && change.operation === 'restart';
+    const isRestart = change?.kind === 'control-unit' && change.operation === 'restart' && !change.recreate;
     return isRestart || inverse.kind !== 'restore' ? [] : null;
   });
   return paths.every((path) => path !== null) ? [...new Set(paths)] : [];

@@ -14,6 +14,7 @@ import {
   type Snapshot,
 } from '../snapshot/snapshot.js';
 import { ACCESS_KINDS } from '../values.js';
+import { foldContainerChanges } from './container.js';
 import { compareText, findIncludedFiles, getContentFact, listReplacedLines } from './contents.js';
 import { addPlainRules } from './firewall-sets.js';
 import { type CompareContext, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
@@ -59,7 +60,7 @@ export function listDifferences(context: CompareContext): readonly Difference[] 
     ...verdicts.flatMap((verdict) => (verdict.outcome === 'differs' ? [verdict.difference] : [])),
     ...(context.isFailing ? listLostDataFiles(context) : []),
   ]);
-  return addPlainRules(differences, current);
+  return addPlainRules(foldContainerChanges(differences, context), current);
 }
 
 /**

@@ -29,6 +29,7 @@ import { type Baseline, type BaselineStore, mapBaseline } from '../snapshot/stor
 import { alignMasks } from '../snapshot/stored-masks.js';
 import { compareFact, listDifferences } from './compare.js';
 import { addConfigCheck } from './config-check.js';
+import { describeContainer } from './container.js';
 import { getContentFact } from './contents.js';
 import type { CompareContext } from './healthy-value.js';
 import { listKnownDependencies, mergeDependencies } from './known-dependencies.js';
@@ -177,6 +178,7 @@ export class NodeComparer {
       errors: listErrors(collection, { ...errorStart, isFailing, secrets }),
       ...(errorStart.failingSinceMs !== undefined && { hasFailureStart: true }),
       differences: listDifferences(context),
+      ...(snapshot.container && { container: describeContainer(context, collection.records) }),
       processes: buildProcessTable(collection, baseline?.latest),
       ...(notices.length > 0 && { notices }),
       notChecked: [...notChecked, ...listUnreadFiles(collection, context)],

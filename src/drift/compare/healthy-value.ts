@@ -36,7 +36,7 @@ export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith
 }
 
 /** Unit properties whose changes systemd applies immediately, without a restart. */
-const LIVE_PROPERTY = /^(Memory|CPUQuota|AllowedCPUs|TasksMax|IO|IPAddress|FreezerState)/;
+const LIVE_PROPERTY = /^(Memory|CPUQuota|AllowedCPUs|TasksMax|IO|IPAddress|FreezerState|Network\.)/;
 
 export const appliesAtStart = ({ kind, name }: FactId): boolean =>
   PATH_KINDS.includes(kind)
@@ -163,6 +163,8 @@ const MIN_DERIVED_VALUE = 2_000;
 export function isSameValue({ kind, name }: FactId, a: FactValue, b: FactValue): boolean {
   if (a === b) return true;
   if (!a || !b) return false;
+  // A container engine has several ways to say that there is no limit.
+  if (name === 'CpuQuota' || name === 'PidsLimit') return !(Number(a) > 0 || Number(b) > 0);
   if (kind === 'clock') return Math.abs(Number.parseInt(a, 10) - Number.parseInt(b, 10)) <= 2;
   const isDerived =
     kind === 'sysctl' ? !name.includes('port') : /^(nproc|memlock|TasksMax|LimitNPROC|LimitMEMLOCK)$/.test(name);

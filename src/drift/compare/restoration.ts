@@ -24,10 +24,26 @@ const getEntry = (snapshot: Snapshot, name: string) => getFact(snapshot, { kind:
 export function planRestoration(path: string, baseline: Baseline | null, current: CurrentFile): Result<Restoration> {
   if (!baseline) return failure('the node has no healthy snapshot');
   const { atStart, latest, replaced } = baseline;
+  if (latest.container?.files.includes(path))
+    return restoreCompose(atStart.lines[path] ? atStart : latest, path, current.snapshot);
   const own = restoreFrom(getEntry(atStart, path) ? atStart : latest, path, current);
   const earlier = !own && replaced ? restoreFrom(replaced.snapshot, path, current) : null;
   if (earlier?.ok) return success({ ...earlier.value, isSuperseded: true });
   return own ?? earlier ?? failure('its content is the same as in the healthy snapshot');
+}
+
+/** Masked lines have a keyed hash, so they are matched as they are stored. The file keeps its owner and mode. */
+function restoreCompose(healthy: Snapshot, path: string, current: Snapshot): Result<Restoration> {
+  const [stored, lines] = [healthy.lines[path], current.lines[path]];
+  if (!stored || !lines) return failure('it is missing or does not parse, now or in the healthy snapshot');
+  const lost = stored.findIndex((line) => !isVerbatim(line) && !lines.includes(line));
+  if (lost >= 0)
+    return failure(`line ${lost + 1} has changed, and the snapshot masks part of it: edit the other lines`);
+  return success({
+    at: healthy.at,
+    pieces: listPieces(stored, lines),
+    diff: listChanges({ lines, shown: lines }, { lines: stored, shown: stored }),
+  });
 }
 
 /** Returns `null` if there is nothing to restore. */

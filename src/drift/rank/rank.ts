@@ -40,6 +40,8 @@ export function rankDifferences(comparison: Comparison, symptoms: readonly strin
   return comparison.differences
     .map((difference) => {
       const lines = rankLineChanges(difference, comparison, clues);
+      // What matters is the container that was created from the file.
+      if (difference.definesContainer) return { difference, score: 0, reasons: [], message: null, lines };
       const links =
         difference.kind === 'file'
           ? listFileSignals(difference, lines, comparison, clues)

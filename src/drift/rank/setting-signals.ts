@@ -1,13 +1,15 @@
 import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { type Clue, findStrongest, POINTS, type Signal, signalIf } from './clues.js';
+import { listContainerSignals } from './container-signals.js';
 import { findCausedClass, RESOURCE_LIMIT } from './error-classes.js';
 import { isRaised, listDistinctiveTerms, listSizeTerms, listWords, measureMention, parseAmount } from './mentions.js';
 
 export function listSettingSignals(
   difference: Difference,
-  { process, dependencies }: Comparison,
+  comparison: Comparison,
   clues: readonly Clue[],
 ): readonly Signal[] {
+  const { process, dependencies } = comparison;
   const { kind, name, healthy, current } = difference;
   const isResourceLimit = kind === 'limit' || RESOURCE_LIMIT.test(name);
   // A container without a memory limit has a `Memory` of 0.
@@ -26,6 +28,7 @@ export function listSettingSignals(
   const applies = isLimit || isDrasticCut(difference);
   const isStalled = process === 'running' && isStarving(difference);
   return [
+    ...listContainerSignals(difference, comparison, clues),
     ...findStrongest(clues, ({ text, label }) => {
       // For a service setting, also look for the individual words of its name in the service's error messages. Do not
       // do so for a kernel parameter, where a word such as `tcp` would match only by chance.
@@ -82,6 +85,7 @@ function isStarving(difference: Difference): boolean {
     );
   }
   if (name === 'CPUQuotaPerSecUSec') return Number(/^([\d.]+)ms$/.exec(current ?? '')?.[1]) <= MAX_STARVED_CPU_MS;
+  if (name === 'NanoCpus') return current !== '0' && Number(current) / 1e6 <= MAX_STARVED_CPU_MS;
   if (name === 'MemoryHigh') return parseAmount(current ?? '') <= MAX_STARVED_MEMORY_BYTES;
   if (HANDLE_LIMIT.test(name)) return parseAmount(current ?? '') <= MAX_STARVED_HANDLES;
   return name === 'FreezerState' && current === 'frozen';

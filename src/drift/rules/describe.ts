@@ -13,7 +13,9 @@ const MAX_REASONS = 2;
 const MAX_RELATED = 3;
 
 /** Names the root cause that a change on a node represents, such as `owner-changed` or `route-added`. */
-export function getCauseClass({ kind, healthy, current }: Difference): string {
+export function getCauseClass({ kind, name, healthy, current }: Difference): string {
+  if (kind === 'unit' && /^(Env|Network)\./.test(name))
+    return name.startsWith('Env') ? 'environment-changed' : 'network-changed';
   if (kind === 'listener' || kind === 'lock') return `${kind === 'lock' ? 'lock' : 'port'}-taken`;
   if (current === REPLACED_DATA || kind === 'data') return 'data-missing';
   const noun = kind === 'entry' ? 'file' : kind;

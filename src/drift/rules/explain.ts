@@ -42,8 +42,12 @@ export function listAllSuspects(comparison: Comparison, symptoms: readonly strin
     .filter((one) => one.score >= EXPLAINS_FAILURE && !isUnnamedDataFile(one, comparison))
     .map((one) => traceToFile(one, ranked, comparison));
   const suspects: [RankedDifference, ...RankedDifference[]][] = [];
+  const isOfNewContainer = ({ difference }: RankedDifference) =>
+    comparison.container?.isRecreated && difference.kind === 'unit';
   for (const one of linked) {
-    const same = suspects.find((members) => members.some((other) => isSameEvent(one.difference, other.difference)));
+    const same = suspects.find((members) =>
+      members.some((other) => isSameEvent(one.difference, other.difference) || [one, other].every(isOfNewContainer)),
+    );
     if (!same) suspects.push([one]);
     else if (!includes(same, one)) same.push(one);
   }
@@ -161,7 +165,7 @@ function traceToFile(
       .find(({ lines }) => lines.length > 0);
   // Do not blame a file that changed after startup, because some services save runtime changes to their config file.
   const isEcho = ({ changedAt = '' }: Difference) => kind === 'setting' && startedAt !== null && changedAt > startedAt;
-  const files = ranked.filter(({ difference }) => !isEcho(difference));
+  const files = ranked.filter(({ difference }) => !isEcho(difference) && !difference.definesContainer);
   const unitFiles = files.filter(({ difference }) => kind === 'unit' && difference.name.includes('/systemd/'));
   return findEdit(files, isSetBy) ?? findEdit(unitFiles, isSetByShorthand) ?? effect;
 }

@@ -116,6 +116,10 @@ function nameChange(ranked: RankedDifference): string {
     case 'limit':
       return `a change to the ${name} limit`;
     case 'unit':
+      if (name.startsWith('Env.')) return `the ${age} environment variable ${name.slice('Env.'.length)}`;
+      return name.startsWith('Network.')
+        ? `the ${age} connection to the network ${name.slice('Network.'.length)}`
+        : `a change to ${name}`;
     case 'sysctl':
     case 'setting':
       return `a change to ${name}`;
@@ -214,6 +218,10 @@ function nameRevert(change: Change, suspect: Suspect, node: string): string {
     case 'set-sysctl':
     case 'set-service-setting':
       return `restore ${change.name} on ${node}`;
+    case 'control-unit':
+      return change.recreate
+        ? `revert the edit in ${getFileName(change.recreate.file)}, then recreate ${node}`
+        : describeChange(change, node);
     case 'set-attribute':
     case 'mount':
       return describeChange({ ...change, path: getFileName(change.path) }, node);

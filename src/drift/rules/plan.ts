@@ -1,6 +1,6 @@
 import { MAX_PLAN_STEPS, type StepDraft } from '../../domain/approval/proposal.js';
 import { toCanonicalJson } from '../../domain/canonical.js';
-import type { Change } from '../../domain/changes/change.js';
+import { type Change, isRecreation } from '../../domain/changes/change.js';
 import { describeChange } from '../../domain/changes/describe.js';
 import { type Comparison, NETWORK_KINDS } from '../../domain/drift/comparison.js';
 import type { Target } from '../../domain/ids.js';
@@ -20,7 +20,7 @@ export interface RevertPlan {
 }
 
 export const isActivation = (change: Change): boolean =>
-  change.kind === 'run-operation' || (change.kind === 'control-unit' && change.unit === undefined);
+  change.kind === 'run-operation' || (change.kind === 'control-unit' && change.unit === undefined && !change.recreate);
 
 const isRestart = (change: Change | undefined): boolean =>
   change?.kind === 'control-unit' && change.operation === 'restart';
@@ -59,7 +59,9 @@ export function planReverts(
   for (const finding of [...blamed, ...shared.toSorted((a, b) => isDown(b) - isDown(a))]) {
     const { suspect, comparison } = finding;
     const { node, host } = comparison;
-    const revert = planRevert(suspect, comparison);
+    const planned = planRevert(suspect, comparison);
+    const recreatesOther = finding !== lead && 'changes' in planned && planned.changes.some(isRecreation);
+    const revert = recreatesOther ? { whyNot: 'a plan recreates only one container' } : planned;
     if ('whyNot' in revert && finding === lead) return revert;
     const changes = 'changes' in revert ? revert.changes.filter((change) => !isActivation(change)) : [];
     if ('whyNot' in revert || reverts.size + starts.size + changes.length >= MAX_PLAN_STEPS) {
@@ -100,7 +102,12 @@ function nameActivation(comparison: Comparison, change: Change | undefined): str
   return change && hasCrashed(comparison) ? 'start' : null;
 }
 
-export const NODE_KINDS: readonly Change['kind'][] = ['set-process-limit', 'set-memory-limit', 'set-service-setting'];
+export const NODE_KINDS: readonly Change['kind'][] = [
+  'set-process-limit',
+  'set-memory-limit',
+  'set-container',
+  'set-service-setting',
+];
 
 /** Starting a unit that is running only makes systemd read its files again, which it must do before its next restart. */
 function planStart({ comparison, suspect }: Finding, changes: readonly Change[]): Change | undefined {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { toCanonicalJson } from '../../domain/canonical.js';
-import { type Change, isFirewalldTable } from '../../domain/changes/change.js';
+import { type Change, isFirewalldTable, isRecreation } from '../../domain/changes/change.js';
 import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { listSoleHolders, nameProcess } from '../../domain/drift/processes.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
@@ -10,6 +10,7 @@ import { getRemovedBits, isData, OWNER_BITS, parseHoldingUnit, parseMount } from
 import { planActivation } from './activation.js';
 import { isRouteOf, type Suspect } from './explain.js';
 import { findObjection } from './objections.js';
+import { revertContainer } from './revert-container.js';
 import { planEdits, REDACTED } from './revert-edits.js';
 
 /** One recursive `chown` or `chmod`. `covers` lists the differences that it fixes, which need no steps of their own. */
@@ -71,13 +72,13 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
     ),
     comparison,
   );
-  if (activation) changes.push(activation);
+  if (activation && !changes.some(isRecreation)) changes.push(activation);
   return changes.length <= MAX_CHANGES
     ? { changes }
     : { whyNot: `reverting the change takes more than ${MAX_CHANGES} steps` };
 }
 
-type NodeState = Pick<Comparison, 'differences' | 'dependencies' | 'process' | 'processes'>;
+type NodeState = Pick<Comparison, 'differences' | 'dependencies' | 'process' | 'processes' | 'container'>;
 
 /** Plans the steps that give each difference its healthy value, without a reload or restart. */
 export function planChanges(suspect: Suspect, comparison: NodeState): Revert {
@@ -95,6 +96,8 @@ export function planChanges(suspect: Suspect, comparison: NodeState): Revert {
   for (const member of orderMembers(suspect).filter(({ difference }) => !covered.includes(difference))) {
     const revert = revertDifference(member, comparison);
     if ('whyNot' in revert) return revert;
+    // A new container has all of the definition's healthy values.
+    if (revert.changes.some(isRecreation)) return revert;
     // One process may hold both the port and the lock, and can be ended only once.
     const isEnded = (change: Change) =>
       'pid' in change && changes.some((other) => 'pid' in other && other.pid === change.pid);
@@ -151,7 +154,12 @@ const restoresDescendants = (outer: Difference, inner: Difference): boolean =>
 function revertDifference(ranked: RankedDifference, comparison: NodeState): Revert {
   const { dependencies } = comparison;
   const { kind, name, healthy, current, descendants = 0 } = ranked.difference;
+  if (ranked.difference.definesContainer) return NO_TYPED_CHANGE;
   switch (kind) {
+    case 'unit': {
+      const found = revertContainer(ranked.difference, comparison);
+      return found && 'kind' in found ? one(found) : (found ?? NO_TYPED_CHANGE);
+    }
     case 'file':
     case 'program':
     case 'entry':
@@ -208,8 +216,6 @@ function revertDifference(ranked: RankedDifference, comparison: NodeState): Reve
       return one({ kind: 'set-sysctl', name, value: healthy });
     case 'setting':
       return one({ kind: 'set-service-setting', name, value: healthy });
-    case 'unit':
-      return revertContainerMemory(name, Number(healthy), Number(current)) ?? NO_TYPED_CHANGE;
     case 'account':
     case 'certificate':
     case 'clock':
@@ -231,13 +237,6 @@ function endHolder({ difference, message }: RankedDifference, { process, process
 }
 
 const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that restores the healthy value' };
-
-/** A container's `Memory` property is its memory limit in bytes, or 0 if it has no limit. */
-function revertContainerMemory(name: string, healthy: number, current: number): Revert | null {
-  if (name !== 'Memory' || current === 0) return null;
-  if (healthy === 0) return { whyNot: 'the container has to be created again to remove its memory limit' };
-  return healthy > current ? one({ kind: 'set-memory-limit', bytes: healthy }) : null;
-}
 
 function revertMount({ name: path, healthy, current }: Difference, dataDirs: readonly string[]): Revert {
   if (current === null) return one({ kind: 'mount', path, operation: 'mount' });

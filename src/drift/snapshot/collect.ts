@@ -6,8 +6,10 @@ import type { Host } from '../../host/host.js';
 import { parseAddress } from '../../subject/address.js';
 import type { NodeDescription, RuntimeSettings } from '../../subject/members.js';
 import type { HttpResult, SubjectObserver } from '../../subject/observer.js';
+import { parseDefinition } from './container-facts.js';
 import { describeClock, type Fact, parseListeners, parseLocks, parseMounts, parseSysctls } from './host-facts.js';
 import { readNodeAndHost, type SharingOptions } from './host-wide.js';
+import type { KeyedHash } from './keyed-hash.js';
 import { parseInterfaces, parseNetworkTables } from './network-facts.js';
 import { listConfiguredSecrets } from './node-secrets.js';
 import { parseContents, parseDataFiles, parseMetadata } from './path-facts.js';
@@ -58,6 +60,8 @@ export interface CollectDeps {
   readonly secrets: readonly string[];
   /** Receives the secrets in a node's configuration whenever it has been read. */
   readonly onSecrets?: (node: NodeDescription, values: readonly string[]) => void;
+  /** Without it, a container's environment and Compose files are not compared. */
+  readonly getHash?: () => Promise<KeyedHash>;
   readonly now: () => number;
 }
 
@@ -93,7 +97,8 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
     ...(settings === null ? [{ what: 'runtime settings', why: explainResponse(response) }] : []),
   ];
   const readings = { records, report, clock, secrets };
-  const snapshot = buildSnapshot(node, readings, settings ?? [], options.known?.ports ?? [], deps.now());
+  const hash = node.runner.kind === 'container' ? await deps.getHash?.().catch(() => undefined) : undefined;
+  const snapshot = buildSnapshot(node, { ...readings, hash }, settings ?? [], options.known?.ports ?? [], deps.now());
   return { ...readings, snapshot, notChecked, failure, needsMoreTime };
 }
 
@@ -134,7 +139,13 @@ export function describeIdentity({ name, host, runner, addresses }: NodeDescript
 
 function buildSnapshot(
   node: NodeDescription,
-  { records, report, clock, secrets }: Pick<Collection, 'records' | 'report' | 'clock' | 'secrets'>,
+  {
+    records,
+    report,
+    clock,
+    secrets,
+    hash,
+  }: Pick<Collection, 'records' | 'report' | 'clock' | 'secrets'> & { readonly hash?: KeyedHash },
   settings: readonly Fact[],
   knownPorts: readonly number[],
   atMs: number,
@@ -146,11 +157,13 @@ function buildSnapshot(
   const listeners = parseListeners(records, runner, [...declaredPorts, ...knownPorts]);
   const accounts = parseAccounts(records);
   const tables = parseNetworkTables(records);
+  const definition = parseDefinition(records, secrets, hash);
   const hasClock = records.output('clock') !== undefined && runner.kind !== 'lab';
   const facts: readonly Fact[] = [
     ...metadata.facts,
     ...contents.facts,
     ...report.properties.map(([name, value]): Fact => ['unit', name, redactValue(name, value, secrets)]),
+    ...(definition?.facts ?? []),
     ...parseLimits(records),
     ...accounts.facts,
     ...listeners.facts,
@@ -194,7 +207,8 @@ function buildSnapshot(
     },
     logFiles: records.names('log'),
     facts: Object.fromEntries(facts.map(([kind, name, value]) => [getDifferenceKey({ kind, name }), value])),
-    lines: contents.lines,
+    lines: { ...contents.lines, ...definition?.lines },
+    ...(definition && { container: definition.container }),
     inodes,
     completeKinds: [
       ...tables.map(([table]) => table),

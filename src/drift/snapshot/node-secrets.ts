@@ -2,6 +2,7 @@ import pTimeout from 'p-timeout';
 import type { Target } from '../../domain/ids.js';
 import { listSecretValues } from '../../domain/text/redact.js';
 import type { NodeDescription } from '../../subject/members.js';
+import { listEnvironment } from './container-facts.js';
 import type { ManagerReport } from './process-facts.js';
 import type { Records } from './records.js';
 
@@ -16,7 +17,11 @@ const RETRY_MS = 60_000;
  * of one of its paths is left out, because Medic could not diagnose or repair the node without those.
  */
 export function listConfiguredSecrets(node: NodeDescription, records: Records, report: ManagerReport): string[] {
-  const texts = [...records.all('text').values(), ...report.properties.map(([, value]) => value)];
+  const texts = [
+    ...records.all('text').values(),
+    ...report.properties.map(([, value]) => value),
+    ...listEnvironment(records),
+  ];
   const names = [JSON.stringify([node.name, node.host, node.runner, node.addresses]), ...records.names('stat')].join();
   const values = [...new Set(texts.flatMap(listSecretValues))].slice(0, MAX_VALUES);
   return values.filter((value) => !names.includes(value));

@@ -127,7 +127,7 @@ const Container = z.object({
 });
 
 const CONTAINER_PROPERTIES =
-  'Memory NanoCpus CpuQuota CpusetCpus PidsLimit Ulimits ReadonlyRootfs NetworkMode PortBindings RestartPolicy';
+  'Memory NanoCpus CpuQuota CpusetCpus PidsLimit Ulimits ReadonlyRootfs NetworkMode PortBindings RestartPolicy ExtraHosts Dns ShmSize Tmpfs CapAdd CapDrop GroupAdd';
 
 function parseContainer(text: string | undefined): ManagerReport | null {
   const container = Container.safeParse(parseJsonOrUndefined(text ?? '')).data;

@@ -31,6 +31,13 @@ export interface Snapshot {
   readonly completeKinds: readonly FactKind[];
   /** Keyed by directory. `stable` means that numbered, rotated and temporary files were left out. */
   readonly listings: Readonly<Record<string, 'all' | 'stable'>>;
+  /** `files` are its Compose and env files, by their paths on the machine. */
+  readonly container?: {
+    readonly created: string;
+    readonly service?: string;
+    readonly files: readonly string[];
+    readonly mountPoints: readonly string[];
+  };
   /** Entries in data directories whose owner, mode or attribute is unusual. */
   readonly outliers: readonly string[];
   /** The files of each data directory that could be listed in full, with `*` for numbers, as in `/db/*.sst`. */
@@ -83,7 +90,8 @@ export function parseFactKey(key: string): FactId {
 export function getFact(snapshot: Snapshot, { kind, name }: FactId): FactValue {
   const value = snapshot.facts[getDifferenceKey({ kind, name })];
   if (value !== undefined) return value;
-  if (kind === 'setting') return snapshot.facts[getDifferenceKey({ kind, name: `${name.split('.')[0]}.*` })];
+  if (kind === 'setting' || kind === 'unit')
+    return snapshot.facts[getDifferenceKey({ kind, name: `${name.split('.')[0]}.*` })];
   if (snapshot.completeKinds.includes(kind)) return null;
   if (kind === 'file') return getFact(snapshot, { kind: 'entry', name }) === null ? null : undefined;
   if (kind !== 'entry' || snapshot.inodes[name]) return undefined;

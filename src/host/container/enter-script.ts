@@ -94,11 +94,12 @@ build_view() {
     done
     mount -n -t overlay -o "$safe,lowerdir=skeleton:empty" medic root || fail 'the kernel could not mount an overlay file system'
   fi
-  add_program $engine "exec nsenter --mount=/proc/self/fd/6 --net=/proc/self/fd/7 $(printf '%q ' env "PATH=$PATH" "HOME=$HOME" \
-    bash -c 'exec "$@" 6<&- 7<&-' - $engine)\"\$@\""
+  add_program ../outside "exec nsenter --mount=/proc/self/fd/6 --net=/proc/self/fd/7 $(printf '%q ' env "PATH=$PATH" "HOME=$HOME" \
+    bash -c 'exec "$@" 6<&- 7<&-' -)\"\$@\""
+  add_program $engine "exec ${VIEW.outside} $engine \"\$@\""
   add_program sudo '[ "$1" != -n ] || shift; exec "$@"'
   add_program df 'exec /bin/df -a "$@"'
-  chmod +x own/bin/*
+  chmod +x own/bin/* own/outside
   for path in ${MACHINE_FOLDERS.join(' ')}; do [ ! -d $path ] || add_mount $path "$PWD/root$path" none bind,ro; done
   for path in /proc /dev; do add_mount $path "$PWD/root$path" none rbind; done
   add_mount sysfs "$PWD/root/sys" sysfs ro

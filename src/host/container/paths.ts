@@ -9,6 +9,8 @@ export const VIEW = {
   pidFile: `${OWN_FOLDER}/pid`,
   /** Lists the container paths visible in the view, one per line. Includes `/` if the image could be mounted. */
   shownFile: `${OWN_FOLDER}/shown`,
+  /** Runs a command on the machine. It is not on the `PATH`. */
+  outside: `${OWN_FOLDER}/outside`,
 } as const;
 
 /** The folder on the Docker or Podman machine where Medic records the steps that it ran, by container name. */

@@ -43,7 +43,7 @@ const JOURNALCTL_OPTIONS = longs(`no-pager utc quiet reverse dmesg no-hostname l
 
 const ENGINE_READ =
   one(
-    'ps|pods|images|version|info|inspect|logs|top|port|diff|stats|system df',
+    'ps|pods|images|version|info|inspect|logs|top|port|diff|stats|events|system df',
     '(container|image|volume|network) (ls|inspect)|container logs',
     '(compose|stack) (ps|ls|images|top|version|logs)',
   ) +

@@ -11,6 +11,8 @@ export function checkHostChange(change: Change, site: ChangeSite, limits: PathLi
   if (isPathChange(change)) return checkMountOptions(change) ?? checkPathChange(change, site, limits);
   switch (change.kind) {
     case 'control-unit':
+      if (change.recreate && (change.operation !== 'restart' || change.unit !== undefined))
+        return reject('`recreate` needs the operation `restart`, and no `unit`');
       return checkUnit(change, site, limits.self);
     case 'signal-process':
       return checkSignal(change, site, limits.self);
@@ -28,6 +30,13 @@ export function checkHostChange(change: Change, site: ChangeSite, limits: PathLi
         : forbid(`${change.name} is not one of the kernel tuning parameters that Medic may change`);
     case 'set-process-limit':
       return RESOURCES.includes(change.resource) ? null : reject(`the resource must be one of ${RESOURCES.join(', ')}`);
+    case 'set-container':
+      if (!/docker|podman/.test(site.unit?.manager ?? '')) return reject('the node does not run in a container');
+      if (change.property === 'NanoCpus' && change.value === '0')
+        return reject('only a new container can have no CPU limit');
+      return change.property.startsWith('Network.') || /^(0|[1-9]\d{0,14})$/.test(change.value)
+        ? null
+        : reject('the value must be a whole number');
     case 'set-memory-limit':
       return site.unit?.manager === 'docker' || site.unit?.manager === 'podman'
         ? null

@@ -94,6 +94,8 @@ const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
     minOperands: 1,
     maxOperands: 1,
   },
+  // Without `--until`, it never ends.
+  events: { values: { 'f filter since until': 'text' }, needs: 'until' },
   stats: {
     flags: 'a',
     longs: ['no-stream', 'all', 'no-trunc'],

@@ -3,6 +3,7 @@ import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { inspectHosts } from '../../shared/host-diagnostics/observe-for-tickets.js';
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
+import { watchContainerHealth } from '../../shared/processes/containers/watch-health.js';
 import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/observe.js';
 import { HOST_VIEW, listMembers } from '../modes/hosts.js';
 import { createRedisObserver } from '../observe/observer.js';
@@ -32,6 +33,7 @@ export async function openRedis(
   await access.refresh();
   const noHostReason = `Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
   let last: RedisState | null = null;
+  const addHealth = watchContainerHealth({ hosts, clock: now });
   const observer = createRedisObserver({
     addresses: redis.endpoints,
     getCredentials: access.current,
@@ -53,12 +55,16 @@ export async function openRedis(
             timeoutMs: HOST_QUERY_TIMEOUT_MS,
             signal,
             otherwise: tier === 'placement' || hosts.size === 0 ? noHostReason : HOSTS_NOT_SAMPLED_REASON,
-          }),
+          }).then((own) => (tier === 'placement' ? own : addHealth(mapNodesToUnits(nodes, known), own))),
   });
   const { sampleMs } = DEFAULT_WATCH[profile];
   const observe = inspectHosts(observer.observe, HOST_VIEW, { ...deps, sampleMs, listMembers });
   return {
-    subject: defineRedis(name, () => last?.units ?? []),
+    subject: defineRedis(
+      name,
+      () => last?.units ?? [],
+      known.some(({ containers }) => containers),
+    ),
     observer: {
       ...observer,
       async observe(...args) {

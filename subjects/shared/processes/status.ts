@@ -30,6 +30,12 @@ export interface ProcessStatus {
   readonly stoppedWith?: readonly string[];
   /** Set if the process exists, but has not yet told its manager that it is ready. */
   readonly isStarting?: true;
+  /** Set if a running container has a health check. `hasPassed` is about the current run. */
+  readonly health?: {
+    readonly state: 'starting' | 'healthy' | 'unhealthy';
+    readonly output: string;
+    readonly hasPassed: boolean;
+  };
   /** Whether the data directory is non-empty. Omitted if the host does not report it. */
   readonly hasData?: boolean;
   /** Path of the process's own log file. Omitted if none is known. */

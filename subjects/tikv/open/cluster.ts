@@ -9,6 +9,7 @@ import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { inspectHosts } from '../../shared/host-diagnostics/observe-for-tickets.js';
 import { locateMember, type Member } from '../../shared/host-diagnostics/traffic.js';
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
+import { watchContainerHealth } from '../../shared/processes/containers/watch-health.js';
 import type { Service } from '../../shared/processes/manager.js';
 import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/observe.js';
 import { resolveAlertTarget } from '../checks/stores.js';
@@ -76,6 +77,7 @@ export async function openCluster(
       name: settings.name,
       units: () => mapNodesToUnits(observer.inventory(), settings.hosts),
       hosts: [...hosts.keys()],
+      hasContainers: settings.hosts.some(({ containers }) => containers),
       hasClients: settings.clients !== undefined,
     }),
     observer: {
@@ -119,6 +121,7 @@ async function openObserver(
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
     const units = mapNodesToUnits(inventory, known);
     const members = units.filter(({ node }) => inventory.pd.some(({ name: member }) => member === node));
+    const addHealth = watchContainerHealth(reached);
     return createTikvObserver({
       inventory,
       ...(clusterId !== null && { clusterId }),
@@ -135,7 +138,9 @@ async function openObserver(
                   ? noHostReason
                   : HOSTS_NOT_SAMPLED_REASON,
               signal,
-            }).then((lookupStatus) => withMemberData(lookupStatus, members, { ...reached, signal })),
+            })
+              .then((lookupStatus) => withMemberData(lookupStatus, members, { ...reached, signal }))
+              .then((own) => (tier === 'placement' ? own : addHealth(units, own))),
       probe: { reading: () => readClients()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => readClients()?.clients ?? silent } }),
       ...(sharesMachine && { isColocated: true }),

@@ -1,3 +1,4 @@
+import { COMPOSE_FUNCTIONS, MAX_COMPOSE_BYTES } from '../../../host/container/compose.js';
 import { bash } from './bash.js';
 
 /** Unit properties that stay the same from one run to the next. */
@@ -13,8 +14,11 @@ const STATUS_PROPERTIES =
   `ActiveState SubState StateChangeTimestamp Result MainPID NRestarts ExecMainCode ExecMainStatus
   ExecMainStartTimestamp FragmentPath DropInPaths EnvironmentFiles StateDirectory RuntimeDirectory`.split(/\s+/);
 
-/** Selects specific fields, because the full output includes the environment, which may contain secrets. */
-const CONTAINER_FORMAT = `{"state":{{json .State}},"restarts":{{json .RestartCount}},"mounts":{{json .Mounts}},"image":{{json .Image}},"command":{{json .Config.Cmd}},"entrypoint":{{json .Config.Entrypoint}},"user":{{json .Config.User}},"host":{{json .HostConfig}}}`;
+const PEER_FORMAT =
+  '{{.State.Pid}} [{{json .Name}},{{json .State.Status}},{{.State.ExitCode}},{{json .State.StartedAt}},{{json .Config}},{{json .NetworkSettings.Networks}}]';
+const MAX_PEERS = 50;
+
+const CONTAINER_FORMAT = `{"state":{{json .State}},"restarts":{{json .RestartCount}},"mounts":{{json .Mounts}},"image":{{json .Image}},"command":{{json .Config.Cmd}},"entrypoint":{{json .Config.Entrypoint}},"user":{{json .Config.User}},"host":{{json .HostConfig}},"created":{{json .Created}},"config":{{json .Config}},"networks":{{json .NetworkSettings.Networks}}}`;
 
 export const PROCESS_FUNCTIONS = bash`
 inspect_systemd() {
@@ -51,12 +55,35 @@ inspect_systemd() {
   else emit listing /etc/systemd/system.conf.d all; fi
 }
 
+${COMPOSE_FUNCTIONS}
+read_compose() {
+  local project service compose compose_files file content
+  find_compose "$name" "\${engine[@]}" || return
+  for file in "\${compose_files[@]}"; do
+    if ! outside test -f "$file"; then ! outside test -x "\${file%/*}" || emit compose-missing "$file" ''
+    elif content=$(outside head -c ${MAX_COMPOSE_BYTES} -- "$file" && echo .) && [ \${#content} -le ${MAX_COMPOSE_BYTES} ]; then emit compose "$file" "\${content%.}"
+    else emit skip "$file" 'it is unreadable or larger than 128 KiB'; fi
+  done
+}
+
+read_peers() {
+  local filters ids other json
+  filters=$(timeout 3 "\${engine[@]}" inspect --type container --format '{{range $name, $_ := .NetworkSettings.Networks}} -f network={{$name}}{{end}}' "$name")
+  [ -n "$filters" ] && ids=$(timeout 3 "\${engine[@]}" ps --all --quiet --last ${MAX_PEERS} $filters) || return
+  while read -r other json; do
+    [[ $json == "[\"/$name\","* || $json == "[\"$name\","* ]] ||
+      emit peer "$json" "$(sed -nE 's/^ *[0-9]+: [0-9A-F]+:(....) [0:]+ 0A .*/\1/p' /proc/$other/net/tcp{,6} | head -n 20)"
+  done < <(timeout 3 "\${engine[@]}" inspect --type container --format '${PEER_FORMAT}' $ids)
+}
+
 inspect_container() {
   local source
   [ $EUID = 0 ] || [ -z "$use_sudo" ] || engine=(sudo -n "\${engine[@]}")
   capture container "\${engine[@]}" inspect --type container --format '${CONTAINER_FORMAT}' "$name" || return
   [[ $text =~ \"Pid\":([0-9]+) ]] && pid=\${BASH_REMATCH[1]}
   [[ -z $reads_errors || $engine != docker || $text == *'"restarts":0,'* ]] || emit out exits "$(timeout 3 docker events --since 2m --until 0s -f "container=$name" -f event=oom -f event=die --format '{{.Action}} {{.Actor.Attributes.name}}' | grep -Fx -e "oom $name" -e "die $name" | tail -n 2)"
+  [[ $text != *com.docker.compose.service* ]] || ! is_wanted file || read_compose
+  [ -z "$reads_errors" ] || read_peers
   [ -z "$inside" ] || { inspect_from_inside; return; }
   while IFS= read -r source; do
     if [ -f "\${source#* }" ]; then consider "\${source#* }"

@@ -1,6 +1,7 @@
 import { type Instant, instant } from '../../../../src/domain/ids.js';
 import { failure, type Result, success } from '../../../../src/domain/result.js';
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
+import { redact } from '../../../../src/domain/text/redact.js';
 import { getSignalName, parseBootTime, parseProcessStates } from '../kernel.js';
 import { NOT_EXITED, type ProcessStatus, type Stop } from '../status.js';
 
@@ -16,6 +17,11 @@ interface Container {
     readonly OOMKilled?: boolean;
     readonly StartedAt: string;
     readonly FinishedAt: string;
+    readonly Health?: {
+      readonly Status: string;
+      readonly FailingStreak: number;
+      readonly Log: readonly { readonly Start: string; readonly ExitCode: number; readonly Output: string }[] | null;
+    } | null;
     /** Reported only by newer Podman versions, and omitted when false. */
     readonly StoppedByUser?: boolean;
   };
@@ -65,7 +71,7 @@ export function getContainerStatus(listing: ContainerListing, name: string): Res
   const ran = { startedAt, starts: 1 + container.restarts };
   if (Status === 'running' || Status === 'paused') {
     const state = Status === 'paused' || letters.get(Pid)?.startsWith('T') ? 'paused' : 'running';
-    return success({ ...ran, state, pid: Pid, ...NOT_EXITED });
+    return success({ ...ran, state, pid: Pid, ...NOT_EXITED, ...(state === 'running' && getHealth(container)) });
   }
   if (!EXITED_STATES.includes(Status)) return failure(`the node's container is in the ${Status} state`);
   const looksStopped = Status !== 'restarting' && wasStopped(container);
@@ -82,6 +88,18 @@ export function getContainerStatus(listing: ContainerListing, name: string): Res
     ...(isDownSinceBoot && { isDownSinceBoot }),
     ...(Status === 'restarting' ? { startsAgain: true } : {}),
   });
+}
+
+function getHealth({ state: { Health, StartedAt } }: Container): Pick<ProcessStatus, 'health'> {
+  if (Health?.Status === 'healthy') return { health: { state: 'healthy', output: '', hasPassed: true } };
+  if (Health?.Status !== 'starting' && Health?.Status !== 'unhealthy') return {};
+  const [last, previous] = (Health.Log ?? []).toReversed();
+  const text = toOneLine(redact(last?.Output.trim() ?? '', { known: [] }).text, MAX_ERROR_CHARS);
+  const lastMs = Date.parse(last?.Start ?? '');
+  // The engine keeps only five results, so the start of the failures is estimated, with a margin.
+  const failingMs = (lastMs - Date.parse(previous?.Start ?? '')) * (Health.FailingStreak + 1);
+  const output = text || `no output, exit code ${last?.ExitCode ?? 'unknown'}`;
+  return { health: { state: Health.Status, output, hasPassed: lastMs - failingMs > Date.parse(StartedAt) } };
 }
 
 /** A running container keeps the time of its last exit. That exit was a crash if the engine has counted a restart. */

@@ -1,0 +1,48 @@
+import { isPair, isSeq, parseDocument, visit } from 'yaml';
+import { MASK } from '../../domain/text/redact.js';
+import type { Fact } from './host-facts.js';
+import { hideValue, type KeyedHash, mayBeSecret } from './keyed-hash.js';
+import { describeLines } from './path-facts.js';
+import type { Records } from './records.js';
+import { redactLines, withoutDigest } from './secrets.js';
+
+/** Reads the Compose and env files that define a container. Their paths are the machine's, not the container's. */
+export function parseComposeFiles(records: Records, secrets: readonly string[], hash: KeyedHash) {
+  const facts = records.names('compose-missing').map((path): Fact => ['file', path, null]);
+  const lines: Record<string, readonly string[]> = {};
+  for (const [path, text] of records.all('compose')) {
+    const masked = /\.ya?ml$/.test(path) ? maskCompose(text) : text.replace(/.+/g, maskEnvLine);
+    const original = text.split('\n');
+    const shown = (masked === null ? null : redactLines(masked, secrets))?.map((line, at) =>
+      line === original[at] ? line : hideValue(original[at] ?? '', hash, withoutDigest(line)),
+    );
+    if (shown) lines[path] = shown;
+    facts.push(['file', path, shown ? describeLines(shown) : hideValue(text, hash)]);
+  }
+  return { facts, lines };
+}
+
+/** Any other line may be part of a value, or a comment with an old one. */
+function maskEnvLine(line: string): string {
+  const [, start, name, , value = ''] = /^((?:#|export )?\s*([\w.-]{1,60})=)(["']?)(.*)\3$/.exec(line) ?? [];
+  if (name === undefined || (/^=*$/.test(value) && /[a-z]/.test(name))) return MASK;
+  return mayBeSecret(name, value) ? start + MASK : line;
+}
+
+/** Returns `null` if the file does not parse, because its variables cannot be told from the rest. */
+function maskCompose(text: string): string | null {
+  const document = parseDocument(text);
+  if (document.errors.length > 0) return null;
+  let [masked, done] = ['', 0];
+  visit(document, {
+    Scalar(role, { source = '', range }, path) {
+      const keys = path.filter(isPair).map(({ key }) => String(key));
+      if (role === 'key' || !range || !keys.some((key) => /^(environment|args|content|x-.*)$/.test(key))) return;
+      const [, prefix = '', value = source] = (isSeq(path.at(-1)) && /^([\w.-]+=)(.*)$/s.exec(source)) || [];
+      if (/^\$\{?\w+\}?$/.test(value) || !mayBeSecret(prefix.slice(0, -1) || (keys.at(-1) ?? ''), value)) return;
+      masked += text.slice(done, range[0]) + prefix + text.slice(range[0], range[1]).replace(/\S.*/g, MASK);
+      done = range[1];
+    },
+  });
+  return masked + text.slice(done);
+}

@@ -1,0 +1,79 @@
+import { describe, expect, it } from '@jest/globals';
+import { planComposeEdits } from '../../../src/changes/compose-edits.js';
+import type { ComposeSurvey } from '../../../src/changes/compose-survey.js';
+import { checkRecreation, describeEffects } from '../../../src/changes/prepare-recreate.js';
+import { type ComposeService, changesExecutedText } from '../../../src/policy/changes/compose.js';
+import { differs } from '../drift/comparisons.js';
+
+const CONF = { type: 'bind', source: '/srv/conf', target: '/conf', read_only: true };
+const API = { image: 'api:1', user: '999', cap_drop: ['ALL'], volumes: [CONF] };
+
+const surveyOf = (edit: ComposeService, db: ComposeService = {}): ComposeSurvey => ({
+  service: 'api',
+  container: {
+    Id: 'c',
+    Image: 'i',
+    Config: { User: '999' },
+    HostConfig: { CapDrop: ['ALL'], NetworkMode: 'shop' },
+    Mounts: [{ Source: '/srv/conf', Destination: '/conf', RW: false }],
+  },
+  written: ['/conf', '/data', '/data/rows'],
+  before: { services: { api: API, db: {} } },
+  after: { services: { api: { ...API, ...edit }, db }, volumes: { other: { name: 'other' } } },
+  resolved: '',
+  image: { Id: 'i', Config: {} },
+});
+
+describe('recreating a container', () => {
+  it('accepts new variables and limits, and announces the files that are lost', () => {
+    const survey = surveyOf({ environment: { MODE: 'fast' }, mem_limit: '1000000000' });
+    expect(checkRecreation(survey, [], [])).toBeNull();
+    expect(describeEffects(survey).map((line) => line.split(': ')[1])).toEqual(['/data/rows', 'MODE']);
+  });
+
+  it.each<ComposeService>([
+    { privileged: true },
+    { cap_add: ['SYS_ADMIN'] },
+    { cap_drop: [] },
+    { user: '0' },
+    { user: undefined },
+    { pid: 'host' },
+    { network_mode: 'host' },
+    { security_opt: ['seccomp:unconfined'] },
+    { devices: [{ source: '/dev/sda' }] },
+    { volumes: [{ ...CONF, source: '/' }] },
+    { volumes: [{ ...CONF, read_only: false }] },
+    { volumes: [{ type: 'volume', source: 'other', target: '/other' }] },
+    { a_future_key: true },
+  ])('forbids %j', (edit) => {
+    expect(checkRecreation(surveyOf(edit), [], [])?.code).toBe('MEDIC_POLICY_FORBIDDEN');
+  });
+
+  it('gives back a mount that the healthy container had', () => {
+    const mounts = differs('unit', 'Mounts', ['["/srv/conf:/conf:rw"]', '["/srv/conf:/conf:ro"]']);
+    expect(checkRecreation(surveyOf({ volumes: [{ ...CONF, read_only: false }] }), [mounts], [])).toBeNull();
+  });
+
+  it('refuses to lose data, or to change another service', () => {
+    expect(checkRecreation(surveyOf({}), [], ['/data'])?.code).toBe('MEDIC_POLICY_FORBIDDEN');
+    expect(checkRecreation(surveyOf({}, { privileged: true }), [], [])).not.toBeNull();
+  });
+
+  it.each<[ComposeService, boolean]>([
+    [{ command: ['sh'] }, true],
+    [{ environment: { LD_PRELOAD: '/x.so' } }, true],
+    [{ environment: { MODE: 'fast' } }, false],
+  ])('knows whether %j changes what runs', (edit, expected) => {
+    const { before, after } = surveyOf(edit);
+    expect(changesExecutedText(before, after)).toBe(expected);
+  });
+
+  it.each([
+    [{ old: 'b: 2', new: 'b: 3' }, true],
+    [{ old: 'b:', new: 'c:' }, false],
+    [{ old: 'b: 2', new: 'b: [' }, false],
+    [{ old: '', new: 'include: [other.yaml]' }, false],
+  ])('checks the edit %j', (edit, isAccepted) => {
+    expect(planComposeEdits('/compose.yaml', 'a: 1\nb: 2\n', [edit]).ok).toBe(isAccepted);
+  });
+});
