@@ -11,7 +11,7 @@ export const MAX_OUTPUT_CHARS = 500;
 /** Throws if the outcome is uncertain, which makes the workflow check what happened. */
 export function toShellOutcome(
   once: RunOnceResult,
-  { journal, host, known = [] }: { journal: string; host: Host; known?: readonly string[] },
+  { journal, host, known = [] }: { journal: string; host: Pick<Host, 'name'>; known?: readonly string[] },
 ): ActionOutcome {
   switch (once.kind) {
     case 'ran':

@@ -8,7 +8,7 @@ import { failure, type Result, success } from '../src/domain/result.js';
 import { getStepApprovalFacts } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
-import { createJournal, formatJournalKey, type JournalKey, type StepOutcome } from '../src/host/journal.js';
+import { formatJournalKey, type JournalKey, type StepOutcome } from '../src/host/journal.js';
 import { serializeRollback } from '../src/policy/approval-facts.js';
 import { evaluateStepPolicy } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
@@ -16,7 +16,7 @@ import { joinOutput, MAX_OUTPUT_CHARS, refusedOutcome, toHttpOutcome, toShellOut
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { checkSetting, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
-import { buildStepCommand } from './host-access.js';
+import { buildStepCommand, findJournal, getPodCommand } from './host-access.js';
 import { listPlaces, listResidents } from './host-sight.js';
 import { getRefusalReason } from './permission.js';
 import {
@@ -119,18 +119,21 @@ function buildCommand(step: Step, key: JournalKey, owner: SubjectContext, deps: 
       return () => toHttpOutcome(once, journal);
     });
   const host = hosts.get(call.host);
-  if (!host) return failure(`no host named ${call.host}`);
-  const command = buildStepCommand(step, call.command, host, hosts);
+  const onHost = findJournal(owner, call, deps);
+  if (!onHost) return failure(`no host named ${call.host}`);
+  const command = host ? buildStepCommand(step, call.command, host, hosts) : getPodCommand(step, call);
   if (!command.ok) return command;
   return success(async () => {
-    const onHost = createJournal({ host, dir: deps.journalDir });
     const limits = { timeoutMs, ignoresDetached: change !== undefined };
     const once = await onHost.runOnce({ key, command: command.value, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
     const residents = listResidents(deps.subjectContexts, listPlaces(owner, call.host));
     const known = await readSecrets({ owner, residents });
     const printed = isWanted && (await storeOutput(once.outcome, call, known, deps));
-    return () => ({ ...toShellOutcome(once, { journal, host, known }), ...(printed && { printed }) });
+    return () => ({
+      ...toShellOutcome(once, { journal, host: { name: call.host }, known }),
+      ...(printed && { printed }),
+    });
   });
 }
 

@@ -9,7 +9,7 @@ import {
 import { maskSecrets, sanitizeForDisplay } from '../src/domain/text/clean.js';
 import { truncateText } from '../src/domain/text/plain-text.js';
 import { explainMissingExitCode, runAndCollect } from '../src/host/collect.js';
-import { withPermission } from './host-access.js';
+import { withPermission, withPodPermission } from './host-access.js';
 import type { SubjectContext } from './subject-context.js';
 
 interface DryRunDeps {
@@ -42,7 +42,7 @@ const MAX_LINE_LENGTH = 200;
 
 /** Checks that the host allows a step, and then tries it. If the dry run fails, the step needs approval even if policy pre-approved it. */
 export async function withDryRun(
-  context: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
+  context: Pick<SubjectContext, 'subject' | 'hosts' | 'enterPod' | 'patches'>,
   {
     step,
     ruled: decided,
@@ -53,7 +53,7 @@ export async function withDryRun(
   if (step.patch) return withPatchDryRun(context, { patch: step.patch, ruled: decided }, deps);
   const { subject, hosts } = context;
   const { secrets, signal } = deps;
-  const ruled = await withPermission(hosts, { step, ruled: decided }, signal);
+  const ruled = await withPermission(hosts, { step, ruled: await withPodPermission(context, step, decided) }, signal);
   const tried = subject.actions
     .find(({ name }) => name === step.action)
     ?.playbookStep?.preview?.(step.target, clusterState);

@@ -1,9 +1,15 @@
 import { checkLevel, checkPermission, mayUseRootShell } from '../src/changes/permission.js';
 import type { Step, StepPolicyDecision } from '../src/domain/approval/proposal.js';
 import type { DataOwner } from '../src/domain/changes/prepared.js';
+import { isOperationChange } from '../src/domain/changes/prepared.js';
+import type { ShellCall } from '../src/domain/diagnosis/query.js';
 import { failure, type Result, success } from '../src/domain/result.js';
 import type { Host } from '../src/host/host.js';
+import type { HttpJournal } from '../src/host/http-journal.js';
+import { createJournal, type Journal } from '../src/host/journal.js';
+import { createPodJournal } from '../src/host/pod.js';
 import { asRoot, withRootShell } from '../src/host/root-shell.js';
+import { forbid } from '../src/policy/changes/refusal.js';
 import type { SubjectContext } from './subject-context.js';
 
 type Hosts = SubjectContext['hosts'];
@@ -14,6 +20,9 @@ export function withRunsAs(step: Step, hosts: Hosts): Step {
   return control?.access === 'repair' && control.sudo && !step.isCheck ? { ...step, runsAs: 'root' } : step;
 }
 
+const isSettled = ({ ruling }: StepPolicyDecision): boolean =>
+  ruling.kind === 'forbidden' || ruling.code === 'MEDIC_POLICY_OBSERVE';
+
 /** Forbids a step that its host would not run, so that nobody is asked to approve it. */
 export async function withPermission(
   hosts: Hosts,
@@ -21,10 +30,40 @@ export async function withPermission(
   signal?: AbortSignal,
 ): Promise<StepPolicyDecision> {
   const { ruling } = ruled;
-  if (ruling.kind === 'forbidden' || ruling.code === 'MEDIC_POLICY_OBSERVE') return ruled;
+  if (isSettled(ruled)) return ruled;
   const found = await checkPermission(step, hosts, signal);
   if ('refusal' in found) return { ...ruled, ruling: { kind: 'forbidden', ...found.refusal } };
   return found.warning ? { ...ruled, ruling: { ...ruling, reason: `${ruling.reason}; ${found.warning}` } } : ruled;
+}
+
+type Places = Pick<SubjectContext, 'hosts' | 'enterPod'>;
+
+/** Refuses a command whose text the plan chose. */
+export const getPodCommand = ({ action, change }: Step, { command }: ShellCall): Result<string> =>
+  (change ? isOperationChange(change.change) : action !== null)
+    ? success(command)
+    : failure("in a pod, Medic runs only the service's declared operations, repairs and console");
+
+/** Forbids a step that could not run in its pod. */
+export async function withPodPermission(
+  { hosts, enterPod }: Places,
+  step: Step,
+  ruled: StepPolicyDecision,
+): Promise<StepPolicyDecision> {
+  const { call } = step;
+  if (!enterPod || call.kind !== 'shell' || hosts.has(call.host) || isSettled(ruled)) return ruled;
+  const command = getPodCommand(step, call);
+  const found = command.ok ? await enterPod(call.host) : command;
+  return found.ok ? ruled : { ...ruled, ruling: { kind: 'forbidden', ...forbid(found.why) } };
+}
+
+export function findJournal(
+  { hosts, enterPod }: Places,
+  call: ShellCall,
+  { journalDir: dir, httpJournal }: { readonly journalDir: string; readonly httpJournal: HttpJournal },
+): Journal | undefined {
+  const host = hosts.get(call.host);
+  return host ? createJournal({ host, dir }) : enterPod && createPodJournal(enterPod, call, httpJournal);
 }
 
 /** Returns the command line that runs a step. The level is checked again, because it may have been lowered. */

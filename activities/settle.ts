@@ -3,12 +3,13 @@ import { isOperationChange } from '../src/domain/changes/prepared.js';
 import { getActionSubject } from '../src/domain/ids.js';
 import { negateVerdict } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
-import { createJournal, formatJournalKey, type JournalEntry } from '../src/host/journal.js';
+import { formatJournalKey, type JournalEntry } from '../src/host/journal.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import { checkActionEffect, findAction } from '../src/subject/plan.js';
 import type { QueryActivities, StepReconciliation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { checkChangeEffect } from './change-step.js';
+import { findJournal } from './host-access.js';
 import { getCurrentRunId } from './run-id.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
@@ -32,8 +33,7 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
         plan.service ?? getActionSubject({ ticket, subject }),
       );
       const key = { run: getCurrentRunId(), proposal, step, try: attempt };
-      const host = plan.call.kind === 'shell' ? subjectContext.hosts.get(plan.call.host) : undefined;
-      const onHost = host && createJournal({ host, dir: deps.journalDir });
+      const onHost = plan.call.kind === 'shell' ? findJournal(subjectContext, plan.call, deps) : undefined;
       const found =
         plan.call.kind === 'shell'
           ? interpretHostEntry((await onHost?.[journalMethod](key, getCancellationSignal())) ?? { state: 'none' })

@@ -58,6 +58,7 @@ type Pack = z.output<typeof PackSchema>;
 
 export interface ResolvedPack extends PackFiles {
   readonly name: string;
+  readonly folder: string;
   readonly defaults: Settings;
   readonly access: Readonly<Record<'read' | 'sudo' | 'scripts' | 'setup' | 'checks', readonly string[]>>;
 }
@@ -115,11 +116,27 @@ function readPack(folder: string): Pack {
   return pack;
 }
 
+interface Layer {
+  readonly folder: string;
+  readonly pack: Pack;
+}
+
 /** Lists the pack after those that it extends. */
-function readChain(folder: string, depth = 1): { readonly folder: string; readonly pack: Pack }[] {
+function readChain(folder: string, depth = 1): Layer[] {
   if (depth > MAX_DEPTH) reject(`The pack ${folder} extends itself, or is more than ${MAX_DEPTH} packs deep.`);
   const pack = readPack(folder);
   return [...(pack.extends ? readChain(findFolder(pack.extends, folder), depth + 1) : []), { folder, pack }];
+}
+
+/** In Kubernetes, a pack's folder `pods` is laid over it. A shipped pack without one has commands only for hosts. */
+function addPodLayer({ folder, pack }: Layer): Layer[] {
+  const pods = join(folder, 'pods');
+  if (existsSync(join(pods, PACK_FILE)))
+    return [
+      { folder, pack },
+      { folder: pods, pack: readPack(pods) },
+    ];
+  return [{ folder, pack: dirname(folder) === packsFolder() ? { ...pack, exec: false } : pack }];
 }
 
 const matchUnit = ({ detects }: Pack, unit: string): PackParams | null => {
@@ -156,7 +173,8 @@ export function resolvePack(service: object, base = '.'): ResolvedPack | null {
   const detected = unit === null ? null : detectPack(unit);
   const name = typeof use === 'string' ? use : detected?.name;
   if (!name) return null;
-  const chain = readChain(findFolder(name, base));
+  const root = findFolder(name, base);
+  const chain = readChain(root).flatMap((layer) => (entry.kubernetes ? addPodLayer(layer) : layer));
   const declared: PackParams = Object.assign({}, ...chain.map(({ pack }) => pack.params));
   const implied = chain.some(({ folder }) => basename(folder) === detected?.name) ? detected?.params : {};
   const given = resolveFilePaths(Params.safeParse(entry.params).data, join(base, 'medic.yaml')).value;
@@ -170,6 +188,7 @@ export function resolvePack(service: object, base = '.'): ResolvedPack | null {
   });
   return {
     name: basename(name),
+    folder: root,
     folders: chain.map(({ folder }) => folder),
     params,
     isDetected: typeof use !== 'string',
@@ -266,7 +285,7 @@ export function applyPacks(source: YamlSource, configFile: string): readonly Con
       const pack = resolvePack(own, base);
       if (!pack && own.params !== undefined) reject('`params` needs a pack: set `use`.');
       if (!pack) return [];
-      const use = typeof own.use === 'string' && isPackPath(own.use) && { use: pack.folders.at(-1) };
+      const use = typeof own.use === 'string' && isPackPath(own.use) && { use: pack.folder };
       subjects[index] = { ...overlay(selectDefaults(pack, own), own), ...use, ...keepDataUnknown(pack, own) };
       return [];
     } catch (error) {

@@ -8,6 +8,12 @@ params:
   tlsConfig: null
   configDir: /etc/nginx
   logFile: /var/log/nginx/error.log
+snippets:
+  reload: sudo -n systemctl reload {{unit}}
+  needGnuGrep: echo a | grep -qP a 2>/dev/null || { echo 'this needs GNU grep'; exit 1; }
+  shortenErrors: |
+    sed -E 's/^[^[]*(\[[a-z]+\]) [0-9#]+: (\*[0-9]+ )?/\1 /; s/, client: .*, upstream: "[a-z]+:\/\/(unix:[^:"]*|[^\/"]*).*/, upstream: \1/; s/, client: .*//' |
+      cut -c 1-300 | tac
 access:
   read: [/usr/sbin/nginx -t]
 unit: nginx
@@ -17,7 +23,7 @@ configFiles: ["{{pack.configDir}}/nginx.conf"]
 minUp: 1
 operations:
   validate: { run: sudo -n /usr/sbin/nginx -t }
-  reload: { run: "sudo -n systemctl reload {{unit}}" }
+  reload: { run: "{{pack.reload}}" }
 sources:
   page:
     http: "{{pack.scheme}}://{{address}}{{pack.path}}"
@@ -29,8 +35,7 @@ sources:
     command: |
       log=$(tail -n 500 {{pack.logFile}}) && echo "$log" |
         awk -v since="$(date -d '-30 sec' '+%Y/%m/%d %H:%M:%S')" '/^[0-9]+\/[0-9]/ && ($1 " " $2) >= since' |
-        sed -E 's/^[^[]*(\[[a-z]+\]) [0-9#]+: (\*[0-9]+ )?/\1 /; s/, client: .*, upstream: "[a-z]+:\/\/(unix:[^:"]*|[^\/"]*).*/, upstream: \1/; s/, client: .*//' |
-        cut -c 1-300 | tac
+        {{pack.shortenErrors}}
   # `changed` is a file that is newer than the oldest worker, and `error` is what `nginx -t` objects to.
   # That test opens logs and creates temporary folders, so it runs only if nginx is down or its files have changed.
   config:
@@ -62,6 +67,7 @@ sources:
     every: 1m
     timeout: 20s
     command: |
+      if grep -Rqs '^[^#]*ssl_certificate' {{pack.configDir}}; then {{pack.needGnuGrep}}; fi
       files=$(grep -RhoP '^[^#]*\bssl_certificate\s+"?\K/[^;"]+' {{pack.configDir}} --exclude='snakeoil.conf' 2>/dev/null | sort -u | head -n 50)
       if [ -z "$files" ]; then exit 0; fi
       for port in {{port}} 443; do

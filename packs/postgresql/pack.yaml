@@ -19,6 +19,9 @@ snippets:
         runuser -u postgres -- tail -n 60 -- "$file"' 2>/dev/null ||
       tail -n 60 {{pack.logFile}}) || exit 1
     if echo "$log" | tail -n 1 | grep 'Future log output will'; then exit 1; fi
+  countClients: |
+    sed -nE '/ walsender /d; s#^postgres: ({{pack.clusterName}}: )?([^ :]+ [^ ]+) (\[local\]|([^ ]+)\([0-9]+\)) (.*[^ ]) *$#\2 \3 \5#p' |
+      sed -E 's/\([0-9]+\) / /; s/ \(aborted\)$//; s/^([^ ]+ [^ ]+ [^ ]+) .* waiting$/\1 waiting for a lock/' | sort | uniq -c | sort -rn | head -n 5
 access:
   checks: [log-unreadable]
   script: |
@@ -119,8 +122,7 @@ sources:
   clients:
     readOnly: true
     command: |
-      ps -eo args= | sed -nE '/ walsender /d; s#^postgres: ({{pack.clusterName}}: )?([^ :]+ [^ ]+) (\[local\]|([^ ]+)\([0-9]+\)) (.*[^ ]) *$#\2 \3 \5#p' |
-        sed -E 's/\([0-9]+\) / /; s/ \(aborted\)$//; s/^([^ ]+ [^ ]+ [^ ]+) .* waiting$/\1 waiting for a lock/' | sort | uniq -c | sort -rn | head -n 5
+      ps -eo args= | {{pack.countClients}}
   # The end of the log, from the server's latest start.
   log:
     readOnly: true

@@ -14,6 +14,7 @@ import type { Result } from '../domain/result.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { ObjectStore } from '../evidence/object-store.js';
 import type { Host } from '../host/host.js';
+import type { EnterPod } from '../host/pod.js';
 import type { Env } from '../util/env.js';
 import type { CheckOnTarget, RecordedCheck } from './check-outcome.js';
 import type { ServiceDefinition } from './definition.js';
@@ -78,6 +79,7 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
    * exist.
    */
   readonly noHostReason?: string;
+  readonly enterPod?: EnterPod;
   /**
    * Returns the current mapping from `host:port` to API name. It is used to recognize HTTP requests in command lines.
    */

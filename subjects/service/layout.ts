@@ -40,6 +40,7 @@ export function buildRules(settings: ServiceSettings, nodeCount: number): Omit<S
     name,
     minUp: minUp === 'majority' ? getMajority(nodeCount) : minUp,
     ...(unsafeStart && { unsafeStart }),
+    ...(settings.kubernetes && settings.exec !== false && { entersPods: true }),
     ...(operations && { operations }),
     ...(replication && { replication }),
   };

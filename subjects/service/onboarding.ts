@@ -6,11 +6,14 @@ import { DEFAULT_WATCH } from '../../src/domain/profile.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { explainMissingExitCode, runAndCollect } from '../../src/host/collect.js';
 import type { Host } from '../../src/host/host.js';
+import { createKubernetesClient } from '../../src/kubernetes/client.js';
 import type { Onboarding } from '../../src/subject/onboarding.js';
+import type { Env } from '../../src/util/env.js';
 import { HOST_QUERY_TIMEOUT_MS } from '../shared/processes/observe.js';
 import { formatPath } from './commands.js';
 import { buildLayout } from './layout.js';
 import { probeConnection } from './observe/port.js';
+import { explainNoExec } from './pod-shell.js';
 import type { ServiceSettings } from './settings.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
 
@@ -32,7 +35,7 @@ export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
       services: services.filter((service) => service.host === host.name).map(({ name }) => name),
     }));
   },
-  diagnose: async (settings) => [await checkNodes(settings)],
+  diagnose: async (settings, { env }) => [await checkNodes(settings), ...(await checkExec(settings, env))],
   async examineHosts(settings, hosts) {
     const { name, nodes } = buildLayout(settings);
     const findings = nodes.map((node) => {
@@ -57,6 +60,18 @@ const checkNodes = async (settings: ServiceSettings): Promise<Finding> =>
   settings.kubernetes
     ? ok(`${settings.name} nodes`, `the pods of ${settings.kubernetes.workloads.join(', ')}`)
     : checkPorts(buildLayout(settings));
+
+/** The permission is optional, so lacking it is not an error. */
+async function checkExec({ name, kubernetes, exec, operations }: ServiceSettings, env: Env): Promise<Finding[]> {
+  if (!kubernetes || (exec ?? operations) === undefined) return [];
+  const check = `${name} commands in pods`;
+  const reason =
+    exec === false
+      ? 'the service or its pack sets `exec: false`'
+      : await explainNoExec(createKubernetesClient(kubernetes, env), kubernetes.namespace);
+  const seen = `${reason}, so checks that run a command are unknown, and operations cannot run. See packs/README.md#in-pods`;
+  return [reason ? { check, state: 'absent', seen } : ok(check, `pods/exec is granted in ${kubernetes.namespace}`)];
+}
 
 async function checkPorts({ name, nodes, minUp }: ServiceLayout): Promise<Finding> {
   const failures = await Promise.all(

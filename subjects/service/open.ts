@@ -13,6 +13,7 @@ import { buildLayout } from './layout.js';
 import { HOST_VIEW, hasUnreachableProcess } from './modes.js';
 import { createServiceObserver } from './observe/observer.js';
 import { observePods } from './observe/pod-observer.js';
+import { connectToPods, openPodShell } from './pod-shell.js';
 import { listMembers } from './processes.js';
 import type { ServiceSettings } from './settings.js';
 import { describeOutage } from './state/nodes.js';
@@ -37,6 +38,9 @@ export async function openService(
         listMembers,
         isNeeded: hasUnreachableProcess,
       });
+  const { kubernetes } = settings;
+  const shell =
+    layout.entersPods && kubernetes && pods && openPodShell(settings, pods, connectToPods(kubernetes, deps.env));
   let latest: ServiceState | null = null;
   return {
     subject: createServiceSubject(layout, () => latest),
@@ -47,8 +51,13 @@ export async function openService(
         latest = discovery?.recall(state) ?? state;
         return latest;
       },
+      close() {
+        shell?.close();
+        return observer.close();
+      },
     },
     hosts: deps.hosts,
+    ...(shell && { enterPod: shell.enter }),
     noHostReason: `Medic has no access to ${deps.hosts.size === 0 ? 'the hosts' : 'this host'} of ${layout.name}`,
     endpoints: () => listEndpoints(latest ?? layout),
     applyFacts: discovery?.apply,

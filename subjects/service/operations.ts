@@ -2,7 +2,7 @@ import { CLUSTER, type Target } from '../../src/domain/ids.js';
 import { failure, type Result, success } from '../../src/domain/result.js';
 import { fillPlaceholders, isName, listPlaceholders } from '../../src/playbooks/fill.js';
 import type { NodeOperation } from '../../src/subject/operations.js';
-import { getPlaybookParameters } from './processes.js';
+import { canRunCommands, getPlaybookParameters } from './processes.js';
 import { describeProcessProblem, findNode, getNodeHealth } from './state/nodes.js';
 import type { Operation, ServiceNode, ServiceState } from './state.js';
 
@@ -21,7 +21,8 @@ export function findOperation(state: ServiceState, target: Target, name: string)
     );
   const { run, roles, description, irreversible, timeout = DEFAULT_TIMEOUT_MS } = operation;
   const node = target === CLUSTER ? chooseNode(state, operation) : findNode(state, target);
-  if (!node?.hasHostAccess) return failure(`Medic has no access to a host that can run \`${name}\` for ${target}`);
+  if (!node || !canRunCommands(state, node))
+    return failure(`Medic has no access to a host that can run \`${name}\` for ${target}`);
   if (roles && !roles.includes(node.role))
     return failure(`\`${name}\` is for the role ${roles.join(' or ')}, but the role of ${node.name} is ${node.role}`);
   const validation = ['reload', 'restart'].includes(name) ? operations.get('validate')?.run : undefined;
@@ -52,7 +53,8 @@ export function findOperation(state: ServiceState, target: Target, name: string)
 /** Prefers a node that is up. A failure of the whole service may leave only nodes that run but fail a check. */
 function chooseNode(state: ServiceState, { roles }: Operation): ServiceNode | undefined {
   const able = state.nodes.filter(
-    (node) => node.hasHostAccess && (roles?.includes(node.role) ?? true) && describeProcessProblem(node) === null,
+    (node) =>
+      canRunCommands(state, node) && (roles?.includes(node.role) ?? true) && describeProcessProblem(node) === null,
   );
   return able.find((node) => getNodeHealth(state, node).isUp === 'yes') ?? able[0];
 }

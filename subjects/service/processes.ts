@@ -43,9 +43,12 @@ export function getPlaybookParameters(state: ServiceState, target: Target): Read
   return node ? { ...getParameters(node), role: node.role } : {};
 }
 
+export const canRunCommands = ({ entersPods }: ServiceLayout, node: NodeLayout): boolean =>
+  entersPods ?? node.hasHostAccess;
+
 /** Prefers a voting member, because another, such as an etcd learner, may reject requests about the cluster. */
 function chooseContactNode(state: ServiceState): NodeLayout | undefined {
-  const up = state.nodes.filter((node) => node.hasHostAccess && getNodeHealth(state, node).isUp === 'yes');
+  const up = state.nodes.filter((node) => canRunCommands(state, node) && getNodeHealth(state, node).isUp === 'yes');
   const voters = state.replication?.groups?.find(({ minUp }) => minUp === 'majority');
   return up.find(({ role }) => voters?.roles?.includes(role)) ?? up[0];
 }

@@ -6,8 +6,12 @@ const BACKGROUND = `Medic watches each node's process, port and checks, but does
 
 const MAX_LISTED_NODES = 20;
 
-export function buildPromptContext({ name, minUp, nodes, operations, replication }: ServiceLayout): string {
-  if (nodes.length === 0) return BACKGROUND;
+export function buildPromptContext({ name, minUp, nodes, operations, replication, entersPods }: ServiceLayout): string {
+  if (nodes.length === 0)
+    return [
+      BACKGROUND,
+      ...(entersPods ? [...describeReplication(replication), ...describeOperations(operations)] : []),
+    ].join('\n');
   const omitted = nodes.length - MAX_LISTED_NODES;
   return [
     `${BACKGROUND}\n`,

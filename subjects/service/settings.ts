@@ -102,9 +102,22 @@ const Operation = z
   })
   .describe('an operation');
 
+const Exec = z
+  .strictObject({
+    container: shortNameSchema('postgres')
+      .optional()
+      .describe('Defaults to the container that exposes `port`, or else the main one.'),
+    setup: z.string().max(2_000).optional().describe('Shell text that runs before each command, such as an `export`.'),
+  })
+  .describe('the way to run commands in pods');
+
 export const SERVICE_SETTINGS = {
   ...NODE_DEFAULTS,
   kubernetes: SubjectKubernetes.optional(),
+  exec: z
+    .union([z.literal(false), Exec], { error: 'must be `false`, or a mapping with `container` or `setup`' })
+    .optional()
+    .describe('How declared commands run in pods, or `false` to run none.'),
   nodes: z
     .array(Node)
     .min(1)

@@ -12,6 +12,8 @@ export interface ServiceLayout<Node extends NodeLayout = NodeLayout> {
   readonly unsafeStart?: readonly StartRule[];
   /** Omitted if medic.yaml has none of these settings. */
   readonly replication?: Replication;
+  /** Set if the nodes are pods in which declared commands run, provided that the account may exec. */
+  readonly entersPods?: true;
   readonly operations?: Readonly<Record<string, Operation>>;
 }
 

@@ -8,6 +8,8 @@ export function validateService(settings: ServiceSettings): readonly SettingsPro
   if (settings.kubernetes) return [...checkPodSettings(settings), ...checkRoles(settings, [])];
   if (settings.hosts.length === 0) return [{ path: ['hosts'], message: 'must list at least one host' }];
   const rules = [
+    (): readonly SettingsProblem[] =>
+      settings.exec ? [{ path: ['exec'], message: 'applies only with `kubernetes`' }] : [],
     () => checkHostServices(settings),
     () => checkMinUp(settings, (settings.nodes ?? settings.hosts).length),
     () => checkRoles(settings, settings.nodes ?? []),

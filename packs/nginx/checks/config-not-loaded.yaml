@@ -13,7 +13,7 @@ repair:
   effect: nginx uses the configuration and certificates on disk, which pass `nginx -t`, and resolves its upstreams again
   risk: any change on disk that was not meant to be live yet takes effect
   steps:
-    - run: sudo -n systemctl reload {{unit}}
+    - run: "{{pack.reload}}"
       describe: reload nginx on {{target}}
       stops: false
       undo: { needless: no file is changed and open connections are served to their end }

@@ -7,6 +7,7 @@ sources:
     readOnly: true
     timeout: 20s
     command: |
+      {{pack.needGnuGrep}}
       text=$(grep -RhvE '^\s*#' {{pack.configDir}} --exclude-dir=sites-available 2>/dev/null)
       groups=$(echo "$text" | grep -oP '\bupstream\s+\K[^\s{]+')
       for target in $(echo "$text" | grep -oP '\b((proxy|fastcgi|uwsgi|grpc)_pass|server)\s+(\w+://)?\K(?!unix:)[\w.$:-]+(?=[\s;/])' | sort -u | head -n 50); do

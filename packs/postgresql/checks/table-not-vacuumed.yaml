@@ -11,7 +11,7 @@ sources:
     command: |
       names=$({{pack.psql}} -XAtwc "select 'dbname=' || regexp_replace(datname, '(\W)', chr(92) || chr(92) || '\1', 'g') from pg_database
         where datallowconn and not datistemplate and not pg_is_in_recovery() and has_database_privilege(oid, 'connect') and datname !~ '\n'") || exit
-      rows=$(printf '%s' "$names" | xargs -r -d '\n' -n 1 {{pack.psql}} -XAtwc "select case when current_setting('autovacuum') = 'off'
+      rows=$(printf '%s' "$names" | tr '\n' '\0' | xargs -r -0 -n 1 {{pack.psql}} -XAtwc "select case when current_setting('autovacuum') = 'off'
           or reloptions::text ~* 'autovacuum_enabled=(f|of|n|0)' then 'off' else 'on' end
           || format(' %s dead rows in %I.%I of %s', n_dead_tup, schemaname, s.relname, current_database())
         from pg_stat_user_tables s join pg_class c on c.oid = relid where n_dead_tup > greatest(10000, n_live_tup) and relpersistence <> 't'

@@ -9,6 +9,7 @@ import { buildConsoleScript, canChooseDatabase } from './script.js';
 /** A console, and the hosts on which it is on. The cluster state has it, so that a ticket can be replayed. */
 export interface RecordedConsole extends ConsoleSettings {
   readonly hosts: readonly string[];
+  readonly isOnInPods?: boolean;
 }
 
 const DEFAULT_TIMEOUT_MS = 120_000;
@@ -27,7 +28,7 @@ export const contributeConsole = (
     const node = nodes.find(({ name }) => name === target || (target === CLUSTER && nodes.length === 1));
     if (!node) return reject(`the target of a statement must be one node of ${service.name}`);
     const { host = node.name } = node.parameters;
-    if (!settings.hosts.includes(host))
+    if (!settings.isOnInPods && !settings.hosts.includes(host))
       return forbid(`the console of ${service.name} is off on ${host} (${explainHowToEnable(settings)})`);
     const { timeout: timeoutMs = DEFAULT_TIMEOUT_MS } = settings;
     const script = buildConsoleScript({ ...settings, timeoutMs }, { ...change, statement }, node);
@@ -56,8 +57,9 @@ function explainHowToEnable({ enabled = true }: ConsoleSettings): string {
 const SQL_SCOPE =
   'It takes administrative SQL without comments: one setting, ending sessions, starting replication, purging logs, vacuum, a new index, and the limits or expiry of an account.';
 
-function describeConsole({ description, language, command, hosts }: RecordedConsole): string {
-  if (hosts.length === 0) return "This service's console is off. If a statement is the repair, escalate and quote it.";
+function describeConsole({ description, language, command, hosts, isOnInPods }: RecordedConsole): string {
+  if (hosts.length === 0 && !isOnInPods)
+    return "This service's console is off. If a statement is the repair, escalate and quote it.";
   return [
     "A `run-statement` change sends one statement to this service's console on the target node. Prefer it to a restart or a call.",
     description,

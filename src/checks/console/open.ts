@@ -21,10 +21,11 @@ export function openConsole(
   // Only a level that the team wrote counts, so that a pack's console gives an older configuration no new right.
   const allowsRepair = (host: string) => configured.some(({ name, access }) => name === host && access === 'repair');
   const hosts = [...open.hosts.keys()].filter((host) => (enabled === 'repair-hosts' ? allowsRepair(host) : enabled));
-  const recorded = { ...settings, hosts };
+  const isOnInPods = open.enterPod && enabled === true;
+  const recorded = { ...settings, hosts, ...(isOnInPods && { isOnInPods }) };
   return attach(open, {
     contribution: contributeConsole(recorded, open.subject),
-    ...(hosts.length > 0 && {
+    ...((hosts.length > 0 || isOnInPods) && {
       observe: async (...args) => ({ ...((await open.observer.observe(...args)) as object), console: recorded }),
     }),
   });

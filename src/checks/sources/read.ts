@@ -144,7 +144,10 @@ async function runCommand(
   const { variant, timeoutMs, signal } = request;
   const name = getHostName(request);
   if (name === undefined) return unavailable("the node's host is not known");
-  const host = name === OWN_HOST ? createOwnHost(deps) : deps.open.hosts.get(name);
+  const known = name === OWN_HOST ? createOwnHost(deps) : deps.open.hosts.get(name);
+  const pod = known ? undefined : await deps.open.enterPod?.(name);
+  if (pod && !pod.ok) return unavailable(pod.why);
+  const host = known ?? pod?.value;
   if (!host) return unavailable(`Medic has no access to the host ${name}`);
   const maxBytes = getMaxBytes(variant);
   const shellRequest = { command, timeoutMs, maxBytes, canShareConnection: true };
