@@ -13,12 +13,12 @@ import { getKind, getScaled, LISTED_KINDS, type ObjectReading } from './read.js'
 
 const MAX_VALUE_CHARS = 600;
 
-/** Lists how a reading differs from an earlier one. Edits come before their effects, and before labels. */
+/** Lists how a reading differs from an earlier one. The latest edits come first, and their effects and labels last. */
 export function listDifferences(before: ObjectSnapshot, reading: ObjectReading): readonly Difference[] {
   const rank = ({ name }: Difference) => (name.startsWith('endpoints/') ? 1 : / metadata\.(?!del)/.test(name) ? 2 : 0);
   return Object.keys(reading.objects)
     .flatMap((name) => compareObject(name, before, reading) ?? [])
-    .sort((a, b) => rank(a) - rank(b));
+    .sort((a, b) => rank(a) - rank(b) || (b.changedAt ?? reading.at).localeCompare(a.changedAt ?? reading.at));
 }
 
 /** Returns `null` if either side is unknown. */

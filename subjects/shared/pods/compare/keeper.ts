@@ -99,7 +99,7 @@ export class ObjectKeeper {
           : { changes, seenAtMs: toMs(reading.at), healthyReadings: 0 };
       const needed = ['service', 'endpoints'].includes(getKind(name)) ? SERVICE_SETTLE_READINGS : SETTLE_READINGS;
       const isSettled = pending.healthyReadings++ >= needed;
-      const isLeftBehind = !reading.used.has(name) && getKind(name) !== 'service';
+      const isLeftBehind = !reading.used.has(name) && getKind(name) !== 'service' && !old.upstreams?.[name];
       if (!isSettled || !(isLeftBehind || differences.every((one) => isInUse(one, pending, workload))))
         this.#pending.set(name, pending);
     }
@@ -127,8 +127,10 @@ function isInUse({ name, changedAt, current, upstream }: Difference, { seenAtMs 
     case 'node':
       return pods.every(isNew);
     case 'service':
-      return !upstream || pods.some(isNew);
+    case 'endpoints':
+      return !upstream || current === 'some' || pods.some(isNew);
     default:
-      return !!upstream || !name.includes(' spec.template') || pods.some((p) => isStable(p) && p.revision === revision);
+      if (upstream) return (name.includes(' ') && current !== '0') || pods.some(isNew);
+      return !name.includes(' spec.template') || pods.some((pod) => isStable(pod) && pod.revision === revision);
   }
 }

@@ -123,6 +123,7 @@ it.each<[string, (cluster: Namespace) => unknown]>([
   ['resourcequota/new', ({ others }) => others.set('resourcequotas/new', { spec: { hard: { pods: '1' } } })],
   ['limitrange/new', ({ others }) => others.set('limitranges/new', { spec: {} })],
   ['networkpolicy/new', ({ others }) => others.set('networkpolicies/new', { spec: { podSelector: {} } })],
+  ['deployment/pg spec.replicas', ({ others }) => others.set('deployments/pg', deployment('pg', 0))],
   ['service/pg', ({ others }) => others.delete('services/pg')],
 ])('shows %s for hours, until pods have started with it', async (name, change) => {
   const { cluster, pass, listChanged, replacePods } = await monitor();
@@ -136,7 +137,7 @@ it.each<[string, (cluster: Namespace) => unknown]>([
 
 it('accepts a change only after two healthy minutes', async () => {
   const { cluster, pass, listChanged } = await monitor();
-  cluster.others.set('deployments/pg', deployment('pg', 0));
+  cluster.others.set('deployments/pg', deployment('pg', 2));
   await pass(2);
   cluster.setPods({ 'web-1': crashing() });
   await pass(10);
