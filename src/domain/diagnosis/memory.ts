@@ -121,7 +121,8 @@ export function formatHit(hit: KnowledgeHit): string {
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
   const lead = hit.observed && `a lead, not a verified repair: ${hit.observed}`;
   const details = [claim, error && `error: ${error}`, repair && `repair: ${repair}`, lead].filter(Boolean);
-  return `${mark}${age} ${facts}: ${[title, ...details].join('; ')} (${because}; ${name})`;
+  const isIncident = hit.at !== null || cause || outcome || hit.rating;
+  return `${mark}${isIncident ? `${age} ${facts}` : 'Document'}: ${[title, ...details].join('; ')} (${because}; ${name})`;
 }
 
 export const formatSetting = ({ name, value, shipped, history }: NonDefaultSetting): string =>
