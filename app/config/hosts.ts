@@ -30,8 +30,11 @@ function connect(host: HostSettings, { path, env }: TransportDeps): Host | null 
   switch (transport) {
     case 'none':
       return null;
-    case 'local':
-      return superviseLocalHost(createLocalHost({ name, path }), shell);
+    case 'local': {
+      // Compose may be installed in the user's home, and its files may refer to `~`.
+      const home = host.containers && env.HOME ? { HOME: env.HOME } : undefined;
+      return superviseLocalHost(createLocalHost({ name, path, env: home }), shell);
+    }
     case 'ssh':
       return createSshHost({
         name,

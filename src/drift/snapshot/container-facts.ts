@@ -84,7 +84,7 @@ const Peer = z.tuple([
   z.string(),
   z.number(),
   z.string(),
-  z.object({ ExposedPorts: z.record(z.string(), z.unknown()).catch({}) }),
+  z.record(z.string(), z.unknown()).catch({}),
   Networks,
 ]);
 
@@ -93,7 +93,7 @@ export function listContainerPeers(records: Records): readonly ContainerPeer[] {
   return [...records.all('peer')].flatMap(([json, listening]): ContainerPeer | [] => {
     const peer = Peer.safeParse(parseJsonOrUndefined(json)).data;
     if (!peer || !own) return [];
-    const [name, status, exitCode, startedAt, { ExposedPorts: exposed }, networks] = peer;
+    const [name, status, exitCode, startedAt, exposed, networks] = peer;
     const shared = Object.keys(own.networks).flatMap((network) => networks[network] ?? []);
     return {
       name: name.replace(/^\//, ''),

@@ -17,7 +17,7 @@ find_compose() {
   local root configs envs one found IFS=$',\n'
   IFS='|' read -r project service root configs envs < <(timeout 5 "#{@:2}" inspect --type container --format '${LABELS}' "$1")
   [[ $service == [[:alnum:]_]* && $root == /* && -n $configs ]] || return
-  compose=("#{@:2}" compose --project-name "$project" --project-directory "$root"); compose_files=()
+  compose=(env "PWD=$root" "#{@:2}" compose --project-name "$project" --project-directory "$root"); compose_files=()
   for one in $configs; do
     [[ $one == /* ]] || one=$root/$one
     [[ $one == *.yml || $one == *.yaml ]] || return

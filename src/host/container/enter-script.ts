@@ -94,7 +94,7 @@ build_view() {
     done
     mount -n -t overlay -o "$safe,lowerdir=skeleton:empty" medic root || fail 'the kernel could not mount an overlay file system'
   fi
-  add_program ../outside "exec nsenter --mount=/proc/self/fd/6 --net=/proc/self/fd/7 $(printf '%q ' env "PATH=$PATH" "HOME=$HOME" \
+  add_program ../outside "exec nsenter --mount=/proc/self/fd/6 --net=/proc/self/fd/7 $(printf '%q ' env -u TMPDIR "PATH=$PATH" "HOME=$HOME" \
     bash -c 'exec "$@" 6<&- 7<&-' -)\"\$@\""
   add_program $engine "exec ${VIEW.outside} $engine \"\$@\""
   add_program sudo '[ "$1" != -n ] || shift; exec "$@"'

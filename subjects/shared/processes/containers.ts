@@ -34,7 +34,11 @@ export function createContainerRunner(programs: readonly string[]): Runner {
       parse: (output) => listContainerStops(parseContainers(output)).filter(({ name }) => name !== service.name),
     }),
     isLogCommand: (service, command) => commands(service).log.command === command,
-    listExamples: (service) => [`${getEngine(service)} ps --all`, `${getEngine(service)} logs --tail 50 CONTAINER`],
+    listExamples: (service) => [
+      `${getEngine(service)} ps --all`,
+      `${getEngine(service)} logs --tail 50 CONTAINER`,
+      `${getEngine(service)} events --since 30m --until 0s`,
+    ],
   };
 }
 

@@ -225,6 +225,39 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
     );
   });
 
+  describe('a container that Compose created', () => {
+    it(
+      'is recreated from an edited file and rolled back, but gains no privileges',
+      async () => {
+        const engine = getEngine();
+        const file = join(engine.host.folder, 'db.yaml');
+        const old = '    environment: { MODE: slow }';
+        const text = `name: edited\nservices:\n  db:\n    container_name: db\n    image: ${IMAGE}\n    command: [redis-server, --save, '']\n${old}\n`;
+        writeFileSync(file, text);
+        await engine.compose('--file', file, 'up', '--detach', '--pull', 'never');
+        const runner = createChangeRunner(createHostContext(openContainerHost(engine, 'db')), {
+          home: engine.host.folder,
+        });
+        const edit = (line: string) =>
+          ({ kind: 'control-unit', operation: 'restart', recreate: { file, edits: [{ old, new: line }] } }) as const;
+        const readEnvironment = () => engine.docker('inspect', '--format', '{{.Config.Env}}', 'db');
+        try {
+          expect((await runner.judge(edit('    privileged: true'))).ruling).toMatchObject({
+            code: 'MEDIC_POLICY_FORBIDDEN',
+          });
+          const plan = await runner.apply(edit(old.replace('slow', 'fast')));
+          expect(await readEnvironment()).toContain('MODE=fast');
+          await runner.undo(plan);
+          expect(await readEnvironment()).toContain('MODE=slow');
+          expect(readFileSync(file, 'utf8')).toBe(text);
+        } finally {
+          await engine.compose('--file', file, 'down', '--timeout', '0');
+        }
+      },
+      TIMEOUT_MS,
+    );
+  });
+
   describe('a container that is listed under the services of its machine', () => {
     it(
       'can be inspected, frozen, resumed, started and stopped',

@@ -15,7 +15,7 @@ const STATUS_PROPERTIES =
   ExecMainStartTimestamp FragmentPath DropInPaths EnvironmentFiles StateDirectory RuntimeDirectory`.split(/\s+/);
 
 const PEER_FORMAT =
-  '{{.State.Pid}} [{{json .Name}},{{json .State.Status}},{{.State.ExitCode}},{{json .State.StartedAt}},{{json .Config}},{{json .NetworkSettings.Networks}}]';
+  '{{.State.Pid}} [{{json .Name}},{{json .State.Status}},{{.State.ExitCode}},{{json .State.StartedAt}},{{json .Config.ExposedPorts}},{{json .NetworkSettings.Networks}}]';
 const MAX_PEERS = 50;
 
 const CONTAINER_FORMAT = `{"state":{{json .State}},"restarts":{{json .RestartCount}},"mounts":{{json .Mounts}},"image":{{json .Image}},"command":{{json .Config.Cmd}},"entrypoint":{{json .Config.Entrypoint}},"user":{{json .Config.User}},"host":{{json .HostConfig}},"created":{{json .Created}},"config":{{json .Config}},"networks":{{json .NetworkSettings.Networks}}}`;

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { V1Service } from '@kubernetes/client-node';
+import { CONNECTION_ERROR } from '../../../../src/domain/drift/container.js';
 import { redact } from '../../../../src/domain/text/redact.js';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import type { ReadOptions } from '../../../../src/kubernetes/reader.js';
@@ -13,8 +14,6 @@ import { listReadySlices, type ServiceReader } from './services.js';
 /** An older error may have ended before the pod began to fail. */
 const RECENT_LOG = 'tailLines=20&sinceSeconds=360';
 const MAX_LINE_CHARS = 2_000;
-const FAILED_CALL =
-  /connection refused|connect(ion)? time(d )?out|\bE(CONNREFUSED|HOSTUNREACH|NOTFOUND|AI_AGAIN|TIMEDOUT)\b|no route to host|(could not|couldn't|cannot|can't|unable to|failed to) (connect|reach|resolve|translate host)|connecting to upstream|upstream timed out|no live upstreams|host not found|no such host|bad address|name or service not known|UnknownHostException|dial tcp|communications link failure/i;
 /** The most explicit form first. A line can also name the pod's own client, or a name server. */
 const HOSTS = [
   /\b(?:lookup|ENOTFOUND|EAI_AGAIN|UnknownHostException:|resolve host:) ([\w.-]+)/,
@@ -40,7 +39,7 @@ export async function readUpstream(
   for (const one of health.kind === 'crash-loop' ? [path, `${path}&previous=true`] : [path]) {
     const { status, body } = await deps.client.request({ path: one, signal: options.signal });
     const calls = splitNonEmptyLines(status === 200 ? body : '')
-      .filter((line) => FAILED_CALL.test(line))
+      .filter((line) => CONNECTION_ERROR.test(line))
       .map((line) => redact(line, { known: [] }).text.slice(0, MAX_LINE_CHARS))
       .map((line) => ({ line, host: HOSTS.flatMap((pattern) => pattern.exec(line)?.[1] ?? [])[0] }))
       // A restart may well help if the other end is in the same pod.
