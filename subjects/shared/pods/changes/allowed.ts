@@ -80,14 +80,14 @@ export function checkDifference(difference: ObjectDifference): Result<{ readonly
   // A mixture of two versions can admit more than either of them.
   if (RULES[kind] === GUARD_RAIL && diffFields(getField(after, 'spec'), getField(healthy, 'spec')).length > 0)
     return failure(`a ${kind} can only return to its healthy version as a whole`);
+  const listFreedoms = (field: FieldChange) =>
+    listLeaves(field, difference).map((leaf) => RULES[kind].find(([, pattern]) => pattern.test(leaf))?.[0]);
+  const barred = fields.find((field) => listFreedoms(field).includes(undefined) || movesData(field, difference));
+  if (barred) return failure(`${barred.path} is not a field that Medic may change`);
   let addsCode = false;
   for (const field of fields) {
-    const isHealthy = healthy !== undefined && isDeepStrictEqual(getField(healthy, field.path), field.after);
-    const leaves = listLeaves(field, difference);
-    const freedoms = leaves.map((leaf) => RULES[kind].find(([, pattern]) => pattern.test(leaf))?.[0]);
-    if (freedoms.includes(undefined) || movesData(field, difference))
-      return failure(`${field.path} is not a field that Medic may change`);
-    if (isHealthy) continue;
+    if (healthy !== undefined && isDeepStrictEqual(getField(healthy, field.path), field.after)) continue;
+    const freedoms = listFreedoms(field);
     const isLowered = freedoms.includes('raise') && !(Number(field.after) > Number(field.before));
     if (freedoms.includes('healthy') || isLowered || isExposed(after))
       return failure(`${field.path} can only ${isLowered ? 'be raised or ' : ''}return to its healthy value`);

@@ -63,7 +63,9 @@ export async function prepareObjectChange(
   // Each dry run of a new Service may give it another address.
   const shown = compare(before ? after : desired.value);
   const isRestart = change.kind === 'restart-rollout';
-  const diff = isRestart ? [] : formatDiff(shown);
+  const lines = isRestart ? [] : formatDiff(shown);
+  const isLongCopy = !before && lines.join('\n').length > MAX_DIFF_CHARS;
+  const diff = isLongCopy ? shown.fields.map(({ path }) => `+ ${path}, as it was when healthy`) : lines;
   const unfit = checkContent(shown, diff, survey);
   if (unfit) return unfit;
 
