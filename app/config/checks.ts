@@ -41,6 +41,12 @@ export const NO_STATE = { read: async () => null, write: async () => {} };
  */
 export const OFFLINE_SELF: SelfScope = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
+/** Returns what a service gains by running in containers, which its type alone does not tell. */
+export const describeContainers = async ({ subject }: Pick<CheckOwner, 'subject'>) =>
+  subject?.hosts.some(({ containers }) => containers)
+    ? [(await import('../../subjects/shared/processes/containers/health.js')).CONTAINER_KNOWLEDGE]
+    : [];
+
 /** Does not contact the service. Errors in the definitions are returned, never thrown. */
 export async function loadSubjectChecks(owner: CheckOwner, configFile: string | null): Promise<CheckSet> {
   const support = (await owner.type.checkSupport?.(owner.subject)) ?? {};
@@ -59,14 +65,15 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
   // An invalid playbook is reported by the code that uses it.
   const own =
     owner.subject?.playbooks && (await installedPlaybooks({ type, folder: owner.subject.playbooks }).catch(() => null));
+  const [{ checks = [], modes = [] } = {}] = await describeContainers(owner);
   const context: LoadContext = {
     ...support,
     type,
     actions: knowledge.actions.map(({ name }) => name),
     playbooks: own || (await installedPlaybooks({ type, folder: undefined })),
     placeholders: support.placeholders ?? DEFAULT_PLACEHOLDERS,
-    codedChecks: support.codedChecks ?? knowledge.checks,
-    causes: knowledge.modes.map(({ id }) => id),
+    codedChecks: [...(support.codedChecks ?? knowledge.checks), ...checks],
+    causes: [...knowledge.modes, ...modes].map(({ id }) => id),
     rules: {
       ...rules,
       hosts: owner.subject?.hosts.flatMap(({ name, address }) => [name, address]),

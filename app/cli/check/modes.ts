@@ -11,7 +11,7 @@ import { findSymptom } from '../../../src/subject/diagnosis.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import { contributePods } from '../../../subjects/shared/pods/contribution.js';
 import type { WithPods } from '../../../subjects/shared/pods/state.js';
-import type { CheckOwner } from '../../config/checks.js';
+import { type CheckOwner, describeContainers } from '../../config/checks.js';
 import { installedPlaybooks } from '../../config/playbooks.js';
 import { EXIT } from '../exit-codes.js';
 import { printJson, type Screen } from '../screen.js';
@@ -37,6 +37,7 @@ async function assembleService({ type, subject }: CheckOwner, set: CheckSet): Pr
   const own = await type.describe();
   const service = extendService<unknown, WithPods & WithDeploymentState>(
     own,
+    ...(await describeContainers({ subject })),
     ...(subject?.kubernetes ? [contributePods(own, () => null)] : []),
     contributeChecks(recordDefinitions(set), own),
     ...(subject?.source ? [contributeSource(subject.source.deploy)] : []),

@@ -185,6 +185,7 @@ const MAX_NAMED_KEYS = 8;
 
 function describeChange({ kind, healthy, current, basis, hunks }: Difference): string {
   const isOwn = basis === 'snapshot';
+  if (current === null && isOwn && kind === 'unit') return `missing, was ${healthy || '(empty)'}`;
   if (current === null) return isOwn ? 'missing' : 'missing, but present on its peers';
   if (healthy === null)
     return `${isOwn ? 'new' : 'not on its peers'}${current === 'present' || hunks ? '' : `, ${current}`}`;

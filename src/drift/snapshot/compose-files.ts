@@ -29,6 +29,9 @@ function maskEnvLine(line: string): string {
   return mayBeSecret(name, value) ? start + MASK : line;
 }
 
+/** In a command that is written as a list, such an option's value may be on the next line. */
+const SECRET_OPTION = /^(-a|--[\w.-]*(pass(word)?|auth|token|secret|key))$/i;
+
 /** Returns `null` if the file does not parse, because its variables cannot be told from the rest. */
 function maskCompose(text: string): string | null {
   const document = parseDocument(text);
@@ -37,9 +40,14 @@ function maskCompose(text: string): string | null {
   visit(document, {
     Scalar(role, { source = '', range }, path) {
       const keys = path.filter(isPair).map(({ key }) => String(key));
-      if (role === 'key' || !range || !keys.some((key) => /^(environment|args|content|x-.*)$/.test(key))) return;
-      const [, prefix = '', value = source] = (isSeq(path.at(-1)) && /^([\w.-]+=)(.*)$/s.exec(source)) || [];
-      if (/^\$\{?\w+\}?$/.test(value) || !mayBeSecret(prefix.slice(0, -1) || (keys.at(-1) ?? ''), value)) return;
+      if (role === 'key' || !range) return;
+      const list = path.at(-1);
+      const [, prefix = '', value = source] = (isSeq(list) && /^([\w.-]+=)(.*)$/s.exec(source)) || [];
+      const isVariable = keys.some((key) => /^(environment|args|content|x-.*)$/.test(key));
+      const isSecret =
+        (isSeq(list) && SECRET_OPTION.test(String(list.items[Number(role) - 1]))) ||
+        (isVariable && mayBeSecret(prefix.slice(0, -1) || (keys.at(-1) ?? ''), value));
+      if (!isSecret || /^\$\{?\w+\}?$/.test(value)) return;
       masked += text.slice(done, range[0]) + prefix + text.slice(range[0], range[1]).replace(/\S.*/g, MASK);
       done = range[1];
     },

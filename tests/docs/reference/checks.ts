@@ -21,6 +21,11 @@ const TYPES = {
   Redis: { type: 'redis', redis: { endpoints: ['redis:6379'] }, hosts },
 };
 const ADDITIONS = {
+  Containers: {
+    type: 'service',
+    port: 80,
+    hosts: [{ name: 'a', address: 'a', transport: 'ssh', ssh: { address: 'localhost' }, container: 'a' }],
+  },
   Kubernetes: { type: 'service', kubernetes: { namespace: 'shop', workloads: ['deployment/api'] } },
   'Source code': { ...SERVICE, source: { repository: '.', running: 'cat REVISION', deploy: 'deploy {{revision}}' } },
 };

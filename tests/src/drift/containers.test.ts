@@ -20,7 +20,7 @@ async function snapshotOf({ created = 'first', mode = 'fast', secret = 'q7Zx91Lm
     networks: { shop: { Aliases: ['api', created === 'first' ? '0123456789ab' : 'ba9876543210'] } },
     config: { Image: 'api:1', Env: [`MODE=${mode}`, `VENDOR=${secret}`] },
   };
-  const compose = `services:\n  api:\n    environment:\n      MODE: ${mode}\n      VENDOR: ${secret}\n  db:\n    environment:\n      - OTHER=${secret}\n`;
+  const compose = `services:\n  api:\n    environment:\n      MODE: ${mode}\n      VENDOR: ${secret}\n  db:\n    environment:\n      - OTHER=${secret}\n    command:\n      - --requirepass\n      - ${secret}\n`;
   const records = [
     ['out', 'container', JSON.stringify(container)],
     ['compose', FILE, compose],
@@ -87,7 +87,7 @@ describe("a container's snapshot", () => {
     const baseline = toBaseline(await snapshotOf());
     const plan = (snapshot: Snapshot) => planRestoration(FILE, baseline, { snapshot, realPath: FILE, text: undefined });
     expect(plan(await snapshotOf({ mode: 'slow' }))).toMatchObject({
-      value: { pieces: [{ start: 0, count: 3 }, '      MODE: fast', { start: 4, count: 4 }] },
+      value: { pieces: [{ start: 0, count: 3 }, '      MODE: fast', { start: 4, count: 7 }] },
     });
     expect(plan(await snapshotOf({ secret: 'q7Zx00changed9X' })).ok).toBe(false);
   });

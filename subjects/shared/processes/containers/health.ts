@@ -165,7 +165,8 @@ const defineUpstreamMode = <P>(
 ): Omit<FailureMode<P>, 'isGone'> => ({
   ...UPSTREAM_MODES[kind],
   explains: 'any',
-  diagnose({ state, target: node }) {
+  diagnose({ state, target: node, violations, rivals }) {
+    if (violations.every(({ risk }) => risk)) return [];
     const status = getStatus(view, state, node);
     const hasCrashed = status && hasDied(status) && status.signal === null && !isCollateralStop(status);
     if (!view.canReload || !(status?.state === 'running' || (kind === 'down' && hasCrashed))) return [];
@@ -180,6 +181,10 @@ const defineUpstreamMode = <P>(
           return open(0.3, `${node} cannot connect, and no other container shows why`, { for: [id] });
         if (upstream?.kind !== kind || units().some(({ name }) => name === upstream.peer.name))
           return refuted(`the errors of ${node} point to no such container`, { against: [id] });
+        // A program's own failure mode knows better whether the lost connection matters.
+        const own = hasCrashed ? [] : rivals.filter((one) => !one.isSymptom || one.isFailureMode);
+        if (own.some((one) => one.cause.class !== 'crash-loop' && one.assess(facts).status === 'supported'))
+          return open(0.3, `${node} cannot reach ${upstream.peer.name}, but another cause fits`, { for: [id] });
         const { name, ips } = upstream.peer;
         const claim =
           upstream.kind === 'moved'
@@ -194,3 +199,9 @@ const defineUpstreamMode = <P>(
     };
   },
 });
+
+/** The same check and causes without any nodes, for listing and tuning them. */
+export const CONTAINER_KNOWLEDGE = contributeContainers<unknown>(
+  { find: () => null, checkServing: () => unknown('there are no nodes') },
+  () => [],
+);
