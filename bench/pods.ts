@@ -91,16 +91,12 @@ async function measureShape(services: number, replicas: number) {
     const requestsAtStart = requests.length;
     const measureFor = (seconds: string) => measure(fleet, { requests, services, seconds: Number(seconds) });
     const healthy = await measureFor(values.seconds);
-    const outageSeconds = values['outage-seconds'];
-    if (outageSeconds) await pods.crash();
-    const outage = outageSeconds && (await measureFor(outageSeconds));
-    return {
+    const result = {
       services,
       pods: services * replicas,
       commit: getMeasuredCommit(),
       requestsAtStart,
       ...healthy,
-      outage,
       ownProblems: fleet.listOwnProblems(),
       processesThatDied: died,
       holds:
@@ -108,6 +104,12 @@ async function measureShape(services: number, replicas: number) {
         healthy.samplesOfThoseDue >= 0.9 &&
         healthy.tickets + died.length === 0,
     };
+    process.stdout.write(`${JSON.stringify(result)}\n`);
+    if (!result.holds) process.exitCode = 1;
+    if (!values['outage-seconds']) return;
+    await pods.crash();
+    const outage = await measureFor(values['outage-seconds']);
+    process.stdout.write(`${JSON.stringify({ outage, ownProblems: fleet.listOwnProblems() })}\n`);
   } finally {
     for (const cleanup of cleanups.reverse()) await cleanup();
   }
@@ -171,7 +173,5 @@ function findLargestBytes(value: unknown): number {
 for (const shape of values.shapes.split(',')) {
   const [services, replicas] = shape.split('x').map(Number);
   if (!services || !replicas) throw new Error(`\`${shape}\` is not a shape like 100x10`);
-  const result = await measureShape(services, replicas);
-  process.stdout.write(`${JSON.stringify(result)}\n`);
-  if (!result.holds) process.exitCode = 1;
+  await measureShape(services, replicas);
 }
