@@ -70,7 +70,7 @@ export const crashLoopBackOff: PodMode = {
 export const podUnresponsive: PodMode = {
   id: 'pod-unresponsive',
   title: 'Kubernetes reports the pod as ready, but the service in it is not responding',
-  claim: 'is hung, but Kubernetes reports it as ready',
+  claim: 'does not respond properly, although Kubernetes reports it as ready',
   behind: ['ready'],
   action: 'restart-pod',
   isRestartAGuess: true,
