@@ -33,8 +33,7 @@ type GroupVersion = Pick<Kind, 'group' | 'version'>;
 
 const getRoot = ({ group, version }: GroupVersion): string => (group ? `/apis/${group}/${version}` : `/api/${version}`);
 
-/** @throws KubernetesError */
-export async function listKindsOf(client: KubernetesClient, at: GroupVersion, signal?: AbortSignal): Promise<Kind[]> {
+async function listKindsOf(client: KubernetesClient, at: GroupVersion, signal?: AbortSignal): Promise<Kind[]> {
   const { group, version } = at;
   const { resources = [] } = await discover<Partial<V1APIResourceList>>(client, getRoot(at), signal);
   return resources.flatMap(({ name: resource, kind, namespaced: isNamespaced, shortNames = [] }) =>

@@ -55,15 +55,14 @@ export function openPodShell(
   { namespace, client, exec }: ReturnType<typeof connectToPods>,
 ): { readonly enter: EnterPod; close(): void } {
   const { container: chosen, setup = '' } = settings.exec || {};
-  const closing = new AbortController();
+  const connections = new Set<AbortController>();
   let permission: { readonly atMs: number; readonly refusal: Promise<string | null> } | undefined;
   // A late command is not killed, because a server that is PID 1 may take an orphan's death for a crash of its own
   // child. It is not started again until it ends, so that copies do not pile up.
   const overdue = new Set<string>();
 
   /** A container cannot read its own log, so `container_log [SECONDS]` gets it from Kubernetes. */
-  async function start(place: Place, command: string, onOutput: ExecRequest['onOutput']) {
-    const signal = AbortSignal.any([closing.signal, AbortSignal.timeout(MAX_OVERDUE_MS)]);
+  async function start(place: Place, command: string, signal: AbortSignal, onOutput: ExecRequest['onOutput']) {
     const [wantsLog, seconds] = /\bcontainer_log\b(?: (\d+))?/.exec(command) ?? [];
     const path = `/api/v1/namespaces/${namespace}/pods/${place.pod}/log?container=${place.container}&tailLines=1000${seconds ? `&sinceSeconds=${seconds}` : ''}`;
     const log = wantsLog ? await client.request({ path, signal, headers: { accept: '*/*' } }) : undefined;
@@ -91,10 +90,15 @@ export function openPodShell(
       if (signal?.aborted) return finish({ canceled: true });
       if (overdue.has(id)) return finish({ timedOut: true });
       signal?.addEventListener('abort', cancel);
-      void start(place, command, (chunk) => {
+      const connection = new AbortController();
+      connections.add(connection);
+      const limit = setTimeout(() => connection.abort(), MAX_OVERDUE_MS).unref();
+      void start(place, command, connection.signal, (chunk) => {
         if (bytes < sinkBytes) sink?.(chunk.subarray(0, sinkBytes - bytes));
         bytes += chunk.length;
       }).then((result) => {
+        clearTimeout(limit);
+        connections.delete(connection);
         overdue.delete(id);
         finish(result.ok ? { exitCode: result.value } : { failure: result.why });
       });
@@ -102,7 +106,9 @@ export function openPodShell(
   }
 
   return {
-    close: () => closing.abort(),
+    close() {
+      for (const connection of connections) connection.abort();
+    },
     async enter(name) {
       const all = pods.listWorkloads().flatMap((workload) => workload.pods);
       const at = all.findIndex((pod) => pod.name === name);

@@ -9,7 +9,7 @@ export function packFindings(subject: FleetSubject, readsService = false): Findi
   if (!pack) return [];
   const check = `${subject.name} pack`;
   const how = subject.use ? 'in use' : 'its checks are added because of the unit, unless you set `use: none`';
-  if (readsService) return [ok(check, how)];
+  if (readsService || subject.kubernetes) return [ok(check, how)];
   const user = subject.hosts.find(({ ssh }) => ssh?.user)?.ssh?.user ?? 'medic';
   const script = pack.access.setup.join('\n').replaceAll('{{user}}', user);
   return [{ ...ok(check, `${how}. \`medic access\` prints the script that sets it up`), ...(script && { script }) }];
