@@ -176,9 +176,11 @@ const hasNotStarted = (exitCode: number, output: string): boolean =>
 const readCommand: Reader = async (command, request, deps) => {
   const { variant, needs } = request;
   const host = getHostName(request);
+  // A pod numbers its own processes, so its /proc has none of Medic's.
+  const isInPod = deps.open.enterPod && host !== OWN_HOST && !deps.open.hosts.has(host ?? '');
+  const rules = getRules(isInPod ? { ...deps, self: { ...deps.self, pids: [] } } : deps, 'shell');
   // Classify the command again with the real placeholder values. At load time, only example values were available.
-  const objection =
-    host && findObjection({ kind: 'shell', host, command }, getRules(deps, 'shell'), variant.readOnly === true);
+  const objection = host && findObjection({ kind: 'shell', host, command }, rules, variant.readOnly === true);
   if (objection) return unavailable(objection.reason);
   return runCommand(command, request, deps, (response) => parseBody(response, getFormat(variant), needs));
 };

@@ -6,6 +6,8 @@ import { execa } from 'execa';
 import { withPodPermission } from '../../../activities/host-access.js';
 import { loadSubjectChecks } from '../../../app/config/checks.js';
 import { parseMedicConfig } from '../../../app/config/medic.js';
+import { EVERYTHING } from '../../../src/checks/sources/parse-body.js';
+import { type ReadDeps, readSource } from '../../../src/checks/sources/read.js';
 import type { Step, StepPolicyDecision } from '../../../src/domain/approval/proposal.js';
 import { success } from '../../../src/domain/result.js';
 import { openHomeStore } from '../../../src/evidence/home.js';
@@ -15,6 +17,7 @@ import type { ExecRequest } from '../../../src/kubernetes/exec.js';
 import { getSubjectType } from '../../../subjects/registry.js';
 import { openPodShell } from '../../../subjects/service/pod-shell.js';
 import type { Workload } from '../../../subjects/shared/pods/state.js';
+import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'medic-pod-shell-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -80,6 +83,18 @@ describe('a command in a pod', () => {
   it('has an unknown outcome after a timeout, and is not started again meanwhile', async () => {
     const { run, requests } = open({ hangs: true });
     expect([(await run('true')).kind, (await run('true', 1)).kind, requests.length]).toEqual(['unknown', 'unknown', 1]);
+  });
+
+  it.each([
+    [true, 'response'],
+    [false, 'unavailable'],
+  ])("can be a source that lists the pod's processes (exec: %s)", async (allowed, kind) => {
+    const subject = { commandClassifiers: [], httpClassifiers: [] };
+    const service = { subject, hosts: new Map(), endpoints: () => ({}), enterPod: open({ allowed }).enter };
+    const deps = { open: service, self: { ...EMPTY_SELF_SCOPE, pids: [7] } } as unknown as ReadDeps;
+    const variant = { kind: 'command', template: 'ls /proc/[0-9]*/stat', on: 'db-0', readOnly: true } as const;
+    const request = { variant, node: null, needs: EVERYTHING, timeoutMs: 20_000, signal: new AbortController().signal };
+    expect((await readSource(request, deps)).kind).toBe(kind);
   });
 
   it('does not run without the permission', async () => {
