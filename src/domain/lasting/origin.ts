@@ -45,8 +45,9 @@ export function describeOwner(path: string, owner: FileOrigin['owner']): string 
 }
 
 export function describeReturn({ ticket, node, path, owner }: ReturnedChange): string {
-  const change = `the change to ${path} on ${node} that ${ticket} reverted`;
   const isFile = path.startsWith('/');
+  const change = `the change to ${path}${isFile ? ` on ${node}` : ''} that ${ticket} reverted`;
   if (owner?.madeChange) return `${nameOwner(owner)} brought back ${change}`;
-  return `${change} is back, and ${owner ? `the ${isFile ? 'file' : 'object'} belongs to ${nameOwner(owner)}` : `the ${isFile ? 'host' : 'object'} does not show what wrote it`}`;
+  const unowned = isFile ? 'the host does not show what wrote it' : 'its metadata names no owner';
+  return `${change} is back, and ${owner ? `the ${isFile ? 'file' : 'object'} belongs to ${nameOwner(owner)}` : unowned}`;
 }
