@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -49,11 +49,15 @@ const round = (value: number) => Number(value.toFixed(2));
 /** Relays reads to the API server, and writes a kubeconfig for itself to `file`. */
 async function startRelay(file: string) {
   const requests: string[] = [];
-  const server = createServer(async ({ method, url: path = '', headers: { accept = '*/*' } }, response) => {
+  const relay = async (
+    { method, url: path = '', headers: { accept = '*/*' } }: IncomingMessage,
+    response: ServerResponse,
+  ) => {
     requests.push(/^\/(?:api|apis\/[^/]+)\/[^/]+(?:\/namespaces\/[^/]+)?\/(\w+)/.exec(path)?.[1] ?? 'other');
     const result = method === 'GET' ? await client.request({ path, headers: { accept }, maxBytes: 2 ** 26 }) : null;
     response.writeHead(result?.status ?? 502).end(result?.body);
-  }).listen(0, '127.0.0.1');
+  };
+  const server = createServer((request, response) => void relay(request, response)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const cluster = {
     server: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,

@@ -27,7 +27,7 @@ export async function startSimulatedNode(client: KubernetesClient, name: string)
     return client.request({ method: 'PATCH', path: `/api/v1/nodes/${name}/status`, body });
   };
   await beat();
-  const timer = setInterval(beat, 10_000);
+  const timer = setInterval(() => void beat(), 10_000);
   return () => clearInterval(timer);
 }
 

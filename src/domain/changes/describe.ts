@@ -1,3 +1,5 @@
+import type { StepDraft } from '../approval/proposal.js';
+import type { Target } from '../ids.js';
 import type { Change, NetworkTable, ProcessSignal } from './change.js';
 import type { ChangedUnit } from './prepared.js';
 
@@ -97,3 +99,12 @@ export function describeChange(change: Change, target = 'the node', unit?: Chang
       return `restart the pods of ${change.object}`;
   }
 }
+
+export type ChangeStep = Extract<StepDraft, { kind: 'change' }>;
+
+export const toStep = (change: Change, target: Target): ChangeStep => ({
+  kind: 'change',
+  describe: describeChange(change, target),
+  change,
+  target,
+});

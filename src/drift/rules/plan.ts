@@ -1,7 +1,7 @@
-import { MAX_PLAN_STEPS, type StepDraft } from '../../domain/approval/proposal.js';
+import { MAX_PLAN_STEPS } from '../../domain/approval/proposal.js';
 import { toCanonicalJson } from '../../domain/canonical.js';
 import { type Change, isRecreation } from '../../domain/changes/change.js';
-import { describeChange } from '../../domain/changes/describe.js';
+import { type ChangeStep, toStep } from '../../domain/changes/describe.js';
 import { type Comparison, NETWORK_KINDS } from '../../domain/drift/comparison.js';
 import type { Target } from '../../domain/ids.js';
 import { joinWithAnd } from '../../domain/render/format-values.js';
@@ -9,8 +9,6 @@ import { isMasked } from '../values.js';
 import type { Finding, SharedChange } from './causes.js';
 import { nameNodes, nameReverts } from './headline.js';
 import { planRevert } from './revert.js';
-
-type ChangeStep = Extract<StepDraft, { kind: 'change' }>;
 
 export interface RevertPlan {
   readonly title: string;
@@ -24,13 +22,6 @@ export const isActivation = (change: Change): boolean =>
 
 const isRestart = (change: Change | undefined): boolean =>
   change?.kind === 'control-unit' && change.operation === 'restart';
-
-export const toStep = (change: Change, target: Target): ChangeStep => ({
-  kind: 'change',
-  describe: describeChange(change, target),
-  change,
-  target,
-});
 
 /** A process that was stopped or masked on purpose has no failed exit. One that is starting may be about to fail. */
 const hasCrashed = ({ startup, isCrashLooping, errors }: Comparison): boolean =>

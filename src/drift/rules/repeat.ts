@@ -1,12 +1,13 @@
 import { toCanonicalJson } from '../../domain/canonical.js';
 import type { Change } from '../../domain/changes/change.js';
+import { toStep } from '../../domain/changes/describe.js';
 import { CONSEQUENCE_KINDS, listInterventions } from '../../domain/drift/agreement.js';
 import type { Difference } from '../../domain/drift/comparison.js';
 import type { NodeRecovery, ObservedRecovery, RecoveredNode } from '../../domain/drift/recovery.js';
 import { MASK } from '../../domain/text/redact.js';
 import { isInert } from '../compare/hunks.js';
 import type { RankedDifference } from '../rank/rank.js';
-import { isActivation, NODE_KINDS, toStep } from './plan.js';
+import { isActivation, NODE_KINDS } from './plan.js';
 import { planChanges } from './revert.js';
 
 /** As many as a playbook can have. */

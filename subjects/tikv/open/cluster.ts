@@ -9,9 +9,9 @@ import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { inspectHosts } from '../../shared/host-diagnostics/observe-for-tickets.js';
 import { locateMember, type Member } from '../../shared/host-diagnostics/traffic.js';
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
-import { watchContainerHealth } from '../../shared/processes/containers/watch-health.js';
 import type { Service } from '../../shared/processes/manager.js';
 import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/observe.js';
+import { watchContainerHealth } from '../../shared/processes/observe-health.js';
 import { resolveAlertTarget } from '../checks/stores.js';
 import {
   buildEndpointMap,

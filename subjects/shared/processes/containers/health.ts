@@ -1,9 +1,9 @@
+import { toStep } from '../../../../src/domain/changes/describe.js';
 import { buildDiffCall } from '../../../../src/domain/drift/comparison.js';
 import { getComparison } from '../../../../src/domain/drift/recorded.js';
 import type { Target } from '../../../../src/domain/ids.js';
 import { getValueOrNull } from '../../../../src/domain/monitor/reading.js';
 import { isAlert } from '../../../../src/domain/monitor/violation.js';
-import { toStep } from '../../../../src/drift/rules/plan.js';
 import type { Assessment, Facts, RepairPlan } from '../../../../src/subject/candidate.js';
 import type { Contribution } from '../../../../src/subject/contribution.js';
 import type { FailureMode } from '../../../../src/subject/failure-mode.js';

@@ -89,7 +89,7 @@ describe('rolling back a revision', () => {
         { op: 'test', path: '/metadata/uid', value: 'uid-web' },
         { op: 'test', path: '/metadata/generation', value: 4 },
         { path: '/spec/template/spec/containers/0/image', value: 'app:1' },
-{ path: '/spec/template/metadata' },
+        { path: '/spec/template/metadata' },
       ],
       { kind: 'Eviction', metadata: { name: 'web-2' } },
     ]);
@@ -177,7 +177,12 @@ describe('restoring a ConfigMap', () => {
     expect(JSON.stringify([call, inverse])).not.toMatch(/hunter|workers/);
     await open.observer.http(call);
     const good = new MockCluster({}).config;
-    expect(cluster.writes[0]?.body).toMatchObject([{}, { path: '/metadata/resourceVersion' }, { value: good['app.conf'] }, {}]);
+    expect(cluster.writes[0]?.body).toMatchObject([
+      {},
+      { path: '/metadata/resourceVersion' },
+      { value: good['app.conf'] },
+      {},
+    ]);
     cluster.config = good;
     await open.observer.http((inverse as { call: HttpCall }).call);
     expect(cluster.writes.at(-1)?.body).toMatchObject([{}, {}, { value: edit.config['app.conf'] }, {}]);

@@ -1,6 +1,6 @@
-import { createHostManager } from '../host-manager.js';
-import type { Service } from '../manager.js';
-import { HOST_QUERY_TIMEOUT_MS, observeProcesses, type ProcessQuery, type ProcessStatusLookup } from '../observe.js';
+import { createHostManager } from './host-manager.js';
+import type { Service } from './manager.js';
+import { HOST_QUERY_TIMEOUT_MS, observeProcesses, type ProcessQuery, type ProcessStatusLookup } from './observe.js';
 
 const INTERVAL_MS = 10_000;
 const MAX_AGE_MS = 3 * INTERVAL_MS;
