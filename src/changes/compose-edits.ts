@@ -2,6 +2,7 @@ import { parse } from 'yaml';
 import type { TextEdit } from '../domain/changes/change.js';
 import type { RestoredFile } from '../domain/changes/prepared.js';
 import { failure, type Result, success } from '../domain/result.js';
+import { redact } from '../domain/text/redact.js';
 
 type Pieces = RestoredFile['pieces'];
 
@@ -17,6 +18,9 @@ export function planComposeEdits(file: string, text: string, edits: readonly Tex
         : [...lines.keys()].filter((at) => old.every((line, n) => lines[at + n] === line));
     return { start: starts.length === 1 ? (starts[0] ?? -1) : -1, count: old.length, added: split(edit.new) };
   });
+  // Refused whether or not it matches, so that an edit cannot test a guess at a secret.
+  if (edits.some(({ old }) => redact(old, { known: [] }).text !== old))
+    return failure('an old text cannot contain a secret');
   const pieces: Pieces[number][] = [];
   let done = 0;
   for (const { start, count, added } of [

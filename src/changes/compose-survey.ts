@@ -51,6 +51,7 @@ find_compose "$unit" docker || fail "Compose did not create $unit"
 [ -z "$file" ] || outside test -f "$file" || fail "$file is missing"
 `;
 
+/* With a variable or an alias, an edit can put a secret where Compose's error would repeat it. */
 const SURVEY = bash`
 label=label=com.docker.compose
 [ "$(docker ps -aq -f "$label.project=$project" -f "$label.service=$service" -f $label.oneoff=False | wc -l)" = 1 ] ||
@@ -58,7 +59,9 @@ label=label=com.docker.compose
 printf '%s\0' "$service"
 docker inspect --type container "$unit" && printf '\0' && docker diff "$unit" || fail "$unit cannot be inspected"
 printf '\0'; resolve 2> /dev/null || fail "Compose 2 or later must accept the current files, which a rollback needs: run docker compose config"
-printf '\0'; preview 2> /dev/null || fail "Compose rejects the result: $(preview 2>&1 > /dev/null | tail -n 1 | sed 's/".*"/.../')"
+printf '\0'; preview 2> /dev/null && exit
+[[ #{pieces[*]} != *[*$]* ]] || fail "Compose rejects the result, and its reason may quote a variable's value"
+fail "Compose rejects the result: $(preview 2>&1 > /dev/null | tail -n 1 | sed 's/".*"/.../')"
 `;
 
 async function run(
@@ -102,7 +105,7 @@ export async function surveyCompose(
   const name = after.services[service].image ?? `${after.name}-${service}`;
   const found = await run(target, `docker image inspect -- ${quote(name)}`);
   const [image] = ((found.ok && parseJsonOrUndefined(found.value)) || []) as Inspected[];
-  if (!image) return failure(`the image ${name} was not found on the machine, and Medic does not pull or build`);
+  if (!image) return failure(`the image of ${service} was not found on the machine, and Medic does not pull or build`);
   const resolved = createHash('sha256')
     .update(texts[1] ?? '')
     .digest('hex')

@@ -39,7 +39,7 @@ export async function prepareRecreate(
   if (!found.ok) return reject(found.why);
   const survey = found.value;
   const { differences = [] } = (await request.getComparison?.()) ?? {};
-  const refusal = checkRecreation(survey, differences, data.dataDirs);
+  const refusal = checkEnvFile(file, survey) ?? checkRecreation(survey, differences, data.dataDirs);
   if (refusal) return refusal;
   const { hunks = [] } = differences.find(({ name }) => name === file) ?? {};
   const isRevert = edits.every((edit) =>
@@ -74,6 +74,12 @@ async function planContent(
     : pieces;
 }
 
+/** Env files are found by their names in the project's text, so one may belong to something else on the machine. */
+export const checkEnvFile = (file: string, { before, after }: ComposeSurvey): Refusal | null =>
+  /^$|\.ya?ml$/.test(file) || listChangedKeys(before.services, after.services).length > 0
+    ? null
+    : reject(`the change to ${file} has no effect on the Compose project`);
+
 export function checkRecreation(
   survey: ComposeSurvey,
   differences: readonly Difference[],
@@ -90,17 +96,15 @@ export function checkRecreation(
       ? [[name, healthy === 'null' ? null : (parseJsonOrUndefined(healthy) ?? healthy)]]
       : [],
   );
+  const healthy = { ...now, ...Object.fromEntries(changed) };
   // A rollback creates a container from the current files, which may have edits that were never applied.
   for (const project of [after, before]) {
     const defined = project.services[service];
     const services = { [service]: { ...defined, user: defined?.user ?? image.Config.User ?? '' } };
-    const widened = listWidenedKeys({ ...project, services }, service, [
-      now,
-      { ...now, ...Object.fromEntries(changed) },
-    ]);
+    const widened = listWidenedKeys({ ...project, services }, service, [now, healthy]);
     if (widened.length > 0)
       return forbid(
-        `${project === after ? 'the step' : 'a rollback'} could give ${service} privileges or mounts that it does not have: ${widened.join(', ')}`,
+        `${project === after ? 'the step' : 'a rollback'} could give ${service} privileges, mounts or ports that it does not have: ${widened.join(', ')}`,
       );
     if ((defined?.scale ?? defined?.deploy?.replicas ?? 1) !== 1) return reject(`${service} must have one container`);
   }
@@ -110,6 +114,15 @@ export function checkRecreation(
   if (others.length > 0) return reject(`the step also changes ${others.join(', ')}: edit only the lines of ${service}`);
   const lost = listLostFiles(survey).find((path) => dataDirs.some((directory) => isWithin(dirname(path), directory)));
   if (lost) return forbid(`${lost} is data that is in no volume, and would be lost with the container`);
+  const detached = listDetached(survey).find(
+    ({ Source, Destination }) =>
+      String(healthy.Mounts).includes(`${Source}:${Destination}:`) &&
+      dataDirs.some(
+        (directory) =>
+          isWithin(directory, Destination) || isWithin(Destination, directory) || isWithin(directory, Source),
+      ),
+  );
+  if (detached) return forbid(`${service} would start without its data in ${detached.Destination}`);
   const blank = Object.entries(after.services[service]?.environment ?? {}).find(
     ([name, value]) =>
       !value && before.services[service]?.environment?.[name] === value && parseEnvironment(container)[name],
@@ -129,19 +142,23 @@ function listLostFiles({ written, container }: ComposeSurvey): readonly string[]
   return written.filter((path) => !kept.has(path)).sort((a, b) => isScratch(a) - isScratch(b));
 }
 
-export function describeEffects(survey: ComposeSurvey): readonly string[] {
-  const { service, container, after, image } = survey;
-  const { environment = {}, volumes = [] } = after.services[service] ?? {};
-  const set = Object.entries(environment).map(([name, value]) => [name, value?.replaceAll('$$', '$')]);
-  const detached = container.Mounts.filter(({ Source, Destination, RW }) => {
-    const { source } = volumes.find(({ target }) => target === Destination) ?? {};
+function listDetached({ service, container, after }: ComposeSurvey) {
+  const { volumes = [] } = after.services[service] ?? {};
+  return container.Mounts.filter(({ Source, Destination, RW }) => {
+    const { source, type } = volumes.find(({ target }) => target === Destination) ?? {};
     // Compose hands an anonymous volume on to the new container.
-    if (!source) return RW && !/\/[0-9a-f]{64}\/_data$/.test(Source);
+    if (!source) return RW && (type === 'tmpfs' || !/\/[0-9a-f]{64}\/_data$/.test(Source));
     return RW && Source !== source && !Source.endsWith(`/${after.volumes?.[source]?.name}/_data`);
   });
+}
+
+export function describeEffects(survey: ComposeSurvey): readonly string[] {
+  const { service, container, after, image } = survey;
+  const { environment = {} } = after.services[service] ?? {};
+  const set = Object.entries(environment).map(([name, value]) => [name, value?.replaceAll('$$', '$')]);
   return Object.entries({
     'lost with the old container, even after a rollback': listLostFiles(survey),
-    'kept, but no longer mounted in the same place': detached.map(({ Source }) => Source),
+    'kept, but no longer mounted in the same place': listDetached(survey).map(({ Source }) => Source),
     'variables that change': listChangedKeys(parseEnvironment(container), {
       ...parseEnvironment(image),
       ...Object.fromEntries(set),

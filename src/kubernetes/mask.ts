@@ -3,6 +3,8 @@ import { classifyName, isSecretValue } from '../domain/text/secrets/names.js';
 
 /** Annotations in which a tool keeps a copy of the whole object, and fields that hold only opaque data. */
 const OPAQUE = /last-applied|\/(original|applied)$|^(binaryData|stringData|encryptedData)$/;
+/** A copy of a pod's definition, which other tools keep under names of their own. */
+const MANIFEST = /"env\\*":|^[ -]*env:/m;
 /** Fields whose keys and values the object's author chooses. */
 const FREE_FORM = /^(data|env|environment|extraEnv\w*)$/;
 
@@ -13,12 +15,19 @@ const looksGenerated = (text: string): boolean => isSecretValue('', text, 'possi
  * because a variable of any name may hold a secret. Addresses, numbers and words stay, since a diagnosis needs them.
  */
 export function maskValue(name: string, value: string): string {
-  if (classifyName(name) && isSecretValue(name, value.trim(), 'secret')) return MASK;
+  if ((classifyName(name) || /(^|_)(PIN|SEED|LICEN[CS]E)$/.test(name)) && isSecretValue(name, value.trim(), 'secret'))
+    return MASK;
   const redacted = redactNamed(name, value, []);
-  if (value.trim().includes('\n')) return redacted;
+  if (value.trim().includes('\n')) return maskVariables(redacted);
   if (looksGenerated(redacted.trim())) return MASK;
   return redacted.replace(/[^\s:/@?&=,;"]+/g, (part) => (looksGenerated(part) ? MASK : part));
 }
+
+/** Masks the variables in an env file or a script as it would mask a container's. */
+export const maskVariables = (text: string): string =>
+  text.replace(/^([ \t]*(?:export )?([A-Z][A-Z\d_]*)=)(.+)$/gm, (line, start: string, name: string, value: string) =>
+    value.includes(MASK) ? line : start + maskValue(name, value),
+  );
 
 /** Copies an object of any kind, or a part of one, with possible secrets masked and without `managedFields`. */
 export const maskObject = <T>(object: T): T => mask(object, '', maskField) as T;
@@ -40,6 +49,7 @@ function mask(value: unknown, name: string, maskText: MaskText): unknown {
     if (maskText === maskAll || OPAQUE.test(key) || (key === 'data' && fields.kind === 'Secret'))
       return [key, mask(field, key, maskAll)];
     if (key === 'value' && typeof fields.name === 'string') return [key, mask(field, fields.name, maskValue)];
+    if (name === 'annotations' && MANIFEST.test(String(field))) return [key, MASK];
     if (FREE_FORM.test(key)) return [key, mask(field, key, maskValue)];
     return [key, mask(field, key, typeof field === 'string' ? maskText : maskField)];
   });

@@ -62,7 +62,7 @@ export function findScopeRefusal(
   if (here.length > 0 && here.every(({ isHidden }) => isHidden)) return `the namespace ${namespace} ${CLOSED}`;
   // Pods, revisions, claims and events have their workload's name in their own. The longest such name is the owner's.
   const [owner] = here
-    .filter((one) => `-${name?.replaceAll('.', '-')}-`.includes(`-${one.name}-`))
+    .filter((one) => `-${name?.replaceAll('.', '-')}-`.includes(`-${one.name.replaceAll('.', '-')}-`))
     .sort((a, b) => b.name.length - a.name.length || Number(a.isHidden) - Number(b.isHidden));
   return owner?.isHidden ? `${name} ${CLOSED}` : null;
 }

@@ -1,4 +1,5 @@
 import { toCanonicalJson } from '../../domain/canonical.js';
+import { EXECUTED_VARIABLE } from './executed-text.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 type Sources = readonly { readonly source: string }[];
@@ -13,6 +14,7 @@ export interface ComposeService extends Fields {
     readonly read_only?: boolean;
     readonly bind?: { readonly propagation?: string };
   }[];
+  readonly ports?: readonly { readonly host_ip?: string; readonly target: number; readonly published?: string }[];
   readonly networks?: Fields;
   readonly devices?: Sources;
   readonly secrets?: Sources;
@@ -32,7 +34,7 @@ export type Privileges = Fields;
 
 /** Keys that give a container no more power over its machine. Any key that is not known is taken to do so. */
 const HARMLESS =
-  /^(image|build|pull_policy|platform|profiles|command|entrypoint|working_dir|environment|env_file|labels|annotations|healthcheck|restart|depends_on|links|ports|expose|hostname|domainname|container_name|extra_hosts|dns\w*|logging|init|tty|stdin_open|attach|develop|scale|stop_\w+|cpu\w+|mem\w+|pids_limit|shm_size|ulimits|tmpfs|x-.*)$/;
+  /^(image|build|pull_policy|platform|profiles|command|entrypoint|working_dir|environment|env_file|labels|annotations|healthcheck|restart|depends_on|links|expose|hostname|domainname|container_name|extra_hosts|dns\w*|logging|init|tty|stdin_open|attach|develop|scale|stop_\w+|cpu\w+|mem\w+|pids_limit|shm_size|ulimits|tmpfs|x-.*)$/;
 
 /** Keys whose values the container must already have, with the engine's names for them. */
 const GRANTS: Readonly<Record<string, string>> = {
@@ -55,6 +57,20 @@ const RESTRICTIONS = { cap_drop: 'CapDrop', read_only: 'ReadonlyRootfs', securit
 
 const toList = (value: unknown) => [value || []].flat().map((one) => toCanonicalJson(one).replace(/^"CAP_/, '"'));
 const isSubset = (part: unknown, whole: unknown) => toList(part).every((one) => toList(whole).includes(one));
+
+type PortBindings = Readonly<
+  Record<string, readonly { readonly HostIp?: string; readonly HostPort?: string }[] | null>
+>;
+
+/** One side of a mapping may be corrected, as long as the other is already published at that address. */
+const isPublished = (port: NonNullable<ComposeService['ports']>[number], privileges: Privileges): boolean =>
+  Object.entries((privileges.PortBindings ?? {}) as PortBindings).some(([target, bindings]) =>
+    bindings?.some(
+      ({ HostIp = '', HostPort }) =>
+        ['', '0.0.0.0', port.host_ip].includes(HostIp) &&
+        (Number.parseInt(target, 10) === port.target || HostPort === port.published),
+    ),
+  );
 
 /** Lists the keys by which a service would get more than it has in any of `known`: now, or when it was healthy. */
 export function listWidenedKeys(
@@ -83,6 +99,10 @@ export function listWidenedKeys(
           const { file, content } = project[key]?.[source] ?? {};
           return content !== undefined || hasMount((one) => one === file, true);
         });
+      case 'ports':
+        return service.ports?.every(
+          (port) => /^(127\.|::1$)/.test(port.host_ip ?? '') || known.some((one) => isPublished(port, one)),
+        );
       case 'devices':
         return service.devices?.every(({ source }) =>
           known.some(({ Devices }) => Array.isArray(Devices) && Devices.some((one) => one.PathOnHost === source)),
@@ -127,14 +147,15 @@ export const listOtherChanges = (before: ComposeProject, after: ComposeProject, 
   ),
 ];
 
-const EXECUTED_VARIABLE = /^LD_|PATH$|_OPT(ION)?S$|^(BASH_)?ENV$|^(PERL5|RUBY)|CMD|COMMAND|SCRIPT|ARGS/;
-
 export const changesExecutedText = (before: ComposeProject, after: ComposeProject): boolean =>
   Object.entries(after.services).some(([name, service]) => {
     const old = before.services[name];
+    const words = [service.command, service.entrypoint, service.healthcheck?.test].flat().join(' ').split(/\W+/);
     return (
       listChangedKeys(old, service).some((key) => /^(command|entrypoint|image|build|configs|develop)$/.test(key)) ||
       !isSame(old?.healthcheck?.test, service.healthcheck?.test) ||
-      listChangedKeys(old?.environment, service.environment).some((key) => EXECUTED_VARIABLE.test(key))
+      listChangedKeys(old?.environment, service.environment).some(
+        (key) => EXECUTED_VARIABLE.test(key) || words.includes(key),
+      )
     );
   });

@@ -17,6 +17,9 @@ const EXECUTED_PATHS = [
   /\/(udev|modprobe\.d|tmpfiles\.d|logrotate\.(d|conf)|profile\.d|s?bin|libexec|scripts|[\w-]+-generators)(\/|$)/,
   /\/\.(bash\w+|z\w+|profile)$|\.(sh|bash|py|pl|rb|[cm]?js|lua|php|env)$/,
 ];
+/** Variables that make a loader, shell or runtime run something. */
+export const EXECUTED_VARIABLE =
+  /^(LD_|BASH_|PYTHON|PERL|RUBY|GCONV_)|^(ENV|SHELL)$|PATH$|(^|_)OPT(ION)?S$|CMD|COMMAND|SCRIPT(?!ION)|ARGS/;
 const UNIT_PATH = /\/systemd\/(system|user|transient|generator)|\.(service|socket)(\.d\/[^/]+)?$/;
 
 /** Matches a comment, a section header or a one-word setting. Any other line may be part of a command. */
@@ -52,7 +55,7 @@ export function listAddedLines(change: Change): readonly string[] {
   });
 }
 
-const isExecutedPath = (path: string): boolean => EXECUTED_PATHS.some((pattern) => pattern.test(path));
+export const isExecutedPath = (path: string): boolean => EXECUTED_PATHS.some((pattern) => pattern.test(path));
 const isUnitPath = (path: string): boolean => UNIT_PATH.test(path);
 const isRunBySystem = (path: string): boolean => isExecutedPath(path) || isUnitPath(path);
 const isConfiguration = (paths: readonly string[]): boolean => paths.every((path) => CONFIGURATION_PATH.test(path));

@@ -24,7 +24,8 @@ export function findPod(state: WithPods, target: Target): PodInWorkload | undefi
     [found.pod.name, ...found.pod.nodes].map((name) => [name, found] as const);
   const index = podIndexes.get(state.kubernetes) ?? new Map(listPods(state).flatMap(toEntries));
   podIndexes.set(state.kubernetes, index);
-  return index.get(target);
+  // A ticket from an earlier release calls a Deployment's placeholder `NAME-missing`.
+  return index.get(target) ?? index.get(target.replace(/^(.+)-missing$/, 'deployment/$1'));
 }
 
 /** A pod that a Deployment or DaemonSet has already replaced is matched by name prefix. */

@@ -114,6 +114,7 @@ describe('a service in pods', () => {
   const others = [
     service('db', 'data'),
     service('vault', 'shop', { private: true }),
+    service('hr.api', 'shop', { private: true }),
     service('pay', 'bank', { private: true }),
     service('web2', 'test', { environment: 'test' }),
   ];
@@ -125,6 +126,7 @@ describe('a service in pods', () => {
     ['get pods -n bank', 'forbidden'],
     ['events -n test', 'forbidden'],
     ['get cm -n kube-system', 'forbidden'],
+    ['logs hr.api-0', 'forbidden'],
     ['logs vault-0', 'forbidden'],
   ])('has `%s` classified as %s', (words, kind) => {
     expect(open().reads[0]?.classify(get(`/kubectl?command=${words}`)).kind).toBe(kind);

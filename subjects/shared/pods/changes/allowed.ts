@@ -1,7 +1,10 @@
+import { basename, join } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
-import type { V1Container, V1Service } from '@kubernetes/client-node';
+import type { V1Container, V1PodSpec, V1Service } from '@kubernetes/client-node';
+import { MAX_REPLICAS } from '../../../../src/changes/schema.js';
 import { failure, type Result, success } from '../../../../src/domain/result.js';
 import { diffFields, type FieldChange, getField, parseFieldPath } from '../../../../src/kubernetes/fields.js';
+import { EXECUTED_VARIABLE, isExecutedPath } from '../../../../src/policy/changes/executed-text.js';
 import { isBehind } from '../compare/references.js';
 import type { WorkloadObject } from '../observe/objects.js';
 import type { Kind } from './kinds.js';
@@ -91,6 +94,8 @@ export function checkDifference(difference: ObjectDifference): Result<{ readonly
     const isLowered = freedoms.includes('raise') && !(Number(field.after) > Number(field.before));
     if (freedoms.includes('healthy') || isLowered || isExposed(after))
       return failure(`${field.path} can only ${isLowered ? 'be raised or ' : ''}return to its healthy value`);
+    if (/^spec\.\w*replicas$/i.test(field.path) && Number(field.after) > MAX_REPLICAS)
+      return failure(`${field.path} can be at most ${MAX_REPLICAS}`);
     if (field.path.startsWith('spec.selector') && !difference.users.some((user) => isBehind(user, after as V1Service)))
       return failure("the selector would not match the service's own pods");
     addsCode ||= field.after !== undefined && (freedoms.includes('code') || isExecuted(field, difference));
@@ -126,14 +131,14 @@ function movesData({ path }: FieldChange, { before, after }: ObjectDifference): 
   return !isDeepStrictEqual(from, to);
 }
 
-/** Variables that make a loader, shell or runtime run something. */
-const CODE_VARIABLE =
-  /^(LD_|BASH_|PYTHON|PERL|RUBY|GCONV_)|^(ENV|SHELL|(CLASS|NODE_)?PATH)$|(^|_)(OPTS|OPTIONS|ARGS|CMD|COMMAND|SCRIPT)$/;
 const SCRIPT_FILE = /\.(\w*sh|py|[cm]?js|rb|pl|php|lua|sql|groovy)$|cron/;
 const SETTINGS_FILE = /\.(conf|cfg|cnf|ini|toml|ya?ml|json|xml|properties)$/;
 
 /** Checks whether a variable or a ConfigMap's entry gets new text that is run, or that becomes part of a command. */
-function isExecuted({ path, before, after }: FieldChange, { kind, healthy, users }: ObjectDifference): boolean {
+function isExecuted(
+  { path, before, after }: FieldChange,
+  { kind, after: object, healthy, users }: ObjectDifference,
+): boolean {
   const name = kind === 'configmap' ? parseFieldPath(path)?.[1] : /\.env\[([^\]]+)\]/.exec(path)?.[1];
   // Variables that share a name are compared by position.
   if (name === undefined || /^\d+$/.test(name)) return path.includes('.env');
@@ -157,7 +162,22 @@ function isExecuted({ path, before, after }: FieldChange, { kind, healthy, users
     ])
     .flatMap((one) => one?.command?.join(' ').split(/[^\w.-]+/) ?? []);
   const isRun = (one: string) =>
-    CODE_VARIABLE.test(one) || SCRIPT_FILE.test(one) || (words.includes(one) && !SETTINGS_FILE.test(one));
+    EXECUTED_VARIABLE.test(one) || SCRIPT_FILE.test(one) || (words.includes(one) && !SETTINGS_FILE.test(one));
+  const files =
+    kind === 'configmap' ? pods.flatMap((pod) => listMountedPaths(pod, getField(object, 'metadata.name'), name)) : [];
+  if (files.some((file) => isRun(basename(file)) || (isExecutedPath(file) && !SETTINGS_FILE.test(file)))) return true;
   // `$(NAME)` copies another variable, which may come from a Secret.
   return [name, ...aliases].some(isRun) || (kind === 'configmap' ? text.startsWith('#!') : text.includes('$('));
+}
+
+/** Lists the paths at which a pod's containers see a ConfigMap's entry, which need not be named after its key. */
+function listMountedPaths(pod: V1PodSpec, configMap: unknown, key: string): readonly string[] {
+  const mounts = [...pod.containers, ...(pod.initContainers ?? [])].flatMap((one) => one.volumeMounts ?? []);
+  return mounts.flatMap(({ name, mountPath, subPath = '' }) => {
+    const volume = pod.volumes?.find((one) => one.name === name);
+    return (volume?.projected?.sources ?? [volume])
+      .flatMap((one) => (one?.configMap?.name === configMap ? (one?.configMap?.items ?? [{ key, path: key }]) : []))
+      .filter((item) => item.key === key && (!subPath || `${item.path}/`.startsWith(`${subPath}/`)))
+      .map((item) => join(mountPath, item.path.slice(subPath.length)));
+  });
 }

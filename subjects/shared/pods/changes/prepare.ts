@@ -54,7 +54,8 @@ export async function prepareObjectChange(
   const survey = await surveyObject(ref, request);
   const { current: before, healthy, users } = survey;
   if (users.some(isMedic)) return forbidSelf(`Medic itself uses ${change.object}`);
-  const desired = buildDesired(change, { ...survey, nowMs: request.now(), hash: await request.getHash() });
+  const hash = await request.getHash();
+  const desired = buildDesired(change, { ...survey, nowMs: request.now(), hash });
   if (!desired.ok) return reject(desired.why);
   const { after, obstacle } = await tryChange(desired.value, survey, request);
   const compare = (to: KubernetesObject): ShownChange => {
@@ -78,10 +79,11 @@ export async function prepareObjectChange(
     users: users.map((one) => one.definition),
   });
   const refusal = verdict.ok ? (obstacle ?? (await checkEffect(effects.apply, survey, request))) : forbid(verdict.why);
-  const version = getVersion(before);
+  // The step is in the ticket's history, where a plain checksum would let anyone test a guess at a secret.
+  const version = before ? hash(getVersion(before)) : getVersion(null);
   const site: ObjectSite = {
     // A plan is prepared again before it runs, and must then be the same.
-    id: hashValue([request.stepId, change, version, isRestart || shown.fields]),
+    id: hash(hashValue([request.stepId, change, version, isRestart || shown.fields])),
     api: WORKLOADS_API,
     name: formatObject(ref),
     namespace: request.namespace,

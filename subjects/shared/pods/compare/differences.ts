@@ -7,7 +7,7 @@ import { hasHiddenValue } from '../../../../src/drift/snapshot/keyed-hash.js';
 import { redactLines, withoutDigest } from '../../../../src/drift/snapshot/secrets.js';
 import { diffFields, type FieldChange, getField, parseFieldPath } from '../../../../src/kubernetes/fields.js';
 import { findWriter } from '../../../../src/kubernetes/managed-fields.js';
-import { maskValue } from '../../../../src/kubernetes/mask.js';
+import { maskValue, maskVariables } from '../../../../src/kubernetes/mask.js';
 import type { ObjectSnapshot } from '../observe/memory.js';
 import { getKind, getScaled, LISTED_KINDS, type ObjectReading } from './read.js';
 
@@ -73,7 +73,11 @@ function showChange({ path, before, after }: FieldChange): Pick<Difference, 'hea
   });
   const isFile = [old, current].some((lines) => lines && lines.length > 1);
   const describe = (lines: readonly string[] | null) => lines && show(isFile ? `${lines.length} lines` : lines.join());
-  const hunks = buildHunks(old, current).map(({ revert, ...hunk }) => hunk);
+  const hunks = buildHunks(old, current).map(({ revert, ...hunk }) => ({
+    ...hunk,
+    healthy: hunk.healthy.map(maskVariables),
+    current: hunk.current.map(maskVariables),
+  }));
   return { healthy: describe(old), current: describe(current), ...(isFile && { hunks }) };
 }
 

@@ -74,8 +74,11 @@ export async function writeObject(
     ? ({ method: 'PATCH', path: path + query, body: [...tests, ...toJsonPatch(read, desired)] } as const)
     : ({ method: 'POST', path: path.replace(/\/[^/]+$/, query), body: desired } as const);
   return sendJson<KubernetesObject>(client, { ...request, signal }).catch(({ message, status }: KubernetesError) => {
-    // If the server cannot decode an object, it quotes all of it, with any secrets.
-    throw new KubernetesError(message.replace(/"(\{|map\[).*/, 'a field is unknown or has the wrong type'), status);
+    // If the server cannot decode an object or rejects a part of it, it quotes all of that, with any secrets.
+    const shown = message
+      .replace(/(value: )[\w .&*[\]]*\{.*/, '$1(not shown)')
+      .replace(/"(\{|map\[).*/, 'a field is unknown or has the wrong type');
+    throw new KubernetesError(shown, status);
   });
 }
 

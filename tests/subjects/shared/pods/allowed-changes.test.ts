@@ -7,8 +7,18 @@ import type { Kind } from '../../../../subjects/shared/pods/changes/kinds.js';
 const POD = 'spec.template.spec';
 const APP = `${POD}.containers[app]`;
 const env = ['A', 'B', 'C'].map((name) => ({ name, value: '1' }));
-const containers = [{ name: 'app', image: 'app:1', env, command: ['sh', '/conf/start', '/conf/app.conf', '$(B)'] }];
-const volumes = [{ name: 'host', hostPath: { path: '/' } }];
+const volumeMounts = [
+  { name: 'conf', mountPath: '/init.sh', subPath: 'boot' },
+  { name: 'tools', mountPath: '/usr/local/bin' },
+];
+const containers = [
+  { name: 'app', image: 'app:1', env, volumeMounts, command: ['sh', '/conf/start', '/conf/app.conf', '$(B)'] },
+];
+const volumes = [
+  { name: 'host', hostPath: { path: '/' } },
+  { name: 'conf', configMap: { name: 'conf' } },
+  { name: 'tools', configMap: { name: 'conf', items: [{ key: 'tool', path: 'backup' }] } },
+];
 const WEB = {
   metadata: {},
   spec: { selector: {}, template: { metadata: { labels: { app: 'web' } }, spec: { containers, volumes } } },
@@ -16,7 +26,7 @@ const WEB = {
 const OBJECTS: Partial<Record<Kind, object>> = {
   deployment: WEB,
   service: { spec: { type: 'ClusterIP', selector: { app: 'wbe' }, ports: [{ port: 80 }] } },
-  configmap: { data: { 'run.sh': 'a\nb' } },
+  configmap: { metadata: { name: 'conf' }, data: { 'run.sh': 'a\nb' } },
   horizontalpodautoscaler: { spec: { maxReplicas: 4 } },
   resourcequota: { spec: { hard: { pods: '2' } } },
   networkpolicy: { spec: { podSelector: {} } },
@@ -64,6 +74,10 @@ describe('the difference that a change makes to an object', () => {
     ['configmap', 'data[run.sh]', 'a', 1, 1],
     ['configmap', 'data[run.sh]', 'a\nc', 2, 1],
     ['configmap', 'data.start', 'c', 2, 1],
+    ['configmap', 'data.boot', 'c', 2, 1],
+    ['configmap', 'data.tool', 'c', 2, 1],
+    ['configmap', 'data.mode', 'c', 1, 1],
+    ['deployment', 'spec.replicas', 10_000, 'no', 1],
     ['horizontalpodautoscaler', 'spec.maxReplicas', 5, 1, 1],
     ['horizontalpodautoscaler', 'spec.maxReplicas', 3, 'no', 1],
     ['resourcequota', 'spec.hard.pods', '9', 'no', 1],

@@ -186,6 +186,25 @@ describe('a change to a Kubernetes object', () => {
     ).toBe(expected);
   });
 
+  it("has no checksum that can be computed without the instance's key", async () => {
+    const [one, other] = [(await plan([EDIT])).step.change, (await plan([EDIT])).step.change];
+    expect([one?.before === other?.before, one?.object?.id === other?.object?.id]).toEqual([false, false]);
+  });
+
+  it.each(['[]core.EnvVar{Value:"hunter"}', '[{"value":"hunter"}]'])(
+    'does not repeat the rejected value %s',
+    async (value) => {
+      const { cluster, open, step } = await plan([RAISE]);
+      const answer = cluster.request.bind(cluster);
+      cluster.request = async (request) =>
+        request.method === 'PATCH'
+          ? { status: 422, body: `env: Invalid value: ${value}`, node: null }
+          : answer(request);
+      const reply = await open.observer.http(step.call as HttpCall);
+      expect([reply.status, JSON.stringify(reply).includes('hunter')]).toEqual([422, false]);
+    },
+  );
+
   it('cannot be sent as a free-form request', async () => {
     const { open, step } = await plan([RAISE]);
     expect((await decide(open, 'web-2', step.call)).kind).toBe('forbidden');
