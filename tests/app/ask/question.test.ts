@@ -28,7 +28,11 @@ function buildInquiry(state: TikvState, reasonFn?: Inquiry['think'], isFrozen = 
   const store = createOverlayStore({});
   const hashes = new Map<string, string>();
   let queryCount = 0;
-  const context = { subject: TIKV, watch: { sampleMs: 1 } } as unknown as SubjectContext;
+  const context = {
+    subject: TIKV,
+    watch: { sampleMs: 1 },
+    reasoner: { name: reasonFn ? 'claude' : 'rules' },
+  } as unknown as SubjectContext;
   const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof simulateReply>) => {
     const id = evidenceId(++queryCount);
     const isGood = exit === 0 || exit === 200;
@@ -46,6 +50,7 @@ function buildInquiry(state: TikvState, reasonFn?: Inquiry['think'], isFrozen = 
   return {
     subjectContexts: new Map([['tikv', context]]),
     evidence: store,
+    knowledge: { recall: () => Promise.reject(new Error('the documents cannot be read')) },
     query: (_, call) => add(call, simulateReply(call, state)),
     async observeState() {
       const evidence = await add(null, { exit: 0, body: JSON.stringify(state) });
