@@ -9,6 +9,7 @@ import { getStepApprovalFacts } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
 import { formatJournalKey, type JournalKey, type StepOutcome } from '../src/host/journal.js';
+import { inRequestQueue } from '../src/kubernetes/throttle.js';
 import { serializeRollback } from '../src/policy/approval-facts.js';
 import { evaluateStepPolicy } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
@@ -56,7 +57,7 @@ export function createActActivities(deps: ActDeps): ActionActivities {
     async act(input) {
       const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS);
       try {
-        return await executeStep(deps, input);
+        return await inRequestQueue('step', () => executeStep(deps, input));
       } finally {
         stop();
       }

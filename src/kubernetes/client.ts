@@ -8,6 +8,7 @@ import type { HttpResult } from '../subject/observer.js';
 import type { Env } from '../util/env.js';
 import { joinUrl, REQUEST_TIMEOUT_MS, readBody, type WebRequest } from '../util/http-request.js';
 import { type Credentials, createCredentialSource, loadClientLibrary, withInClusterDefaults } from './credentials.js';
+import { getThrottle } from './throttle.js';
 
 /** A request to the API server. There is no `DELETE`, because Medic never deletes an object. */
 export interface KubernetesRequest extends WebRequest {
@@ -22,7 +23,7 @@ export interface KubernetesClient {
   readonly location: string;
   /** The server's `host:port`, if it is known without reading a kubeconfig. */
   readonly endpoint?: string;
-  /** Sends one request. Never throws. */
+  /** Sends one request. Its timeout does not run while it waits for its turn. Never throws. */
   request(request: KubernetesRequest): Promise<HttpResult>;
 }
 
@@ -30,6 +31,7 @@ const MAX_RESPONSE_BYTES = 1024 ** 2;
 const CONTENT_TYPES = { GET: undefined, POST: 'application/json', PATCH: 'application/json-patch+json' } as const;
 
 const MAX_RETRY_AFTER_SECONDS = 60;
+const CANCELED_IN_QUEUE = "not sent: the request was still waiting for Medic's own rate limit";
 
 const sharedClients = new WeakMap<Env, Map<string, KubernetesClient>>();
 
@@ -57,12 +59,15 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
    * After a 429, no read is sent until its `Retry-After` has passed. A read that cannot wait so long gets that 429.
    * Writes are neither held nor repeated: a 429 is also how a disruption budget refuses an eviction.
    */
-  async function readPatiently(sendOnce: () => Promise<Answer>, deadlineMs: number, signal: AbortSignal) {
+  async function readPatiently({ waitForTurn, sendOnce }: Attempt, timeoutMs: number, signal: AbortSignal) {
+    let deadlineMs = performance.now() + timeoutMs;
     for (;;) {
       while (throttled && throttled.untilMs > performance.now()) {
         if (throttled.untilMs >= deadlineMs) return throttled.result;
         await sleep(Math.max(1, throttled.untilMs - performance.now()), undefined, { signal });
       }
+      deadlineMs += await waitForTurn();
+      if (throttled && throttled.untilMs > performance.now()) continue;
       const { result, retryAfter } = await sendOnce();
       if (result.status !== 429) return result;
       const seconds = Math.min(Math.max(1, Number(retryAfter) || 1), MAX_RETRY_AFTER_SECONDS);
@@ -76,13 +81,22 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
     async request({ signal, timeoutMs = REQUEST_TIMEOUT_MS, maxBytes = MAX_RESPONSE_BYTES, ...request }) {
       await loadClientLibrary();
       const timeout = new AbortController();
-      const cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
+      let cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
       const stop = signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal;
       let credentials: Credentials | undefined;
+      let isQueued = false;
       try {
-        const deadlineMs = performance.now() + timeoutMs;
         const current = await untilAborted(source.get(), stop);
         credentials = current;
+        const waitForTurn = async () => {
+          const queuedMs = performance.now();
+          cancelTimeout();
+          isQueued = true;
+          await untilAborted(getThrottle(current.server)(stop), stop);
+          isQueued = false;
+          cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
+          return performance.now() - queuedMs;
+        };
         const sendOnce = async (): Promise<Answer> => {
           const response = await send(current, { ...request, signal: stop });
           if (response.statusCode === 401) source.reset();
@@ -90,8 +104,11 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
           return { result, retryAfter: response.headers['retry-after'] };
         };
         const isRead = (request.method ?? 'GET') === 'GET';
-        return isRead ? await readPatiently(sendOnce, deadlineMs, stop) : (await sendOnce()).result;
+        if (isRead) return await readPatiently({ waitForTurn, sendOnce }, timeoutMs, stop);
+        await waitForTurn();
+        return (await sendOnce()).result;
       } catch (error) {
+        if (isQueued) return { status: null, body: '', failure: CANCELED_IN_QUEUE, sent: false, node: null };
         const why = timeout.signal.aborted ? `no response within ${timeoutMs / 1000} s` : describeError(error);
         if (credentials) return { status: null, body: '', failure: why, node: null };
         return { status: null, body: '', failure: `no Kubernetes credentials: ${why}`, sent: false, node: null };
@@ -100,6 +117,12 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
       }
     },
   };
+}
+
+interface Attempt {
+  /** Returns how many milliseconds it waited. */
+  waitForTurn(): Promise<number>;
+  sendOnce(): Promise<Answer>;
 }
 
 interface Answer {

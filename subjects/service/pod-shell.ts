@@ -8,6 +8,7 @@ import { createCredentialSource, withInClusterDefaults } from '../../src/kuberne
 import { type ExecRequest, execInPod } from '../../src/kubernetes/exec.js';
 import { describeFailure } from '../../src/kubernetes/objects.js';
 import { EXEC_PERMISSIONS, listMissingPermissions } from '../../src/kubernetes/permissions.js';
+import { getThrottle, inRequestQueue } from '../../src/kubernetes/throttle.js';
 import type { Env } from '../../src/util/env.js';
 import type { PodDirectory } from '../shared/pods/observe/directory.js';
 import type { ServiceSettings } from './settings.js';
@@ -19,14 +20,15 @@ const MAX_OVERDUE_MS = 900_000;
 
 /**
  * Lets a command that was written for a host run as the container's user, in an image without sudo or Bash. The script
- * gets its own text as `$0`, so that a nested shell has the same functions.
+ * gets its own text as `$medic_script`, so that a nested shell has the same functions.
  */
 const SCRIPT = `sudo() { while :; do case $1 in -u) shift 2 ;; -*) shift ;; *) break ;; esac; done; "$@"; }
 runuser() { sudo "$@"; }
-bash() { if [ "$1" = -c ]; then command "$shell" -c "$0" "$0" "$2"; else command bash "$@"; fi; }
+bash() { if [ "$1" = -c ]; then command "$shell" -c "$medic_script" sh "$2"; else command bash "$@"; fi; }
 env() ( while :; do case $1 in *=*) export "$1"; shift ;; -*|'') command env "$@"; exit ;; *) break ;; esac; done; "$@" )
 eval "$1"`;
-const START = 'export shell=sh; command -v bash >/dev/null && shell=bash; exec "$shell" -c "$0" "$0" "$1"';
+const START =
+  'export shell=sh medic_script="$0"; command -v bash >/dev/null && shell=bash; exec "$shell" -c "$0" sh "$1"';
 
 export async function explainNoExec(client: KubernetesClient, namespace: string): Promise<string | null> {
   try {
@@ -42,6 +44,12 @@ export function connectToPods(kubernetes: SubjectKubernetesConfig, env: Env) {
   return {
     namespace: kubernetes.namespace,
     client: createKubernetesClient(kubernetes, env),
+    // `exec` reports missing credentials.
+    waitForTurn: (signal?: AbortSignal) =>
+      credentials.get().then(
+        ({ server }) => getThrottle(server)(signal),
+        () => {},
+      ),
     exec: (request: ExecRequest) => execInPod(credentials, request),
   };
 }
@@ -52,7 +60,7 @@ type Place = Pick<ExecRequest, 'pod' | 'container'>;
 export function openPodShell(
   settings: Pick<ServiceSettings, 'exec' | 'port'>,
   pods: Pick<PodDirectory, 'listWorkloads'>,
-  { namespace, client, exec }: ReturnType<typeof connectToPods>,
+  { namespace, client, waitForTurn, exec }: ReturnType<typeof connectToPods>,
 ): { readonly enter: EnterPod; close(): void } {
   const { container: chosen, setup = '' } = settings.exec || {};
   const connections = new Set<AbortController>();
@@ -65,14 +73,18 @@ export function openPodShell(
   async function start(place: Place, command: string, signal: AbortSignal, onOutput: ExecRequest['onOutput']) {
     const [wantsLog, seconds] = /\bcontainer_log\b(?: (\d+))?/.exec(command) ?? [];
     const path = `/api/v1/namespaces/${namespace}/pods/${place.pod}/log?container=${place.container}&tailLines=1000${seconds ? `&sinceSeconds=${seconds}` : ''}`;
-    const log = wantsLog ? await client.request({ path, signal, headers: { accept: '*/*' } }) : undefined;
+    // The command's timeout is already running, so this request joins the shortest queue.
+    const log = wantsLog
+      ? await inRequestQueue('step', () => client.request({ path, signal, headers: { accept: '*/*' } }))
+      : undefined;
     if (log && log.status !== 200) return failure(`its log cannot be read: ${describeFailure(log)}`);
     const readLog = log ? `container_log() { head -c ${Buffer.byteLength(log.body)}; }` : '';
     const argv = ['sh', '-c', START, SCRIPT, [setup, readLog, command].join('\n')];
     return exec({ namespace, ...place, argv, input: log?.body, onOutput, signal });
   }
 
-  function run(place: Place, { command, timeoutMs, sink, sinkBytes = 0 }: ShellRequest, signal?: AbortSignal) {
+  async function run(place: Place, { command, timeoutMs, sink, sinkBytes = 0 }: ShellRequest, signal?: AbortSignal) {
+    await inRequestQueue('command', () => waitForTurn(signal));
     const [id, startedMs] = [`${place.pod} ${command}`, performance.now()];
     let bytes = 0;
     return new Promise<CommandOutcome>((resolve) => {
@@ -116,7 +128,10 @@ export function openPodShell(
       if (!containers) return failure(`${name} is not a pod of this service`);
       if (at >= MAX_PODS) return failure(`Medic runs commands in only the first ${MAX_PODS} pods of a service`);
       if (!permission || performance.now() - permission.atMs > PERMISSION_MAX_AGE_MS)
-        permission = { atMs: performance.now(), refusal: explainNoExec(client, namespace) };
+        permission = {
+          atMs: performance.now(),
+          refusal: inRequestQueue('command', () => explainNoExec(client, namespace)),
+        };
       const refusal = await permission.refusal;
       if (refusal) return failure(refusal);
       const container = chosen

@@ -7,6 +7,7 @@ import { DEFAULT_WATCH } from '../../../src/domain/profile.js';
 import { type KeyedHash, openKeyedHash } from '../../../src/drift/snapshot/keyed-hash.js';
 import { getSharedClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
 import { createObjectReader, withShortTimeout } from '../../../src/kubernetes/reader.js';
+import { inRequestQueue } from '../../../src/kubernetes/throttle.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import { attach } from '../../../src/subject/attach.js';
 import type { SubjectNode } from '../../../src/subject/members.js';
@@ -87,7 +88,8 @@ export async function openInPods<P>(
     ...(own.hosts.size === 0 && { noHostReason: 'the nodes run in pods' }),
     contribution: contributePods(own.subject, () => ticketState),
     async observe(tier, signal, proving) {
-      const workloads = await watcher.read(tier === 'placement', signal);
+      const read = () => watcher.read(tier === 'placement', signal);
+      const workloads = await (tier === 'placement' ? read() : inRequestQueue('sample', read));
       const ownState = await own.observer.observe(tier, signal, proving);
       nodes = own.subject.nodes?.(ownState) ?? [];
       const state = { ...(ownState as object), ...toState(workloads) };

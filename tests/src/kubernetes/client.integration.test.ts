@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createKubernetesClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
-import { withInClusterDefaults } from '../../../src/kubernetes/credentials.js';
+import { createCredentialSource, withInClusterDefaults } from '../../../src/kubernetes/credentials.js';
 import { listObjects } from '../../../src/kubernetes/objects.js';
+import { getThrottle } from '../../../src/kubernetes/throttle.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 
 const TLS = join(packageRoot(), 'tests/fixtures/tls');
@@ -133,4 +134,16 @@ it('sends no read before `Retry-After` has passed', async () => {
   refusals.push('60');
   expect(await client.request({ path: '/' })).toMatchObject({ status: 429 });
   expect(await client.request({ path: '/other' })).toMatchObject({ status: 429 });
+});
+
+it('does not count the wait for a turn as the server being slow', async () => {
+  const client = connectAs({ token: 'a' });
+  const { server: url } = await createCredentialSource(
+    { kubeconfig: { file: client.location, context: 'test' } },
+    {},
+  ).get();
+  for (let turn = 0; turn < 250; turn++) void getThrottle(url)();
+  const canceled = client.request({ method: 'POST', path: '/', signal: AbortSignal.timeout(200) });
+  expect(await client.request({ path: '/', timeoutMs: 2_000 })).toMatchObject({ status: 200 });
+  expect(await canceled).toMatchObject({ status: null, sent: false });
 });
