@@ -128,15 +128,10 @@ function readChain(folder: string, depth = 1): Layer[] {
   return [...(pack.extends ? readChain(findFolder(pack.extends, folder), depth + 1) : []), { folder, pack }];
 }
 
-/** In Kubernetes, a pack's folder `pods` is laid over it. A shipped pack without one has commands only for hosts. */
-function addPodLayer({ folder, pack }: Layer): Layer[] {
-  const pods = join(folder, 'pods');
-  if (existsSync(join(pods, PACK_FILE)))
-    return [
-      { folder, pack },
-      { folder: pods, pack: readPack(pods) },
-    ];
-  return [{ folder, pack: dirname(folder) === packsFolder() ? { ...pack, exec: false } : pack }];
+/** In Kubernetes, a pack's folder `pods` is laid over it. */
+function addPodLayer(layer: Layer): Layer[] {
+  const folder = join(layer.folder, 'pods');
+  return existsSync(join(folder, PACK_FILE)) ? [layer, { folder, pack: readPack(folder) }] : [layer];
 }
 
 const matchUnit = ({ detects }: Pack, unit: string): PackParams | null => {

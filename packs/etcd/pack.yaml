@@ -22,6 +22,10 @@ snippets:
     voters=$({{pack.etcdctl}} member list {{pack.connection}} |
     awk -F ', ' '$5 != "" && $6 != "true" { print $5 }' | paste -sd , | grep .) &&
     ETCDCTL_ENDPOINTS=$voters {{pack.etcdctl}} defrag --command-timeout=2m {{pack.etcdctlFlags}}
+  recentLog: journalctl -q -o cat -u {{unit}} --since -70s
+  fatalErrors: |
+    tac | sed '/ready to serve client requests/,$d' | tac |
+      grep -iE 'panic|fatal|mismatch|bootstrapped|permanently removed|wal|snap|database|inconsisten' | tail -n 40 | cut -c 1-400
 access:
   checks: [alarms-unreadable, repairs-denied]
 unit: etcd
@@ -80,8 +84,7 @@ sources:
       run=$(systemctl show -p InvocationID {{unit}} | sed -n 's/^InvocationID=\(.\)/_SYSTEMD_INVOCATION_ID=\1/p')
       test -n "$run" || run=_PID=$(systemctl show -p ExecMainPID {{unit}} | cut -d = -f 2)
       log=$(journalctl -q -b -o cat -n 1000 "$run") && test -n "$log" &&
-        echo "$log" | tac | sed '/ready to serve client requests/,$d' | tac |
-        grep -iE 'panic|fatal|mismatch|bootstrapped|permanently removed|wal|snap|database|inconsisten' | tail -n 40 | cut -c 1-400
+        echo "$log" | {{pack.fatalErrors}}
   # `true` or `false`. The directory counts as empty only if it is the one that etcd is set up to use.
   has_data:
     readOnly: true

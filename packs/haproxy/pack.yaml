@@ -6,9 +6,10 @@ params:
   configFlags: -f {{pack.configFile}} # as in the unit
 snippets:
   findSocket: grep -m 1 -oP "^\s*stats\s+socket\s+(unix@)?\K/\S+
+  socket: $({{pack.findSocket}}" {{pack.configFile}})
   adminSocket: $({{pack.findSocket}}(?=[^#]*level admin)" {{pack.configFile}})
   show: |
-    socket=$({{pack.findSocket}}" {{pack.configFile}}) || { echo "found no stats socket in {{pack.configFile}}"; exit 127; }
+    socket={{pack.socket}} || { echo "found no stats socket in {{pack.configFile}}"; exit 127; }
     echo "Admin: $(grep -c "^[^#]*stats socket[^#]*level admin" {{pack.configFile}})"
     date "+Now: %s"; stat -Lc "Edited: %Y" {{pack.configFile}}
     echo "show info; show servers state; show stat" | socat -t 3 - "UNIX:$socket"
@@ -20,8 +21,9 @@ snippets:
       { code=$?; echo "$out" | tail -n 1; exit $code; }
   shows: show (info|stat|backend|pools|peers|resolvers|activity|table|servers (state|conn))( [A-Za-z0-9_.:-]+)*
   # It checks the statement itself, because the login user may run it as root.
-  showOne: head -n 1 | grep -Eix "{{pack.shows}}" | socat -t 3 - "UNIX:$({{pack.findSocket}}" {{pack.configFile}})"
+  showOne: head -n 1 | grep -Eix "{{pack.shows}}" | socat -t 3 - "UNIX:{{pack.socket}}"
   showScript: /usr/local/sbin/medic-haproxy-show
+  countProcesses: ps -o pid= -C haproxy | wc -l
 access:
   read: ["{{pack.reader}}", "{{pack.showScript}}", "/usr/sbin/haproxy -c {{pack.configFlags}}"]
   # Whoever can open the socket can take servers out, so the login user gets only a script that reads it.

@@ -18,6 +18,13 @@ snippets:
     done
     printf '%s\n' "$out"; exit $code
   replicaStatus: show /*M! all slaves */ /*!80000 replica */ status
+  mariadbAccounts: >-
+    json_value(priv, '$.account_locked') in ('1', 'true') locked, json_value(priv, '$.password_last_changed') changed,
+    nullif(json_value(priv, '$.password_lifetime'), -1) days from mysql.global_priv
+  mysqlAccounts: >-
+    account_locked = 'Y' locked, if(password_expired = 'Y', 0, unix_timestamp(password_last_changed)) changed,
+    password_lifetime days from mysql.user
+  logins: medic.login_expiry
 access:
   # Nothing is written to the binary log, because a replica without the plug-in would stop on it. The view hides password hashes.
   script: |
@@ -25,12 +32,10 @@ access:
     version=$(sql 'select version()')
     if [[ $version = *MariaDB* ]]; then
       plugin=unix_socket rights='binlog monitor, slave monitor'
-      accounts="json_value(priv, '$.account_locked') in ('1', 'true') locked, json_value(priv, '$.password_last_changed') changed,
-        nullif(json_value(priv, '$.password_lifetime'), -1) days from mysql.global_priv"
+      accounts="{{pack.mariadbAccounts}}"
     else
       plugin=auth_socket rights='replication client'
-      accounts="account_locked = 'Y' locked, if(password_expired = 'Y', 0, unix_timestamp(password_last_changed)) changed,
-        password_lifetime days from mysql.user"
+      accounts="{{pack.mysqlAccounts}}"
       if [ "$(sql 'select @@super_read_only')" = 1 ]; then
         trap "sql 'set global super_read_only = 1'" EXIT
         sql 'set global super_read_only = 0'
@@ -109,7 +114,7 @@ sources:
     command: |
       base=$({{pack.client}} -BNe 'select @@log_bin_basename') || exit
       echo "log_base:$base"
-      {{pack.client}} -BNe "select concat('expired:', coalesce(group_concat(user, '@', host), '')) from medic.login_expiry where locked is not true
+      {{pack.client}} -BNe "select concat('expired:', coalesce(group_concat(user, '@', host), '')) from {{pack.logins}} where locked is not true
           and unix_timestamp() - 86400e0 * nullif(coalesce(days, @@default_password_lifetime), 0) - changed between 0 and 604800;
         select concat('performance_schema_blocked:', coalesce(min(ip), '')) from performance_schema.host_cache
           where sum_connect_errors >= @@max_connect_errors and last_error_seen > now() - interval 1 hour having @@performance_schema or @@skip_name_resolve" 2>/dev/null
@@ -181,7 +186,7 @@ queries:
     command: |
       {{pack.client}} -Be "select user, host, locked, from_unixtime(nullif(changed, 0)) last_changed,
         coalesce(days, concat('default: ', @@default_password_lifetime)) lifetime_days, from_unixtime(if(changed = 0, 1,
-        changed + 86400 * nullif(coalesce(days, @@default_password_lifetime), 0))) expires, now() from medic.login_expiry limit 200"
+        changed + 86400 * nullif(coalesce(days, @@default_password_lifetime), 0))) expires, now() from {{pack.logins}} limit 200"
   # The server hides a table's definition from an account that may not read its rows.
   ids:
     description: The auto-increment columns that are closest to their limit, with their type and the table's size

@@ -30,6 +30,9 @@ type WorkloadObject = V1StatefulSet | V1Deployment | V1DaemonSet;
 const PACKS = [
   { name: 'nginx', image: /^nginx(-unprivileged)?$/, port: /(?<!443)$/ },
   { name: 'postgresql', image: /^postgres$/, port: /^5432$/ },
+  // These servers block an address that keeps probing their port.
+  { name: 'mysql', image: /^mysql$/, port: /^3306$/, omitsPort: true },
+  { name: 'mariadb', image: /^mariadb$/, port: /^3306$/, omitsPort: true },
 ];
 
 /** A container is matched by its command, then by its ports, then by its image. The first match wins. */
@@ -185,7 +188,7 @@ function draftService(
 ): KubernetesDraft {
   const { image = '', ports = [] } = listContainers(object)[0] ?? {};
   const port = ports.find(({ protocol = 'TCP' }) => protocol === 'TCP')?.containerPort;
-  const pack = port && PACKS.find((one) => one.image.test(getImageName(image)) && one.port.test(`${port}`));
+  const pack = PACKS.find((one) => port && one.image.test(getImageName(image)) && one.port.test(`${port}`));
   const mayVote = kind === 'statefulset';
   return {
     name: getName(object),
@@ -193,7 +196,7 @@ function draftService(
     workloads: [`${kind}/${getName(object)}`],
     lines: [
       ...(pack ? [`use: ${pack.name}`] : []),
-      ...(port === undefined ? [] : [`port: ${port}`]),
+      ...(port === undefined || pack?.omitsPort ? [] : [`port: ${port}`]),
       `# The minimum number of pods that must stay up during a repair.${mayVote ? ' Set here to a majority of the replicas.' : ''}`,
       `minUp: ${mayVote ? Math.floor(pods / 2) + 1 : Number(pods > 1)}`,
     ],

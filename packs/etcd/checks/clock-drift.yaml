@@ -6,7 +6,8 @@ sources:
   drift:
     readOnly: true
     every: 1m
-    command: journalctl -q -o cat -u {{unit}} --since -70s | grep -E 'clock difference against peer|high clock drift' | tail -n 40
+    command: >-
+      {{pack.recentLog}} | grep -E 'clock difference against peer|high clock drift' | tail -n 40
 when: >-
   drift != '' && size(distinct(drift.split('\n').map(line, line.extract(r'(?:against peer |"remote-peer-id":")(\w+)')))) >=
   sum(metrics.etcd_network_active_peers)

@@ -44,6 +44,7 @@ function open({ allowed = true, hangs = false } = {}) {
           body: method ? JSON.stringify({ status: { allowed } }) : '$(é)\n',
         }),
       },
+      async waitForTurn() {},
       async exec(request) {
         requests.push(request);
         if (hangs) return new Promise(() => {});
@@ -120,8 +121,11 @@ describe('a command in a pod', () => {
 it.each([
   ['nginx', { operations: { reload: { run: 'nginx -s reload' } } }],
   ['postgresql', { operations: { reload: { run: expect.stringMatching(/^psql -d/) } } }],
-  ['patroni', { exec: false }],
-  ['mysql', { exec: false }],
+  ['patroni', { operations: { reload: { run: expect.stringMatching(/^patronictl reload/) } } }],
+  ['haproxy', { operations: { validate: { run: 'haproxy -c -f /usr/local/etc/haproxy/haproxy.cfg' } } }],
+  ['etcd', { exec: { setup: expect.stringContaining('ETCD_ROOT_PASSWORD') } }],
+  ['mysql', { sql: expect.not.objectContaining({ free: expect.anything() }) }],
+  ['mariadb', { queries: { accounts: { command: expect.stringMatching(/^mariadb -uroot.*global_priv/s) } } }],
 ])('loads the pack %s for pods', async (use, expected) => {
   const entry = { name: 'a', use, environment: 'test', kubernetes: { namespace: 'a', workloads: ['deployment/a'] } };
   const [subject] = parseMedicConfig({

@@ -100,3 +100,10 @@ describe('drafting service configurations from a Kubernetes namespace', () => {
     ]);
   });
 });
+
+it.each(['mysql', 'mariadb'])('drafts the pack %s without a port to probe', (name) => {
+  const containers = [{ name, image: `${name}:lts`, ports: [{ containerPort: 3306 }] }];
+  const deployments = [{ spec: { selector: {}, template: { spec: { containers } } } }];
+  const [found] = draftKubernetesSubjects('db', { statefulSets: [], tidbClusters: [], deployments });
+  expect(found?.lines.filter((line) => /^(use|port):/.test(line))).toEqual([`use: ${name}`]);
+});
