@@ -63,6 +63,8 @@ export interface QuorumState {
   readonly groups: readonly Group[];
   readonly members: readonly Member[];
   readonly manager?: Manager;
+  /** The setting that says how many members a group needs, if the team chooses that. */
+  readonly minimumSetting?: string;
   /** Summary of the groups that are not listed in `groups`. Omitted if every group is listed. */
   readonly alike?: GroupSummary;
   /**

@@ -83,7 +83,9 @@ function describeNextAction(ticket: Ticket): string {
     return `Medic keeps monitoring but takes no action until the service recovers or ${taken.by} hands the ticket back.`;
   if (violations.length === 0) return describeQuietTicket(ticket);
   if (ticket.returned)
-    return 'Correct the file at its source first. Then deploy it, or have Medic repair the host again.';
+    return ticket.returned.path.startsWith('/')
+      ? 'Correct the file at its source first. Then deploy it, or have Medic repair the host again.'
+      : `Find what changes ${ticket.returned.path}, and correct it there. Then deploy it, or have Medic repair it again.`;
   // A check with a deadline fails in the same way once the deadline has passed, as for a disk that is now full.
   if (isAboutRisk(violations) && violations.some(({ risk }) => risk === 'deadline'))
     return 'Fix the cause. If you close the ticket instead, Medic opens a new one only if the check passes and later fails again.';

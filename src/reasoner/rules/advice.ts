@@ -48,15 +48,16 @@ export function writeAdvice<P>({ comparison, hypotheses, violations, changes }: 
     ...describeProcesses(comparison, topic, isUnexplained),
     ...(hasLeads && exit.length === 0 ? describeNewestError(comparison) : []),
     ...(hasLeads && changes ? [`Changed since ${comparison.node} was healthy: ${changes}.`] : []),
-    ...further.slice(0, 1).map(({ claim }) => `Medic also found: ${claim}.`),
   ];
-  if (observed.length === 0) return cause?.explainsOthers ? cause.advice : undefined;
+  const also = further.slice(0, 1).map(({ claim }) => `Medic also found: ${claim}.`);
+  if (observed.length + also.length === 0) return cause?.explainsOthers ? cause.advice : undefined;
   // The ticket lists the team's own advice by itself.
   const general =
     ending?.isFatal && !cause?.advice
       ? 'It will not stay up until that error is fixed.'
       : [cause, ...supported, ...sortBySeverity(violations)].find((one) => one?.advice && !one.isOwnAdvice)?.advice;
-  return [...observed, general ?? 'Start there.'].join(' ');
+  if (observed.length === 0 && general) return [general.replace(/\.?$/, '.'), ...also].join(' ');
+  return [...observed, ...also, general ?? 'Start there.'].join(' ');
 }
 
 /** @param isAboutDisk - Unless the failure is, only a file system that is full matters. */

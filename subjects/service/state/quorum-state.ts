@@ -19,6 +19,7 @@ export function buildQuorumState(state: ServiceState): QuorumState {
     ...buildGroups(state),
     ...(manager && { manager }),
     members: nodes.map((node) => toMember(state, node, nodesPerHost.get(node.hostname) === 1)),
+    minimumSetting: '`minUp` in medic.yaml or the pack (if unset, all nodes but one)',
     gap: null,
   };
 }

@@ -181,7 +181,7 @@ export function findRolloutBlock(
 
 /** The API server names each pod that it refuses, although that pod never exists. */
 export const omitRefusedPod = (message: string): string =>
-  message.replace(/pods? "[^"]*" is (forbidden|invalid): /i, '');
+  message.replace(/(create Pod \S+ in StatefulSet \S+ failed error: )?pods? "[^"]*" is (forbidden|invalid): /i, '');
 
 /** Returns the longest time until a failing probe makes the kubelet act. */
 function getProbeBudgetMs(probe: V1Probe | undefined): number {

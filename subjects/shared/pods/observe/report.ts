@@ -33,7 +33,11 @@ export async function buildPodReport(
 }
 
 /** The API server sorts events by name rather than by time, so all pages must be read to find the newest. */
-async function readEvents({ client, namespace }: Namespace, field: string, signal?: AbortSignal): Promise<PodEvent[]> {
+export async function readEvents(
+  { client, namespace }: Namespace,
+  field: string,
+  signal?: AbortSignal,
+): Promise<PodEvent[]> {
   const path = `${buildPath(namespace, 'events')}?fieldSelector=${encodeURIComponent(`involvedObject.${field}`)}`;
   const getTimeMs = ({ series, lastTimestamp, eventTime, metadata }: CoreV1Event) =>
     toMs(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp);

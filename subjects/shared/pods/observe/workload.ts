@@ -18,6 +18,7 @@ import {
 } from './objects.js';
 import { findRolloutBlock, type PodTimings } from './pod-health.js';
 import { createMissingPodTracker, summarizePod } from './pods.js';
+import { readEvents } from './report.js';
 import { chooseGoodRevision, diffTemplates, type RevisionHistory, readRevisions } from './revisions.js';
 import { createSignalReader } from './signals.js';
 
@@ -45,6 +46,23 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
   const readSignals = createSignalReader(deps);
   let history: (RevisionHistory & { readonly version: string }) | null = null;
   let configMaps: { readonly uses: readonly ConfigMapUse[]; readonly atMs: number } | null = null;
+  let refusal: { readonly reason?: string; readonly atMs: number } | null = null;
+
+  /** Only a Deployment's status says why its pods are refused. Other workloads say so in an event. */
+  async function explainMissing(pods: readonly Pod[], uid: string, { age, signal }: ReadOptions) {
+    const isMissing = (pod: Pod) => !pod.uid && pod.health.kind === 'stuck';
+    if (kind === 'deployment' || !pods.some(isMissing)) return pods;
+    if (!refusal || age === 'fresh' || now() - refusal.atMs >= timings.stableMs / 2) {
+      const events = await readEvents(deps, `uid=${uid}`, signal).catch(() => []);
+      // A refusal from before the latest creation has been overcome.
+      const created = events.find(({ reason }) => reason === 'SuccessfulCreate')?.at ?? '';
+      const failed = events.find(({ reason, at }) => reason === 'FailedCreate' && at >= created);
+      refusal = { reason: failed?.message.replace(/^(\(combined[^)]*\): )?(Error creating: )?/, ''), atMs: now() };
+    }
+    if (!refusal.reason) return pods;
+    const message = `${kind === 'statefulset' ? 'cannot be created' : 'cannot create pods'}: ${refusal.reason}`;
+    return pods.map((pod): Pod => (isMissing(pod) ? { ...pod, health: { kind: 'stuck', message } } : pod));
+  }
 
   async function getHistory(object: WorkloadObject, isForTicket: boolean, signal?: AbortSignal) {
     const version = [object.metadata?.uid, object.metadata?.generation, object.status?.observedGeneration].join();
@@ -74,8 +92,9 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     const shape = { ...ref, replicas, strategy: getUpdateStrategy(kind, object) };
     const existing = listed.filter((pod) => isMember(ref, pod)).map((pod) => summarizePod(pod, clock));
     const block = findRolloutBlock(object, existing, clock);
-    const pods = addMissingPods({ ...shape, block, firstOrdinal: ordinals?.start ?? 0 }, existing, clock);
+    const expected = addMissingPods({ ...shape, block, firstOrdinal: ordinals?.start ?? 0 }, existing, clock);
     const uid = object.metadata?.uid ?? '';
+    const pods = await explainMissing(expected, uid, options);
     const goodRevision = chooseGoodRevision(revisions, pods, memory.current().revisions[uid]);
     if (goodRevision && goodRevision !== memory.current().revisions[uid])
       await memory.update((old) => ({ ...old, revisions: { ...old.revisions, [uid]: goodRevision } }));

@@ -14,7 +14,8 @@ export const findUnsafeStart = (pod: Pod, { members }: QuorumState): string | un
 export function explainQuorumLoss(quorum: QuorumState, victims: readonly Target[]): string | null {
   const margin = findTightestMargin(quorum, victims);
   if (!margin || margin.spare >= 0) return null;
-  return `${margin.group} would have ${margin.live} of ${margin.voters} members live, and ${margin.need} are needed`;
+  const origin = quorum.minimumSetting ? `, according to ${quorum.minimumSetting}` : '';
+  return `${margin.group} would have ${margin.live} of ${margin.voters} members live, and ${margin.need} are needed${origin}`;
 }
 
 /**
@@ -45,7 +46,9 @@ export function explainUnsafeRollout(workload: Workload, quorum: QuorumState, re
       (isEarly ? getUnlistedReason(quorum, victims) : null) ??
       (victims.length > 0 ? explainQuorumLoss(isEarly ? quorum : repaired, victims) : null);
     const when = isEarly ? ' without waiting for the broken pod, because its podManagementPolicy is Parallel' : '';
-    if (why) return `${formatWorkload(workload)} would also restart ${pod.name}${when}: ${why}`;
+    const batch = Math.min(together, working.length);
+    const pace = batch > 1 ? ` (its update strategy lets ${batch} pods be unavailable at once)` : '';
+    if (why) return `${formatWorkload(workload)} would also restart ${pod.name}${when}${pace}: ${why}`;
   }
   return null;
 }

@@ -150,6 +150,7 @@ describe('raising a memory limit', () => {
       'Parallel',
     ],
     ['the controller would restart two pods together', rollingUpdate({ maxUnavailable: 2 }), 2, 'would also restart'],
+    ['that breaks the default minimum', rollingUpdate({ maxUnavailable: 2 }), undefined, '`minUp`'],
     ['that is set as a percentage', rollingUpdate({ maxUnavailable: '67%' }), 2, 'would also restart'],
     [
       'a percentage that rounds to none restarts one',

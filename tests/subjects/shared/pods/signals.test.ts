@@ -8,7 +8,7 @@ import { listCandidates } from '../../../../src/subject/diagnosis.js';
 import { openService } from '../../../../subjects/service/open.js';
 import { openInPods } from '../../../../subjects/shared/pods/open.js';
 import { ago, buildTemplate, crashing, MockCluster, NOW_MS, type PodOptions } from './mock-cluster.js';
-import { createDeps, decide, diagnose, listViolations } from './pod-subject.js';
+import { createDeps, decide, diagnose, listViolations, openWeb } from './pod-subject.js';
 
 const pod = (options: PodOptions = {}, hash = 'good'): PodOptions => ({
   container: { ports: [{ containerPort: 80 }] },
@@ -55,6 +55,24 @@ async function breakShop(change: Partial<Shop>, pods: Record<string, PodOptions>
   const state = await open.observer.observe('placement');
   return { shop, open, state, violations: listViolations(open, state), cause: (await diagnose(open, shop))[0] };
 }
+
+it.each([
+  [20, 'cannot be created: exceeded quota: pods'],
+  [5, 'has not been created'],
+])('explains the missing pod of a StatefulSet that last created one %d s ago', async (seconds, expected) => {
+  const cluster = new MockCluster({ 'web-0': {} });
+  const message = 'create Pod web-1 in StatefulSet web failed error: pods "web-1" is forbidden: exceeded quota: pods';
+  cluster.spec = { replicas: 2 };
+  cluster.events = [
+    { reason: 'FailedCreate', message, lastTimestamp: ago(10) },
+    { reason: 'SuccessfulCreate', lastTimestamp: ago(seconds) },
+  ];
+  let nowMs = NOW_MS;
+  const open = await openWeb(cluster, { deps: createDeps(() => nowMs) });
+  nowMs += 3_600_000;
+  const messages = listViolations(open, await open.observer.observe('vitals')).map((one) => one.message);
+  expect(messages).toContainEqual(expect.stringContaining(`pod web-1 ${expected}`));
+});
 
 describe('a Service', () => {
   const withPort = (targetPort: number | string) => ({ specs: { web: { ...WEB, ports: [{ port: 80, targetPort }] } } });
