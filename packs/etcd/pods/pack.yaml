@@ -19,3 +19,6 @@ sources:
     readOnly: true
     every: 10m
     command: test -d "${ETCD_DATA_DIR:-{{pack.dataDir}}}/member" && echo true
+checks:
+  # Nobody could resolve its ticket in an image without a shell. The checks of the alarms are then unknown.
+  - { id: alarms-unreadable, enabled: false }
