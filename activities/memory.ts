@@ -4,7 +4,7 @@ import type { NonDefaultSetting } from '../src/domain/diagnosis/memory.js';
 import { serializeCall } from '../src/domain/diagnosis/query.js';
 import { buildDiffCall, type Comparison } from '../src/domain/drift/comparison.js';
 import { describeFatalError } from '../src/domain/drift/recorded.js';
-import { getTicketSubject, instant } from '../src/domain/ids.js';
+import { getTicketSubject, instant, type TicketId } from '../src/domain/ids.js';
 import { fromStoredTicket } from '../src/domain/stored-keys.js';
 import { getTicketTarget, type Ticket } from '../src/domain/ticket/ticket.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
@@ -12,6 +12,8 @@ import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import { draftPlaybook } from '../src/playbooks/draft.js';
 import { saveDraft } from '../src/playbooks/folder.js';
 import type { MemoryActivities } from '../workflows/activity-contract.js';
+import type { DispatcherPort } from '../workflows/contract.js';
+import { findVisibleService } from './estate.js';
 import { observeRecovery } from './observe-recovery.js';
 import { withStorageErrors } from './storage-errors.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
@@ -20,22 +22,32 @@ export interface MemoryDeps {
   readonly subjectContexts: SubjectContexts;
   readonly knowledge: KnowledgeBase;
   readonly evidence: EvidenceStore;
+  /** Without `read`, the runbooks of an incident's effects are left out. */
+  readonly dispatcher?: Partial<Pick<DispatcherPort, 'read'>>;
   /** Does not throw if the service is not responding. */
   readonly settings: (subject: string) => Promise<readonly NonDefaultSetting[]>;
   readonly now: () => number;
 }
 
+const MAX_EFFECTS = 5;
+
 export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
   const { subjectContexts, knowledge, evidence, settings, now } = deps;
+  const readSymptoms = async (effect: TicketId) => {
+    const state = await deps.dispatcher?.read?.(getTicketSubject(effect)).catch(() => null);
+    return state?.tickets.find(({ id }) => id === effect)?.active ?? [];
+  };
   return {
-    async recall({ ticket, violations }) {
+    async recall({ ticket, violations, effects = [] }) {
       const subject = getTicketSubject(ticket);
       const context = getSubjectContext(subjectContexts, subject);
       const causes = context.subject.modes.map(({ id, title }) => ({ class: id, title }));
+      const visible = effects.filter((one) => findVisibleService(subjectContexts, subject, getTicketSubject(one)));
       const question = {
         subject,
         ticket,
         violations,
+        ofEffects: (await Promise.all(visible.slice(0, MAX_EFFECTS).map(readSymptoms))).flat(),
         causes,
         now: instant(now()),
         hasModel: context.reasoner.name !== 'rules',

@@ -145,7 +145,11 @@ export interface IncidentActivities {
 
 /** These are retried only a few times, so that an unreadable folder does not hold up a ticket. */
 export interface MemoryActivities {
-  recall(input: { readonly ticket: TicketId; readonly violations: readonly Violation[] }): Promise<RecalledKnowledge>;
+  recall(input: {
+    readonly ticket: TicketId;
+    readonly violations: readonly Violation[];
+    readonly effects?: readonly TicketId[];
+  }): Promise<RecalledKnowledge>;
   /** Reads what preceded a recovery, and drafts the post-mortem and a playbook. Manual edits to a draft are kept. */
   learn(input: {
     readonly ticket: StoredTicket;

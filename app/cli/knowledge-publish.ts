@@ -1,11 +1,17 @@
 import { resolve } from 'node:path';
 import { readSecret } from '../../src/config/secret-source.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { capitalise } from '../../src/domain/render/format-values.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { RATING_HEADING } from '../../src/domain/ticket/rating.js';
+import { openHomeStore } from '../../src/evidence/home.js';
+import { openRatings } from '../../src/evidence/ratings.js';
 import type { KnowledgeDocument } from '../../src/knowledge/document.js';
 import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { publishToConfluence } from '../../src/knowledge/publish/confluence.js';
 import { publishOnBranch } from '../../src/knowledge/publish/git-branch.js';
 import type { PublishResult } from '../../src/knowledge/publish/publication.js';
+import { findDocumentRating } from '../../src/knowledge/rated.js';
 import { listUncitedClaims } from '../../src/knowledge/review.js';
 import { writeUserFile } from '../../src/knowledge/write-user-file.js';
 import { loadMedicConfig } from '../config/medic.js';
@@ -29,10 +35,15 @@ export interface PublishOptions extends CliOptions {
 export async function publishKnowledge(name: string, options: PublishOptions, screen: Screen): Promise<number> {
   const { folder } = await openKnowledge(options);
   // Only the knowledge folder's own documents can be published.
-  const knowledge = createKnowledgeBase(async () => folder);
-  const document = findDocument((await knowledge.read()).documents, name);
+  const knowledge = createKnowledgeBase(async () => folder, {
+    ratings: openRatings(openHomeStore(resolve(options.home))),
+  });
+  const { documents, ratings } = await knowledge.read();
+  const document = findDocument(documents, name);
   assertClaimsHaveEvidence(document);
-  const published = await publish(document, { ...options, folder });
+  const rating = findDocumentRating(document, ratings);
+  const body = document.body + (rating ? `${RATING_HEADING}${escapeMarkdown(capitalise(rating.text))}\n` : '');
+  const published = await publish({ ...document, body }, { ...options, folder });
   if (options.json) printJson(screen, 'knowledge-published', { name: document.name, to: options.to, ...published });
   else screen.out(`${published.where}: ${published.note}`);
   return EXIT.ok;

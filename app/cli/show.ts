@@ -7,7 +7,7 @@ import { type SummaryContext, summariseTicket } from '../../src/domain/summary/s
 import { formatAge } from '../../src/domain/text/age.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { buildRatingSections, type Rating } from '../../src/domain/ticket/rating.js';
-import { describeStatus } from '../../src/domain/ticket/status.js';
+import { describeStatus, toHeadingStatus } from '../../src/domain/ticket/status.js';
 import {
   describeRemainingSteps,
   STUCK_ADVICE,
@@ -127,7 +127,12 @@ export function printTicket(view: TicketView, screen: Screen): void {
 function formatStatusLine(view: TicketView): string {
   const { ticket, now } = view;
   const opened = `opened ${formatAge(now - Date.parse(ticket.openedAt))} ago`;
-  const facts = [describeStatus(ticket).toUpperCase(), ticket.severity, opened, ...describeWait(view)];
+  const facts = [
+    toHeadingStatus(describeStatus(ticket), ticket.recovery).toUpperCase(),
+    ticket.severity,
+    opened,
+    ...describeWait(view),
+  ];
   return `${ticket.id}  ${facts.join(GAP)}`;
 }
 

@@ -1,5 +1,5 @@
 import type { Button, KnownBlock } from '@slack/web-api';
-import { describeRequiredApprovers } from '../../src/domain/approval/approval.js';
+import { describeRequiredApprovers, isOnlyAdvice } from '../../src/domain/approval/approval.js';
 import {
   buildPlanSections,
   buildRationaleSections,
@@ -23,7 +23,7 @@ import {
   VERDICT_LABELS,
   VERDICTS,
 } from '../../src/domain/ticket/rating.js';
-import { describeStatus } from '../../src/domain/ticket/status.js';
+import { describeStatus, toHeadingStatus } from '../../src/domain/ticket/status.js';
 import type { PendingProposal, Ticket } from '../../src/domain/ticket/ticket.js';
 import { getDiagnosisId } from '../../src/evidence/ratings.js';
 import { truncate } from '../../src/notify/slack.js';
@@ -68,7 +68,8 @@ export function buildTicketMessage(ticket: Ticket, url: string | undefined, rati
   const sections = sanitizeForDisplay(
     open ? buildCardSections(ticket, open) : buildOverview(ticket).map(withCommandNameInSection),
   );
-  const heading = `${ticket.id} · ${describeStatus({ ...ticket, ...getIncidentFields(ticket) }).toUpperCase()} · ${ticket.severity}`;
+  const status = toHeadingStatus(describeStatus({ ...ticket, ...getIncidentFields(ticket) }), ticket.recovery);
+  const heading = `${ticket.id} · ${status.toUpperCase()} · ${ticket.severity}`;
   const render = (shown: readonly Section[], buttons: readonly Button[]): SlackMessage => ({
     text: buildSummary(`${heading}: ${sanitizeForDisplay(getHeadline(ticket))}`),
     blocks: [
@@ -78,7 +79,10 @@ export function buildTicketMessage(ticket: Ticket, url: string | undefined, rati
       buildFooter(ticket),
     ],
   });
-  const full = render(sections, open ? [buildApproveButton(open), buildDenyButton(open)] : []);
+  const full = render(
+    sections,
+    open ? [...(isOnlyAdvice(open.need) ? [] : [buildApproveButton(open)]), buildDenyButton(open)] : [],
+  );
   const short = render([...shorten(sections), describeOmission(ticket)], open ? [buildDenyButton(open)] : []);
   // The rating is left out if it does not fit, so that it never costs a plan its Approve button.
   const addRating = (message: SlackMessage): SlackMessage => {

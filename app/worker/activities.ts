@@ -99,7 +99,8 @@ interface DiagnosisDeps
   extends Pick<ActivityDeps, 'settings' | 'client' | 'subjectContexts' | 'evidence' | 'archive' | 'secrets' | 'now'>,
     Pick<ActivityDeps, 'getConfig' | 'getKnowledgeFolder'>,
     Partial<Pick<ActivityDeps, 'health' | 'log' | 'metrics' | 'agents' | 'settingsTracker' | 'areTicketsLate'>> {
-  readonly dispatcher: Pick<DispatcherPort, 'listOpenTickets' | 'countRecentRuns'>;
+  readonly dispatcher: Pick<DispatcherPort, 'listOpenTickets' | 'countRecentRuns'> &
+    Partial<Pick<DispatcherPort, 'read'>>;
   /** Overrides the autonomy of every service. */
   readonly autonomy?: 'observe';
 }
@@ -176,6 +177,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
       fetchHistory: (workflowId, run) => fetchHistoryText(client, workflowId, run),
     }),
     ...createMemoryActivities({
+      dispatcher,
       subjectContexts,
       now,
       evidence,

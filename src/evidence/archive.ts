@@ -8,6 +8,7 @@ import { toStoredTicket } from '../domain/stored-keys.js';
 import type { TicketGraph } from '../domain/summary/graph.js';
 import { isInquiry } from '../domain/ticket/inquiry.js';
 import { isClosed, type Phase } from '../domain/ticket/phases.js';
+import { addRatingToReport } from '../domain/ticket/rating.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
 import { withCommandName } from '../util/command-name.js';
@@ -84,6 +85,7 @@ const EARLIER_RUNS_FOLDER = `${TICKETS_FOLDER}/earlier`;
 /** Stores `tickets/<subject>-<n>.json` (the full record) and `<subject>-<n>.md` (the report). */
 export function createArchive({ home }: { readonly home: string }): Archive {
   const objects = openHomeStore(home);
+  const ratings = openRatings(objects);
 
   async function keepEarlier(before: ArchiveRecord): Promise<void> {
     const { id } = before.ticket;
@@ -111,7 +113,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
   /** Writes the record last, so that a reader who finds the record also finds the report. */
   async function write(name: string, archived: ArchivedTicket): Promise<void> {
-    await objects.write(`${name}.md`, withCommandName(archived.report));
+    const rating = await ratings.read(archived.ticket).catch(() => null);
+    await objects.write(`${name}.md`, addRatingToReport(withCommandName(archived.report), rating));
     await objects.write(`${name}.json`, await toRecord(archived));
   }
 
@@ -135,7 +138,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   const ids = async () => sortTicketIds(await allIds());
 
   return {
-    ratings: openRatings(objects),
+    ratings,
 
     // Run saves one at a time, because each save reads the existing record and relies on it not changing. Two saves can
     // be requested at once if a ticket ends while its handoff is still being saved.

@@ -4,6 +4,7 @@ import { MedicError } from '../domain/errors.js';
 import type { TicketId } from '../domain/ids.js';
 import type { KnownSecrets } from '../domain/text/clean.js';
 import {
+  addRatingToReport,
   buildRating,
   getDiagnosisKey,
   type RatedDiagnosis,
@@ -51,6 +52,13 @@ export function openRatings(objects: ObjectStore): Ratings {
     return count;
   }
 
+  /** The report is only a copy, so the rating stands even if this fails. */
+  async function updateReport(rating: Rating): Promise<void> {
+    const name = `tickets/${rating.ticket.replace('/', '-')}.md`;
+    const report = await objects.read(name);
+    if (report) await objects.write(name, addRatingToReport(String(report), rating));
+  }
+
   return {
     async read({ id, openedAt }) {
       const version = await countVersions(id);
@@ -72,7 +80,8 @@ export function openRatings(objects: ObjectStore): Ratings {
     async save(rating) {
       const { ticket } = rating;
       for (let version = 1 + (await countVersions(ticket)); version <= MAX_VERSIONS; version += 1)
-        if (await objects.create(getName(ticket, version), JSON.stringify(rating))) return;
+        if (await objects.create(getName(ticket, version), JSON.stringify(rating)))
+          return updateReport(rating).catch(() => {});
       throw new MedicError(
         'MEDIC_RATING_REFUSED',
         `${ticket} has been rated ${MAX_VERSIONS} times, which is the limit`,

@@ -28,6 +28,8 @@ export interface RecallQuery {
   /** The ticket that asks. If it was reopened, its own post-mortem is no earlier incident. */
   readonly ticket?: string;
   readonly violations: readonly Violation[];
+  /** The symptoms of the incident's other tickets, which count only for the runbooks that they name. */
+  readonly ofEffects?: readonly Violation[];
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   readonly now: Instant;
   /** Set if a model investigates. Unlike the rules, it can read documents. */
@@ -42,7 +44,7 @@ export interface KnowledgeIndex {
 }
 
 const MAX_HITS = 5;
-const MAX_RUNBOOKS = 2;
+const MAX_RUNBOOKS = 3;
 /** Each lookup compares every document, and a ticket can have hundreds of alerts. */
 const MAX_LOOKUPS = 20;
 const MAX_ABOUT_LENGTH = 160;
@@ -123,7 +125,9 @@ function findMatches(
 
 /** The most severe symptom comes first. If an alert's link finds nothing, a document with the alert's name is used. */
 function findNamedRunbooks({ documents, complaints }: KnowledgeIndex, question: RecallQuery): NamedRunbook[] {
-  const naming = sortBySeverity(question.violations).filter(({ alert, runbook }) => alert || runbook);
+  const naming = [question.violations, question.ofEffects ?? []]
+    .flatMap((some) => sortBySeverity(some))
+    .filter(({ alert, runbook }) => alert || runbook);
   const distinct = groupBy(naming, ({ invariant, alert }) => `${invariant} ${alert?.runbook}`);
   const all = [...distinct.values()].slice(0, MAX_LOOKUPS).flatMap((group): NamedRunbook[] => {
     const { alert, runbook = alert?.runbook, invariant, target, message } = group[0] as Violation;

@@ -37,12 +37,18 @@ function tokenizeQuery(text: string): string[] {
   return kept.length > 0 ? kept : words;
 }
 
+/** A metric with its value or labels, as in `db.read_only = 1`. The parts of its name match by chance. */
+const METRIC = /(?<![\w.:])(?=\w{1,100}[._:])[\w.:]{2,200}\w(?= ?[=<>{[]| != )/g;
+
 /** Lists the words that say what went wrong. `names` only say where, and short numbers match by chance. */
 export function listSpecificWords(text: string, names: readonly string[]): string[] {
   const places = new Set(tokenize(names.join(' ').toLowerCase()));
   const isCommon = (word: string) =>
     [STOP_WORDS, COMMON_WORDS, places].some((words) => words.has(word) || words.has(word.replace(/s$/, '')));
-  return [...new Set(tokenize(text.toLowerCase()))].filter((word) => !isCommon(word) && !/^\d{0,2}[a-z]?$/.test(word));
+  const lower = text.toLowerCase();
+  return [...new Set([...tokenize(lower.replace(METRIC, ' ')), ...(lower.match(METRIC) ?? [])])].filter(
+    (word) => !isCommon(word) && !/^\d{0,2}[a-z]?$/.test(word),
+  );
 }
 
 /** A fast pre-filter. It accepts every term that the search could match, with a few false positives. */

@@ -13,7 +13,7 @@ import { buildDiffCall, type Difference, getDifferenceKey, parseComparisonBody }
 import type { ObservedRecovery } from '../domain/drift/recovery.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { MASK } from '../domain/text/redact.js';
-import type { Ticket } from '../domain/ticket/ticket.js';
+import { listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
 import { getCauseClass } from '../drift/rules/describe.js';
 import { isActivation } from '../drift/rules/plan.js';
 import { parseState, type ServiceDefinition } from '../subject/definition.js';
@@ -80,8 +80,10 @@ async function draftFromRecovery(
   const wasProposed = ticket.proposals.at(-1)?.playbook !== undefined && compareWithRecovery({ ticket }) === 'same';
   if (wasProposed) return null;
   const recovered = nodes.find(({ service, node }) => service === ticket.subject && node === steps[0]?.target);
-  const node = recovered && (await findNode(ticket, recovered.node, deps));
-  if (!recovered || !node || steps.some(({ service, target }) => service || target !== node.name))
+  const pod = listAllViolations(ticket).find(({ target }) => target && recovered?.members?.includes(target))?.target;
+  const node = recovered && (await findNode(ticket, pod ?? recovered.node, deps));
+  if (recovered?.members && !node) return unsuitable('a playbook applies to a failing pod, and no check named one');
+  if (!recovered || !node || steps.some(({ service, target }) => service || target !== recovered.node))
     return unsuitable('the observed changes are not all on one node of this service');
   const changes = steps.map(({ change }) => change);
   if (changes.some(({ kind }) => kind === 'signal-process')) return SIGNALS_PROCESS;
@@ -89,7 +91,7 @@ async function draftFromRecovery(
   const during = first ? parseComparisonBody(await deps.readBody(first)) : null;
   if (during?.differences.some(({ movedTo }) => movedTo) && changes.some(({ kind }) => kind === 'create-directory'))
     return unsuitable('a directory may have been moved back, and the steps would create an empty one');
-  const fault = findObservedFault(recovered, during);
+  const fault = findObservedFault({ ...recovered, node: node.name }, during);
   if (!fault || changes.every(isActivation))
     return unsuitable('nothing that changed tells this fault from another with the same symptom');
   const { lead, ...test } = fault;
@@ -99,9 +101,13 @@ async function draftFromRecovery(
 }
 
 async function findNode(ticket: Ticket, target: string, deps: DraftDeps): Promise<SubjectNode | undefined> {
-  const state = ticket.evidence.findLast(({ call, host }) => call === null && host === 'picture');
-  const nodes = state ? deps.subject.nodes?.(parseState(deps.subject, await deps.readBody(state))) : [];
-  return nodes?.find(({ name }) => name === target);
+  // A pod that was replaced is only in the earlier states.
+  for (const state of ticket.evidence.filter(({ call, host }) => call === null && host === 'picture').reverse()) {
+    const nodes = deps.subject.nodes?.(parseState(deps.subject, await deps.readBody(state)));
+    const node = nodes?.find(({ name }) => name === target);
+    if (node) return node;
+  }
+  return undefined;
 }
 
 const listComparisons = ({ evidence }: Ticket, node: string): Evidence[] =>

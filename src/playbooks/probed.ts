@@ -51,7 +51,7 @@ export function getDifferenceValues(difference: Difference, changes: readonly Ch
 
 /** Lists the current value or, for a file, the trimmed lines that only the current version has. */
 export function listFaultyValues({ kind, current, hunks = [] }: Difference): readonly string[] {
-  if (kind !== 'file') return current === null ? [] : [current];
+  if (kind !== 'file' && !(kind === 'object' && hunks.length > 0)) return current === null ? [] : [current];
   return hunks.flatMap((hunk) => {
     const healthy = new Set(hunk.healthy.map((line) => line.trim()));
     return hunk.current.map((line) => line.trim()).filter((line) => !isInert(line) && !healthy.has(line));

@@ -51,7 +51,7 @@ export interface ApprovalRequest {
 /** Determines who must approve a request. No one can approve it if the service is in observe-only mode. */
 export function getApprovalRequirement(authority: Authority, approvalRequest: ApprovalRequest): ApprovalRequirement {
   const people = getTwoApproverReason(approvalRequest) === null ? 1 : 2;
-  if (approvalRequest.autonomy === 'observe') return { people, unsigned: false, who: [] };
+  if (approvalRequest.autonomy === 'observe') return { people, unsigned: false, who: [], isObserveOnly: true };
   const unsigned = people === 1 && isCoveredByGrants([getAnonymousGrant(authority, approvalRequest)], approvalRequest);
   const who = authority.people.filter((person) => isCoveredByGrants(listGrants(authority, person), approvalRequest));
   return { people, unsigned, who: who.map(({ name }) => name) };

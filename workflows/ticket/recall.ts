@@ -1,5 +1,6 @@
 import { EMPTY_KNOWLEDGE, isKnowledgeEmpty } from '../../src/domain/diagnosis/memory.js';
 import { toStoredTicket } from '../../src/domain/stored-keys.js';
+import { listWaitingEffects } from '../../src/domain/summary/incident.js';
 import { catchActivityFailure, memoryActivities } from '../activity-options.js';
 import { hasPatch } from '../patches.js';
 import type { TicketRun } from './run.js';
@@ -8,6 +9,7 @@ import type { TicketRun } from './run.js';
 export async function recallPastIncidents(run: TicketRun): Promise<void> {
   if (!hasPatch('remembers')) return;
   const { id: ticket, violations } = run.ticket;
+  run.recalledFor = listNamingSymptoms(run);
   const recalled = await catchActivityFailure(
     memoryActivities.recall.executeWithOptions({ summary: 'search past incidents and runbooks' }, [
       { ticket, violations },
@@ -18,6 +20,25 @@ export async function recallPastIncidents(run: TicketRun): Promise<void> {
   const hasNotes = !isKnowledgeEmpty(memory);
   if (hasNotes || memory.runbooks || memory.isSearchable) run.updateState({ memory });
   if (hasNotes) run.recordEvent({ type: 'recalled', memory });
+}
+
+const listNamingSymptoms = ({ ticket }: TicketRun): string[] =>
+  ticket.violations.flatMap(({ alert, runbook, fingerprint }) => (alert || runbook ? fingerprint : []));
+
+/** Looks up the runbooks of symptoms and effects that joined later. */
+export async function recallNewRunbooks(run: TicketRun): Promise<void> {
+  const { id: ticket, violations, memory } = run.ticket;
+  const effects = listWaitingEffects(run.ticket).map((one) => one.ticket);
+  const sources = [...listNamingSymptoms(run), ...effects];
+  if (!memory || sources.every((one) => run.recalledFor.includes(one))) return;
+  run.recalledFor = sources;
+  const recalled = await catchActivityFailure(
+    memoryActivities.recall.executeWithOptions({ summary: 'look up the runbooks of new symptoms' }, [
+      { ticket, violations, effects },
+    ]),
+  );
+  const runbooks = recalled.ok && recalled.value.runbooks;
+  if (runbooks) run.updateState({ memory: { ...memory, runbooks } });
 }
 
 /** Drafts the post-mortem and a playbook for a finished ticket. An operator edits them, and later tickets use them. */

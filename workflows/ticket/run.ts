@@ -49,6 +49,8 @@ export class TicketRun {
   readonly gateNews = new Set<GateNews['what']>();
   /** What the gate was last told about the ticket, as JSON. */
   presence = '';
+  /** The symptoms and effects whose runbooks have been looked up. */
+  recalledFor: readonly string[] = [];
   /** A service whose ticket is about to open, and may lead this one. */
   expected: string | undefined;
   /** The lead that the timeline last named. */

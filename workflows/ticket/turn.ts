@@ -32,6 +32,7 @@ import { canVerifyAgain, verifyAgain } from './late-recovery.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
 import { draftProposal } from './propose.js';
 import { runQueries } from './query.js';
+import { recallNewRunbooks } from './recall.js';
 import { startRecoveryCheck } from './recovery.js';
 import { askAboutRestart, recordRestart } from './restart.js';
 import type { TicketRun } from './run.js';
@@ -54,10 +55,12 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
   if (observation.broken.length === 0 && !isAwaitingAlerts(run.ticket) && canVerifyAgain(run)) return verifyAgain(run);
   if (hasPatch('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
-  const runbooks = listRunbookQueries(run.ticket.memory?.runbooks ?? [], listCurrentEvidence(run.ticket));
-  if (runbooks.length > 0) await runInitialQueries(run, runbooks);
   if (isPlaceOutdated(run)) await updatePlace(run);
   if (run.ticket.incident?.lead) return;
+  // Older histories never have `isSearchable`, so they need no patch.
+  if (run.ticket.memory?.isSearchable) await recallNewRunbooks(run);
+  const runbooks = listRunbookQueries(run.ticket.memory?.runbooks ?? [], listCurrentEvidence(run.ticket));
+  if (runbooks.length > 0) await runInitialQueries(run, runbooks);
   const seen: TurnObservation = { observation, others };
   // Mark any advice sent with `medic ticket hint` as handled, because the model or the rules are about to read it. A new hint
   // withdraws the pending proposal, so an unmarked hint would withdraw the very proposal that it led to.

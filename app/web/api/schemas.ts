@@ -93,9 +93,18 @@ const Card = named(
         .object({
           people: z.number(),
           unsigned: z.boolean(),
+          isObserveOnly: z.literal(true).optional(),
           who: Lines,
           services: z
-            .array(z.object({ service: z.string(), people: z.number(), unsigned: z.boolean(), who: Lines }))
+            .array(
+              z.object({
+                service: z.string(),
+                people: z.number(),
+                unsigned: z.boolean(),
+                who: Lines,
+                isObserveOnly: z.literal(true).optional(),
+              }),
+            )
             .optional()
             .describe('What each service requires, if the plan touches several.'),
         })

@@ -1,5 +1,5 @@
 import { html } from 'hono/html';
-import { describeRequiredApprovers } from '../../../src/domain/approval/approval.js';
+import { describeRequiredApprovers, isOnlyAdvice } from '../../../src/domain/approval/approval.js';
 import type { ManualStep } from '../../../src/domain/approval/proposal.js';
 import { startSentence } from '../../../src/domain/render/format-values.js';
 import type { Note } from '../../../src/domain/summary/notes.js';
@@ -72,7 +72,8 @@ function renderAnswerForm({ ticket, canReadHints, structuredSummary }: TicketDet
   const hasSigner = viewer.signers.length > 0;
   // Always require a signature from a person who logged in with a passkey, so that the audit log proves who approved.
   const isSigned = approvers?.unsigned === false || viewer.caller.kind === 'passkey';
-  const canApprove = !isSigned || hasSigner;
+  const isAdvice = isOnlyAdvice(approvers);
+  const canApprove = !isAdvice && (!isSigned || hasSigner);
   // Without a login, only a signature tells the audit log who denied a plan.
   const isDenialSigned = viewer.caller.kind === 'local' && hasSigner;
   // On a phone, the buttons stay on the screen, unless the approver must first scroll past a free-form command or a note.
@@ -85,13 +86,13 @@ function renderAnswerForm({ ticket, canReadHints, structuredSummary }: TicketDet
 ${isDenialSigned && html`<button class="btn btn-plain btn-sm" name="answer" value="deny" formnovalidate>Deny without a passkey</button>`}`;
   return html`<form id="answer" data-api="${getTicketPath(ticket)}/decision" data-key="${proposal} ${basisHash} ${approvedBy.length} ${viewer.signers.join(' ')}">
 <input type="hidden" name="proposal" value="${proposal}"><input type="hidden" name="basisHash" value="${basisHash}">
-${approvers && approvers.people > 1 && html`<p class="note">${approvedBy.length > 0 ? `Approved by ${approvedBy.join(' and ')}: ${approvedBy.length} of ${approvers.people}.` : `Needs ${describeRequiredApprovers(approvers)}.`}</p>`}
+${!isAdvice && approvers && approvers.people > 1 && html`<p class="note">${approvedBy.length > 0 ? `Approved by ${approvedBy.join(' and ')}: ${approvedBy.length} of ${approvers.people}.` : `Needs ${describeRequiredApprovers(approvers)}.`}</p>`}
 ${hasSigner && (isSigned || isDenialSigned) && renderSignerField(viewer)}
 ${isIrreversible && html`<label class="form-check my-2"><input class="form-check-input" type="checkbox" required>I understand that this plan cannot be rolled back.</label>`}
-${!canApprove && renderEnrolmentHelp()}
+${isAdvice ? html`<p class="note">${structuredSummary.request?.next}</p>` : !canApprove && renderEnrolmentHelp()}
 <div class="answers ${isPinned && 'pinned'}">
 ${canApprove && html`<button class="btn btn-success flex-grow-1" name="answer" value="approve" ${isSigned && 'data-signed'}>${isSigned ? 'Approve with passkey' : 'Approve'}</button>`}
-${!canApprove && html`<button class="btn btn-success flex-grow-1" disabled>Approve needs a passkey</button>`}
+${!canApprove && !isAdvice && html`<button class="btn btn-success flex-grow-1" disabled>Approve needs a passkey</button>`}
 <button class="btn btn-plain" name="answer" value="deny" formnovalidate ${isDenialSigned && 'data-signed'}>Deny</button>
 </div>
 ${renderFold('answer-note', 'Add a note', note)}

@@ -5,6 +5,7 @@ import type { NodeStatus } from '../../../src/domain/monitor/health.js';
 import { formatUtcTime } from '../../../src/domain/render/format-time.js';
 import { describeApprovers } from '../../../src/domain/summary/outcome.js';
 import { formatAge } from '../../../src/domain/text/age.js';
+import { toHeadingStatus } from '../../../src/domain/ticket/status.js';
 import { MEDIC, withCommandName } from '../../../src/util/command-name.js';
 import type { TicketDetail, TicketSummary } from '../api/schemas.js';
 import { getSubjectPath, getTicketPath } from '../links.js';
@@ -47,7 +48,7 @@ export function renderTicketPage({ detail, staleSince, nodes }: TicketView, view
   return renderPage(
     { title: `${ticket} ${status}`, viewer, section: 'Tickets', isLive: true },
     html`${staleSince !== null && renderStaleNotice(viewer.now - staleSince)}
-<header id="heading" class="mb-3">${renderHeading(detail, viewer, describeWait(detail, viewer))}${renderTicketImpact(detail, viewer)}${detail.card?.isIrreversible && html`<p class="bad fw-semibold mb-0">The plan below cannot be rolled back.</p>`}</header>
+<header id="heading" class="mb-3">${renderHeading({ ...detail, status: toHeadingStatus(status, summary.outcome?.observed) }, viewer, describeWait(detail, viewer))}${renderTicketImpact(detail, viewer)}${detail.card?.isIrreversible && html`<p class="bad fw-semibold mb-0">The plan below cannot be rolled back.</p>`}</header>
 ${summary.stages.length > 0 && html`<ol class="stages">${summary.stages.map(({ text, state }) => html`<li class="${state}" ${state === 'current' && html`aria-current="step"`}>${text}</li>`)}</ol>`}
 <div id="columns" class="columns" ${isWaiting && 'data-waiting'}>
 <div class="stack">
@@ -100,7 +101,7 @@ function renderNow(detail: TicketDetail, viewer: Viewer): Html {
     const doing = verification && detail.phase === 'verifying' ? verification : `Waiting for ${detail.waitsFor}.`;
     return renderCard(
       'Medic is working on it',
-      html`<p class="mb-0">${renderSentence(doing)}</p>${renderNotes(notes)}`,
+      html`<p class="mb-0">${renderSentence(doing)}</p>${renderRunbooks(detail)}${renderNotes(notes)}`,
     );
   }
   return renderCard(

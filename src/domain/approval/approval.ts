@@ -49,17 +49,28 @@ export interface ApprovalRequirement {
   readonly unsigned: boolean;
   /** Names of the people whose signed approvals count. */
   readonly who: readonly string[];
+  readonly isObserveOnly?: true;
   /** For a plan that touches several services, what each of them requires. `people` is then a lower bound. */
   readonly services?: readonly (ApprovalRequirement & { readonly service: string })[];
 }
+
+export const isOnlyAdvice = (need?: ApprovalRequirement | null): boolean =>
+  [need, ...(need?.services ?? [])].some((one) => one?.isObserveOnly);
 
 export const hasEnoughApprovers = ({ people, unsigned, who, services }: ApprovalRequirement): boolean =>
   services?.every(hasEnoughApprovers) ?? (unsigned || who.length >= people);
 
 /** Describes who must approve, such as `two people (eligible: ana, ben, eva)` or `anyone, no signature needed`. */
-export function describeRequiredApprovers({ people, unsigned, who, services = [] }: ApprovalRequirement): string {
+export function describeRequiredApprovers({
+  people,
+  unsigned,
+  who,
+  isObserveOnly,
+  services = [],
+}: ApprovalRequirement): string {
   if (new Set(services.map(describeRequiredApprovers)).size > 1)
     return services.map((need) => `${describeRequiredApprovers(need)} for ${need.service}`).join(', and ');
+  if (isObserveOnly || services[0]?.isObserveOnly) return 'no one, in observe-only mode';
   if (unsigned) return 'anyone, no signature needed';
   const count = people === 2 ? 'two people' : 'one person';
   if (who.length === 0) return `${count}, but medic.yaml lists no eligible approver`;

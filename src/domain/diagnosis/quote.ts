@@ -33,8 +33,9 @@ export function pickQuote(message: string): string {
   return shortenQuote(reason.replace(/^([^"]*?)\\?"$/, '$1'));
 }
 
-/** Quotes each line of a short passage, without the prefixes. */
-export const quoteLines = (lines: string): string => lines.split('\n').slice(0, 3).map(pickQuote).join(' ');
+/** Quotes each distinct line of a short passage, without the prefixes. */
+export const quoteLines = (lines: string): string =>
+  [...new Set(lines.split('\n').slice(0, 3).map(pickQuote))].join(' ');
 
 /** Cuts at the end of a word, and adds no ellipsis, so that the quote stays exact. */
 export const shortenQuote = (words: string): string =>

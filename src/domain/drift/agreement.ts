@@ -4,10 +4,7 @@ import type { PastProposal } from '../diagnosis/reasoner-input.js';
 import type { Ticket } from '../ticket/ticket.js';
 import type { TimelineEvent } from '../ticket/timeline.js';
 import { type Difference, EXISTENCE_KINDS, type FactKind } from './comparison.js';
-import type { NodeRecovery, UnitEvent } from './recovery.js';
-
-/** How a plan that did not run compares with what was done instead. It never counts as a verified repair. */
-export type Agreement = 'same' | 'partly' | 'different';
+import { type Agreement, isRolloutRestart, type NodeRecovery, type UnitEvent } from './recovery.js';
 
 interface TicketRecord {
   readonly ticket: Ticket;
@@ -33,8 +30,12 @@ export function compareWithRecovery(record: TicketRecord): Agreement | undefined
   if (!recovery) return undefined;
   const done = recovery.nodes.flatMap((node) => listObserved(node).map((effect) => locate(effect, node)));
   const planned: Effect[] = [];
-  for (const { service = subject, target, change } of listUnrunSteps(record)) {
-    const node = recovery.nodes.find((one) => one.service === service && one.node === target);
+  const steps = listUnrunSteps(record);
+  for (const { service = subject, target, action, change } of steps) {
+    const node = recovery.nodes.find(
+      (one) => one.service === service && (one.node === target || one.members?.includes(target)),
+    );
+    if (action && node?.restores?.[action] && steps.length === 1) return node.restores[action];
     const effect = node?.brokenAt && change && getEffect(change, node);
     if (!node || !effect) return undefined;
     const located = locate(effect, node);
@@ -98,25 +99,52 @@ function findUnrunPlan({ proposals }: Ticket): PastProposal | undefined {
   return last?.end === 'ran' || last?.end === 'undone' || last?.hasPartlyRun ? undefined : last;
 }
 
-type PlannedChange = Change | { readonly kind: 'resume' } | { readonly kind: 'rewrite'; path: string; value: string };
+type PlannedChange = Change | { readonly kind: 'resume' } | { readonly kind: 'rewrite'; path: string; value?: string };
 
 function listUnrunSteps({
   ticket,
   trail = ticket.trail.events,
-}: TicketRecord): readonly (Pick<Step, 'service' | 'target'> & { readonly change?: PlannedChange })[] {
+}: TicketRecord): readonly (Pick<Step, 'service' | 'target'> &
+  Partial<Pick<Step, 'action'>> & { readonly change?: PlannedChange })[] {
   const plan = findUnrunPlan(ticket);
   const event = trail.findLast((one) => one.type === 'proposed' && one.proposal.number === plan?.number);
   const steps = event?.type === 'proposed' ? event.proposal.steps.filter(({ isCheck }) => !isCheck) : [];
   // A refused plan may not have been prepared in full.
   if (plan?.changes && plan.changes.length > steps.length) return plan.changes;
-  return steps.map((step) => ({ ...step, target: step.change?.node ?? step.target, change: getChange(step) }));
+  return steps.flatMap((step) =>
+    (listFieldEdits(step) ?? [getChange(step)]).map((change) => ({
+      ...step,
+      target: step.change?.node ?? step.target,
+      change,
+    })),
+  );
+}
+
+/** A comparison cuts off longer values. */
+const UNKNOWN_VALUE = /^[+-] (\(hidden\)$|.{600})/m;
+
+/** The diff of an object has the path of each field, followed by its old and new lines. */
+function listFieldEdits({ change: prepared }: Step): readonly PlannedChange[] | undefined {
+  if (!prepared?.object || prepared.change.kind === 'restart-rollout') return undefined;
+  const { name, uid } = prepared.object;
+  if (!uid) return [{ kind: 'rewrite', path: `object ${name}` }];
+  const diff = prepared.diff.join('\n');
+  if (UNKNOWN_VALUE.test(diff)) return undefined;
+  return diff.split(/\n(?![+-] )/).flatMap((part) => {
+    const [field, ...lines] = part.split('\n');
+    return lines.length > 0 ? { kind: 'rewrite', path: `object ${name} ${field}`, value: summariseDiff(lines) } : [];
+  });
+}
+
+function summariseDiff(lines: readonly string[]): string {
+  const list = (sign: string) => lines.flatMap((line) => (line.startsWith(sign) ? line.slice(2) : []));
+  return summariseEdit(list('- '), list('+ '));
 }
 
 /** The actions that every type of service has for its processes are commands, not typed changes. */
 function getChange({ change: prepared, action }: Step): PlannedChange | undefined {
   if (prepared?.change.kind === 'restore-file') {
-    const list = (sign: string) => prepared.diff.flatMap((line) => (line.startsWith(sign) ? line.slice(2) : []));
-    const value = summariseEdit(list('- '), list('+ '));
+    const value = summariseDiff(prepared.diff);
     return value === '' ? prepared.change : { kind: 'rewrite', path: prepared.change.path, value };
   }
   if (prepared) return prepared.change;
@@ -157,6 +185,8 @@ function getEffect(change: PlannedChange, { node, restarts }: NodeRecovery): Eff
       return { item: `sysctl ${change.name}`, value: change.value };
     case 'set-service-setting':
       return { item: `setting ${change.name}`, value: change.value };
+    case 'restart-rollout':
+      return { item: ACTIVATE + change.object };
     case 'resume':
       return { item: `resume ${node}` };
     case 'signal-process':
@@ -181,9 +211,10 @@ function listObserved(recovery: NodeRecovery): readonly Effect[] {
   return [
     ...differences
       .filter(({ kind }) => !CONSEQUENCE_KINDS.includes(kind))
-      .map(toEffect)
+      .map((one) => (isRolloutRestart(one) ? { item: ACTIVATE + node } : toEffect(one)))
       .filter(({ item, value }) => !item.startsWith('/') || value !== ''),
-    ...units.map((event) => toUnitEffect(event, node)),
+    // New pods follow from a change to an object.
+    ...(differences.some(({ kind }) => kind === 'object') ? [] : units).map((event) => toUnitEffect(event, node)),
     ...processes.map(({ pid }) => ({ item: `end ${pid}` })),
     ...(resumed.length > 0 ? [{ item: `resume ${node}` }] : []),
   ];
@@ -208,8 +239,10 @@ const toUnitEffect = ({ action, unit, isOwn }: UnitEvent, node: string): Effect 
   item: action === 'stop' ? `stop ${unit}` : ACTIVATE + (isOwn ? node : unit),
 });
 
-function toEffect({ kind, name, healthy, hunks }: Difference): Effect {
+function toEffect({ kind, name, healthy, current, hunks }: Difference): Effect {
   const item = EXISTENCE_KINDS.includes(kind) ? name : `${kind} ${name}`;
+  if (kind === 'object' && !hunks)
+    return { item, value: summariseEdit(current?.split('\n') ?? [], healthy?.split('\n') ?? []) };
   if (!hunks || healthy === null) return { item, value: healthy };
   const before = hunks.flatMap(({ revert, current }) => revert?.old.split('\n') ?? current);
   const after = hunks.flatMap((hunk) => hunk.revert?.new.split('\n') ?? hunk.healthy);

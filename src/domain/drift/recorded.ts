@@ -80,8 +80,10 @@ export function listNewErrors(comparison: Comparison): readonly ReportedError[] 
   return errors.filter((one, at) => errors.findIndex(({ text }) => pickQuote(text) === pickQuote(one.text)) === at);
 }
 
-export const quoteContext = ({ context }: ReportedError): readonly Omit<KeyFact, 'evidence'>[] =>
-  context ? [{ text: 'just before that, it logged', quote: quoteLines(context) }] : [];
+export const quoteContext = ({ text, context }: ReportedError): readonly Omit<KeyFact, 'evidence'>[] =>
+  context && quoteLines(context) !== pickQuote(text)
+    ? [{ text: 'just before that, it logged', quote: quoteLines(context) }]
+    : [];
 
 /** Clutter from wrapped errors: source positions such as `[server.rs:41]: `, and backslashes before quotes. */
 const WRAPPER = /\[[\w./-]+\.(rs|go):\d+\]: |\\+(?=")/g;

@@ -12,10 +12,17 @@ export interface ObservedRecovery {
   readonly steps?: readonly Extract<StepDraft, { kind: 'change' }>[];
 }
 
+/** How a plan that did not run compares with what was done instead. It never counts as a verified repair. */
+export type Agreement = 'same' | 'partly' | 'different';
+
 export interface NodeRecovery {
   readonly service: string;
   readonly node: Target;
   readonly host: string | null;
+  /** Set for a workload: the names under which checks and plans knew its pods during the fault. */
+  readonly members?: readonly Target[];
+  /** For each action that restores an earlier version, how what was done compares with it. */
+  readonly restores?: Readonly<Record<string, Agreement>>;
   /** When the node was read during the fault. `null` if there were not two readings to compare. */
   readonly brokenAt: Instant | null;
   /** `current` is the value during the fault, and `healthy` the value after it. */
@@ -66,3 +73,8 @@ export const describeUnreadNode = (
   commands: [],
   notChecked: [{ what, why }],
 });
+
+/** `kubectl rollout restart` works by setting an annotation. */
+export const isRolloutRestart = ({ kind, name, current, healthy }: Difference): boolean =>
+  kind === 'object' &&
+  (name.includes('/restartedAt') || (current === null && /^\{"[\w.]+\/restartedAt":"[^"]*"\}$/.test(healthy ?? '')));

@@ -1,6 +1,7 @@
+import { isOnlyAdvice } from '../approval/approval.js';
 import { isClosed } from '../ticket/phases.js';
 import { listCurrentProposals } from '../ticket/retry.js';
-import type { Ticket } from '../ticket/ticket.js';
+import type { PendingProposal, Ticket } from '../ticket/ticket.js';
 import type { Timeline } from '../ticket/timeline.js';
 
 /** A command, as typed after `medic`, and its purpose. */
@@ -24,6 +25,7 @@ export function describeInterruptedPlan(ticket: Ticket): string | null {
 }
 
 interface TicketState extends Pick<Ticket, 'id' | 'phase' | 'taken' | 'agentRun'> {
+  readonly pending?: Pick<PendingProposal, 'need'> | null;
   readonly trail: Pick<Timeline, 'events'>;
 }
 
@@ -52,6 +54,12 @@ export function listNextCommands(ticket: TicketState): readonly NextCommand[] {
   const close = { args: `ticket close ${id} --reason TEXT`, what: 'close the ticket' };
   if (isClosed(phase)) return [timeline];
   if (taken) return [...retry, ...hint, close, timeline];
+  if (phase === 'awaiting-approval' && isOnlyAdvice(ticket.pending?.need))
+    return [
+      { args: `ticket rate ${id} VERDICT`, what: 'rate the diagnosis as right, partly or wrong' },
+      { args: `deny ${id} --reason TEXT`, what: 'reject the plan' },
+      timeline,
+    ];
   if (phase === 'escalated')
     return [
       ...retry,

@@ -1,5 +1,5 @@
 import { describeAgreement } from '../drift/agreement.js';
-import type { Difference } from '../drift/comparison.js';
+import { type Difference, NETWORK_KINDS } from '../drift/comparison.js';
 import { nameProcess } from '../drift/processes.js';
 import type { NodeRecovery, UnitEvent } from '../drift/recovery.js';
 import { type Instant, isImplicitSubject } from '../ids.js';
@@ -32,7 +32,7 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
   const time = (at: Instant) => formatUtcTime(at, recovery.at);
   const changes = nodes.flatMap((node) => {
     const found = listChanges(node);
-    return found.length > 0 ? `${joinFirst(found)} on ${name(node)}` : [];
+    return found.length > 0 ? `${joinFirst(found)} on ${(isAboutHost(node) && node.host) || name(node)}` : [];
   });
   const compared = nodes.flatMap((node) => (node.brokenAt ? name(node) : []));
   const edits = unique(nodes.flatMap(({ differences }) => differences.flatMap(showDifference)));
@@ -76,6 +76,11 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
     lead: changes.length + seen.length > 0 ? [text, ...clues.slice(0, MAX_LINES_PER_FILE)].join('; ') : null,
   };
 }
+
+/** Firewall rules, units and processes belong to the host. A node that is named as its unit need not be named twice. */
+const isAboutHost = ({ node, differences, restarts }: NodeRecovery): boolean =>
+  differences.every(({ kind }) => NETWORK_KINDS.includes(kind)) ||
+  restarts.some(({ unit, isAutomatic }) => unit === node && !isAutomatic);
 
 const unique = (lines: readonly string[]): string[] => [...new Set(lines)];
 

@@ -1,4 +1,4 @@
-import { describeRequiredApprovers } from '../approval/approval.js';
+import { describeRequiredApprovers, isOnlyAdvice } from '../approval/approval.js';
 import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { isAboutRisk } from '../dispatch/cause-groups.js';
 import { CLUSTER, type Instant } from '../ids.js';
@@ -106,7 +106,9 @@ function requestApproval({ ruling, need, approvals = [] }: PendingProposal, now?
   return {
     kind: 'approve',
     why: ruling?.reason ?? null,
-    next: `Approve or deny the plan.${approvers}`,
+    next: isOnlyAdvice(need)
+      ? 'No one can approve a plan in observe-only mode. Fix the fault yourself, and rate the diagnosis.'
+      : `Approve or deny the plan.${approvers}`,
     offersRetry: false,
   };
 }

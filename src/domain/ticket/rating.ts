@@ -4,6 +4,7 @@ import type { Section } from '../render/card.js';
 import { formatUtcTime } from '../render/format-time.js';
 import { summariseDiagnosis } from '../summary/diagnosis.js';
 import { type KnownSecrets, maskSecrets } from '../text/clean.js';
+import { escapeMarkdown } from '../text/markdown.js';
 import { toOneLine } from '../text/plain-text.js';
 import { isClosed } from './phases.js';
 import type { Ticket } from './ticket.js';
@@ -87,4 +88,17 @@ export function buildRatingSections(ticket: Ticket, rating?: Rating | null, now?
       ? `Diagnosis ${verdict}`
       : `An earlier diagnosis was ${verdict}: ${toOneLine(diagnosis.claim, MAX_CORRECTION_LENGTH)}`;
   return [['Rating', [line, ...(correction ? [`Correction: ${correction}`] : [])]]];
+}
+
+export const RATING_HEADING = '\n## Rating\n\n';
+
+/** Ends a ticket's report with its rating, in place of an earlier one. */
+export function addRatingToReport(report: string, rating: Rating | null): string {
+  if (!rating) return report;
+  const { diagnosis, correction } = rating;
+  const lines = [
+    `Diagnosis ${formatVerdict(rating)}: ${toOneLine(diagnosis.claim, MAX_CORRECTION_LENGTH)}`,
+    ...(correction ? [`Correction: ${correction}`] : []),
+  ];
+  return report.split(RATING_HEADING)[0] + RATING_HEADING + lines.map((line) => `- ${escapeMarkdown(line)}\n`).join('');
 }

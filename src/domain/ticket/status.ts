@@ -73,3 +73,7 @@ export function describeStatus({
   if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
   return phase === 'closed-by-person' && isInquiry(id ?? ticket ?? '') ? 'investigated' : phase;
 }
+
+/** Above an account of what people changed, `self-cleared` would claim that they had no part in the recovery. */
+export const toHeadingStatus = (status: string, observed: object | undefined): string =>
+  status === 'self-cleared' && observed ? 'recovered' : status;

@@ -2,7 +2,7 @@ import { describeWholeHost } from '../../domain/drift/comparison.js';
 import { describeUnreadNode, type NodeRecovery, type RecoveredNode } from '../../domain/drift/recovery.js';
 import type { Target } from '../../domain/ids.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { redact } from '../../domain/text/redact.js';
+import { MASK, redact } from '../../domain/text/redact.js';
 import type { ObjectStore } from '../../evidence/object-store.js';
 import { runAndCollect } from '../../host/collect.js';
 import type { NodeDescription } from '../../subject/members.js';
@@ -31,6 +31,16 @@ const MAX_COMMAND_CHARS = 200;
 /** A node can pass its checks shortly before systemd logs the end of its start. */
 const GRACE_MS = 2_000;
 const JOURNAL = 'reloads and sudo commands';
+
+const WRITES_TEXT = /\b(sed|perl|awk|echo|printf)\s/;
+const NAMES_SECRET = /passw|(require|auth.|db.|pg)pass|masterauth|secret|token|credential|api.?key|\.key\b/i;
+const TAKES_SECRET = /\b(user(add|mod)\b.{0,200}? -p|unseal |vault login )/;
+
+/** A secret can be anywhere in a script that edits a file, so the rest of such a command is left out. */
+function hideWrittenSecret(command: string): string {
+  const start = (NAMES_SECRET.test(command) && WRITES_TEXT.exec(command)) || TAKES_SECRET.exec(command);
+  return start ? command.slice(0, start.index) + start[0] + MASK : command;
+}
 
 /** Keeps a ticket's first reading of each node, and compares it with the node after the recovery. */
 export class FaultSnapshots implements RecoveryWatch<NodeDescription> {
@@ -113,7 +123,7 @@ export class FaultSnapshots implements RecoveryWatch<NodeDescription> {
       resumed: broken ? listResumed(broken, after.snapshot) : [],
       commands: commands
         .slice(-MAX_EVENTS)
-        .map((one) => ({ ...one, command: toOneLine(mask(one.command), MAX_COMMAND_CHARS) })),
+        .map((one) => ({ ...one, command: toOneLine(hideWrittenSecret(mask(one.command)), MAX_COMMAND_CHARS) })),
       notChecked: [...new Map(gaps.map((one) => [one.what, one])).values()].slice(0, MAX_EVENTS),
     };
     const masked = JSON.stringify(found, (_, value: unknown) => (typeof value === 'string' ? mask(value) : value));

@@ -72,7 +72,12 @@ export function planReverts(
   const titles = causes.flatMap((cause) => {
     const [first, ...others] = cause.filter((finding) => done.has(finding));
     if (!first) return [];
-    const where = others.length > 0 ? ` on ${others.length + 1} nodes` : '';
+    const { host } = first.comparison;
+    const isOneChange = others.every(
+      (one) =>
+        one.comparison.host === host && ![...reverts.values()].some(({ target }) => target === one.comparison.node),
+    );
+    const where = others.length > 0 ? ` on ${(isOneChange && host) || `${others.length + 1} nodes`}` : '';
     return nameReverts(first.suspect, done.get(first) ?? [], first.comparison.node) + where;
   });
   const down = [...new Set([lead.comparison, ...shared.map(({ comparison }) => comparison).filter(hasCrashed)])];

@@ -2,9 +2,15 @@ import { toCanonicalJson } from '../../domain/canonical.js';
 import type { Change } from '../../domain/changes/change.js';
 import { toStep } from '../../domain/changes/describe.js';
 import { CONSEQUENCE_KINDS, listInterventions } from '../../domain/drift/agreement.js';
-import type { Difference } from '../../domain/drift/comparison.js';
-import type { NodeRecovery, ObservedRecovery, RecoveredNode } from '../../domain/drift/recovery.js';
+import { type Difference, parseObjectFact } from '../../domain/drift/comparison.js';
+import {
+  isRolloutRestart,
+  type NodeRecovery,
+  type ObservedRecovery,
+  type RecoveredNode,
+} from '../../domain/drift/recovery.js';
 import { MASK } from '../../domain/text/redact.js';
+import { groupBy } from '../../util/group-by.js';
 import { isInert } from '../compare/hunks.js';
 import type { RankedDifference } from '../rank/rank.js';
 import { isActivation, NODE_KINDS } from './plan.js';
@@ -42,6 +48,7 @@ export function planRepeat(subject: string, nodes: readonly RecoveredNode[]): Ob
 function listChanges(recovery: NodeRecovery, comparison: RecoveredNode['comparison']): readonly Change[] | null {
   const { units, processes } = listInterventions(recovery);
   if (!comparison) return units.length + recovery.commands.length + recovery.differences.length === 0 ? [] : null;
+  if (recovery.host === null) return listRestores(recovery.differences.filter((one) => !isRolloutRestart(one)));
   const hasNewProcess = recovery.restarts.some(({ isOwn, action }) => isOwn && action !== 'reload');
   const { differences } = recovery;
   const hasFile = differences.some(({ kind }) => kind === 'file');
@@ -73,6 +80,19 @@ function listChanges(recovery: NodeRecovery, comparison: RecoveredNode['comparis
   return comparison.canReload && !hasNewProcess
     ? [...changes, { kind: 'run-operation', name: 'reload' }]
     : [...changes, { kind: 'control-unit', operation: 'restart' }];
+}
+
+const RESTORABLE = /^(service|configmap)\/|^(deployment|statefulset|daemonset)\/\S+ /;
+
+/** The recovered values become the healthy ones, so the steps need not hold values, which may be secret or cut off. */
+function listRestores(differences: readonly Difference[]): readonly Change[] | null {
+  const wasDeleted = ({ name, healthy }: Difference) => healthy === null && !parseObjectFact(name).field;
+  if (differences.some((one) => one.upstream || !RESTORABLE.test(one.name) || wasDeleted(one))) return null;
+  const places = differences.map(({ name }) => parseObjectFact(name));
+  return [...groupBy(places, ({ object }) => object)].map(([object, own]) => {
+    const fields = own.flatMap(({ field }) => field ?? []);
+    return { kind: 'restore-object', object, ...(fields.length > 0 && { fields }) };
+  });
 }
 
 /** Takes every edit of a file, except those that only change comments. */

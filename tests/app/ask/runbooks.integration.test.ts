@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { createMemoryActivities } from '../../../activities/memory.js';
 import { createProbeRunner } from '../../../activities/probe.js';
 import { type Inquiry, withInquiry } from '../../../app/ask/inquiry.js';
 import { runInActivityContext } from '../../../app/replay/whatif/activity-context.js';
@@ -95,4 +96,17 @@ it('accepts a document neither as a probe nor as the only evidence of a cause', 
     const runProbe = createProbeRunner({ ...inquiry, now: Date.now, getRefusalReason: () => null, onQuery: () => {} });
     const probe = () => runProbe(ticketId('shop', 1), evidenceId(2), { call, faultWhen: { result: 'succeeds' } });
     expect((await runInActivityContext('run', probe)).showsFault).toBe('unknown');
+  }));
+
+it('finds the runbook of an effect, unless its service is out of sight', () =>
+  inShop(async (inquiry) => {
+    const effects = [ticketId('shop', 2), ticketId('vault', 2)];
+    const tickets = effects.map((id, at) => ({
+      id,
+      active: [{ ...violation(`lag-${at}`), runbook: ['old', 'queue & lag'][at] }],
+    }));
+    const dispatcher = { read: async () => ({ tickets }) as never };
+    const memory = createMemoryActivities({ ...inquiry, dispatcher, settings: async () => [], now: Date.now });
+    const { runbooks } = await memory.recall({ ticket: ticketId('shop', 1), violations: [], effects });
+    expect(runbooks).toMatchObject([{ name: 'old' }]);
   }));

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { buildRating, isRatingCurrent, VERDICTS } from '../../../src/domain/ticket/rating.js';
@@ -39,6 +40,20 @@ describe('rating a diagnosis', () => {
     expect((await web.get(PATH)).text).toContain('Correction: &lt;i&gt;DNS');
     expect((await web.medic('show', '7')).out.join(' ')).toMatch(/rated wrong.*<i>DNS/);
     expect(web.contacted).toEqual([]);
+  });
+
+  it('appears once in the report, also after it is rewritten, and in the published post-mortem', async () => {
+    const web = await setUp();
+    const readReport = async () => String(await web.objects.read('tickets/tikv-7.md')).match(/rated \w+|DNS/g);
+    await web.rate({ verdict: 'right' });
+    await web.rate({ verdict: 'wrong', correction: 'DNS' });
+    expect(await readReport()).toEqual(['rated wrong', 'DNS']);
+    await web.archive.save(ARCHIVED);
+    expect(await readReport()).toEqual(['rated wrong', 'DNS']);
+    const file = join(web.home, 'published.md');
+    await web.objects.write('knowledge/outage.md', '---\nticket: tikv/7\n---\n# Outage\n');
+    await web.medic('knowledge', 'publish', 'outage', '--to', 'markdown', '--file', file);
+    expect(await readFile(file, 'utf8')).toMatch(/rated wrong.*DNS/);
   });
 
   it('records nothing for bad input, a changed diagnosis, another origin or a caller without a login', async () => {

@@ -102,13 +102,21 @@ async function recover(broken: Output | null, healthy: Output, blamed: readonly 
 }
 
 it.each<[string, Output, Output]>([
-  ['an edit of /etc/app.conf and a reload of app', config('pool 0'), [...config('pool 8'), ...logged([job('reload')])]],
-  ['a restart of app', [], logged([...RESTART, job('start', 'logrotate')])],
-  ['an automatic restart of app', [], logged([...AUTOMATIC, ...AUTOMATIC])],
-  ['the removal of the firewall rule -t filter -A INPUT -j DROP', firewall('[0:0] -A INPUT -j DROP'), firewall('')],
-  ['the end of perl (PID 77)', HOG, [['ended', '77', ''], ...logged(AUTOMATIC)]],
+  [
+    'an edit of /etc/app.conf and a reload of app on n1',
+    config('pool 0'),
+    [...config('pool 8'), ...logged([job('reload')])],
+  ],
+  ['a restart of app on h1', [], logged([...RESTART, job('start', 'logrotate')])],
+  ['an automatic restart of app on h1', [], logged([...AUTOMATIC, ...AUTOMATIC])],
+  [
+    'the removal of the firewall rule -t filter -A INPUT -j DROP on h1',
+    firewall('[0:0] -A INPUT -j DROP'),
+    firewall(''),
+  ],
+  ['the end of perl (PID 77) on h1', HOG, [['ended', '77', ''], ...logged(AUTOMATIC)]],
 ])('reports %s', async (change, broken, healthy) => {
-  expect(summariseOutcome(await recover(broken, healthy))?.text).toBe(`recovered after ${change} on n1`);
+  expect(summariseOutcome(await recover(broken, healthy))?.text).toBe(`recovered after ${change}`);
 });
 
 it('keeps a node that was not read apart from one that did not change', async () => {
@@ -135,6 +143,17 @@ it("lists people's sudo commands without secrets, and not Medic's, refused or ea
     { restarts: [], commands: [{ by: 'medic', command: 'sync', at: at(49) }, { by: 'ana' }] },
   ]);
   expect(JSON.stringify(recovery)).not.toContain('correct-horse');
+});
+
+it.each([
+  ["sed -i 's/^requirepass .*/requirepass Hunter22x/' /etc/app.conf", false],
+  ["sh -c 'echo Hunter22x > /etc/app/password'", false],
+  ['usermod -p Hunter22x bob', false],
+  ['vault operator unseal Hunter22x', false],
+  ["sed -i 's/proxy_pass a/proxy_pass Hunter22x/' /etc/app.conf", true],
+])('shows the arguments of sudo %s: %s', async (command, isShown) => {
+  const { recovery } = await recover([], logged([], [sudo('ana :', command)]));
+  expect(recovery?.nodes[0]?.commands[0]?.command.includes('Hunter22x')).toBe(isShown);
 });
 
 it('says that it left out commands', async () => {

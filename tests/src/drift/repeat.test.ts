@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import type { Proposal } from '../../../src/domain/approval/proposal.js';
 import type { Change } from '../../../src/domain/changes/change.js';
 import type { PastProposal } from '../../../src/domain/diagnosis/reasoner-input.js';
-import { type Agreement, compareWithRecovery } from '../../../src/domain/drift/agreement.js';
-import type { NodeRecovery } from '../../../src/domain/drift/recovery.js';
+import { compareWithRecovery } from '../../../src/domain/drift/agreement.js';
+import type { Agreement, NodeRecovery } from '../../../src/domain/drift/recovery.js';
 import { openTicket } from '../../../src/domain/ticket/ticket.js';
 import { planRepeat } from '../../../src/drift/rules/repeat.js';
 import { ticketInput } from '../../workflows/ticket-double.js';
@@ -17,6 +17,15 @@ const RESTARTED = { restarts: [ownEvent('stop'), ownEvent('start')] };
 const AUTOMATIC = { restarts: [{ ...ownEvent('restart'), isAutomatic: true }] };
 const ELSEWHERE = { restarts: [{ ...ownEvent('restart'), unit: 'cron', isOwn: false }] };
 const edited = (to = 'limit 100') => ({ differences: [editedFile('limit 1', to)], ...RESTARTED });
+const SCALE: Change = { kind: 'scale', object: 'deployment/db', replicas: 3 };
+const SCALE_SITE = { object: { name: 'deployment/db', uid: 'u' }, diff: ['spec.replicas', '- 0', '+ 3', 'a remark'] };
+const patched = (healthy: string, name = 'deployment/db spec.replicas'): Partial<NodeRecovery> => ({
+  node: 'deployment/db',
+  host: null,
+  members: ['db-1'],
+  restarts: [ownEvent('start')],
+  differences: [{ ...RULE, kind: 'object', name, current: '0', healthy }],
+});
 
 describe('the steps of an observed recovery', () => {
   it.each<[string, Partial<NodeRecovery>, Change[] | undefined]>([
@@ -31,6 +40,7 @@ describe('the steps of an observed recovery', () => {
     ['a deleted firewall rule', { differences: [RULE] }, [UNBLOCK]],
     ['a killed process', { ended: [SQUATTER, { ...SQUATTER, pid: 43, parent: 42 }] }, [KILL]],
     ['an automatic restart', AUTOMATIC, undefined],
+    ['a changed Secret', patched('1', 'secret/db version'), undefined],
     ['a sudo command', { commands: [{ at: '', by: 'ana', command: '/usr/bin/fix' }] }, undefined],
     ['a new secret', edited('password [redacted]\0abcd'), undefined],
     ['a masked setting', { differences: [{ ...RULE, kind: 'setting', healthy: '[redacted]' }] }, undefined],
@@ -51,7 +61,7 @@ describe('a plan that did not run', () => {
     const { filing, admission } = ticketInput();
     const steps = plan.map((one) => ({
       target: 'db-1',
-      ...(typeof one === 'string' ? { action: one } : { change: { change: one } }),
+      ...(typeof one === 'string' ? { action: one } : { change: { change: one, ...(one === SCALE && SCALE_SITE) } }),
     }));
     const cause = { class: 'other', target: 'db-1' };
     return compareWithRecovery({
@@ -72,6 +82,10 @@ describe('a plan that did not run', () => {
     ['an edit that also needed a restart', 'partly', [EDIT], edited()],
     ['an edit instead of a start', 'different', ['start-node'], edited()],
     ['a restart instead of an edit', 'different', [EDIT, RESTART], RESTARTED],
+    ['the same scaling', 'same', [SCALE], patched('3')],
+    ['scaling to another size', 'partly', [SCALE], patched('2')],
+    ['a change to another object', 'different', [SCALE], patched('3', 'configmap/db data.a')],
+    ['the same rollback', 'same', ['roll-back'], { ...patched('3'), restores: { 'roll-back': 'same' } }],
     ['the same start', 'same', ['start-store'], RESTARTED],
     ['the same resume', 'same', ['resume-process'], { resumed: [SQUATTER] }],
     ['the same firewall rule', 'same', [UNBLOCK], { differences: [RULE] }],

@@ -65,6 +65,12 @@ describe('one change on several nodes', () => {
     expect(found.facts.at(-1).text).toMatch(/app-2 and app-3 .* next outage/);
   });
 
+  it('is reverted once if the nodes share a host, which the title names', async () => {
+    const found = await diagnose(on(1, [BAD], CRASHED), on(2, [BAD], { ...RUNNING, host: 'host-1' }));
+    expect(found.steps).toEqual(['edit-file app-1', 'restart app-1']);
+    expect(found.repair.title).toContain('on host-1');
+  });
+
   it('is reverted on every member before any starts, if they are all down', async () => {
     const found = await diagnose(...[1, 2, 3].map((number) => on(number, [BAD], CRASHED)));
     expect(found.steps.slice(3)).toEqual(['restart app-1', 'start app-2', 'start app-3']);
@@ -180,4 +186,10 @@ it('does not blame a missing file of the data that no error names', async () => 
   expect((await diagnose(on(1, [BAD, gone], CRASHED))).claim).not.toContain('0.tmp');
   const named = { errors: [fatal('open /data/app/wal/0.tmp: no such file or directory')] };
   expect((await diagnose(on(1, [gone], named))).cause.class).toBe('file-missing');
+});
+
+it('quotes an error once, however many starts logged it', async () => {
+  const error = { ...fatal('invalid pool-size'), context: Array(3).fill('invalid pool-size').join('\n') };
+  const { facts } = await diagnose(on(1, [BAD], { errors: [error] }));
+  expect(JSON.stringify(facts).match(/invalid pool-size/g)).toHaveLength(1);
 });

@@ -91,6 +91,15 @@ describe('the sources of runbooks', () => {
     expect(value).toEqual({ knowledge: { folders: ['/ops/a'] }, host: { folders: ['b'] } });
   });
 
+  it("matches a metric's whole name, and not its parts", () => {
+    const files = { 'parts.md': '# Lag\nRead the channels of mysqld.', 'whole.md': '# mysqld.read_only\nWait.' };
+    return withKnowledge(files, async (knowledge) => {
+      const { search } = await knowledge.read();
+      const related = search.findRelated('it is read-only (mysqld.read_only = 1, mysqld.channels = 0)', []);
+      expect(related.map(({ document }) => document.name)).toEqual(['whole']);
+    });
+  });
+
   it("drops matches that share only common words, names or the team's template", () => {
     const files = {
       ...repeatDocument(12, '# Notes\nOpen the production dashboard.'),

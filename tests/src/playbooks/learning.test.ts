@@ -288,7 +288,12 @@ describe('an observed recovery', () => {
     const opened = openTicket(filing, admission);
     const node = recoveredNode({ ...part, service: opened.subject });
     const recovery = { at: '', nodes: [node.recovery], steps: planRepeat(opened.subject, [node]) };
-    const ticket = { ...opened, recovery, evidence: [found(1, null, NODES), ...compare(...during)] };
+    const ticket = {
+      ...opened,
+      violations: [{ ...violation('up'), target: 'db-1' }],
+      recovery,
+      evidence: [found(1, null, NODES), ...compare(...during)],
+    };
     const draft = await draftPlaybook(ticket, { subject, type: 'service', readBody: async ({ head }) => head });
     if (draft) await saveDraft(getPlaybookFolder(home), draft);
     const name = draft?.kind === 'draft' ? draft.name : '';
@@ -332,6 +337,20 @@ describe('an observed recovery', () => {
     await (await observe({ differences: [fault] }, [fault])).accept();
     expect((await runTurn('db-1', compare(fault))).nextStep.kind).toBe('propose');
     expect((await runTurn('db-1', compare(other))).nextStep.kind).toBe('escalate');
+  });
+
+  it('restores an object of a failing pod, if it has the same faulty line', async () => {
+    const edit = (line: string): Difference => ({
+      ...editedFile(line, 'limit 100'),
+      kind: 'object',
+      name: 'configmap/db data.conf',
+    });
+    const differences = [edit('limit 1')];
+    await (await observe({ node: 'statefulset/db', host: null, members: ['db-1'], differences }, differences)).accept();
+    expect((await runTurn('db-1', compare(...differences))).nextStep).toMatchObject({
+      proposal: { steps: [{ change: { kind: 'restore-object', object: 'configmap/db', fields: ['data.conf'] } }] },
+    });
+    expect((await runTurn('db-1', compare(edit('limit 2')))).nextStep.kind).toBe('escalate');
   });
 
   it('stops a unit again only if that unit has taken the port', async () => {

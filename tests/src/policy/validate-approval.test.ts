@@ -333,10 +333,7 @@ describe('the approval requirement', () => {
       'two people, but medic.yaml lists only eva',
       false,
     ]);
-    expect(describeRequirement({ autonomy: 'observe' })).toEqual([
-      'one person, but medic.yaml lists no eligible approver',
-      false,
-    ]);
+    expect(describeRequirement({ autonomy: 'observe' })).toEqual(['no one, in observe-only mode', false]);
   });
 });
 

@@ -1,8 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import { EMPTY_KNOWLEDGE, type RecalledKnowledge } from '../../../src/domain/diagnosis/memory.js';
+import { MESSAGES } from '../../../workflows/contract.js';
 import { withVirtualTemporal } from '../../support/temporal-virtual-time.js';
-import { createActivityCalls, createMockActivities } from '../ticket-double.js';
-import { queryTimeline, withTicket } from '../ticket-run.js';
+import { until } from '../../support/until.js';
+import {
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  QUERY_STEP,
+  violation,
+} from '../ticket-double.js';
+import { queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 
 const temporal = withVirtualTemporal();
 
@@ -55,6 +63,34 @@ describe('a ticket', () => {
       ['process-dead', 1],
     ]);
     expect(asked).toEqual([expect.stringMatching(/^process-dead\/tikv-2 has occurred for the 4th time within 7 days/)]);
+  });
+
+  it('opens the runbook of a symptom that joins later, before the next turn and only once', async () => {
+    const activities = createMockActivities(createActivityCalls());
+    const call = { kind: 'http', api: 'knowledge', method: 'GET', path: '/open?name=lag' } as const;
+    let hasJoined = false;
+    const opened: number[] = [];
+    let recalls = 0;
+    activities.recall = async ({ violations }) => {
+      recalls += 1;
+      await until('the later symptom', async () => hasJoined);
+      const runbooks = violations.flatMap(({ runbook: name }) =>
+        name ? { name, namedBy: 'check' as const, call } : [],
+      );
+      return { ...EMPTY_KNOWLEDGE, isSearchable: true, runbooks };
+    };
+    activities.think = async (input) => {
+      opened.push(input.digest.evidence.filter((one) => one.call?.kind === 'http' && one.call.api === call.api).length);
+      return buildReasonerResult(opened.length === 1 ? QUERY_STEP : { kind: 'escalate', why: 'unknown' }, false);
+    };
+    await withTicket(temporal, { activities }, async (ticket) => {
+      await until('the first lookup', async () => recalls > 0);
+      const late = { ...violation('lag'), runbook: 'lag' };
+      await ticket.signal(MESSAGES.sighting, { at: late.since, added: [late], cleared: [] });
+      hasJoined = true;
+      await waitForPhase(ticket, 'escalated');
+    });
+    expect([recalls, opened]).toEqual([2, [1, 1]]);
   });
 
   it('drafts a post-mortem, and still closes if it cannot be written', async () => {

@@ -16,7 +16,7 @@ interface Request extends Partial<FactRequest> {
   readonly signal?: AbortSignal;
 }
 
-const NO_DEPENDENCIES: Comparison['dependencies'] = {
+export const NO_DEPENDENCIES: Comparison['dependencies'] = {
   unit: null,
   user: null,
   workingDirectory: null,

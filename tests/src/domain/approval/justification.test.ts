@@ -35,6 +35,14 @@ describe('proposal validation before the policy decision', () => {
     ).toEqual([]);
   });
 
+  it('does not accept a document as the refutation test', () => {
+    const call = { kind: 'http', api: 'knowledge', method: 'GET', path: '/open?name=lag' } as const;
+    const evidence = [stateEvidence, { ...buildEvidence(2), call, exit: 200 }];
+    expect(listMissingJustification(DRAFT, { hypotheses: validHypotheses, evidence, causes: CAUSES })).toEqual([
+      expect.stringContaining('not of a document'),
+    ]);
+  });
+
   it.each<[string, Partial<ProposalDraft>, readonly Hypothesis[], readonly Evidence[], string]>([
     [
       'names a cause that is not among the hypotheses',

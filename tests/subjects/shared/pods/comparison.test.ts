@@ -234,8 +234,31 @@ it('records what a person changed before a recovery', async () => {
     const request = { ...fault, until: instant(deps.now()), secrets: [], signal: new AbortController().signal };
     expect((await open.recoveries?.observe(node, request))?.recovery).toMatchObject({
       node: 'statefulset/web',
+      members: ['web-0', 'web-1'],
       differences: [{ name: 'secret/token', current: null, healthy: 'present' }],
       restarts: [{ unit: 'pod web-0' }, { unit: 'pod web-1' }],
+    });
+  } finally {
+    rmSync(home, { recursive: true });
+  }
+});
+
+it("recognises a person's rollback to the good revision", async () => {
+  const home = mkdtempSync(join(tmpdir(), 'medic-pods-'));
+  try {
+    const { cluster, open, deps, pass } = await monitor(undefined, { objects: openHomeStore(home) });
+    const node = { name: 'statefulset/web', host: '', isUp: false };
+    const fault = { ticket: 'web-1', since: instant(NOW_MS) };
+    Object.assign(cluster, { rollout: template({ MODE: 'bad' }), spec: {} });
+    cluster.setPods({ 'web-1': crashing() });
+    await pass(1);
+    await open.recoveries?.keep(node, fault, true);
+    Object.assign(cluster, { rollout: null, spec: { template: template() } });
+    cluster.setPods({ 'web-1': {} });
+    await pass(1);
+    const request = { ...fault, until: instant(deps.now()), secrets: [], signal: new AbortController().signal };
+    expect((await open.recoveries?.observe(node, request))?.recovery.restores).toEqual({
+      'roll-back-revision': 'same',
     });
   } finally {
     rmSync(home, { recursive: true });
