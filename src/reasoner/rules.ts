@@ -16,7 +16,7 @@ import { gatherFacts } from './rules/facts.js';
 import { addLoggedErrors, addObservations } from './rules/handover.js';
 import { assessCandidates, type Hypotheses, toHypothesisUpdates } from './rules/hypotheses.js';
 import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
-import { listCandidateQueries, planNextQueries } from './rules/queries.js';
+import { hasExpired, listCandidateQueries, planNextQueries, renewTogether } from './rules/queries.js';
 import { discountEarlierCrashes } from './rules/retry.js';
 
 /**
@@ -99,14 +99,19 @@ async function runRules<P>({
   // A failure mode that is still measuring the traffic may have a pre-approved repair for a block on another host.
   const own = decide('own-host');
   const { hypotheses, step } = own.step.kind === 'escalate' ? decide('any-host') : own;
+  const nextStep =
+    (affected === null ? null : planComparison(reasonerInput, affected, step, facts)) ??
+    planUnreadNodes(step, nodes, { reasonerInput, facts }) ??
+    planWiderSearch(step, nodes, { reasonerInput, facts, hypotheses }) ??
+    waitForNextExit(step, hypotheses, compared) ??
+    addObservations(step, hypotheses, compared);
+  const diffCalls = affected === null ? [] : [buildDiffCall(affected)];
+  // A comparison that has only expired says nothing against the change that it found.
+  const isRenewing = nextStep.kind === 'look' && diffCalls.some((call) => hasExpired(reasonerInput, call));
+  const withdrawn = isRenewing ? [] : withdrawDifferences(hypotheses, reasonerInput);
   return {
-    nextStep:
-      (affected === null ? null : planComparison(reasonerInput, affected, step, facts)) ??
-      planUnreadNodes(step, nodes, { reasonerInput, facts }) ??
-      planWiderSearch(step, nodes, { reasonerInput, facts, hypotheses }) ??
-      waitForNextExit(step, hypotheses, compared) ??
-      addObservations(step, hypotheses, compared),
-    hypotheses: [...toHypothesisUpdates(hypotheses, reasonerInput), ...withdrawDifferences(hypotheses, reasonerInput)],
+    nextStep: renewTogether(nextStep, reasonerInput, [...diffCalls, ...listCandidateQueries(candidates)]),
+    hypotheses: [...toHypothesisUpdates(hypotheses, reasonerInput), ...withdrawn],
   };
 }
 

@@ -1,6 +1,7 @@
 import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
-import { type Call, listDistinctCalls } from '../../domain/diagnosis/query.js';
+import { type Call, isSameQuery, listDistinctCalls } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { instant } from '../../domain/ids.js';
 import type { CandidateCause } from '../../subject/candidate.js';
 import { listFreshEvidence } from './facts.js';
 import { hasActed } from './has-acted.js';
@@ -30,6 +31,25 @@ export function planNextQueries<P>({
   if (missing.length > 0) return buildQueryStep(missing, `checking possible causes: ${formatClaims(hypotheses)}`);
   if (!hasTurnsToSpare(reasonerInput) || hasSupportedIntermittentCause(hypotheses)) return null;
   return waitForRecurrence(hypotheses) ?? requeryIfUnknown(reasonerInput, calls) ?? waitIfTooEarly(hypotheses);
+}
+
+export function hasExpired(reasonerInput: ReasonerInput, call: Call): boolean {
+  const { evidence, reopenedAt = '' } = reasonerInput;
+  const hasRun = evidence.some((one) => one.call !== null && one.at >= reopenedAt && isSameQuery(one.call, call));
+  return hasRun && listFreshEvidence(reasonerInput, call).length === 0;
+}
+
+const SLOW_ROUND_MS = 20_000;
+
+/**
+ * If a step repeats an expired query, adds those of `needed` that will soon expire. When rounds are slow, results
+ * from different rounds would otherwise expire in turn, and no round would have them all.
+ */
+export function renewTogether(step: NextStep, reasonerInput: ReasonerInput, needed: readonly Call[]): NextStep {
+  if (step.kind !== 'look' || !step.calls.some((call) => hasExpired(reasonerInput, call))) return step;
+  const nextRound = { ...reasonerInput, at: instant(Date.parse(reasonerInput.at) + SLOW_ROUND_MS) };
+  const expiring = needed.filter((call) => hasExpired(nextRound, call) && !hasExpired(reasonerInput, call));
+  return buildQueryStep(listDistinctCalls([...step.calls, ...expiring]), step.why);
 }
 
 /** For example, if an intermittent symptom is expected back within 60 s, Medic checks for it every 15 s. */

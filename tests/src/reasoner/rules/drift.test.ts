@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import type { Hypothesis } from '../../../../src/domain/diagnosis/hypothesis.js';
 import {
   buildDiffCall,
   CONFIG_CHECK,
@@ -7,6 +8,7 @@ import {
   NOTES,
 } from '../../../../src/domain/drift/comparison.js';
 import { type EvidenceId, instant } from '../../../../src/domain/ids.js';
+import { DIFFERENCE_CONFIDENCE } from '../../../../src/drift/rules/candidates.js';
 import { getLatestEvidence } from '../../../../src/reasoner/rules/facts.js';
 import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
 import { definePlugin } from '../../../support/diagnosis.js';
@@ -112,6 +114,32 @@ it.each([
   const evidence = [read(2, 0), ...readSeconds.map((seconds, at) => read(at + 3, seconds))];
   const input = buildInput({ evidence, at: instant(ageSeconds * 1000) });
   expect(getLatestEvidence(input, buildDiffCall('lamp-2')) !== null).toBe(isKept);
+});
+
+it('keeps the cause and repeats all queries together when only the comparison has expired', async () => {
+  const other = buildCandidate('blocked', { ...supported, status: 'open', confidence: 0.45 });
+  const engine = createRulesReasoner(
+    definePlugin<Lamps>({
+      rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [other] }],
+      checks: [],
+      rulesVersion: 'lamps-1',
+      tools: ['diff'],
+      nodes: () => [{ name: 'lamp-1' }],
+    }),
+  );
+  const evidence = [
+    buildQueryEvidence(2, buildDiffCall('lamp-1'), { at: instant(0), exit: 200 }),
+    ...other.queries.map((call, at) => buildQueryEvidence(at + 3, call, { at: instant(20_000) })),
+  ];
+  const found = {
+    cause: { class: 'network-changed', target: 'lamp-1' },
+    status: 'supported',
+    confidence: [{ value: DIFFERENCE_CONFIDENCE }],
+  } as unknown as Hypothesis;
+  const input = buildInput({ evidence, hypotheses: [found], at: instant(40_000) });
+  const { nextStep, hypotheses } = await engine.reason(input, { body: async () => '{}', attempt: firstAttempt() });
+  expect(nextStep).toMatchObject({ calls: evidence.map(({ call }) => call) });
+  expect(hypotheses.map(({ cause }) => cause)).toEqual([other.cause]);
 });
 
 describe("a running node whose traffic is blocked by another node's host", () => {
