@@ -8,7 +8,7 @@ import type { Finding } from './reader.js';
  */
 
 const askFor = (form: string): Finding => ({
-  ask: `the command may print environment variables, which may contain secrets; ${form}`,
+  ask: `the command may print environment variables, which may contain secrets; to read without approval, ${form}`,
 });
 
 const getValues = ({ given }: ParsedArguments, names: RegExp): readonly string[] =>
@@ -31,7 +31,7 @@ export function checkInspectFormat(options: ParsedArguments): Finding {
   return formats.length > 0 && formats.every(isPublicTemplate)
     ? 'reads'
     : askFor(
-        "name other fields, as in `docker inspect -f '{{json .State}} {{json .HostConfig}} {{json .Mounts}}' NAME`",
+        "name other fields, as in `docker inspect -f '{{json .State}} {{json .HostConfig}} {{json .Mounts}} {{json .NetworkSettings}}' NAME`",
       );
 }
 

@@ -37,6 +37,7 @@ export function createContainerRunner(programs: readonly string[]): Runner {
     listExamples: (service) => [
       `${getEngine(service)} ps --all`,
       `${getEngine(service)} logs --tail 50 CONTAINER`,
+      `${getEngine(service)} inspect -f '{{json .State}} {{json .NetworkSettings}}' CONTAINER`,
       `${getEngine(service)} events --since 30m --until 0s`,
     ],
   };

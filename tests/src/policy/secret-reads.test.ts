@@ -59,6 +59,15 @@ describe('a read that could print credentials needs approval', () => {
   });
 });
 
+it.each(['docker inspect tikv-1', 'docker top tikv-1 axe', 'systemctl show tikv'])(
+  'the refusal of `%s` names a form that needs no approval',
+  (command) => {
+    const refusal = JSON.stringify(evaluateQueryPolicy(toCall(command), PROD));
+    const form = /without approval[^`]*`([^`]+)`/.exec(refusal)?.[1] ?? command;
+    expect(classifyChosenCall(toCall(form), PROD, 'query').worst).toEqual({ kind: 'read' });
+  },
+);
+
 describe('a read whose filters cannot be given redacted text needs approval', () => {
   it.each([
     "bash -c 'rev /srv/app.conf'",
