@@ -51,7 +51,7 @@ const listFromTemporal = (options: Listing, screen: Screen): Promise<number> =>
             .catch(() => null)
         : Promise.resolve(null),
     ]);
-    await printTickets(shown, { ...options, repository }, screen);
+    await printTickets(shown, { ...options, repository, isSilent }, screen);
     if (why !== null && !isSilent) screen.err(archiveOnlyNotice({ why }));
     if (pollers === 0)
       screen.err(`no worker is running, so tickets cannot progress; run ${formatCliCommand('doctor', options.home)}`);
@@ -61,12 +61,18 @@ const listFromTemporal = (options: Listing, screen: Screen): Promise<number> =>
 
 async function printTickets(
   shown: readonly TicketRow[],
-  { home, json, repository }: TicketsOptions & { readonly repository: TicketRepository },
+  {
+    home,
+    json,
+    repository,
+    isSilent,
+  }: TicketsOptions & { readonly repository: TicketRepository; readonly isSilent?: boolean },
   screen: Screen,
 ): Promise<void> {
   if (json) printJson(screen, 'tickets', shown);
   else if (shown.length > 0) printTable(screen, (screen.isTty ? ticketTable : pipedTicketTable)(shown, Date.now()));
-  if (shown.length === 0) screen.err(describeEmptyList(await repository.count(), home));
+  // An instance that does not answer may have open tickets.
+  if (shown.length === 0 && !isSilent) screen.err(describeEmptyList(await repository.count(), home));
 }
 
 /** Returns the tickets to list. JSON output gets the full status of each. */
