@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { buildApplyCall } from '../../../src/changes/commands.js';
 import { planComposeEdits } from '../../../src/changes/compose-edits.js';
 import type { ComposeSurvey } from '../../../src/changes/compose-survey.js';
 import { checkEnvFile, checkRecreation, describeEffects } from '../../../src/changes/prepare-recreate.js';
+import type { HostChange } from '../../../src/domain/changes/prepared.js';
+import { redact } from '../../../src/domain/text/redact.js';
 import { type ComposeService, changesExecutedText } from '../../../src/policy/changes/compose.js';
 import { differs } from '../drift/comparisons.js';
 
@@ -114,4 +117,15 @@ describe('recreating a container', () => {
   ])('checks the edit %j', (edit, isAccepted) => {
     expect(planComposeEdits('/compose.yaml', 'a: 1\nb: 2\n', [edit]).ok).toBe(isAccepted);
   });
+});
+
+it.each<HostChange>([
+  { kind: 'control-unit', operation: 'restart', recreate: { file: '/srv/compose.yaml', edits: [] } },
+  { kind: 'set-container', property: 'Network.shop', value: 'api' },
+  { kind: 'set-container', property: 'PidsLimit', value: '100' },
+])('the script for %j has nothing that would be refused as a secret', (change) => {
+  const unit = { name: 'api', manager: 'docker', member: 'api' } as const;
+  const site = { host: 'api', sudo: false, folder: 'journal/1', dataDirs: [], unit };
+  const { command } = buildApplyCall({ change, site, before: null });
+  expect(redact(command, { known: [] }).text).toBe(command);
 });
