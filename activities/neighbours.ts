@@ -86,9 +86,12 @@ async function relateServices(contexts: SubjectContexts, own: SubjectContext) {
   const others = listVisibleServices(contexts, from);
   const read = async (one: SubjectContext) => [one.subject.name, (await one.listDependencies?.()) ?? []] as const;
   const edges = new Map(await Promise.all([own, ...others].map(read)));
+  const readNamed = async (one: SubjectContext) => [one.subject.name, await one.listNamedServices?.()] as const;
+  const named = new Map(await Promise.all([own, ...others].map(readNamed)));
   const describeUse = (user: string, used: string) => {
     const edge = edges.get(user)?.find(({ service }) => service === used);
-    return edge && `${user} ${edge.isObserved ? 'connects to' : 'depends on'} ${used}`;
+    if (!edge) return named.get(user)?.includes(used) && `the configuration of ${user} names ${used}`;
+    return `${user} ${edge.isObserved ? 'connects to' : 'depends on'} ${used}`;
   };
   const upstream = (edges.get(from) ?? []).flatMap(({ service }) => (edges.has(service) ? service : []));
   const places = own.hostSettings?.flatMap(({ name }) => listPlaces(own, name)) ?? [];

@@ -28,6 +28,8 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly kind?: string;
   /** The services that this one uses: those in `dependsOn`, and those that it was seen to connect to. May form cycles. */
   listDependencies?(): Promise<readonly { readonly service: string; readonly isObserved: boolean }[]>;
+  /** The services that this one's configuration names. */
+  listNamedServices?(): Promise<readonly string[]>;
   /** The service's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */
   readonly learning?: { readonly type: string; readonly folder: string };
 }

@@ -49,6 +49,7 @@ export function openDependencies(subjects: readonly FleetSubject[], { stateDir, 
     return {
       ...context,
       listDependencies: () => graph.listDependencies(name),
+      listNamedServices: () => graph.listNamed(name),
       onSample(state, results) {
         context.onSample?.(state, results);
         if (!learning.has(name) || rounds.has(name)) return;

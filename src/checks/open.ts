@@ -158,7 +158,9 @@ class CheckMonitor {
     const response: CheckResponse = {
       results,
       failsWhen: check.when.text,
-      advice: describeAdvice(check, evaluations, this.redactor),
+      ...(results.some(({ verdict }) => verdict !== 'unknown') && {
+        advice: describeAdvice(check, evaluations, this.redactor),
+      }),
     };
     return { status: 200, body: JSON.stringify(response, null, 2), node: target ?? null };
   }

@@ -2,7 +2,6 @@ import type { Call } from '../domain/diagnosis/query.js';
 import { failure, type Result, success } from '../domain/result.js';
 import { parseCommand } from './classify.js';
 import { readOptions } from './shell/options.js';
-import { isLiteral } from './shell/words.js';
 
 export const KUBECTL_PATH = '/kubectl';
 
@@ -78,13 +77,14 @@ export function parseKubectl(command: string): Result<KubectlRead> {
     commands: [argv, ...others],
     refusals,
   } = parseCommand(command);
-  const [program, ...words] = argv?.words ?? [];
+  // No shell runs the command, so `[0]` and `*` are plain text.
+  const [program, ...words] = argv?.words.map((word) => ({ ...word, multi: false })) ?? [];
   const verb =
     words.find(({ text }, at) => !text.startsWith('-') && !/^(-n|--namespace)$/.test(words[at - 1]?.text ?? ''))
       ?.text ?? '';
   if (program?.text === 'kubectl' && !isVerb(verb)) return failure(USAGE);
   const extras = [others, refusals, argv?.env, argv?.reads, argv?.writes.filter((path) => path !== '/dev/null')].flat();
-  if (program?.text !== 'kubectl' || !isVerb(verb) || extras.length > 0 || !words.every(isLiteral))
+  if (program?.text !== 'kubectl' || !isVerb(verb) || extras.length > 0 || words.some(({ dynamic }) => dynamic))
     return failure('Medic runs kubectl through the API, without a shell: send one command, with no pipe or variable');
   const longValued = [...Object.keys(VALUES), ...SWITCHES];
   const parsed = readOptions(words, { flags: 'Ap', valued: 'nlocL', longs: SWITCHES, longValued, order: 'mixed' });

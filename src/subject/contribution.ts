@@ -41,6 +41,8 @@ export interface Contribution<P> extends Partial<Members<P> & Sources<P> & Queri
 export interface NamedLinks {
   readonly serves: readonly string[];
   readonly calls: readonly string[];
+  /** What the configuration names, whether or not it is ever called. */
+  readonly names?: readonly string[];
 }
 
 /** The only ways in which one contribution can affect what the others add. */

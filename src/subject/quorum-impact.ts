@@ -22,9 +22,12 @@ export interface QuorumEvidence<P> {
 
 /** Says how many nodes are up and, if a group has lost a voter, how many more it can lose. */
 export function assessQuorum<P>(evidence: QuorumEvidence<P>): Statement {
-  const { reports } = evidence;
+  const { reports, state } = evidence;
   const nodes = evidence.nodes.filter(({ isMember }) => isMember);
-  if (nodes.length === 0) return { tone: 'unknown', text: 'No nodes are known.' };
+  if (nodes.length === 0)
+    return reports.some((report) => report.findOutage?.(state, [])?.isCertain)
+      ? { tone: 'bad', text: 'No nodes are running.' }
+      : { tone: 'unknown', text: 'No nodes are known.' };
   const pools = [...groupBy(nodes, ({ role }) => reports.find(({ nouns }) => nouns?.[role])?.nouns?.[role] ?? 'node')];
   const margin = findTightestMargin(evidence);
   const hasVoter = (pool: readonly NodeHealth[]) => pool.some(({ name }) => name === margin?.voter);

@@ -33,7 +33,7 @@ export function withAge(line: string, observedAt: Instant, now?: Instant): strin
 export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
   const since = `since ${formatUtcTime(getIncidentStart(ticket), now)}`;
   const isOpen = !isClosed(ticket.phase);
-  const active = sortBySeverity(ticket.violations).map((symptom, index) => {
+  const active = omitRepeats(sortBySeverity(ticket.violations)).map((symptom, index) => {
     const age = isOpen ? describeAge(findReportTime(ticket, symptom), now) : null;
     const notes = [
       ...(index === 0 ? [`since ${formatUtcTime(symptom.since, now)}`] : []),
@@ -44,6 +44,12 @@ export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
   const recovered = isOpen ? listRecovered(ticket, now) : [];
   const lines = [...truncate(active), ...truncate(recovered)];
   return lines.length > 0 ? lines : [`${ticket.symptom} (${since})`];
+}
+
+/** A node's check and its pod's can report the same status, read at slightly different times. */
+function omitRepeats(symptoms: readonly Violation[]): readonly Violation[] {
+  const keys = symptoms.map(({ target, message }) => `${target} ${message.replace(/^pod | \(\d+ restarts?\)/g, '')}`);
+  return symptoms.filter((_, at) => keys.indexOf(keys[at] ?? '') === at);
 }
 
 /** Returns `undefined` if the symptom in the ticket's title (`symptom`) is still active. */
@@ -59,9 +65,10 @@ function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly
   const ended = cleared.filter(({ violation }) => !isAlertSummary(violation));
   const latest = new Map(ended.map((entry) => [entry.violation.fingerprint, entry]));
   for (const { fingerprint } of violations) latest.delete(fingerprint);
-  return [...latest.values()].map(
-    ({ violation, at }) => `${describeEnd(violation)} at ${formatUtcTime(at, now)}: ${violation.message}`,
-  );
+  const distinct = new Set(omitRepeats([...violations, ...[...latest.values()].map(({ violation }) => violation)]));
+  return [...latest.values()]
+    .filter(({ violation }) => distinct.has(violation))
+    .map(({ violation, at }) => `${describeEnd(violation)} at ${formatUtcTime(at, now)}: ${violation.message}`);
 }
 
 /** A symptom's message, including its measured values, describes the state at this time. */

@@ -17,6 +17,8 @@ const Footprint = z.object({
   uses: Sightings,
   /** The services to which an unidentified process on one of its hosts has connected. */
   hostUses: Sightings,
+  /** The addresses that its configuration names. They are hints, and make no dependency. */
+  names: z.array(z.string()).optional(),
   restartedAtMs: z.number(),
 });
 
@@ -93,6 +95,11 @@ export class DependencyGraph {
   async listDependencies(name: string): Promise<ServiceLinks['dependencies']> {
     await this.load(name).catch(() => null);
     return this.describe(name).dependencies;
+  }
+
+  async listNamed(name: string): Promise<readonly string[]> {
+    const { findServer } = await this.readIndex();
+    return this.get(name).names?.flatMap((key) => findServer(key) ?? []) ?? [];
   }
 
   async #buildIndex() {

@@ -22,7 +22,7 @@ export interface LearnerDeps {
   readonly now: () => number;
 }
 
-type Seen = Record<Exclude<keyof Footprint, 'restartedAtMs'>, string[]>;
+type Seen = Record<Exclude<keyof Footprint, 'restartedAtMs' | 'names'>, string[]>;
 
 /** Shorter than the minute for which a closed connection stays listed. */
 const READ_MS = 45_000;
@@ -86,6 +86,7 @@ export class DependencyLearner {
       accepted: merge('accepted', HOUR_MS),
       uses: merge('uses', KEEP_DEPENDENCY_MS),
       hostUses: merge('hostUses', KEEP_DEPENDENCY_MS),
+      ...(links.length > 0 && { names: links.flatMap(({ names = [] }) => names) }),
       restartedAtMs: this.#noteRuns(nodes) ? now() : before.restartedAtMs,
     });
   }

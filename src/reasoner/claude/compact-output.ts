@@ -9,10 +9,16 @@ const VARYING = new RegExp(
   'g',
 );
 
-/** Keeps the last occurrence of each log message, with a count and the time of the first. Other lines are all kept. */
-export function collapseLogLines(text: string): string {
+/**
+ * Keeps the last occurrence of each log message, with a count and the time of the first. Other lines are all kept.
+ *
+ * @param isLog - Set if the text is known to be a log, so that lines without a time are messages too.
+ */
+export function collapseLogLines(text: string, isLog = false): string {
   const lines = text.split('\n');
-  const keys = lines.map((line) => (LOG_LINE.test(line) ? line.replace(VARYING, '') : null));
+  const keys = lines.map((line) =>
+    LOG_LINE.test(line) ? line.replace(VARYING, '') : isLog && /\w/.test(line) ? line : null,
+  );
   const seen = new Map<string | null, { readonly first: number; readonly last: number; readonly count: number }>();
   for (const [last, key] of keys.entries()) {
     const { first = last, count = 0 } = seen.get(key) ?? {};
@@ -23,7 +29,8 @@ export function collapseLogLines(text: string): string {
       const repeats = seen.get(keys[index] ?? null);
       if (!repeats || repeats.count === 1) return line;
       if (repeats.last !== index) return [];
-      return `${line} [${repeats.count} times since ${new RegExp(TIME).exec(lines[repeats.first] ?? '')?.[0]}]`;
+      const since = new RegExp(TIME).exec(lines[repeats.first] ?? '')?.[0];
+      return `${line} [${repeats.count} times${since ? ` since ${since}` : ''}]`;
     })
     .join('\n');
 }

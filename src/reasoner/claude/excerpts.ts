@@ -16,10 +16,20 @@ const MAX_DESCRIPTION_BYTES = 16_384;
 const MAX_EXCERPT_BYTES = 1_024;
 const MAX_COLLAPSED_BYTES = 256 * 1_024;
 
-const isOutput = (call: Call | null): boolean => call?.kind === 'shell' || call?.api === QUERIES_API;
+const isKubernetes = (call: Call | null): boolean => call?.kind === 'http' && call.api === 'kubernetes';
+
+const isOutput = (call: Call | null): boolean =>
+  call?.kind === 'shell' || call?.api === QUERIES_API || isKubernetes(call);
+
+function isContainerLog(call: Call | null): boolean {
+  if (call?.kind !== 'shell' && !(call && isKubernetes(call))) return false;
+  const command = call.kind === 'shell' ? call.command : new URLSearchParams(call.path.split('?')[1]).get('command');
+  if (command === null) return call.kind === 'http' && /\/pods\/[^/]+\/log(\?|$)/.test(call.path);
+  return /^(sudo )?((docker|podman|kubectl|compose|-n \S+) )*logs /.test(command) && !/[;\n]|&&|\|\|/.test(command);
+}
 
 /**
- * Prepares the output of each command and declared query that the model has not seen yet. Repeated log lines are
+ * Prepares the output of each command, declared query and Kubernetes read that the model has not seen yet. Repeated log lines are
  * collapsed, and what is then short enough is shown in full.
  */
 export async function widenExcerpts(
@@ -40,7 +50,10 @@ export async function widenExcerpts(
     if (!isOutput(one.call) || one.bytes > MAX_COLLAPSED_BYTES || getEvidenceNumber(one) <= seenUpTo) return one;
     const whole = one.tail === '' ? null : await body(one.id).catch(() => null);
     if (whole === null) return one.tail === '' ? collapseExcerpt(one) : one;
-    const text = collapseLogLines(whole);
+    // An object's spec is in its middle, which a short excerpt leaves out.
+    if (isKubernetes(one.call) && !isContainerLog(one.call) && /^(spec:|\[?\{)/m.test(whole))
+      return { ...one, ...getHeadAndTail(whole, MAX_DESCRIPTION_BYTES) };
+    const text = collapseLines(whole, one.call);
     const bytes = Buffer.byteLength(text);
     if (bytes <= (seenUpTo > 0 ? MAX_REQUESTED_BYTES : MAX_WHOLE_BYTES)) return { ...one, head: text, tail: '', bytes };
     return text === whole ? one : { ...one, ...getHeadAndTail(text, MAX_EXCERPT_BYTES) };
@@ -48,7 +61,16 @@ export async function widenExcerpts(
   return { ...input, evidence: await Promise.all(input.evidence.map(widen)) };
 }
 
+/** The logs of several pods are separated by `---`, and a line must stay with its own pod. */
+const collapseLines = (text: string, call: Call | null): string =>
+  isContainerLog(call)
+    ? text
+        .split('\n---\n')
+        .map((log) => collapseLogLines(log, true))
+        .join('\n---\n')
+    : collapseLogLines(text);
+
 function collapseExcerpt(one: Evidence): Evidence {
-  const head = collapseLogLines(one.head);
+  const head = collapseLines(one.head, one.call);
   return { ...one, head, bytes: one.bytes - Buffer.byteLength(one.head) + Buffer.byteLength(head) };
 }

@@ -242,22 +242,36 @@ function selectExcerpts(evidence: readonly Evidence[], seenUpTo: number): Eviden
   return seenUpTo === 0 ? unseen.filter((one) => !isPassed(one)) : unseen;
 }
 
-const formatExcerpts = (evidence: readonly Evidence[]): string =>
-  evidence.length === 0 ? '' : ['NEW', ...evidence.map(formatExcerpt)].join('\n');
+/** A shorter output is easier to read again than to look up. */
+const MIN_REPEAT_CHARS = 100;
+
+function formatExcerpts(evidence: readonly Evidence[]): string {
+  const keys = evidence.map((one) => (isWhole(one) ? one.head.trimEnd() : one.sha256));
+  const excerpts = evidence.map((one, at) => {
+    const first = evidence[keys.indexOf(keys[at] ?? '')] ?? one;
+    const isRepeat = first !== one && one.head.length >= MIN_REPEAT_CHARS;
+    return isRepeat ? `${one.id} has the same output as ${first.id}` : formatExcerpt(one);
+  });
+  return evidence.length === 0 ? '' : ['NEW', ...excerpts].join('\n');
+}
+
+/** With an empty `tail`, `head` may still be a summary. Escaped control characters can make it longer than the response. */
+const isWhole = ({ head, tail, bytes }: Evidence): boolean => tail === '' && Buffer.byteLength(head) >= bytes;
 
 function hasMoreThanLine({ call, head, tail, line }: Evidence): boolean {
   if (call === null || head.trim() === '') return false;
   return tail !== '' || call.kind === 'shell' || line !== `HTTP 200: ${head.trim().replace(/\s+/g, ' ')}`;
 }
 
-function formatExcerpt({ id, call, head, tail, bytes }: Evidence): string {
+function formatExcerpt(evidence: Evidence): string {
+  const { id, call, head, tail, bytes } = evidence;
   if (isKnowledgeQuery(call) && tail === '') return markUntrusted(head, id);
   const compact = call?.kind === 'http' && isIndentedJson(head) ? joinJsonLines : indentLogLines;
   const shown = tail === '' ? compact(head.trimEnd()) : `${compact(head.trimEnd())}\n[...]\n${compact(tail.trimEnd())}`;
-  // An empty `tail` does not prove that `head` is the whole response, so also compare their sizes. Use `>=` because
-  // escaping control characters can make `head` longer than the response.
-  const isWhole = tail === '' && Buffer.byteLength(head) >= bytes;
-  return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(truncated; read_evidence has all ${bytes} bytes of ${id})`}`;
+  if (isWhole(evidence)) return markUntrusted(shown, id);
+  const note =
+    tail === '' ? 'a summary; read_evidence has the raw form' : `truncated; read_evidence has all ${bytes} bytes`;
+  return `${markUntrusted(shown, id)}\n(${note} of ${id})`;
 }
 
 export const getEvidenceNumber = ({ id }: Pick<Evidence, 'id'>): number => Number(id.slice(1));

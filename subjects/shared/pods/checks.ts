@@ -47,6 +47,7 @@ export const ROLLOUT_PROGRESS: HealthCheck<WithPods> = {
       if (listReadyPods(workload).length === 0) return [{ ...failure, severity: 'critical' }];
       return [{ ...failure, severity: hasEnoughPods(workload) ? 'medium' : 'high' }];
     }),
+    ...(listWorkloads(state).some(mayStillBeBlocked) && { isSettling: true }),
   }),
 };
 
@@ -71,6 +72,10 @@ export const SERVICE_ENDPOINTS: HealthCheck<WithPods> = {
     };
   },
 };
+
+/** A starting or broken pod takes the place of the rollout's own symptom, which does not mean that it has recovered. */
+const mayStillBeBlocked = ({ isPastDeadline, pods }: Workload): boolean =>
+  pods.some(({ health }) => health.kind === 'starting' || (isPastDeadline && isProblem(health)));
 
 function describeNoPods(state: WithPods): CheckFailure {
   const names = listWorkloads(state).map(formatWorkload);
@@ -111,10 +116,11 @@ function listFailures(workload: Workload): readonly CheckFailure[] {
   return broken.map((pod) => {
     const alike = byKind.get(pod.health.kind) ?? [];
     const involves = alike[0] === pod ? alike.flatMap(listTargets).slice(1) : [];
+    const deadline = workload.isPastDeadline ? '; the rollout is stuck (ProgressDeadlineExceeded)' : '';
     return {
       target: listTargets(pod)[0],
       severity: spare.has(pod) ? 'medium' : 'high',
-      message: spare.has(pod) ? `${serving}, but ${describePod(pod)}` : describePod(pod),
+      message: spare.has(pod) ? `${serving}, but ${describePod(pod)}${deadline}` : describePod(pod),
       ...(involves.length > 0 && { involves }),
     };
   });

@@ -30,7 +30,7 @@ import { badRollout, stuckRollout } from './modes/rollout.js';
 import { upstreamUnreachable } from './modes/upstream.js';
 import { fullVolume, unboundVolume } from './modes/volumes.js';
 import { POD_CHECK, ROLLOUT_CHECK, SERVICE_CHECK, WORKLOADS_API } from './names.js';
-import { parseReport, summarizeReport } from './queries.js';
+import { listBackgroundQueries, parseReport, summarizeReport } from './queries.js';
 import { addPodsToQuorum } from './quorum.js';
 import { buildPodActions } from './repair/actions.js';
 import { buildWorkloadClassifiers, KUBECTL_GUARD } from './repair/classifiers.js';
@@ -88,6 +88,7 @@ export function contributePods(
       serves: listWorkloads(state).flatMap(({ services = [] }) =>
         services.map(({ name }) => `${name}.${state.kubernetes.namespace}.svc`),
       ),
+      names: listWorkloads(state).flatMap(({ namedServices = [] }) => namedServices),
       calls: listWorkloads(state).flatMap(({ upstream }) =>
         upstream ? `${upstream.name}.${upstream.namespace}.svc` : [],
       ),
@@ -138,8 +139,13 @@ export function contributePods(
     refineQuorum: addPodsToQuorum,
     refineIdentity: getIdentityFacts,
     refineQueries(usual, ticket) {
-      if (!ticket.violations.some(({ target }) => findPod(ticket.state, target ?? ''))) return usual;
-      return [...listCandidates(ticket).flatMap(({ queries }) => queries), ...usual].filter(
+      const background = listBackgroundQueries(
+        ticket.state,
+        sortBySeverity(ticket.violations).flatMap(({ target }) => target ?? []),
+      );
+      if (!ticket.violations.some(({ target }) => findPod(ticket.state, target ?? '')))
+        return [...usual, ...background];
+      return [...listCandidates(ticket).flatMap(({ queries }) => queries), ...background, ...usual].filter(
         ({ kind }) => kind === 'http',
       );
     },

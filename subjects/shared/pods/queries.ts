@@ -1,10 +1,11 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { EvidenceId } from '../../../src/domain/ids.js';
+import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
+import { KUBECTL_PATH } from '../../../src/policy/kubectl.js';
 import type { Facts } from '../../../src/subject/candidate.js';
 import { KUBERNETES } from '../../../src/tools/kubernetes.js';
 import { splitNonEmptyLines } from '../processes/manager.js';
-import { describePod, hasRun, isProblem } from './lookup.js';
+import { describePod, findPod, findWorkload, formatWorkload, hasRun, isProblem, listPods } from './lookup.js';
 import { WORKLOADS_API } from './names.js';
 import { buildPath } from './observe/objects.js';
 import type { Pod, PodReport, WithPods } from './state.js';
@@ -26,9 +27,39 @@ const LOG_LINES = 50;
  */
 export function listLogQueries(namespace: string, { name, health }: Pod): readonly HttpCall[] {
   if (!isProblem(health) || !hasRun({ health })) return [];
-  const path = `${buildPath(namespace, 'pods', name)}/log?container=${health.container}&tailLines=${LOG_LINES}`;
-  const paths = health.kind === 'not-ready' || health.kind === 'stuck' ? [path] : [`${path}&previous=true`, path];
-  return paths.map((one) => ({ kind: 'http', api: KUBERNETES, method: 'GET', path: one }));
+  return buildLogQueries(namespace, name, health.container, health.kind !== 'not-ready' && health.kind !== 'stuck');
+}
+
+const buildRead = (path: string): HttpCall => ({ kind: 'http', api: KUBERNETES, method: 'GET', path });
+
+function buildLogQueries(namespace: string, pod: string, container: string | undefined, hasExited: boolean) {
+  const path = `${buildPath(namespace, 'pods', pod)}/log?container=${container}&tailLines=${LOG_LINES}`;
+  return (hasExited ? [`${path}&previous=true`, path] : [path]).map(buildRead);
+}
+
+/**
+ * Lists what a person reads first, whatever the hypothesis: the failing pod's log and its workload's masked spec. The
+ * pod may still count as starting, and the ticket may name only its workload or the whole service.
+ */
+export function listBackgroundQueries(state: WithPods, targets: readonly Target[]): readonly HttpCall[] {
+  const { namespace } = state.kubernetes;
+  const named = targets.flatMap((target) => findPod(state, target) ?? []).filter(({ pod }) => pod.uid);
+  const [own] = targets.flatMap((target) => findWorkload(state, target) ?? []);
+  const near = named.length > 0 ? named : listPods(state).filter(({ workload }) => !own || workload === own);
+  const { pod, workload = own } = near.find((one) => one.pod.uid && one.pod.health.kind !== 'ready') ?? named[0] ?? {};
+  if (!workload) return [];
+  const command = `get ${formatWorkload(workload)} -n ${namespace} -o jsonpath={.spec}`;
+  const spec = buildRead(`${KUBECTL_PATH}?command=${encodeURIComponent(command)}`);
+  if (!pod) return [spec];
+  if (isProblem(pod.health)) return [...listLogQueries(namespace, pod), spec];
+  const { containers, health, name } = pod;
+  const restarted = health.kind === 'ready' ? [] : containers.filter(({ restarts }) => restarts > 0);
+  const container =
+    restarted.find(({ startedAt }) => !startedAt) ??
+    restarted[0] ??
+    containers.find(({ startedAt }) => startedAt) ??
+    containers[0];
+  return [...buildLogQueries(namespace, name, container?.name, restarted.length > 0), spec];
 }
 
 export function parseReport(body: string): PodReport | null {

@@ -39,6 +39,9 @@ export interface Workload {
   readonly servicesError?: { readonly reason: string; readonly isDenied: boolean };
   /** The Service that the log of the first failing pod blames. */
   readonly upstream?: Upstream['service'];
+  /** The Services that the pod template names, as `NAME.NAMESPACE.svc`. */
+  readonly namedServices?: readonly string[];
+  readonly isPastDeadline?: true;
   /** When Medic last restarted one of the pods. Omitted once that has proved to help. */
   readonly restartedAt?: Instant;
 }

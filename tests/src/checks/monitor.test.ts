@@ -174,6 +174,13 @@ describe('monitoring with YAML checks', () => {
     expect(parseCheckResponse(body)).toMatchObject({ verdict: 'failing', error: 'data: connection refused' });
   });
 
+  it('gives no advice with an unknown result', async () => {
+    const { open, run } = await startMonitor(createWorld({}), HIGH);
+    await run(2);
+    const { results, advice } = JSON.parse((await open.observer.http(buildCheckQuery('high', 'a'))).body);
+    expect([results[0].verdict, advice]).toEqual(['unknown', undefined]);
+  });
+
   it('leaves a service unchanged if it has no YAML checks', async () => {
     const world = createWorld({});
     expect((await startMonitor(world, '')).open).toBe(world.inner);

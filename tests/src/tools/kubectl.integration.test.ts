@@ -61,6 +61,7 @@ describe('kubectl without a host', () => {
     ['get svc', /web +80->8081 +app=web/],
     ['-n shop describe Service -l app=web', /@db:5432.*Events:/s],
     ['get services -ojson', /"targetPort": 8081/],
+    ['get svc -o jsonpath={.items[0].spec.env[*].value}', /^\[redacted\] postgres:/],
     ['get services -o yaml', /port = 80/],
     ["get svc -o jsonpath='{.items[0].spec.env[*].value}'", /^\[redacted\] postgres:/],
   ])('runs `%s`, and masks secrets', async (words, expected) => {

@@ -158,6 +158,18 @@ function explainNotReady(pod: V1Pod, { nowMs, startMs }: PodClock): PodHealth {
   return { kind: 'not-ready', container: name, message: `is not ready: container ${name} fails its ${probe} probe` };
 }
 
+/** Returns when Kubernetes gave up waiting for a Deployment's rollout, if it has. */
+export function findMissedDeadlineMs({ spec, status }: V1Deployment): number | undefined {
+  const missed = status?.conditions?.find(({ reason }) => reason === 'ProgressDeadlineExceeded');
+  return missed && !spec?.paused ? toMs(missed.lastUpdateTime) : undefined;
+}
+
+/** A pod that made its rollout miss the deadline has had its time to start, apart from the delays of its probes. */
+export const applyDeadline = (pod: V1Pod, clock: PodClock, missedMs = 0): PodClock =>
+  toMs(findCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata?.creationTimestamp) < missedMs
+    ? { ...clock, startMs: 0 }
+    : clock;
+
 /** Returns Kubernetes' reason why a Deployment makes no progress, unless one of its pods shows a better one. */
 export function findRolloutBlock(
   { metadata, spec, status }: V1Deployment,

@@ -1,15 +1,17 @@
+import type { V1PodSpec } from '@kubernetes/client-node';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import type { ReadOptions } from '../../../../src/kubernetes/reader.js';
 import { formatWorkload, hasRun } from '../lookup.js';
 import type { Workload } from '../state.js';
 import type { PodMemoryStore } from './memory.js';
+import { readNamedServices } from './named-services.js';
 import type { Namespace } from './objects.js';
 import { toMs } from './pod-health.js';
 import { readServices, type ServiceReader } from './services.js';
 import { readUpstream } from './upstream.js';
 
 type Deps = Namespace & ServiceReader & { readonly memory: PodMemoryStore; readonly now: () => number };
-type Signals = Pick<Workload, 'services' | 'servicesError' | 'upstream' | 'restartedAt'>;
+type Signals = Pick<Workload, 'services' | 'servicesError' | 'namedServices' | 'upstream' | 'restartedAt'>;
 
 const LOG_INTERVAL_MS = 30_000;
 /** A restart has helped if all pods are ready this long after it. */
@@ -20,7 +22,10 @@ export function createSignalReader(deps: Deps) {
   const { memory, now } = deps;
   let logged: (Pick<Signals, 'upstream'> & { readonly atMs: number }) | null = null;
   let isSuspect = false;
-  return async (workload: Parameters<typeof readServices>[1], { age, signal }: ReadOptions): Promise<Signals> => {
+  return async (
+    workload: Parameters<typeof readServices>[1] & { readonly spec?: V1PodSpec },
+    { age, signal }: ReadOptions,
+  ): Promise<Signals> => {
     const { pods } = workload;
     const key = formatWorkload(workload);
     const slow: ReadOptions = { age: age === 'fresh' ? age : 'slow', signal };
@@ -38,7 +43,7 @@ export function createSignalReader(deps: Deps) {
       if (!services || services.some(({ problem }) => problem))
         services = await readServices(deps, workload, { age, signal });
       isSuspect = services.some(({ problem }) => problem);
-      return { ...signals, services };
+      return { ...signals, services, namedServices: await readNamedServices(deps, workload.spec, signal) };
     } catch (error) {
       if (!(error instanceof KubernetesError)) throw error;
       return { ...signals, servicesError: { reason: error.message, isDenied: [403, 404].includes(error.status ?? 0) } };

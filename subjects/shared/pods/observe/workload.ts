@@ -16,7 +16,7 @@ import {
   type WorkloadObject,
   type WorkloadRef,
 } from './objects.js';
-import { findRolloutBlock, type PodTimings } from './pod-health.js';
+import { applyDeadline, findMissedDeadlineMs, findRolloutBlock, type PodTimings } from './pod-health.js';
 import { createMissingPodTracker, summarizePod } from './pods.js';
 import { readEvents } from './report.js';
 import { chooseGoodRevision, diffTemplates, type RevisionHistory, readRevisions } from './revisions.js';
@@ -90,7 +90,10 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     ]);
     const clock = { ...timings, nowMs: now() };
     const shape = { ...ref, replicas, strategy: getUpdateStrategy(kind, object) };
-    const existing = listed.filter((pod) => isMember(ref, pod)).map((pod) => summarizePod(pod, clock));
+    const missedMs = findMissedDeadlineMs(object);
+    const existing = listed
+      .filter((pod) => isMember(ref, pod))
+      .map((pod) => summarizePod(pod, applyDeadline(pod, clock, missedMs)));
     const block = findRolloutBlock(object, existing, clock);
     const expected = addMissingPods({ ...shape, block, firstOrdinal: ordinals?.start ?? 0 }, existing, clock);
     const uid = object.metadata?.uid ?? '';
@@ -110,7 +113,8 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     return {
       ...shape,
       ...desired,
-      ...(await readSignals({ ...ref, pods, labels: template?.metadata?.labels ?? {} }, options)),
+      ...(await readSignals({ ...ref, pods, labels: template?.metadata?.labels ?? {}, spec: template?.spec }, options)),
+      ...(missedMs !== undefined && { isPastDeadline: true }),
       uid,
       owner,
       revision: revisions.current,

@@ -56,3 +56,9 @@ describe('an alert that keeps firing', () => {
     ]);
   });
 });
+
+it('lists a status that two checks report once', () => {
+  const messages = ['web is crashing (5 restarts)', 'pod web is crashing (6 restarts)', 'web refuses connections'];
+  const violations = messages.flatMap((message) => TICKET.violations.slice(0, 1).map((one) => ({ ...one, message })));
+  expect(listSymptoms({ ...TICKET, violations })).toHaveLength(2);
+});

@@ -5,6 +5,7 @@ import { DependencyGraph } from '../../../../src/drift/connections/graph.js';
 import { DependencyLearner } from '../../../../src/drift/connections/learner.js';
 import type { KubernetesRequest } from '../../../../src/kubernetes/client.js';
 import { listCandidates } from '../../../../src/subject/diagnosis.js';
+import { assessImpact } from '../../../../src/subject/health.js';
 import { openService } from '../../../../subjects/service/open.js';
 import { openInPods } from '../../../../subjects/shared/pods/open.js';
 import { ago, buildTemplate, crashing, MockCluster, NOW_MS, type PodOptions } from './mock-cluster.js';
@@ -143,6 +144,18 @@ describe('a rollout that cannot progress', () => {
     expect((await breakShop(change)).violations.map(({ severity }) => severity)).toEqual(severities);
   });
 
+  it.each([
+    [70, 'pod-ready'],
+    [5, 'rollout-progress'],
+  ])('with a pod that is %d s old fails only %s, and does not recover', async (age, invariant) => {
+    const conditions = [{ ...DEADLINE[0], lastUpdateTime: ago(10) }];
+    const added = pod({ ageSeconds: age, unreadySeconds: age }, 'new');
+    const { violations, open, state } = await breakShop({ rollout, conditions }, { 'web-2': added });
+    expect(violations).toMatchObject([{ invariant, message: expect.stringContaining('ProgressDeadlineExceeded') }]);
+    expect(open.subject.checks.find(({ name }) => name === 'rollout-progress')?.check(state).isSettling).toBe(true);
+    expect(JSON.stringify(open.subject.initialQueries(violations, state))).toContain('web-2/log');
+  });
+
   it('is rolled back if the reason names what the release changed', async () => {
     const greedy = buildTemplate({ resources: { limits: { memory: '9Gi' } } });
     const { cause, open } = await breakShop({ rollout: greedy, conditions: refuse(QUOTA) });
@@ -232,4 +245,35 @@ describe('a failing pod', () => {
     shop.setPods({ 'web-2': pod({ ageSeconds: 0, ...replacement }) });
     expect((await diagnose(open, shop))[0]?.repair?.title).toBe(title);
   });
+});
+
+it('first reads the logs and the spec of a pod that has crashed only once', async () => {
+  const once = pod({ unreadySeconds: 10, status: { ...crashing().status, restartCount: 1 } });
+  const { open, state, violations } = await breakShop({}, { 'web-0': once, 'web-1': once });
+  expect(JSON.stringify(open.subject.initialQueries(violations, state))).toMatch(/web-0\/log.*previous=true.*jsonpath/);
+});
+
+it('knows that a service which is scaled to 0 has no nodes', async () => {
+  const { open, state } = await breakShop({ spec: { replicas: 0 }, pods: new Map() });
+  expect(assessImpact({ service: open.subject, state, results: [] }).quorum.tone).toBe('bad');
+});
+
+it.each([
+  [{ command: ['psql -h "$PG_SERVICE_HOST"'] }, ['orders']],
+  [{ env: [{ name: 'DB_HOST', value: 'pg' }] }, ['orders']],
+  [{ args: ['postgres://shop:word@pg.db/shop'] }, ['orders']],
+  [{ args: ['pg-0.pg.db.svc.cluster.local'] }, ['orders']],
+  [{ args: ['pg', 'pg.example.com:5432', 'pg.other.svc'] }, []],
+])('finds that %j names %j, which makes no dependency', async (container, expected) => {
+  const { open, state } = await breakShop({ spec: { template: buildTemplate(container) } });
+  const now = () => NOW_MS;
+  const graph = new DependencyGraph(
+    ['web', 'orders'].map((name) => ({ name, dependsOn: [], memory: createDeps().memory })),
+    now,
+  );
+  const deps = { graph, now, hosts: new Map(), machines: new Map(), store: { read: async () => null } };
+  const links = open.subject.contributions.flatMap((one) => one.listLinks?.(state) ?? []);
+  await new DependencyLearner({ ...deps, name: 'web' }).learn([], [], links);
+  await new DependencyLearner({ ...deps, name: 'orders' }).learn([], [], [{ serves: ['pg.db.svc'], calls: [] }]);
+  expect([await graph.listNamed('web'), graph.listUsed('web')]).toEqual([expected, []]);
 });
