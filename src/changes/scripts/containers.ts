@@ -82,6 +82,7 @@ created() { control inspect --type container --format '{{.Created}}' "$unit"; }
 state() { echo "created $(created)#{file:+, checksum $(outside cat -- "$file" | checksum)}"; }
 check() {
   [ "$(preview 2> /dev/null | checksum)" = "$resolved" ] || fail "the Compose project has changed since the plan was made"
+  [ "$action" != inspect ] || return 0
   age=$(ps -o etimes= -p "$(main_pid)" 2> /dev/null)
   [ "$judged" = running ] || (( #{age:-0} < 30 )) || fail "$unit has recovered since the plan was made"
   [ "$judged" = stopped ] || [ "$(status)" != stopped ] || fail "$unit was stopped on purpose after the approval"
