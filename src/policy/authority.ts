@@ -73,7 +73,8 @@ export function canApproveFromSlack(authority: Authority, name: string, approval
 
 export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string | null {
   const final = steps.findIndex(isIrreversible);
-  if (steps[final]?.change?.object?.addsCode) return `step ${final + 1} adds code that the pods will run`;
+  const { addsCode, reach } = steps[final]?.change?.object ?? {};
+  if (addsCode || reach) return `step ${final + 1} ${reach ?? 'adds code that the pods will run'}`;
   if (final >= 0)
     return `step ${final + 1} ${steps[final]?.change?.site?.addsCode ? 'adds code that the host will run' : 'cannot be rolled back'}`;
   return ruling === 'unproven' ? 'the plan cannot be verified as safe' : null;
@@ -120,5 +121,7 @@ const coversStep = (names: readonly string[], step: ApprovalRequest['steps'][num
 function isIrreversible({ inverse, change: prepared }: Pick<Step, 'inverse' | 'change'>): boolean {
   const { change, site } = prepared ?? {};
   if (change?.kind === 'signal-process' && site?.process) return needsTwoApprovers(change, site.process);
+  // A rollback does not take back what the pods or their clients could reach meanwhile.
+  if (prepared?.object?.reach) return true;
   return inverse.kind === 'irreversible' || (site ?? prepared?.object)?.addsCode === true;
 }

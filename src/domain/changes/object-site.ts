@@ -24,6 +24,8 @@ export interface ObjectSite extends ObjectIdentity {
   readonly whyKept?: string;
   /** Set if the pods get an image or executed text that they did not have when healthy. That needs two approvers. */
   readonly addsCode?: true;
+  /** Another reason for two approvers, as a phrase such as `may put the pods on other Kubernetes nodes`. */
+  readonly reach?: string;
   /** Why the change is only advice. */
   readonly refusal?: { readonly code: ErrorCode; readonly reason: string };
 }

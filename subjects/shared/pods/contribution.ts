@@ -46,8 +46,11 @@ volume claims cannot be deleted.
 Otherwise use a change whose object is "kind/name": restore-object (preferred; the given fields or all, or a deleted Service or ConfigMap), patch-object, scale
 or restart-rollout. A field is such as spec.template.spec.containers[web].env[MODE].value, spec.ports[0].targetPort or data[app.conf]. Its value is JSON or
 text, and "null" removes it. With old, the value replaces only those whole lines. Broken pods are replaced for you, so add restart-rollout only if ready pods
-must reread a ConfigMap. A new image or command needs two approvers. Quotas, limit ranges, network policies, scheduling and Secret references can only be
-restored. RBAC, security contexts, claims, host access and exposing a Service are refused. For another service's object, set the step's service.`;
+must reread a ConfigMap. You may patch resources, env, ports, probes (also type and headers), the rollout strategy (for Recreate, set all of spec.strategy),
+enableServiceLinks, DNS options, anti-affinity and spread, and mount a new emptyDir, but not over or under a data, Secret or host mount. Two approvers are needed
+for a new image, command or ConfigMap mount, nodeSelector, other affinity, tolerations, name servers, hostAliases, autoscaler metrics, and an exposed Service's
+targetPort or selector. Quotas, limit ranges, network policies, pod labels and annotations, priority and Secret references can only be restored. RBAC, security
+contexts, service accounts, claims, host access and exposing a Service are refused. For another service's object, set the step's service.`;
 
 /** Causes come before the symptoms that they explain. */
 const MODES = [

@@ -66,3 +66,9 @@ export const getOrdinal = ({ name }: Pick<Pod, 'name'>): number => Number(name.s
 
 export const describeReadiness = (workloads: readonly Workload[]): string =>
   workloads.map((one) => `${formatWorkload(one)} ${listReadyPods(one).length} of ${one.replicas} ready`).join(', ');
+
+/** Names what replacing these pods erases. Returns `null` if none has an emptyDir. */
+export function describeEmptyDirs(pods: readonly Pod[]): string | null {
+  const paths = [...new Set(pods.flatMap(({ emptyDirs = [] }) => emptyDirs))].sort();
+  return paths.length > 0 ? `the emptyDir data in ${paths.join(', ')}` : null;
+}

@@ -112,6 +112,8 @@ export interface Pod {
   readonly health: PodHealth;
   readonly containers: readonly Container[];
   readonly claims: readonly { readonly name: string; readonly mountPath?: string }[];
+  /** Where the pod mounts emptyDir volumes, which are erased with it. Omitted if it has none. */
+  readonly emptyDirs?: readonly string[];
   /** The service nodes, such as TiKV stores or Redis servers, that run in the pod. */
   readonly nodes: readonly Target[];
 }

@@ -1,13 +1,15 @@
 import { basename, join } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
-import type { V1Container, V1PodSpec, V1Service } from '@kubernetes/client-node';
+import type { V1PodSpec, V1Service } from '@kubernetes/client-node';
 import { MAX_REPLICAS } from '../../../../src/changes/schema.js';
+import type { ObjectSite } from '../../../../src/domain/changes/object-site.js';
 import { failure, type Result, success } from '../../../../src/domain/result.js';
 import { diffFields, type FieldChange, getField, parseFieldPath } from '../../../../src/kubernetes/fields.js';
 import { EXECUTED_VARIABLE, isExecutedPath } from '../../../../src/policy/changes/executed-text.js';
 import { isBehind } from '../compare/references.js';
 import type { WorkloadObject } from '../observe/objects.js';
 import type { Kind } from './kinds.js';
+import { explainUnsafeMount, mountsConfigMap, movesData } from './mounts.js';
 
 /** What a change does to an object, according to the server's dry run. */
 export interface ObjectDifference {
@@ -21,8 +23,16 @@ export interface ObjectDifference {
   readonly users: readonly WorkloadObject[];
 }
 
-/** Every listed field may return to its healthy value. Another value needs one approver, or two for `code`. */
-type Freedom = 'any' | 'code' | 'raise' | 'healthy';
+/** What a change may reach beyond the pods as they were. */
+const REACH = {
+  nodes: 'may put the pods on other Kubernetes nodes',
+  names: "may send the pods' traffic to other addresses",
+  exposed: 'alters what is reachable from outside the cluster',
+  scaling: 'may let the autoscaler remove pods',
+} as const;
+
+/** Every listed field may return to its healthy value. Another value needs one approver, or two for `code` and `REACH`. */
+type Freedom = 'any' | 'code' | 'raise' | 'healthy' | keyof typeof REACH;
 type Rule = readonly [Freedom, RegExp];
 
 /** A pattern covers the fields below it. `*` is any item of a list. */
@@ -36,23 +46,37 @@ const CONTAINER = `${POD}.(initC|c)ontainers.*`;
 const PROBE = `${CONTAINER}.(liveness|readiness|startup)Probe`;
 
 const WORKLOAD_RULES = [
-  allow('any', 'spec', 'replicas', 'paused', 'minReadySeconds', 'progressDeadlineSeconds'),
+  allow(
+    'any',
+    'spec',
+    'replicas',
+    'paused',
+    'minReadySeconds',
+    'progressDeadlineSeconds',
+    'strategy',
+    'updateStrategy',
+  ),
   allow('any', 'spec.template.metadata.annotations', 'kubectl.kubernetes.io/restartedAt$'),
   allow('any', CONTAINER, 'resources.(limits|requests).(cpu|memory|ephemeral-storage)$', 'imagePullPolicy'),
   allow('any', CONTAINER, 'env.*.(name|value)', 'ports.*.(name|containerPort|protocol)'),
   allow('any', PROBE, '\\w+(Seconds|Threshold)', '(httpGet|tcpSocket|grpc).(path|port|scheme|service)'),
+  allow('any', PROBE, 'httpGet.httpHeaders'),
+  allow('any', CONTAINER, 'env.*.valueFrom.(fieldRef|resourceFieldRef)', 'terminationMessagePolicy'),
+  allow('any', CONTAINER, 'volumeMounts.*.(name|mountPath|subPath|readOnly)'),
+  allow('any', POD, 'volumes.*.(name|emptyDir)', 'enableServiceLinks', 'dnsPolicy', 'dnsConfig($|.options)'),
+  allow('any', POD, 'affinity($|.podAntiAffinity)', 'topologySpreadConstraints'),
+  allow('nodes', POD, 'nodeSelector', 'affinity', 'tolerations'),
+  allow('names', POD, 'dnsConfig', 'hostAliases'),
+  allow('raise', 'spec', 'revisionHistoryLimit'),
   allow('raise', POD, 'terminationGracePeriodSeconds'),
   allow('code', PROBE, 'exec'),
   allow('code', CONTAINER, 'image', 'command', 'args', 'workingDir', 'lifecycle.\\w+.(exec|sleep)'),
   allow('code', CONTAINER, 'env.*.valueFrom.configMapKeyRef', 'envFrom.*.configMapRef'),
   allow('code', POD, 'volumes.*.configMap'),
-  allow('healthy', 'spec', 'strategy', 'updateStrategy', 'revisionHistoryLimit'),
   allow('healthy', 'spec.template.metadata', 'labels', 'annotations(?!\\S+security)'),
-  allow('healthy', POD, 'nodeSelector', 'affinity', 'tolerations', 'topologySpreadConstraints', 'priorityClassName'),
-  allow('healthy', POD, 'dnsPolicy', 'dnsConfig', 'hostAliases', 'readinessGates', 'schedulerName', 'imagePullSecrets'),
-  allow('healthy', POD, 'volumes.*.(name|secret|emptyDir)'),
+  allow('healthy', POD, 'priorityClassName', 'readinessGates', 'schedulerName', 'imagePullSecrets', 'volumes.*.secret'),
   allow('healthy', CONTAINER, 'name', 'env', 'envFrom', 'resources', 'volumeMounts', 'lifecycle', '\\w+Probe'),
-  allow('healthy', CONTAINER, 'terminationMessage(Path|Policy)'),
+  allow('healthy', CONTAINER, 'terminationMessagePath'),
 ];
 const GUARD_RAIL = [allow('healthy', 'spec', '\\w+')];
 
@@ -63,44 +87,92 @@ const RULES: Readonly<Record<Kind, readonly Rule[]>> = {
   daemonset: WORKLOAD_RULES,
   service: [
     allow('any', 'spec', 'selector', 'ports.*.(name|port|targetPort|protocol|appProtocol)'),
-    allow('healthy', 'spec', 'ports', 'sessionAffinity(Config)?', '\\w+TrafficPolicy', 'publishNotReadyAddresses'),
+    allow('any', 'spec', 'sessionAffinity(Config)?', '\\w+TrafficPolicy', 'publishNotReadyAddresses'),
+    allow('healthy', 'spec', 'ports'),
   ],
   configmap: [allow('any', 'data', '\\S+'), allow('healthy', 'binaryData', '\\S+')],
   horizontalpodautoscaler: [
     allow('raise', 'spec', '(min|max)Replicas'),
-    allow('healthy', 'spec', 'metrics', 'behavior'),
+    allow('scaling', 'spec', 'metrics', 'behavior'),
   ],
   resourcequota: GUARD_RAIL,
   limitrange: GUARD_RAIL,
   networkpolicy: GUARD_RAIL,
 };
 
-/** Decides whether Medic may make a change, and whether it brings text or an image that the pods will run. */
-export function checkDifference(difference: ObjectDifference): Result<{ readonly addsCode: boolean }> {
+/** Decides whether Medic may make a change, and whether it needs two approvers. */
+export function checkDifference(difference: ObjectDifference): Result<Pick<ObjectSite, 'addsCode' | 'reach'>> {
   const { kind, fields, before, after, healthy } = difference;
-  if (before === null)
-    return isExposed(after) ? failure('the Service would be reachable from outside') : success({ addsCode: false });
+  if (before === null) return isExposed(after) ? failure('the Service would be reachable from outside') : success({});
   // A mixture of two versions can admit more than either of them.
   if (RULES[kind] === GUARD_RAIL && diffFields(getField(after, 'spec'), getField(healthy, 'spec')).length > 0)
     return failure(`a ${kind} can only return to its healthy version as a whole`);
-  const listFreedoms = (field: FieldChange) =>
-    listLeaves(field, difference).map((leaf) => RULES[kind].find(([, pattern]) => pattern.test(leaf))?.[0]);
-  const barred = fields.find((field) => listFreedoms(field).includes(undefined) || movesData(field, difference));
+  const barred = fields.find(
+    (field) => listFreedoms(field, difference).includes(undefined) || movesData(field, difference),
+  );
   if (barred) return failure(`${barred.path} is not a field that Medic may change`);
   let addsCode = false;
+  let reach: string | undefined;
   for (const field of fields) {
     if (healthy !== undefined && isDeepStrictEqual(getField(healthy, field.path), field.after)) continue;
-    const freedoms = listFreedoms(field);
-    const isLowered = freedoms.includes('raise') && !(Number(field.after) > Number(field.before));
-    if (freedoms.includes('healthy') || isLowered || isExposed(after))
-      return failure(`${field.path} can only ${isLowered ? 'be raised or ' : ''}return to its healthy value`);
-    if (/^spec\.\w*replicas$/i.test(field.path) && Number(field.after) > MAX_REPLICAS)
-      return failure(`${field.path} can be at most ${MAX_REPLICAS}`);
-    if (field.path.startsWith('spec.selector') && !difference.users.some((user) => isBehind(user, after as V1Service)))
-      return failure("the selector would not match the service's own pods");
+    const freedoms = listFreedoms(field, difference);
+    const danger = explainUnsafeValue(field, freedoms, difference);
+    if (danger) return failure(`${field.path} ${danger}`);
     addsCode ||= field.after !== undefined && (freedoms.includes('code') || isExecuted(field, difference));
+    addsCode ||= mountsConfigMap(field, difference);
+    reach ??= Object.entries(REACH).find(([name]) => freedoms.some((one) => one === name))?.[1];
   }
-  return success({ addsCode });
+  return success({ ...(addsCode && { addsCode }), ...(reach && { reach }) });
+}
+
+const BACKEND_FIELD = /^spec\.(selector\b|ports\[[^\]]+\]\.targetPort$)/;
+
+/** `undefined` stands for a value that no rule covers. */
+type Freedoms = readonly (Freedom | undefined)[];
+
+const listFreedoms = (field: FieldChange, difference: ObjectDifference): Freedoms =>
+  listLeaves(field, difference).map((leaf) => {
+    const [freedom] = RULES[difference.kind].find(([, pattern]) => pattern.test(leaf)) ?? [];
+    if (!freedom || !isExposed(difference.after)) return freedom;
+    return BACKEND_FIELD.test(field.path) ? 'exposed' : 'healthy';
+  });
+
+/** Judges a value other than the healthy one. Returns a phrase that follows the field's path. */
+function explainUnsafeValue(field: FieldChange, freedoms: Freedoms, difference: ObjectDifference): string | null {
+  const { path, before, after } = field;
+  if (freedoms.includes('healthy')) return 'can only return to its healthy value';
+  if (freedoms.includes('raise') && !(Number(after) > Number(before)))
+    return 'can only be raised or return to its healthy value';
+  if (/^spec\.\w*replicas$/i.test(path) && Number(after) > MAX_REPLICAS) return `can be at most ${MAX_REPLICAS}`;
+  if (
+    path.startsWith('spec.selector') &&
+    !difference.users.some((user) => isSelected(user, difference.after as V1Service))
+  )
+    return "must select the service's own pods, as their workload does";
+  return freedoms.includes('nodes') ? explainUnsafePlacement(field, difference) : explainUnsafeMount(field, difference);
+}
+
+/** An exposed Service must be as selective as the workload itself, or it could expose other pods too. */
+function isSelected(user: WorkloadObject, service: V1Service): boolean {
+  const { matchLabels = {}, matchExpressions = [] } = user.spec?.selector ?? {};
+  const keys = isExposed(service) ? [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)] : [];
+  return isBehind(user, service) && keys.every((key) => service.spec?.selector?.[key] !== undefined);
+}
+
+function explainUnsafePlacement(field: FieldChange, { kind, before, after }: ObjectDifference): string | null {
+  const [had = [], has = []] = [before, after].map((one) => (one as WorkloadObject).spec?.template.spec?.tolerations);
+  const subtract = (all: typeof had, some: typeof had) =>
+    all.filter((one) => !some.some((other) => isDeepStrictEqual(one, other)));
+  const isToleration = field.path.startsWith(`${POD}.tolerations`);
+  if (isToleration && subtract(has, had).some(({ key }) => !key || /\/(control-?plane|master|etcd)$/.test(key)))
+    return 'would admit the pods to the control plane';
+  const isRelaxed = isToleration
+    ? subtract(had, has).length === 0
+    : field.after === undefined && !field.path.includes('.nodeSelectorTerms');
+  // A DaemonSet deletes its pods from the nodes that no longer fit all at once, whatever its strategy.
+  return kind === 'daemonset' && !isRelaxed && getField(before, 'status.currentNumberScheduled') !== 0
+    ? 'can only be relaxed while the DaemonSet has pods'
+    : null;
 }
 
 /** Names every value that a change adds, alters or removes, so that no field can hide inside a new list item. */
@@ -118,17 +190,6 @@ function listLeaves(field: FieldChange, { before, after }: ObjectDifference): re
 function isExposed(object: unknown): boolean {
   const { type = 'ClusterIP', externalIPs = [] } = (object as V1Service).spec ?? {};
   return type !== 'ClusterIP' || externalIPs.length > 0;
-}
-
-/** Only configuration and scratch space may be mounted or unmounted, never a claim or a path of the host. */
-function movesData({ path }: FieldChange, { before, after }: ObjectDifference): boolean {
-  const [container] = /^spec\.template\.spec\.\w+ontainers\[[^\]]+\]/.exec(path) ?? [];
-  const [from, to] = [before, after].map((side) =>
-    ((getField(side, container ?? '') as V1Container | undefined)?.volumeMounts ?? []).filter(({ name }) =>
-      ['configMap', 'secret', 'emptyDir'].every((type) => !getField(side, `${POD}.volumes[${name}].${type}`)),
-    ),
-  );
-  return !isDeepStrictEqual(from, to);
 }
 
 const SCRIPT_FILE = /\.(\w*sh|py|[cm]?js|rb|pl|php|lua|sql|groovy)$|cron/;

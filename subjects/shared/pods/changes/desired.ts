@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { KubernetesObject } from '@kubernetes/client-node';
 import type { FieldEdit, ObjectChange } from '../../../../src/domain/changes/change.js';
 import { failure, type Result, success } from '../../../../src/domain/result.js';
@@ -8,6 +9,7 @@ import { maskObject } from '../../../../src/kubernetes/mask.js';
 import { copyObject } from '../compare/copy.js';
 import { applyEdits, listEdits } from './edits.js';
 import { getTypeFields, type ObjectRef } from './kinds.js';
+import { isClean, toLines } from './show.js';
 
 const RESTARTED_AT = 'spec.template.metadata.annotations[kubectl.kubernetes.io/restartedAt]';
 
@@ -16,6 +18,7 @@ export interface KnownVersions {
   readonly current: KubernetesObject | null;
   readonly healthy?: KubernetesObject;
   readonly hash: KeyedHash;
+  readonly secrets: readonly string[];
   readonly isAutoscaled: boolean;
   readonly nowMs: number;
 }
@@ -38,7 +41,7 @@ export function buildDesired(change: ObjectChange, known: KnownVersions): Result
         : failure('only a workload can be restarted');
     case 'patch-object':
       return change.edits.reduce<Result<KubernetesObject>>(
-        (result, edit) => (result.ok ? applyEdit(result.value, edit) : result),
+        (result, edit) => (result.ok ? applyEdit(result.value, edit, known) : result),
         success(current),
       );
   }
@@ -46,8 +49,31 @@ export function buildDesired(change: ObjectChange, known: KnownVersions): Result
 
 const TEXT_FIELD = /^data\b|\.value$|\.(labels|annotations|selector|nodeSelector|args|command)[.[]/;
 
-function applyEdit(object: KubernetesObject, { field, value, old }: FieldEdit): Result<KubernetesObject> {
+/** A value may be secret only because of its name or the argument before it, so those count as part of it. */
+function holdsSecret(object: KubernetesObject, field: string, { hash, secrets }: KnownVersions): boolean {
+  const [root, ...keys] = parseFieldPath(field) ?? [];
+  const last = keys.findIndex(
+    (key, at) => /^(args|command)$/.test(key) || /^(env|httpHeaders)$/.test(keys[at - 1] ?? ''),
+  );
+  const path = [root, ...keys.slice(0, last < 0 ? undefined : last + 1).map((key) => `[${key}]`)].join('');
+  const [value, masked, copy] = [object, maskObject(object), copyObject(object, hash)].map((one) =>
+    getField(one, path),
+  );
+  return (
+    !isDeepStrictEqual(value, masked) || hasHiddenValue(copy ?? null) || !isClean(toLines(value).join('\n'), secrets)
+  );
+}
+
+function applyEdit(
+  object: KubernetesObject,
+  { field, value, old }: FieldEdit,
+  known: KnownVersions,
+): Result<KubernetesObject> {
   if (!parseFieldPath(field)) return failure(`${field} is not a path such as spec.template.spec.containers[web].image`);
+  const isPartOfFile = known.ref.kind === 'configmap' && old !== undefined;
+  // The answer must not depend on the new value, or it would tell a right guess from a wrong one.
+  if (!isPartOfFile && holdsSecret(object, field, known))
+    return failure(`${field} may hold a secret: change a field beside it, or other lines of a ConfigMap with \`old\``);
   if (old === undefined) {
     const parsed = parseJsonOrUndefined(value);
     const isText = parsed === undefined || (TEXT_FIELD.test(field) && parsed !== null && typeof parsed !== 'string');
@@ -57,7 +83,7 @@ function applyEdit(object: KubernetesObject, { field, value, old }: FieldEdit): 
   const [parts = [], visible = []] = [object, maskObject(object)].map((one) =>
     `\n${getField(one, field)}\n`.split(`\n${old}\n`),
   );
-  return parts.length === 2 && visible.length === 2
+  return parts.length === 2 && visible.length === 2 && isClean(old, known.secrets)
     ? success(setField(object, field, parts.join(value === '' ? '\n' : `\n${value}\n`).slice(1, -1)))
     : failure(`\`old\` must be whole lines that occur exactly once in ${field}`);
 }

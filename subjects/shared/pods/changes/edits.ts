@@ -4,11 +4,18 @@ import { toCanonicalJson } from '../../../../src/domain/canonical.js';
 import { diffFields, getField, setField } from '../../../../src/kubernetes/fields.js';
 import type { StoredEdit } from '../observe/memory.js';
 
-/** Leaves out what controllers keep updating. */
+/** What the API server and controllers write by themselves. A step neither shows, checks nor rolls back these. */
+const SERVER_FIELDS = [
+  'status',
+  'metadata.annotations[deployment.kubernetes.io/revision]',
+  'metadata.annotations[deprecated.daemonset.template.generation]',
+  'spec.healthCheckNodePort',
+];
+
 function getContent({ metadata, ...object }: KubernetesObject): object {
-  const { 'deployment.kubernetes.io/revision': _, ...annotations } = metadata?.annotations ?? {};
-  const { labels, ownerReferences, finalizers } = metadata ?? {};
-  return { ...object, status: undefined, metadata: { labels, annotations, ownerReferences, finalizers } };
+  const { labels, annotations = {}, ownerReferences, finalizers } = metadata ?? {};
+  const content = { ...object, metadata: { labels, annotations, ownerReferences, finalizers } };
+  return SERVER_FIELDS.reduce((rest, path) => setField(rest, path, undefined), content);
 }
 
 export const hashValue = (value: unknown): string =>

@@ -7,7 +7,7 @@ import { KubernetesError, listObjects } from '../../../../src/kubernetes/objects
 import { forbid, forbidSelf, type Refusal, reject } from '../../../../src/policy/changes/refusal.js';
 import type { ObjectChangeRequest, PreparedObjectChange } from '../../../../src/subject/object-changes.js';
 import { getScaled } from '../compare/read.js';
-import { formatWorkload } from '../lookup.js';
+import { describeEmptyDirs, formatWorkload } from '../lookup.js';
 import { WORKLOADS_API } from '../names.js';
 import type { StoredChange } from '../observe/memory.js';
 import { findManagingTool, findOwner, getUpdateStrategy, type WorkloadObject } from '../observe/objects.js';
@@ -55,7 +55,7 @@ export async function prepareObjectChange(
   const { current: before, healthy, users } = survey;
   if (users.some(isMedic)) return forbidSelf(`Medic itself uses ${change.object}`);
   const hash = await request.getHash();
-  const desired = buildDesired(change, { ...survey, nowMs: request.now(), hash });
+  const desired = buildDesired(change, { ...survey, nowMs: request.now(), hash, secrets: request.secrets });
   if (!desired.ok) return reject(desired.why);
   const { after, obstacle } = await tryChange(desired.value, survey, request);
   const compare = (to: KubernetesObject): ShownChange => {
@@ -91,11 +91,11 @@ export async function prepareObjectChange(
     command: formatCommand(change, request.namespace, compare(desired.value)),
     owner: nameOwner(after),
     ...effects,
-    ...(verdict.ok && verdict.value.addsCode && { addsCode: true }),
+    ...(verdict.ok && verdict.value),
     ...(refusal && { refusal }),
   };
   if (!refusal) await store(site, shown, request);
-  return { change, before: version, diff: [...diff, ...listRemarks(site)], object: site };
+  return { change, before: version, diff: [...diff, ...listRemarks(site, users)], object: site };
 }
 
 /** Reads an object as the plan's earlier steps will leave it, and what else decides about a change to it. */
@@ -183,12 +183,16 @@ function findEffect(
   const isRolled = ['template', 'paused', 'strategy', 'updateStrategy'].some(differs);
   if (!isRolled && had === has) return undefined;
   const revision = revisions.find(({ template }) => diffFields(template, to.spec?.template).length === 0)?.name;
-  const hasNewStrategy = ['replicas', 'paused', 'strategy', 'updateStrategy'].some(differs);
+  const strategy = getUpdateStrategy(workload.kind, to);
+  // An earlier step of the plan may have changed it.
+  const hasNewStrategy =
+    ['replicas', 'paused', 'strategy', 'updateStrategy'].some(differs) ||
+    diffFields(workload.strategy, strategy).length > 0;
   return {
     workload: formatWorkload(workload),
     ...(has < had && { scalesDownTo: has }),
     ...(isRolled && {
-      rollout: { revision, ...(hasNewStrategy && { strategy: getUpdateStrategy(workload.kind, to) }) },
+      rollout: { revision, ...(hasNewStrategy && { strategy }) },
     }),
   };
 }
@@ -217,11 +221,17 @@ function nameOwner({ metadata }: KubernetesObject): string | undefined {
   return owner ? `${owner.kind} ${owner.name}` : findManagingTool(metadata);
 }
 
-const listRemarks = ({ name, apply, addsCode }: ObjectSite): readonly string[] => [
-  ...(apply?.rollout ? [`the pods of ${apply.workload} are replaced, and lose their emptyDir volumes`] : []),
-  ...(name.startsWith('configmap/') ? ['broken pods that use it are replaced, and lose their emptyDir volumes'] : []),
-  ...(addsCode ? ['this change adds an image or text that the pods will run, so it needs two approvers'] : []),
-];
+function listRemarks({ name, apply, addsCode, reach }: ObjectSite, users: readonly ObjectUser[]): readonly string[] {
+  const lost = describeEmptyDirs(users.flatMap(({ workload }) => workload.pods));
+  const loss = lost ? `, which erases ${lost}` : '';
+  return [
+    ...(apply?.rollout ? [`the pods of ${apply.workload} are replaced${loss}`] : []),
+    ...(lost && apply?.scalesDownTo !== undefined ? [`pods are removed${loss}`] : []),
+    ...(name.startsWith('configmap/') ? [`broken pods that use it are replaced${loss}`] : []),
+    ...(addsCode ? ['this change adds an image or text that the pods will run, so it needs two approvers'] : []),
+    ...(reach ? [`this change ${reach}, so it needs two approvers`] : []),
+  ];
+}
 
 function store({ id, name, uid, apply, undo }: ObjectSite, { before, after, fields }: ShownChange, request: Request) {
   const stored: StoredChange = {

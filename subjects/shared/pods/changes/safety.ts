@@ -1,5 +1,5 @@
 import type { PolicyDecision } from '../../../../src/domain/approval/proposal.js';
-import type { PodEffect } from '../../../../src/domain/changes/object-site.js';
+import type { PodEffect, UpdateStrategy } from '../../../../src/domain/changes/object-site.js';
 import type { ObjectAssessment } from '../../../../src/policy/changes/classify-change.js';
 import { checkFailover, checkLeaders } from '../../../../src/policy/failover.js';
 import { getUnlistedReason } from '../../../../src/policy/quorum.js';
@@ -24,7 +24,8 @@ export function assessPodEffect(state: WithPods, quorum: QuorumState, effect: Po
   const replaced = rollout ? kept.filter(({ revision }) => !revision || revision !== rollout.revision) : [];
   const stops = [...removed, ...replaced.flatMap(listTargets)].filter(isRunning);
   const members = quorum.members.map((one) => (removed.includes(one.id) ? { ...one, alive: 'no' as const } : one));
-  const changed = { ...workload, owner: undefined, pods: kept, strategy: rollout?.strategy ?? workload.strategy };
+  const counted = listCountedPods(kept, scalesDownTo ?? workload.replicas, rollout?.strategy);
+  const changed = { ...workload, owner: undefined, pods: counted, strategy: rollout?.strategy ?? workload.strategy };
   const loss =
     choices.map((victims) => (victims.some(isRunning) ? explainQuorumLoss(quorum, victims) : null)).find(Boolean) ??
     (rollout && explainUnsafeRollout(changed, { ...quorum, members }, rollout.revision));
@@ -40,6 +41,14 @@ export function assessPodEffect(state: WithPods, quorum: QuorumState, effect: Po
     (manager && (checkFailover(true, manager) ?? checkLeaders([...stops, ...choices.flat()], manager))) ??
     (doubt ? { kind: 'unproven', code: 'MEDIC_POLICY_UNPROVEN', reason: doubt } : null);
   return { objection, stops };
+}
+
+/** Leaves out the unready pods that a new strategy does not wait for, so that they are not assumed to be repaired first. */
+function listCountedPods(pods: readonly Pod[], replicas: number, strategy?: UpdateStrategy): readonly Pod[] {
+  if (strategy?.kind !== 'rolling') return pods;
+  const ready = pods.filter(({ health }) => health.kind === 'ready');
+  const awaited = Math.max(0, replicas - Math.max(ready.length, strategy.maxUnavailable));
+  return [...ready, ...pods.filter(({ health }) => health.kind !== 'ready').slice(0, awaited)];
 }
 
 /** A StatefulSet removes its last pods. A Deployment removes unready pods first, and then may pick any. */

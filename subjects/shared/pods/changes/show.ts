@@ -19,10 +19,10 @@ export interface ShownChange {
 const HIDDEN = '(hidden)';
 const MAX_COMMAND_CHARS = 4_096;
 
-const isClean = (text: string, known: readonly string[]): boolean =>
+export const isClean = (text: string, known: readonly string[]): boolean =>
   !text.includes(MASK) && redact(text, { known }).text === text;
 
-const toLines = (value: unknown): readonly string[] =>
+export const toLines = (value: unknown): readonly string[] =>
   value === undefined ? [] : (typeof value === 'string' ? value : JSON.stringify(value)).split('\n');
 
 /** Finds a changed field whose old or new value may be secret. */

@@ -10,6 +10,9 @@ export function summarizePod(pod: V1Pod, clock: PodClock): Pod {
   const owner = ownerReferences?.find(({ controller }) => controller);
   const hash = labels?.['controller-revision-hash'];
   const mounts = listContainerSpecs(pod).flatMap(({ volumeMounts = [] }) => volumeMounts);
+  const emptyDirs = (pod.spec?.volumes ?? []).flatMap((volume) =>
+    volume.emptyDir ? (mounts.find((mount) => mount.name === volume.name)?.mountPath ?? volume.name) : [],
+  );
   return {
     name,
     uid,
@@ -22,6 +25,7 @@ export function summarizePod(pod: V1Pod, clock: PodClock): Pod {
     claims: (pod.spec?.volumes ?? []).flatMap(({ name: volume, persistentVolumeClaim: claim }) =>
       claim ? [{ name: claim.claimName, mountPath: mounts.find((mount) => mount.name === volume)?.mountPath }] : [],
     ),
+    ...(emptyDirs.length > 0 && { emptyDirs }),
     nodes: [],
   };
 }

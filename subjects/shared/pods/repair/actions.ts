@@ -7,7 +7,7 @@ import { no, unknown, yes } from '../../verdicts/verdict.js';
 import { describePod, findPod, findWorkload, formatWorkload, isProblem } from '../lookup.js';
 import { POD_ACTIONS, type PodActionName } from '../names.js';
 import type { WithPods, Workload } from '../state.js';
-import { listRepairWarnings } from './describe.js';
+import { describeErased, listRepairWarnings } from './describe.js';
 import { OPERATOR_WAIT_MS } from './operator-restart.js';
 import { isRolloutStuck, listChangedConfigMaps, type PlannedRepair, planRepair } from './plan.js';
 import { type Repair, toBytes, toRepairCall } from './requests.js';
@@ -90,7 +90,11 @@ export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): re
     };
     return {
       name,
-      describe,
+      describe(target, state) {
+        const [repair, workload] = state ? [plan(state, target).repair, findWorkload(state, target)] : [];
+        const erased = repair && workload && describeErased(repair, workload);
+        return erased ? `${describe(target)}, which erases ${erased}` : describe(target);
+      },
       cures,
       precondition(state, target) {
         const { workloads } = state.kubernetes;
@@ -100,7 +104,11 @@ export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): re
       },
       requiresApproval(state, target) {
         const [{ repair }, workload] = [plan(state, target), findWorkload(state, target)];
-        return (repair && workload && listRepairWarnings(repair, workload)[0]) ?? null;
+        if (!repair || !workload) return null;
+        const erased = workload.kind === 'statefulset' && describeErased(repair, workload);
+        return erased
+          ? `replacing a StatefulSet's pod erases ${erased}`
+          : (listRepairWarnings(repair, workload)[0] ?? null);
       },
       call(target, state) {
         const { repair } = plan(state, target);

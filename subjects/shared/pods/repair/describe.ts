@@ -1,7 +1,7 @@
 import type { Target } from '../../../../src/domain/ids.js';
 import type { RepairPlan } from '../../../../src/subject/candidate.js';
-import { formatWorkload } from '../lookup.js';
-import type { ConfigChange, ConfigMapUse, TemplateChange, Workload } from '../state.js';
+import { describeEmptyDirs, formatWorkload } from '../lookup.js';
+import type { ConfigChange, ConfigMapUse, Pod, TemplateChange, Workload } from '../state.js';
 import type { Repair } from './requests.js';
 
 export function buildRepairPlan(repair: Repair, workload: Workload, target: Target): RepairPlan {
@@ -11,12 +11,17 @@ export function buildRepairPlan(repair: Repair, workload: Workload, target: Targ
   return {
     ...rest,
     effect: isEvicting ? `${effect}; then Medic evicts ${pods}, so that Kubernetes creates it again` : effect,
-    risk: [...listRepairWarnings(repair, workload), risk, ...(pods ? [EVICTION_RISK] : [])].join('; '),
+    risk: [...listRepairWarnings(repair, workload), risk].join('; '),
     steps: [{ kind: 'action', action: repair.action, target }],
   };
 }
 
-const EVICTION_RISK = 'a replaced pod keeps its volume claims, but loses its emptyDir volumes';
+/** Names what is erased with the pods that a repair evicts, or that the controller replaces after it. */
+export function describeErased(repair: Repair, { pods }: Workload): string | null {
+  const isRolled = ({ revision }: Pod) =>
+    repair.action === 'raise-memory-limit' || (repair.action === 'roll-back-revision' && revision !== repair.to);
+  return describeEmptyDirs(pods.filter((pod) => Object.hasOwn(repair.evict, pod.name) || isRolled(pod)));
+}
 
 function describeRepair(repair: Repair, workload: Workload): Omit<RepairPlan, 'steps'> {
   const definition = describeDefinition(workload);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { setField } from '../../../../src/kubernetes/fields.js';
 import { checkDifference } from '../../../../subjects/shared/pods/changes/allowed.js';
-import { applyEdits, listEdits, reverseEdits } from '../../../../subjects/shared/pods/changes/edits.js';
+import { applyEdits, getVersion, listEdits, reverseEdits } from '../../../../subjects/shared/pods/changes/edits.js';
 import type { Kind } from '../../../../subjects/shared/pods/changes/kinds.js';
 
 const POD = 'spec.template.spec';
@@ -21,10 +21,14 @@ const volumes = [
 ];
 const WEB = {
   metadata: {},
-  spec: { selector: {}, template: { metadata: { labels: { app: 'web' } }, spec: { containers, volumes } } },
+  spec: {
+    selector: { matchLabels: { app: 'web' } },
+    template: { metadata: { labels: { app: 'web', team: 'a' } }, spec: { containers, volumes } },
+  },
 };
 const OBJECTS: Partial<Record<Kind, object>> = {
   deployment: WEB,
+  daemonset: setField(WEB, `${POD}.nodeSelector.disk`, 'ssd'),
   service: { spec: { type: 'ClusterIP', selector: { app: 'wbe' }, ports: [{ port: 80 }] } },
   configmap: { metadata: { name: 'conf' }, data: { 'run.sh': 'a\nb' } },
   horizontalpodautoscaler: { spec: { maxReplicas: 4 } },
@@ -41,7 +45,7 @@ function countApprovers(kind: Kind, before: object | null, after: object, health
     fields: listEdits(before ?? {}, after),
     users: [WEB],
   });
-  return verdict.ok ? 1 + Number(verdict.value.addsCode) : 'no';
+  return verdict.ok ? 1 + Number(Boolean(verdict.value.addsCode ?? verdict.value.reach)) : 'no';
 }
 
 describe('the difference that a change makes to an object', () => {
@@ -65,6 +69,18 @@ describe('the difference that a change makes to an object', () => {
     ['deployment', `${POD}.hostPID`, true, 'no', 'no'],
     ['deployment', `${POD}.futureField`, true, 'no', 'no'],
     ['deployment', 'metadata.ownerReferences', [{ name: 'gone' }], 'no', 'no'],
+    ['deployment', 'spec.strategy', { type: 'Recreate' }, 1, 1],
+    ['deployment', `${APP}.readinessProbe.httpGet.httpHeaders[Host].value`, 'web', 1, 1],
+    ['deployment', `${APP}.readinessProbe.httpGet.host`, 'other', 'no', 1],
+    ['deployment', `${POD}.enableServiceLinks`, false, 1, 1],
+    ['deployment', `${POD}.dnsConfig.options`, [{ name: 'ndots', value: '2' }], 1, 1],
+    ['deployment', `${POD}.dnsConfig.nameservers`, ['192.0.2.1'], 2, 1],
+    ['deployment', `${POD}.affinity.podAntiAffinity`, {}, 1, 1],
+    ['deployment', `${POD}.tolerations`, [{ key: 'spot' }], 2, 1],
+    ['deployment', `${POD}.tolerations`, [{ key: 'node-role.kubernetes.io/control-plane' }], 'no', 1],
+    ['deployment', `${POD}.volumes[conf]`, { name: 'conf', emptyDir: {} }, 'no', 1],
+    ['daemonset', `${POD}.nodeSelector`, undefined, 2, 1],
+    ['daemonset', `${POD}.nodeSelector.disk`, 'hdd', 'no', 1],
     ['service', 'spec.selector.app', 'web', 1, 1],
     ['service', 'spec.selector.app', 'other', 'no', 1],
     ['service', 'spec.ports[0].targetPort', 81, 1, 1],
@@ -98,6 +114,50 @@ describe('the difference that a change makes to an object', () => {
   ])('of a deleted %s Service needs %s approver', (type, expected) => {
     expect(countApprovers('service', null, { spec: { type } }, { spec: { type } })).toBe(expected);
   });
+
+  const EMPTY = { name: 'new', emptyDir: {} };
+
+  it.each<[string, { name: string; [type: string]: unknown }, number | 'no']>([
+    ['/run', EMPTY, 1],
+    ['/dev/shm', EMPTY, 1],
+    ['/etc/app', { name: 'new', configMap: { name: 'app' } }, 2],
+    ['/etc/app', { name: 'tls', secret: {} }, 'no'],
+    ['/run', { ...EMPTY, name: 'data' }, 'no'],
+    ['/srv', EMPTY, 'no'],
+    ['/tmp/../srv/data/wal', EMPTY, 'no'],
+    ['/srv/tls', EMPTY, 'no'],
+    ['/srv/host/etc', EMPTY, 'no'],
+    ['/srv/cache/a', EMPTY, 'no'],
+    ['/var/run/secrets/kubernetes.io', EMPTY, 'no'],
+  ])('of a mount at %s of %j needs %s approvers', (path, volume, expected) => {
+    const mounts = ['data', 'tls', 'host', 'cache'].map((name) => ({ name, mountPath: `/srv/${name}` }));
+    const spec = {
+      containers: [{ name: 'app', volumeMounts: mounts }],
+      volumes: [...volumes, { name: 'tls', secret: {} }, { ...EMPTY, name: 'cache' }],
+    };
+    const before = { spec: { volumeClaimTemplates: [{ metadata: { name: 'data' } }], template: { spec } } };
+    const mounted = setField(before, `${APP}.volumeMounts[${path}].name`, volume.name);
+    const after = setField(mounted, `${POD}.volumes[${volume.name}]`, volume);
+    expect(countApprovers('statefulset', before, after, before)).toBe(expected);
+  });
+
+  it.each<[string, unknown, number | 'no']>([
+    ['spec.ports[0].targetPort', 81, 2],
+    ['spec.selector.app', 'web', 2],
+    ['spec.selector', { team: 'a' }, 'no'],
+    ['spec.ports[0].port', 81, 'no'],
+  ])('of an exposed Service, %s = %j, needs %s approvers', (field, value, expected) => {
+    const before = setField(OBJECTS.service ?? {}, 'spec.type', 'NodePort');
+    expect(countApprovers('service', before, setField(before, field, value), before)).toBe(expected);
+  });
+
+  it.each(['metadata.annotations[deprecated.daemonset.template.generation]', 'spec.healthCheckNodePort'])(
+    'leaves out %s, which the server sets',
+    (field) => {
+      const after = setField(WEB, field, '3');
+      expect([listEdits(WEB, after), getVersion(after)]).toEqual([[], getVersion(WEB)]);
+    },
+  );
 
   it('is reversed with list items in their old order', () => {
     const after = setField(WEB, `${APP}.env`, env.slice(2));

@@ -14,6 +14,7 @@ export interface PodOptions {
   readonly conditions?: readonly object[];
   readonly container?: object;
   readonly metadata?: object;
+  readonly spec?: object;
 }
 
 const CONTAINER = { name: 'app', image: 'app:1', resources: { limits: { memory: '512Mi' } } };
@@ -41,7 +42,7 @@ export function buildPod(name: string, options: PodOptions = {}) {
       ownerReferences: [{ kind: 'StatefulSet', name: set, controller: true }],
       ...options.metadata,
     },
-    spec: buildTemplate(options.container).spec,
+    spec: { ...buildTemplate(options.container).spec, ...options.spec },
     status: {
       podIP: options.ip,
       conditions: options.conditions ?? [ready],

@@ -14,8 +14,11 @@ import { getField, setField } from '../../../../src/kubernetes/fields.js';
 import { openFileRepairs } from '../../../../src/lasting/repairs.js';
 import { getTwoApproverReason } from '../../../../src/policy/authority.js';
 import { evaluateStepPolicy } from '../../../../src/policy/evaluate.js';
+import type { Action } from '../../../../src/subject/action.js';
+import { assessPodEffect } from '../../../../subjects/shared/pods/changes/safety.js';
+import type { WithPods } from '../../../../subjects/shared/pods/state.js';
 import { RULES } from '../../../src/policy/rules.js';
-import { ago, crashing, MockCluster, OUT_OF_MEMORY, type PodOptions } from './mock-cluster.js';
+import { ago, buildTemplate, crashing, MockCluster, OUT_OF_MEMORY, type PodOptions } from './mock-cluster.js';
 import { createDeps, decide, openWeb } from './pod-subject.js';
 
 /** Applies patches to the StatefulSet and the ConfigMap. `writes` lists no dry runs. */
@@ -179,11 +182,49 @@ describe('a change to a Kubernetes object', () => {
   it.each([
     [RAISE, false],
     [patch(WEB, 'spec.template.spec.containers[app].image', 'app:9'), true],
-  ])('needs two approvers only for new code: %j', async (change, expected) => {
+    [patch(WEB, 'spec.template.spec.nodeSelector.disk', 'ssd'), true],
+  ])('needs two approvers only for new code or a wider reach: %j', async (change, expected) => {
     const { steps } = await plan([change]);
     expect(
       getTwoApproverReason({ steps, ruling: 'needs-approval', subject: 'web', environment: 'test' }) !== null,
     ).toBe(expected);
+  });
+
+  it.each([
+    ['configmap/conf', 'data[app.conf]', new MockCluster({}).config['app.conf'] ?? ''],
+    [WEB, 'spec.template.spec.containers[app].env[PASSWORD].value', 'hunter2'],
+    [WEB, 'spec.template.spec.containers[app].args[1]', 'hunter2'],
+  ])('answers a right and a wrong guess at %s %s alike', async (object, field, value) => {
+    const rollout = buildTemplate({ env: [{ name: 'PASSWORD', value: 'hunter2' }], args: ['--password', 'hunter2'] });
+    const { open } = await plan([RAISE], { rollout });
+    const guess = (text: string) =>
+      open.objectChanges?.prepare(patch(object, field, text), { stepId: 's', earlier: [], secrets: [] });
+    expect(await guess(value)).toEqual(await guess(value.replace('hunter2', 'hunter3')));
+  });
+
+  it('judges a rollout by the strategy that an earlier step sets', async () => {
+    const { steps } = await plan([patch(WEB, 'spec.updateStrategy.rollingUpdate.maxUnavailable', '3'), RAISE]);
+    expect(steps[1]?.change?.object?.apply?.rollout?.strategy).toMatchObject({ maxUnavailable: 3 });
+  });
+
+  it('does not count on a broken pod that the new strategy would not wait for', async () => {
+    const open = await openWeb(new MockCluster({ 'web-0': {}, 'web-1': {}, 'web-2': crashing() }), { minUp: 1 });
+    const state = (await open.observer.observe('placement')) as WithPods;
+    const judge = (maxUnavailable: number) =>
+      assessPodEffect(state, open.subject.quorum(state), {
+        workload: WEB,
+        rollout: { strategy: { kind: 'rolling', maxUnavailable } },
+      }).objection?.code;
+    expect([judge(2), judge(3)]).toEqual([undefined, 'MEDIC_POLICY_QUORUM']);
+  });
+
+  it.each([true, false])('warns of an emptyDir, as restart-pod does, only if there is one: %s', async (has) => {
+    const spec = { volumes: has ? [{ name: 'data', emptyDir: {} }] : [] };
+    const { open, step } = await plan([RAISE], {}, { 'web-2': { unreadySeconds: 20, spec } });
+    const state = await open.observer.observe('placement');
+    const restart = open.subject.actions.find(({ name }) => name === 'restart-pod') as Action<unknown>;
+    const texts = [step.change?.diff, restart.describe('web-2', state), restart.requiresApproval?.(state, 'web-2', 0)];
+    expect(texts.map((text) => String(text).includes('emptyDir'))).toEqual([has, has, has]);
   });
 
   it("has no checksum that can be computed without the instance's key", async () => {
