@@ -1,5 +1,7 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import type { TicketId } from '../../../src/domain/ids.js';
+import { success } from '../../../src/domain/result.js';
+import { compiledFile } from '../../../src/util/package-root.js';
 import { BACKGROUND_TIMEOUT_MS } from '../../support/background.js';
 import type { KubernetesNode } from '../../support/kubernetes-node/node.js';
 import { runRedisCli } from '../../support/kubernetes-node/redis.js';
@@ -41,6 +43,22 @@ const expectDiagnosis =
     );
     for (const text of texts) expect(brief).toContain(text);
   };
+
+/** Calls `execInPod` from a process inside the host, because the API server can be reached only from there. */
+async function execAs({ node }: PodLab, file: string, request: object): Promise<unknown> {
+  const script = `
+    import { createCredentialSource } from ${JSON.stringify(compiledFile('src/kubernetes/credentials.ts'))};
+    import { execInPod } from ${JSON.stringify(compiledFile('src/kubernetes/exec.ts'))};
+    let output = '';
+    const result = await execInPod(createCredentialSource(${JSON.stringify({ kubeconfig: { file } })}, process.env), {
+      ...${JSON.stringify(request)},
+      onOutput: (chunk) => (output += chunk),
+      signal: AbortSignal.timeout(${WAIT.deadlineMs}),
+    });
+    console.log(JSON.stringify({ result, output }));`;
+  const { stdout } = await node.host.run(process.execPath, ['--input-type=module'], { input: script });
+  return JSON.parse(stdout);
+}
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "diagnoses CrashLoopBackOff with the previous container's log": expectDiagnosis(
@@ -95,6 +113,33 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     );
   },
 
+  async 'restores the selector of a Service that leads to no pod'(lab) {
+    const { medic, kubectl } = lab;
+    await until('Medic has a copy of the Service', () => lab.hasCopy('front', 'service/front') || undefined, WAIT);
+    await kubectl('patch', 'service/front', '--patch={"spec":{"selector":{"app":"frnot"}}}');
+    const { ticket, pending } = await medic.waitForTicket(
+      'front',
+      'a card',
+      ({ phase }) => phase === 'awaiting-approval',
+    );
+    expect(pending?.proposal).toMatchObject({
+      cause: { class: 'object-changed', target: 'deployment/front' },
+      steps: [{ change: { change: { kind: 'restore-object', object: 'service/front' } } }],
+    });
+    expect(await getField(lab, 'service/front', '.spec.selector.app')).toBe('frnot');
+    await medic.approveUntil(ticket, 'resolved');
+    expect(await getField(lab, 'service/front', '.spec.selector.app')).toBe('front');
+  },
+
+  async 'runs a command in a pod, with its input, output and exit code'(lab) {
+    const argv = ['sh', '-c', 'read -r word; echo "$word $1 $(hostname)"; exit 7', 'sh', 'a&b $c'];
+    const request = { namespace: NAMESPACE, pod: 'guarded-0', container: 'app', argv, input: 'hello\n' };
+    expect(await execAs(lab, lab.execKubeconfig, request)).toEqual({
+      result: success(7),
+      output: 'hello a&b $c guarded-0\n',
+    });
+  },
+
   async 'doubles the memory limit of a container that is OOMKilled'(lab) {
     const ticket = await lab.medic.waitForProposal('hungry', { class: 'oom-killed', target: 'hungry-0' });
     await lab.medic.approveUntil(ticket, 'resolved');
@@ -135,7 +180,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     const { node, medic, kubectl, getPod } = lab;
     const getConfig = () => getField(lab, 'configmap/redis', '.data.redis\\.conf');
     const [before, good] = await Promise.all([getPod('redis-2'), getConfig()]);
-    await until('Medic has a copy of the ConfigMap', () => lab.hasCopyOfRedisConfig() || undefined, WAIT);
+    await until('Medic has a copy of the ConfigMap', () => lab.hasCopy('cache', 'configmap/redis') || undefined, WAIT);
     await runRedisCli(node, { namespace: NAMESPACE, pod: 'redis-0' }, 'set', 'greeting', 'hello');
     const data = { 'redis.conf': `${good}\nmaxmemroy 64mb\n` };
     await kubectl('patch', 'configmap/redis', `--patch=${JSON.stringify({ data })}`);

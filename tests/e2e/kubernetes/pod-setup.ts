@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { V1Pod } from '@kubernetes/client-node';
 import { stringify } from 'yaml';
+import type { ObjectSnapshot } from '../../../subjects/shared/pods/observe/memory.js';
 import { type IsolatedMedic, startIsolatedMedic } from '../../support/isolated-host/medic.js';
 import type { KubernetesNode } from '../../support/kubernetes-node/node.js';
 import { deployRedisWithSentinel } from '../../support/kubernetes-node/redis.js';
@@ -15,7 +16,10 @@ export interface PodLab {
   readonly medic: IsolatedMedic;
   kubectl(...args: string[]): Promise<string>;
   getPod(name: string): Promise<V1Pod>;
-  hasCopyOfRedisConfig(): boolean;
+  /** Whether Medic has stored a healthy copy of an object, such as `service/front`. */
+  hasCopy(subject: string, object: string): boolean;
+  /** The kubeconfig of an account that may run commands in pods. */
+  readonly execKubeconfig: string;
 }
 
 const HELM = { annotations: { 'meta.helm.sh/release-name': 'shop' } };
@@ -40,18 +44,26 @@ const WORKLOADS = [
   buildWorkload('hungry', { script: USE_40_MIB, container: LIMIT, replicas: 0 }),
   buildWorkload('guarded', { replicas: 2 }),
   buildWorkload('basic-pd'),
+  buildWorkload('front', { kind: 'Deployment' }),
+  {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'front' },
+    spec: { selector: { app: 'front' }, ports: [{ port: 8080 }] },
+  },
 ];
 
 export async function startPodLab(node: KubernetesNode): Promise<PodLab> {
   const kubectl = (...args: string[]) => node.kubectl(`--namespace=${NAMESPACE}`, ...args);
   await Promise.all([node.createNamespace(NAMESPACE), node.addVolumes(1, { sizeMiB: 1, storageClass: 'small' })]);
-  const [observe, repair] = await Promise.all([
+  const [observe, repair, execKubeconfig] = await Promise.all([
     createAccount(node, 'observe'),
     createAccount(node, 'repair'),
+    createAccount(node, 'exec'),
     deployRedisWithSentinel(node, NAMESPACE),
     node.apply(WORKLOADS, NAMESPACE).then(() => deployMockTidbCluster(node)),
   ]);
-  for (const name of ['statefulset/shop', 'deployment/api', 'statefulset/guarded'])
+  for (const name of ['statefulset/shop', 'deployment/api', 'statefulset/guarded', 'deployment/front'])
     await kubectl('rollout', 'status', name, '--timeout=180s');
   const getPod = (name: string) => node.getJson<V1Pod>(`--namespace=${NAMESPACE}`, `pod/${name}`);
   const subject = (name: string, workloads: readonly string[], settings: object = { type: 'service', port: 8080 }) => ({
@@ -71,6 +83,7 @@ export async function startPodLab(node: KubernetesNode): Promise<PodLab> {
     subject('broken', broken, { type: 'service', minUp: 0 }),
     subject('shop', ['statefulset/shop']),
     subject('api', ['deployment/api']),
+    subject('front', ['deployment/front']),
     subject('hungry', ['statefulset/hungry']),
     subject('guarded', ['statefulset/guarded']),
     subject('operated', ['tidbcluster/basic']),
@@ -79,15 +92,19 @@ export async function startPodLab(node: KubernetesNode): Promise<PodLab> {
   const folder = join(node.host.folder, 'pod-faults');
   mkdirSync(folder);
   writeFileSync(join(folder, 'medic.yaml'), stringify({ version: 1, subjects }));
-  const memory = join(folder, 'home/subjects/cache.pods.json');
-  const hasCopyOfRedisConfig = () => existsSync(memory) && readFileSync(memory, 'utf8').includes('redis.conf');
+  const hasCopy: PodLab['hasCopy'] = (name, object) => {
+    const file = join(folder, `home/subjects/${name}.pods.json`);
+    if (!existsSync(file)) return false;
+    const snapshots: Record<string, ObjectSnapshot> = JSON.parse(readFileSync(file, 'utf8')).snapshots;
+    return Object.values(snapshots).some(({ objects }) => objects[object]);
+  };
   // Start the crashing pods as late as possible, because the kubelet waits longer to restart a pod after each crash. They
   // must exist before Medic starts, because a service with no replicas is an outage.
   await kubectl('scale', 'statefulset', '--replicas=1', ...Object.keys(BROKEN), 'hungry', 'basic-tikv');
   // The `real` timing profile samples only every 5 s, which leaves more CPU for the pods than the `fast` profile does.
   const started = await startIsolatedMedic(node.host, folder, { profile: 'real' });
   const medic = { ...started, ...createTicketHelpers(shareTicketReads(started.tickets), started.cli) };
-  return { node, medic, kubectl, getPod, hasCopyOfRedisConfig };
+  return { node, medic, kubectl, getPod, hasCopy, execKubeconfig };
 }
 
 /** Creates a TidbCluster, and the StatefulSet that TiDB Operator would create for it. Its pod runs out of memory. */

@@ -1,12 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import {
-  OBJECT_PERMISSIONS,
-  OBSERVE_PERMISSIONS,
-  READ_PERMISSIONS,
-  REPAIR_PERMISSIONS,
-} from '../../../src/kubernetes/permissions.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 import { BUSYBOX_IMAGE, type KubernetesNode } from '../../support/kubernetes-node/node.js';
 
 export const NAMESPACE = 'faults';
@@ -80,35 +75,26 @@ export const MOCK_TIDB_CRD = {
   },
 };
 
-/** Creates an account with exactly the permissions of a role, and a kubeconfig that gets its token from an exec plugin. */
-export async function createAccount(node: KubernetesNode, role: 'observe' | 'repair'): Promise<string> {
-  const permissions = [
-    ...OBSERVE_PERMISSIONS,
-    ...READ_PERMISSIONS,
-    ...(role === 'repair' ? [...REPAIR_PERMISSIONS, ...OBJECT_PERMISSIONS] : []),
-  ];
-  const rules = permissions.map(({ group, resource, verb }) => ({
-    apiGroups: [group],
-    resources: [resource],
-    verbs: [verb],
-  }));
-  const [apiGroup, metadata] = ['rbac.authorization.k8s.io', { name: role }];
-  const subjects = [{ kind: 'ServiceAccount', name: role, namespace: NAMESPACE }];
-  await node.apply(
-    [
-      { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
-      { apiVersion: `${apiGroup}/v1`, kind: 'Role', metadata, rules },
-      {
-        apiVersion: `${apiGroup}/v1`,
-        kind: 'RoleBinding',
-        metadata,
-        subjects,
-        roleRef: { apiGroup, kind: 'Role', name: role },
-      },
-    ],
-    NAMESPACE,
-  );
-  const file = await node.createKubeconfig(NAMESPACE, role);
+const ROLE_VALUES = {
+  observe: 'rbac.role=observe',
+  repair: 'rbac.role=repair,rbac.objects=true',
+  exec: 'rbac.role=observe,rbac.exec=true',
+};
+
+/** Creates an account with the chart's roles, and a kubeconfig that gets its token from an exec plugin. */
+export async function createAccount(node: KubernetesNode, role: keyof typeof ROLE_VALUES): Promise<string> {
+  const name = `medic-${role}`;
+  const { stdout: roles } = await node.host.run('helm', [
+    'template',
+    name,
+    join(packageRoot(), 'deploy/helm/medic'),
+    `--namespace=${NAMESPACE}`,
+    '--show-only=templates/rbac.yaml',
+    `--set=config=version: 1,image.repository=medic,rbac.tidbOperator=true,${ROLE_VALUES[role]}`,
+  ]);
+  const account = stringify({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name } });
+  await node.apply(`${roles}\n---\n${account}`, NAMESPACE);
+  const file = await node.createKubeconfig(NAMESPACE, name);
   const config = parse(readFileSync(file, 'utf8'));
   const credential = join(node.host.folder, `${role}-credential.json`);
   const status = { token: config.users[0].user.token, expirationTimestamp: new Date(Date.now() + 3_000_000) };
