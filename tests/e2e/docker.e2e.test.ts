@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, it } from '@jest/globals';
 import { BACKGROUND_TIMEOUT_MS, runInBackground } from '../support/background.js';
 import { type DockerEngine, startDockerEngine } from '../support/docker/engine.js';
 import { describeIsolated } from '../support/isolated-host/describe.js';
-import { describeContainerHost } from './docker/container-host.js';
+import { describeContainerHost, describeListedContainer } from './docker/container-host.js';
 import { repairComposeRedis } from './docker/redis.js';
 import { describeComposeTikv } from './docker/tikv.js';
 
@@ -13,6 +13,7 @@ describeIsolated('on a real Docker engine', () => {
   }, 900_000);
   afterAll(() => engine?.stop(), 120_000);
 
+  describeListedContainer(() => engine);
   describe('with Redis', () => {
     const waitForRepair = runInBackground(() => repairComposeRedis(engine));
     describeContainerHost(() => engine);

@@ -257,7 +257,10 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
       TIMEOUT_MS,
     );
   });
+}
 
+/** No other container may stop meanwhile, or Medic rightly doubts that this one was stopped on purpose. */
+export function describeListedContainer(getEngine: () => DockerEngine): void {
   describe('a container that is listed under the services of its machine', () => {
     it(
       'can be inspected, frozen, resumed, started and stopped',
