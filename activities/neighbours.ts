@@ -102,6 +102,7 @@ async function relateServices(contexts: SubjectContexts, own: SubjectContext) {
       describeUse(from, name),
       upstream.map((via) => describeUse(via, name)).find(Boolean),
       describeUse(name, from),
+      sharesProject(own, other) && `in the same Compose project as ${from}`,
       nextDoor.has(other) && `shares a host with ${from}`,
       upstream.map((via) => describeUse(name, via)).find(Boolean),
     ];
@@ -114,6 +115,14 @@ async function relateServices(contexts: SubjectContexts, own: SubjectContext) {
       distance: [...nearestFirst, true].findIndex(Boolean),
     };
   });
+}
+
+/** A project's name is unique only on its machine. */
+function sharesProject(own: SubjectContext, other: SubjectContext): boolean {
+  const project = own.getComposeProject?.();
+  if (!project || project !== other.getComposeProject?.()) return false;
+  const machines = new Set(own.physicalMachines?.values());
+  return [...(other.physicalMachines?.values() ?? [])].some((machine) => machines.has(machine));
 }
 
 /** Gives what the service's own tickets are told, without the paragraphs that the reader's prompt already has. */

@@ -30,6 +30,8 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   listDependencies?(): Promise<readonly { readonly service: string; readonly isObserved: boolean }[]>;
   /** The services that this one's configuration names. */
   listNamedServices?(): Promise<readonly string[]>;
+  /** Current as of the last `listDependencies`. */
+  getComposeProject?(): string | undefined;
   /** The service's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */
   readonly learning?: { readonly type: string; readonly folder: string };
 }

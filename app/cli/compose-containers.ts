@@ -41,7 +41,10 @@ export async function listComposeContainers(source: string, machine: Host): Prom
       'List the containers in medic.yaml by hand: see docs/hosts.md#docker.',
     );
   const lines = await runDocker(machine, `inspect --type container --format '${INSPECT_FORMAT}' ${ids.join(' ')}`);
-  return lines.flatMap(parseContainer).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const inspected = lines.flatMap((line) => Inspected.safeParse(parseJsonOrUndefined(line)).data ?? []);
+  return inspected
+    .map((one) => describeContainer(one, inspected))
+    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
 }
 
 const listProjects = (containers: readonly { readonly project: string }[]): readonly string[] =>
@@ -77,9 +80,10 @@ async function runDocker(machine: Host, args: string): Promise<readonly string[]
 
 /** The container fields to inspect. The full output would include the environment, which may contain secrets. */
 const INSPECT_FORMAT =
-  '{"name":{{json .Name}},"labels":{{json .Config.Labels}},"image":{{json .Config.Image}},"path":{{json .Path}},"args":{{json .Args}},"ports":{{json .NetworkSettings.Ports}},"status":{{json .State.Status}},"exitCode":{{json .State.ExitCode}},"restart":{{json .HostConfig.RestartPolicy.Name}},"network":{{json .HostConfig.NetworkMode}}}';
+  '{"id":{{json .Id}},"name":{{json .Name}},"labels":{{json .Config.Labels}},"image":{{json .Config.Image}},"path":{{json .Path}},"args":{{json .Args}},"ports":{{json .NetworkSettings.Ports}},"status":{{json .State.Status}},"exitCode":{{json .State.ExitCode}},"restart":{{json .HostConfig.RestartPolicy.Name}},"network":{{json .HostConfig.NetworkMode}}}';
 
 const Inspected = z.object({
+  id: z.string(),
   name: z.string(),
   labels: z.record(z.string(), z.string()),
   image: z.string(),
@@ -92,21 +96,30 @@ const Inspected = z.object({
   network: z.string(),
 });
 
-function parseContainer(line: string): readonly ComposeContainer[] {
-  const found = Inspected.safeParse(parseJsonOrUndefined(line)).data;
-  if (!found) return [];
+type Inspected = z.infer<typeof Inspected>;
+
+function listNeeded({ labels, network }: Inspected, all: readonly Inspected[]): readonly string[] {
+  // Each entry is `SERVICE:CONDITION:RESTART`.
+  const services = labels[`${LABEL}.depends_on`]?.split(',').map((entry) => entry.split(':')[0]) ?? [];
+  return all.flatMap((other) => {
+    const name = other.name.replace(/^\//, '');
+    const lendsNetwork = [other.id, name].some((key) => network === `container:${key}`);
+    return lendsNetwork || services.includes(other.labels[`${LABEL}.service`]) ? name : [];
+  });
+}
+
+function describeContainer(found: Inspected, all: readonly Inspected[]): ComposeContainer {
   const { name, labels, image, path, args, ports, status, exitCode, restart, network } = found;
   const tcpPorts = Object.keys(ports ?? {}).flatMap((port) => (port.endsWith('/tcp') ? Number.parseInt(port, 10) : []));
-  return [
-    {
-      name: name.replace(/^\//, ''),
-      project: labels[`${LABEL}.project`] ?? '',
-      service: labels[`${LABEL}.service`] ?? '',
-      image,
-      command: [path, ...(args ?? [])].join(' '),
-      ports: tcpPorts.sort((a, b) => a - b),
-      isFinished: status === 'exited' && exitCode === 0 && !/always|unless-stopped/.test(restart),
-      hasOwnNetwork: !/^(host$|none$|container:)/.test(network),
-    },
-  ];
+  return {
+    name: name.replace(/^\//, ''),
+    project: labels[`${LABEL}.project`] ?? '',
+    service: labels[`${LABEL}.service`] ?? '',
+    image,
+    command: [path, ...(args ?? [])].join(' '),
+    ports: tcpPorts.sort((a, b) => a - b),
+    isFinished: status === 'exited' && exitCode === 0 && !/always|unless-stopped/.test(restart),
+    hasOwnNetwork: !/^(host$|none$|container:)/.test(network),
+    needs: listNeeded(found, all),
+  };
 }

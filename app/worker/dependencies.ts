@@ -50,6 +50,7 @@ export function openDependencies(subjects: readonly FleetSubject[], { stateDir, 
       ...context,
       listDependencies: () => graph.listDependencies(name),
       listNamedServices: () => graph.listNamed(name),
+      getComposeProject: () => graph.get(name).project,
       onSample(state, results) {
         context.onSample?.(state, results);
         if (!learning.has(name) || rounds.has(name)) return;

@@ -3,7 +3,7 @@ import { DEFAULT_FLEET_LIMITS } from '../domain/fleet/state.js';
 import { findClosestMatch } from '../util/closest.js';
 import { addIssue } from './schema-issues.js';
 
-const MAX_DEPENDENCIES = 20;
+export const MAX_DEPENDENCIES = 20;
 
 export const Repairs = z
   .strictObject({
@@ -47,7 +47,7 @@ export function checkDependencies({ subjects }: { readonly subjects: Services },
     }
 }
 
-function findPath(
+export function findPath(
   graph: ReadonlyMap<string, readonly string[]>,
   from: string,
   to: string,

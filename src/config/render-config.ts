@@ -76,7 +76,7 @@ function formatHostLines({ hosts }: SubjectDraft, isExplained: boolean): string[
   const claimName = createNamer([]);
   const comment = hosts.every(({ container }) => container) ? CONTAINERS_COMMENT : HOSTS_COMMENT;
   return [
-    ...(isExplained ? comment : []),
+    ...(isExplained && !hosts.some(({ containers }) => containers) ? comment : []),
     '    hosts:',
     ...hosts.map(({ address, ...rest }) => {
       const host = { name: claimName(toShortName(`h-${address}`, 'h')), address, transport: 'none', ...rest };

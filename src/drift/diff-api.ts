@@ -138,7 +138,7 @@ const MAX_GAPS_CHARS = 200;
 
 /** Formats a node's differences from its healthy state in as much detail as fits in a ticket's evidence excerpt. */
 function condense(comparison: Comparison): string {
-  const { user, uid } = comparison.dependencies;
+  const { user, uid, dataDirs } = comparison.dependencies;
   const account = uid ? `; runs as ${user} (UID ${uid})` : '';
   const gaps = describeGaps(comparison);
   const warning =
@@ -155,6 +155,7 @@ function condense(comparison: Comparison): string {
       ...(related.length > 0 ? ['other nodes:', ...related] : []),
       ...(nextDoor.length > 0 ? ['next door (SERVICE/NODE):', ...nextDoor] : []),
       ...(processes.length > 0 ? ['processes:', ...processes] : []),
+      ...(dataDirs.length > 0 ? [toOneLine(`protected as data: ${dataDirs.join(', ')}`, limits.lineLength)] : []),
       ...(comparison.container ? listContainerLines(comparison.container, limits) : []),
       ...(notChecked.length > 0 ? ['not checked:', ...notChecked] : []),
     ].join('\n');

@@ -60,7 +60,9 @@ function describeNode(node: NodeLayout): string {
     `host ${host}${hasHostAccess ? '' : ' (no access)'}`,
     `address ${address ?? hostname}`,
     ...(service ? [`${service.engine ? `${service.engine} container` : 'unit'} ${service.name}`] : []),
-    ...(service?.machine ? ['shell commands for this node run inside its container'] : []),
+    ...(service?.machine
+      ? ["its shell has the container's files and network, but the machine's programs and processes"]
+      : []),
     ...Object.entries(paths).flatMap(([label, list]) => (list.length > 0 ? [`${label} ${list.join(', ')}`] : [])),
   ];
   return `- ${name}: ${facts.join('; ')}`;

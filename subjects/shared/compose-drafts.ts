@@ -1,4 +1,4 @@
-import { type DraftedSubject, toShortName } from '../../src/config/render-config.js';
+import { type DraftedSubject, formatSettings, toShortName } from '../../src/config/render-config.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { HostDraft } from '../../src/subject/onboarding.js';
 
@@ -15,6 +15,14 @@ export interface ComposeContainer {
   readonly isFinished: boolean;
   /** False if the container shares the network of its host or of another container, or has no network. */
   readonly hasOwnNetwork: boolean;
+  /** The containers that it depends on, or whose network it uses. */
+  readonly needs: readonly string[];
+}
+
+/** It refers to containers, because a service may still be renamed or left out. */
+export interface ComposeSubject extends DraftedSubject {
+  readonly containers: readonly string[];
+  readonly needs: readonly string[];
 }
 
 export interface ComposeDraftOptions {
@@ -25,7 +33,7 @@ export interface ComposeDraftOptions {
 }
 
 export interface ComposeDraft {
-  readonly subjects: readonly DraftedSubject[];
+  readonly subjects: readonly ComposeSubject[];
   /** The containers that were left out, each with the reason. */
   readonly skipped: readonly string[];
 }
@@ -65,7 +73,14 @@ export function draftFromCompose(containers: readonly ComposeContainer[], option
     subjects: drafts.map(({ type, lines, summary, members }, index) => ({
       name: drafts.length === 1 ? options.name : makeUnique(names, index),
       type,
-      sketch: { from: `the Compose project ${containers[0]?.project}`, lines, summary, hosts: listHosts(members) },
+      containers: members.map(({ name }) => name),
+      needs: members.flatMap(({ needs }) => needs),
+      sketch: {
+        from: `the Compose project ${containers[0]?.project}`,
+        lines,
+        summary,
+        hosts: canEnter(members) ? listHosts(members) : [{ ...MACHINE, ...(options.sudo && { sudo: true }) }],
+      },
     })),
     skipped: nodes.flatMap((node) => {
       const hasNoPd = node.role === 'store' && withRole('pd').length === 0;
@@ -75,9 +90,15 @@ export function draftFromCompose(containers: readonly ComposeContainer[], option
   };
 }
 
+/** A change to the network inside a container that shares it would reach its machine or another container unannounced. */
+const canEnter = (members: readonly ComposeNode[]): boolean => members.every(({ hasOwnNetwork }) => hasOwnNetwork);
+
+const MACHINE = { name: 'machine', address: 'localhost', transport: 'local', containers: 'docker' } as const;
+
 function explainSkip({ role, isFinished, hasOwnNetwork }: ComposeNode): string | null {
   if (role === 'other' && isFinished) return 'the container ran a job that has finished';
-  return hasOwnNetwork
+  // As a plain service, a member of a cluster could be restarted without regard to its quorum.
+  return hasOwnNetwork || role === 'other'
     ? null
     : 'the container has no network of its own, so list it under `services` in the `hosts` entry for its machine';
 }
@@ -109,7 +130,11 @@ function describeNode(
   const address = advertised ?? (hasPeers && !isScaled ? service : name);
   const shortName = isScaled && name.startsWith(project) ? name.slice(project.length) : service;
   const host = { name: toShortName(shortName, 'c'), address, transport: 'local', container: name } as const;
-  return { ...container, role, host: { ...host, ...(sudo && { sudo }) } };
+  return {
+    ...container,
+    role: container.hasOwnNetwork || hasPeers ? role : 'other',
+    host: { ...host, ...(sudo && { sudo }) },
+  };
 }
 
 /** For example, `registry:5000/library/redis:7` becomes `redis`. */
@@ -186,11 +211,13 @@ function draftService(members: readonly ComposeNode[]): Draft {
   // If there are several ports, comment the line out so that the user chooses one. An image may expose ports that this
   // deployment does not use, and monitoring a closed port would open a ticket.
   const portLine = others.length === 0 ? `port: ${port}` : `# port: ${port}   # or ${others.slice(0, 8).join(', ')}`;
+  const portLines = port === undefined ? [] : [portLine];
+  const nodes = listHosts(members).map(({ name, container }) => ({ name, host: MACHINE.name, container }));
   return {
     type: 'service',
     suffix: members[0]?.service ?? '',
     members,
     summary: countRole(members, 'other', 'node'),
-    lines: port === undefined ? [] : [portLine],
+    lines: canEnter(members) ? portLines : formatSettings({ nodes }),
   };
 }

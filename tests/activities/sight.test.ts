@@ -264,6 +264,13 @@ it('lists the nearest of 1,000 services first, and finds the others by address',
   expect((await query(get('estate', '/services?match=h777.test'))).head).toMatch(/^far-777: [^\n]*$/);
 });
 
+it('relates the services of one Compose project on one machine', async () => {
+  const inProject = (project: string, on = [WEB]) => ({ on, getComposeProject: () => project });
+  const services = { shop: inProject('a'), api: inProject('a'), blog: inProject('b'), far: inProject('a', [DB]) };
+  const lines = await openEstate(services).listNeighbours();
+  expect(lines.filter((line) => line.includes('Compose')).map((line) => line.split(':')[0])).toEqual(['api']);
+});
+
 describe('a cause in another service', () => {
   const probe = { call: shell('db-1'), faultWhen: { result: 'contains', text: 'seen' } } as const;
   const nodes = () => ['db-1', 'db-2'].map((name) => ({ name, role: 'server', parameters: { host: name } }));

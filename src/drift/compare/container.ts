@@ -25,7 +25,8 @@ export function describeContainer(context: CompareContext, records: Records): Co
     files: container.files.filter((name) => getFact(context.current, { kind: 'file', name })),
     settings: Object.entries(facts)
       .filter(
-        ([key, value]) => value !== null && /^unit (ImageName|Cmd|Entrypoint|Healthcheck|Network\.|Env\.)/.test(key),
+        ([key, value]) =>
+          value !== null && /^unit (ImageName|Cmd|Entrypoint|Healthcheck|NetworkMode|Network\.|Env\.)/.test(key),
       )
       .slice(0, MAX_SETTINGS)
       .map(([key, value]) =>

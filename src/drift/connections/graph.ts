@@ -19,6 +19,8 @@ const Footprint = z.object({
   hostUses: Sightings,
   /** The addresses that its configuration names. They are hints, and make no dependency. */
   names: z.array(z.string()).optional(),
+  /** The Compose project of its first container. */
+  project: z.string().optional(),
   restartedAtMs: z.number(),
 });
 

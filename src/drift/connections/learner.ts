@@ -22,7 +22,7 @@ export interface LearnerDeps {
   readonly now: () => number;
 }
 
-type Seen = Record<Exclude<keyof Footprint, 'restartedAtMs' | 'names'>, string[]>;
+type Seen = Record<Exclude<keyof Footprint, 'restartedAtMs' | 'names' | 'project'>, string[]>;
 
 /** Shorter than the minute for which a closed connection stays listed. */
 const READ_MS = 45_000;
@@ -43,7 +43,10 @@ const getLatestTable = keepPerLogin((): { atMs: number; table?: Promise<SocketTa
  */
 export class DependencyLearner {
   readonly #deps: LearnerDeps;
-  readonly #configs = new Map<string, { atMs: number; mentions: Mentions; ports: readonly number[] }>();
+  readonly #configs = new Map<
+    string,
+    { atMs: number; mentions: Mentions; ports: readonly number[]; project?: string }
+  >();
   readonly #runs = new Map<string, string>();
 
   constructor(deps: LearnerDeps) {
@@ -81,12 +84,15 @@ export class DependencyLearner {
         [...new Map([...kept, ...seen[kind].map((key) => [key, hourMs] as const)])].slice(0, MAX_KEYS),
       );
     };
+    const container = nodes.find(({ runner }) => runner.kind === 'container');
+    const project = container && (await this.#readConfig(container))?.project;
     await graph.save(name, {
       serves: merge('serves', HOUR_MS),
       accepted: merge('accepted', HOUR_MS),
       uses: merge('uses', KEEP_DEPENDENCY_MS),
       hostUses: merge('hostUses', KEEP_DEPENDENCY_MS),
       ...(links.length > 0 && { names: links.flatMap(({ names = [] }) => names) }),
+      ...(project && { project }),
       restartedAtMs: this.#noteRuns(nodes) ? now() : before.restartedAtMs,
     });
   }
@@ -118,7 +124,12 @@ export class DependencyLearner {
     if (cached && atMs - cached.atMs < SNAPSHOT_MS) return cached;
     const snapshot = (await this.#deps.store.read(node))?.latest;
     if (snapshot)
-      this.#configs.set(node.name, { atMs, mentions: listMentions(snapshot), ports: snapshot.dependencies.ports });
+      this.#configs.set(node.name, {
+        atMs,
+        mentions: listMentions(snapshot),
+        ports: snapshot.dependencies.ports,
+        project: snapshot.container?.project,
+      });
     return this.#configs.get(node.name);
   }
 

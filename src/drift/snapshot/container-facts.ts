@@ -72,6 +72,7 @@ export function parseDefinition(records: Records, secrets: readonly string[], ha
   }
   const container = {
     created,
+    project: config.Labels['com.docker.compose.project'],
     service: config.Labels['com.docker.compose.service'],
     files: files.facts.map(([, path]) => path),
     mountPoints: mounts.map(({ Destination }) => Destination),

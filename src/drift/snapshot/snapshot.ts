@@ -34,6 +34,7 @@ export interface Snapshot {
   /** `files` are its Compose and env files, by their paths on the machine. */
   readonly container?: {
     readonly created: string;
+    readonly project?: string;
     readonly service?: string;
     readonly files: readonly string[];
     readonly mountPoints: readonly string[];

@@ -52,6 +52,23 @@ export const indentLogLines = (text: string): string =>
     })
     .join('\n');
 
+const HEALTH_TIMES = String.raw`\{"Start":"[^"]*","End":"[^"]*",`;
+const REPEATED_HEALTH = new RegExp(
+  String.raw`${HEALTH_TIMES}("ExitCode":-?\d+,"Output":"(?:[^"\\]|\\.)*"\})(?:,(${HEALTH_TIMES}\1))+`,
+  'g',
+);
+
+/** Keeps the last of a container's consecutive health checks that had the same result, with a count. */
+export const collapseHealthChecks = (text: string): string =>
+  text.replace(
+    REPEATED_HEALTH,
+    (all, result: string, last: string) => `${last} [${all.split(result).length - 1} times]`,
+  );
+
+/** Drops the escaped CRs of a protocol that ends every line in CRLF. A stray CR stays, because it may be the fault. */
+export const dropCarriageReturns = (text: string): string =>
+  /(?<!\\u000d)\n./.test(text) ? text : text.replace(/\\u000d$/gm, '');
+
 export const isIndentedJson = (text: string): boolean => /^[[{]\n/.test(text);
 
 export const joinJsonLines = (text: string): string => text.replace(/\n */g, '');

@@ -4,7 +4,7 @@ import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { isKnowledgeQuery } from '../../domain/diagnosis/runbook.js';
 import { getHeadAndTail } from '../../domain/text/plain-text.js';
 import type { ReasonerTools } from '../reasoner.js';
-import { collapseLogLines } from './compact-output.js';
+import { collapseHealthChecks, collapseLogLines, dropCarriageReturns } from './compact-output.js';
 import { getEvidenceNumber } from './input-text.js';
 
 /** Output up to this size is shown in full, because that costs less than an extra model call to read it. */
@@ -58,7 +58,15 @@ export async function widenExcerpts(
     if (bytes <= (seenUpTo > 0 ? MAX_REQUESTED_BYTES : MAX_WHOLE_BYTES)) return { ...one, head: text, tail: '', bytes };
     return text === whole ? one : { ...one, ...getHeadAndTail(text, MAX_EXCERPT_BYTES) };
   };
-  return { ...input, evidence: await Promise.all(input.evidence.map(widen)) };
+  return { ...input, evidence: (await Promise.all(input.evidence.map(widen))).map(normalizeLineEnds) };
+}
+
+/** A command may print a file, whose line ends matter. */
+function normalizeLineEnds(one: Evidence): Evidence {
+  if (one.call?.kind !== 'http' || isKubernetes(one.call)) return one;
+  const [head, tail] = [dropCarriageReturns(one.head), dropCarriageReturns(one.tail)];
+  const dropped = (one.head.length - head.length) / '\\u000d'.length;
+  return { ...one, head, tail, bytes: one.bytes - dropped };
 }
 
 /** The logs of several pods are separated by `---`, and a line must stay with its own pod. */
@@ -68,7 +76,7 @@ const collapseLines = (text: string, call: Call | null): string =>
         .split('\n---\n')
         .map((log) => collapseLogLines(log, true))
         .join('\n---\n')
-    : collapseLogLines(text);
+    : collapseLogLines(collapseHealthChecks(text));
 
 function collapseExcerpt(one: Evidence): Evidence {
   const head = collapseLines(one.head, one.call);

@@ -36,6 +36,7 @@ export function createContainerRunner(programs: readonly string[]): Runner {
     isLogCommand: (service, command) => commands(service).log.command === command,
     listExamples: (service) => [
       `${getEngine(service)} ps --all`,
+      `${getEngine(service)} top CONTAINER`,
       `${getEngine(service)} logs --tail 50 CONTAINER`,
       `${getEngine(service)} inspect -f '{{json .State}} {{json .NetworkSettings}}' CONTAINER`,
       `${getEngine(service)} events --since 30m --until 0s`,

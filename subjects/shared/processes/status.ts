@@ -28,6 +28,8 @@ export interface ProcessStatus {
   readonly isDownSinceBoot?: true;
   /** The other services on its host that stopped at the same moment, so that nobody chose to stop this one. */
   readonly stoppedWith?: readonly string[];
+  /** Set if a container has exited and has no restart policy. */
+  readonly lacksRestartPolicy?: true;
   /** Set if the process exists, but has not yet told its manager that it is ready. */
   readonly isStarting?: true;
   /** Set if a running container has a health check. `hasPassed` is about the current run. */

@@ -8,7 +8,7 @@ import { type ComposeContainer, draftFromCompose } from '../../../subjects/share
 
 const container = (service: string, command: string, more: Partial<ComposeContainer> = {}): ComposeContainer => ({
   ...{ name: `shop-${service}-1`, project: 'shop', service, image: 'shop/app:1', command },
-  ...{ ports: [], isFinished: false, hasOwnNetwork: true, ...more },
+  ...{ ports: [], isFinished: false, hasOwnNetwork: true, needs: [], ...more },
 });
 
 function draft(containers: readonly ComposeContainer[], sudo = false) {
@@ -80,11 +80,42 @@ describe('the draft medic.yaml for a Compose project', () => {
     const { subjects, skipped } = draft([
       container('web', 'nginx'),
       container('migrate', 'migrate', { isFinished: true }),
-      container('agent', 'agent', { hasOwnNetwork: false }),
+      container('agent', '/pd-server', { hasOwnNetwork: false }),
       container('kv', '/tikv-server --pd=elsewhere:2379'),
     ]);
     expect(subjects).toHaveLength(1);
     expect(skipped.map((line) => line.split(':')[0])).toEqual(['shop-migrate-1', 'shop-agent-1', 'shop-kv-1']);
+  });
+
+  const append = (containers: readonly ComposeContainer[], before: readonly ComposeContainer[]) => {
+    const drafts = (list: typeof before) => draftFromCompose(list, { name: 'shop', sudo: false }).subjects;
+    const added = keepNewServices(drafts(containers), draft(before).subjects, { err: () => {} });
+    const text = renderMedicConfig({ subjects: [...drafts(before), ...added] });
+    return parseMedicConfig({ path: '/etc/medic.yaml', text }).subjects;
+  };
+
+  it('watches a container without its own network from the machine, once', () => {
+    const all = ['app', 'redis-server'].map((name) => container(name, name, { hasOwnNetwork: false }));
+    expect(append(all, all.slice(0, 1))).toMatchObject(
+      all.map(({ name }) => ({
+        nodes: [{ container: name }],
+        hosts: [{ address: 'localhost', containers: 'docker' }],
+      })),
+    );
+  });
+
+  it('drafts dependencies that survive renaming and leaving out, and form no cycle', () => {
+    const others = ['web', 'db'].map((name) => container(name, 'app', { name }));
+    const subjects = append(
+      [
+        container('main', 'redis-server'),
+        container('replica', 'redis-server', { needs: ['shop-main-1', 'shop-web-1'] }),
+        container('job', 'job', { isFinished: true }),
+        container('web', 'app', { needs: ['shop-main-1', 'shop-job-1', 'db'] }),
+      ],
+      others,
+    );
+    expect(subjects.slice(2).map(({ dependsOn }) => dependsOn)).toEqual([['shop-web-2'], ['shop-db']]);
   });
 
   it('keeps long names unique', () => {

@@ -77,3 +77,10 @@ it.each([
   expect(subject.describeResponse?.(buildDiffCall('app-1'), body)).toBe(`app-1: ${gap}, 0 errors`);
   expect(subject.condenseResponse?.(buildDiffCall('app-1'), body)?.slice(0, gap.length)).toBe(gap);
 });
+
+it('names the directories that are protected as data', () => {
+  const comparison = comparisonWith({});
+  const body = JSON.stringify({ ...comparison, dependencies: { ...comparison.dependencies, dataDirs: ['/a', '/b'] } });
+
+  expect(subject.condenseResponse?.(buildDiffCall('app-1'), body)).toContain('protected as data: /a, /b');
+});

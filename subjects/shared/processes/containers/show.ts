@@ -85,6 +85,7 @@ export function getContainerStatus(listing: ContainerListing, name: string): Res
     exitCode: ExitCode,
     signal: ExitCode > 128 && ExitCode < LOST_EXIT_CODE ? getSignalName(ExitCode - 128) : null,
     stoppedByRequest: looksStopped && !isDownSinceBoot,
+    ...(['', 'no'].includes(container.policy.Name) && { lacksRestartPolicy: true }),
     ...(isDownSinceBoot && { isDownSinceBoot }),
     ...(Status === 'restarting' ? { startsAgain: true } : {}),
   });

@@ -5,6 +5,8 @@ import type { ProcessRole } from '../role.js';
 import { describeLastRun, isCollateralStop } from '../status.js';
 import type { ProcessMode } from './mode.js';
 
+const NO_RESTART_POLICY = 'its container has no restart policy, such as `unless-stopped`';
+
 export const dead: ProcessMode = {
   key: 'dead',
   id: 'process-dead',
@@ -22,7 +24,8 @@ export const dead: ProcessMode = {
       return open(0.4, `${shown}, but the node is responding to Medic`, { for: [host.id], against: [answerId] });
     const stop = host.value && isCollateralStop(host.value) ? '' : ', and no stop was requested';
     const text = host.value ? `${describeLastRun(host.value)}${stop}` : shown;
-    const found = withFacts(supported(0.95, shown, { for: [host.id, answerId] }), { text, id: host.id });
+    const policy = host.value?.lacksRestartPolicy ? [{ text: NO_RESTART_POLICY, id: host.id }] : [];
+    const found = withFacts(supported(0.95, shown, { for: [host.id, answerId] }), { text, id: host.id }, ...policy);
     return host.value?.stoppedWith
       ? { ...found, claim: `${node} stopped with other services on its host, and stayed down` }
       : found;

@@ -27,6 +27,21 @@ it('shows a described object whole and unchanged', async () => {
   expect(await show(body, '/kubectl?command=describe pod logs -n a')).toContain(body);
 });
 
+it('shows the last of the health checks that had the same result', async () => {
+  const log = ['ok', '"no"', '"no"', '"no"'].map((Output, at) => ({ Start: `t${at}`, End: '', ExitCode: 1, Output }));
+  const text = await show(JSON.stringify(log), '/x');
+  expect(text.match(/"t\d"|\d times/g)).toEqual(['"t0"', '"t3"', '3 times']);
+});
+
+it.each([
+  [{ kind: 'http', api: 'redis', method: 'GET', path: '/info' }, 'a\nb\n'],
+  [{ kind: 'shell', host: 'web', command: 'cat run.sh' }, 'a\\u000d\nb\\u000d\n'],
+] as const)('hides CRLF in a response, but not in a file: %j', async (call, head) => {
+  const evidence = [buildQueryEvidence(2, { call, ...getHeadAndTail('a\r\nb\r\n', 99), bytes: 6 })];
+  const input = await widenExcerpts(buildReasonerInput({ evidence }), { seenUpTo: 0, body: async () => '' });
+  expect(input.evidence[0]?.head).toBe(head);
+});
+
 it('does not call a summary truncated', () => {
   const input = buildReasonerInput({ evidence: [buildQueryEvidence(2, { bytes: 453 })] });
   expect(renderReasonerInput(input, { detail: 'excerpts', seenUpTo: 0 }).observations).not.toContain('truncated');

@@ -211,6 +211,14 @@ describe('a container', () => {
     expect(getProcessCondition(status).kind).toBe('dead');
   });
 
+  it.each([
+    ['no', true],
+    ['', true],
+    ['always', undefined],
+  ])('says whether the policy %j is none', (name, lacks) => {
+    expect(parseInspectOutput({ Status: 'exited', ExitCode: 143 }, withPolicy(name)).lacksRestartPolicy).toBe(lacks);
+  });
+
   it('has its status in the query that version 0.2 recorded, without the boot time', () => {
     const command = question.command.replace(/grep btime \S+ /, '');
     expect([command === question.command, isSameQuery({ ...question, command }, question)]).toEqual([false, true]);
