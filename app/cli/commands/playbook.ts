@@ -52,7 +52,7 @@ export function addPlaybookCommands(parent: ParentCommand, { run }: CommandDeps)
 
   playbook
     .command('drafts')
-    .description('Show the playbooks that Medic drafted from verified repairs and observed recoveries')
+    .description('Show the playbooks that Medic drafted from repairs and recoveries')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
