@@ -44,7 +44,7 @@ const grant = (verbs: readonly string[], byGroup: Readonly<Record<string, readon
   );
 
 /** What comparisons and queries read. An older role lacks some of these, and those objects are then not checked. */
-export const READ_PERMISSIONS = grant(['get', 'list', 'watch'], {
+export const READ_PERMISSIONS = grant(['get', 'list'], {
   '': [
     'pods',
     'events',

@@ -38,7 +38,7 @@ metadata:
   name: {{ $name }}
   labels: {{ include "medic.labels" . }}
 rules:
-  - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch] }
+  - { apiGroups: [""], resources: [nodes], verbs: [get, list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
