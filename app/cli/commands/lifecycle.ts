@@ -3,6 +3,7 @@ import { ACCESS_LEVELS } from '../../../src/host/settings.js';
 import {
   addDiscoveryOptions,
   type CommandDeps,
+  collect,
   configOption,
   homeOption,
   isDefaultValue,
@@ -147,5 +148,3 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .addOption(homeOption())
     .action(run(async () => (await import('../down.js')).down));
 }
-
-const collect = (value: string, earlier: string[] = []): string[] => [...earlier, value];

@@ -2,6 +2,7 @@ import { Option } from '@commander-js/extra-typings';
 import {
   byOption,
   type CommandDeps,
+  collect,
   configOption,
   homeOption,
   identityOption,
@@ -26,7 +27,7 @@ export function addOnCallCommands(parent: ParentCommand, { screen, done, run }: 
     .option(
       '--host <host>',
       'A host that Medic may read: `local`, or [USER@]HOST[:PORT] over SSH. Can be repeated',
-      (host, earlier: string[] | undefined) => [...(earlier ?? []), host],
+      collect,
     )
     .option('--ssh-config <file>', 'SSH configuration file for these hosts (default: as for ssh)')
     .addOption(limitOption())

@@ -131,3 +131,6 @@ export function integerParser(least: number, max: number) {
     throw new InvalidArgumentError(`Expected an integer from ${least} to ${max}.`);
   };
 }
+
+/** Parses an option that can be repeated. */
+export const collect = (value: string, earlier: string[] = []): string[] => [...earlier, value];
