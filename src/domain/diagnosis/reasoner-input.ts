@@ -9,6 +9,7 @@ import type { Expectation } from './expectation.js';
 import type { Hypothesis } from './hypothesis.js';
 import type { RecalledKnowledge } from './memory.js';
 import type { Probe } from './probe.js';
+import type { Call } from './query.js';
 
 /** The input for one turn. Evidence bodies are not included, and are fetched by ID and hash. */
 export interface ReasonerInput {
@@ -48,7 +49,10 @@ export interface ReasonerInput {
   /** The cause class to investigate first, from `getExpectedCause`. If omitted, none has priority. */
   readonly expects?: string;
   readonly hypotheses: readonly Hypothesis[];
+  /** In order of arrival, so a slow query's ID can be lower than those before it. */
   readonly evidence: readonly Evidence[];
+  /** Queries whose results a later turn gets without asking. Omitted if there are none. */
+  readonly running?: readonly { readonly id: EvidenceId; readonly call: Call }[];
   readonly proposals: readonly PastProposal[];
   /** Why Medic refused earlier steps, newest last. Only reasons that still apply are listed. */
   readonly refusals: readonly string[];
