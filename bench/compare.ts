@@ -7,6 +7,7 @@ import { resolveNamedPrograms } from '../lab/machines/programs.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { measureFreshClone, measureProposal, measureWarmStart } from './compare/demo.js';
 import type { Checkouts, Figures } from './compare/figures.js';
+import { measureLink } from './compare/link.js';
 import { measureObserve } from './compare/observe.js';
 import { measureRepair } from './compare/repair.js';
 
@@ -14,10 +15,10 @@ import { measureRepair } from './compare/repair.js';
  * Benchmarks this checkout of Medic against another one, by running the CLI of each. Run `npm run setup` in both
  * first. Each measurement is also broken down, by phase or by process.
  *
- *     node dist/bench/compare.js --against DIR [--parts fresh,start,observe,proposal,repair] [--runs 3] [--out FILE]
+ *     node dist/bench/compare.js --against DIR [--parts fresh,start,observe,proposal,repair,link] [--runs 3] [--out FILE]
  *         [--note TEXT] [--pd-server FILE --tikv-server FILE]
  *
- * The clusters are simulated, except in the part `repair`, which needs the two real binaries. It and `proposal` need
+ * The clusters are simulated, unless the parts `repair` and `link` are given the real binaries. They and `proposal` need
  * root, because they run test hosts in local Linux containers. Parts left out of `--parts` keep their earlier results
  * in the output file.
  */
@@ -28,6 +29,7 @@ const PARTS: Readonly<Record<string, (checkouts: Checkouts) => Promise<Figures>>
   observe: measureObserve,
   proposal: measureProposal,
   repair: (checkouts) => measureRepair(checkouts, resolvePrograms()),
+  link: (checkouts) => measureLink(checkouts, resolvePrograms()),
 };
 
 const { values } = parseArgs({
@@ -51,12 +53,13 @@ const parts = values.parts.split(',').map((name) => {
   return { name, measure };
 });
 
-function resolvePrograms() {
+function resolvePrograms(): Record<string, string> {
+  if (!values['pd-server'] && !values['tikv-server']) return {};
   const { pdServer, tikvServer } = resolveNamedPrograms({
     pdServer: values['pd-server'],
     tikvServer: values['tikv-server'],
   });
-  if (!pdServer || !tikvServer) throw new Error('The part `repair` needs --pd-server and --tikv-server.');
+  if (!pdServer || !tikvServer) throw new Error('Pass both --pd-server and --tikv-server, or neither.');
   return { 'pd-server': pdServer, 'tikv-server': tikvServer };
 }
 
