@@ -11,6 +11,8 @@ export interface ProposalEvidence {
   readonly evidence: readonly Evidence[];
   /** The causes whose repair Medic can verify. If empty, they are unknown, and all but `other` are accepted. */
   readonly causes: readonly string[];
+  /** Set to replay a ticket from when a plan without a probe had to name a second cause. */
+  readonly needsAlternative?: boolean;
 }
 
 /** Checks that a proposal is backed by evidence, before the policy evaluates it. */
@@ -26,7 +28,7 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
     ...(!draft.probe && draft.test && listKnowledgeEvidence(proposalEvidence.evidence).includes(draft.test.evidence)
       ? ['the test must be a query of the service, not of a document']
       : []),
-    ...(draft.probe ? [] : checkAlternative(draft, proposalEvidence.hypotheses)),
+    ...(draft.probe ? [] : checkAlternative(draft, proposalEvidence)),
     ...(draft.steps.length === 0 ? ['the proposal has no steps'] : []),
     ...(draft.steps.length > 1 && draft.steps.some(({ kind }) => kind === 'patch')
       ? ['a patch must be the only step in its plan, because a person has to apply the patch']
@@ -96,9 +98,10 @@ function checkRefutationTest(
   return missing;
 }
 
-function checkAlternative(draft: ProposalDraft, hypotheses: readonly Hypothesis[]): string[] {
+/** The approver is told that the alternative was weighed, so it must have been. */
+function checkAlternative(draft: ProposalDraft, { hypotheses, needsAlternative }: ProposalEvidence): string[] {
   const { alternative } = draft;
-  if (!alternative) return ['the proposal names no alternative cause that was considered'];
+  if (!alternative) return needsAlternative ? ['the proposal names no alternative cause that was considered'] : [];
   const name = formatCause(alternative.cause);
   if (name === formatCause(draft.cause)) return ["the proposal's alternative cause is the same as its proposed cause"];
   const other = hypotheses.find((h) => formatCause(h.cause) === name);

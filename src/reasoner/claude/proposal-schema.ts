@@ -44,7 +44,7 @@ export function buildProposalSchema(catalogue: Catalogue) {
     alternative: z
       .strictObject({ cause: Cause, why: Line })
       .optional()
-      .describe('Required without probe: another recorded hypothesis that cites evidence.'),
+      .describe('Only a real rival: another recorded hypothesis that cites evidence.'),
     effect: Line,
     risk: Line,
     runbook: Runbook,

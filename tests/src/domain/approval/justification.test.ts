@@ -35,6 +35,14 @@ describe('proposal validation before the policy decision', () => {
     ).toEqual([]);
   });
 
+  it('needs no alternative cause, except to replay an older ticket', () => {
+    const hypotheses = buildHypotheses(update(dead, 'supported', 0.9, [2]));
+    const grounds = { hypotheses, evidence: collectedEvidence, causes: CAUSES };
+    const draft = { ...DRAFT, alternative: undefined };
+    expect(listMissingJustification(draft, grounds)).toEqual([]);
+    expect(listMissingJustification(draft, { ...grounds, needsAlternative: true })).toHaveLength(1);
+  });
+
   it('does not accept a document as the refutation test', () => {
     const call = { kind: 'http', api: 'knowledge', method: 'GET', path: '/open?name=lag' } as const;
     const evidence = [stateEvidence, { ...buildEvidence(2), call, exit: 200 }];
@@ -131,13 +139,6 @@ describe('proposal validation before the policy decision', () => {
       validHypotheses,
       collectedEvidence,
       'the proposal names no query that could have refuted H1',
-    ],
-    [
-      'considers no alternative cause',
-      { alternative: undefined as never },
-      buildHypotheses(update(dead, 'supported', 0.9, [2])),
-      collectedEvidence,
-      'the proposal names no alternative cause that was considered',
     ],
     [
       'names its own cause as the alternative',
