@@ -1,5 +1,6 @@
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
+import { formatFirst } from '../domain/render/format-values.js';
 import type { NamedAction } from '../subject/action.js';
 import { type ChecksState, getChecksState } from '../subject/check-outcome.js';
 import type { Contribution } from '../subject/contribution.js';
@@ -94,6 +95,8 @@ function listCheckQueries(ticket: TicketFacts<unknown>): readonly Call[] {
 }
 
 const MAX_NAMED_CHECKS = 3;
+/** Unlike a failing check, one without data is named nowhere else in a ticket. */
+const MAX_NAMED_UNREAD = 8;
 
 /** Returns a line such as `YAML checks: 4 passing, 1 failing (no-leader)`. */
 function summarizeChecks(state: unknown): string {
@@ -108,6 +111,7 @@ function summarizeChecks(state: unknown): string {
     const label = verdict === 'preexisting' ? 'with a latent risk present since monitoring began' : verdict;
     return ids.length === 0 ? [] : [`${ids.length} ${label}${verdict === 'passing' ? '' : ` (${names})`}`];
   });
-  if (results.length < all.length) parts.push(`${all.length - results.length} without data`);
+  const unread = all.filter((check) => !results.includes(check)).map(({ id }) => id);
+  if (unread.length > 0) parts.push(`${unread.length} without data (${formatFirst(unread, MAX_NAMED_UNREAD)})`);
   return `YAML checks: ${parts.join(', ')}`;
 }

@@ -25,5 +25,10 @@ export function findRefusedPlan(ticket: Ticket): RefusedPlan | null {
   return cause?.status === 'refuted' ? null : { number: last.number, title: last.title, ...last.byHand };
 }
 
-export const describeRefusedPlan = ({ title, reason }: RefusedPlan): string =>
-  `${toSentence(title)} Do this by hand, and only if you judge it safe. ${toSentence(`policy refused it: ${reason}`)}`;
+/** A plan that the policy would have let a person approve is plain advice: Medic was only asked to explain. */
+export function describeRefusedPlan({ number, title, reason }: RefusedPlan, { proposals }: Ticket): string {
+  const ruling = proposals.find((one) => one.number === number)?.ruling;
+  return ruling === 'needs-approval' || ruling === 'pre-approved'
+    ? `${toSentence(title)} ${toSentence(`do this by hand, because ${reason}`)}`
+    : `${toSentence(title)} Do this by hand, and only if you judge it safe. ${toSentence(`policy refused it: ${reason}`)}`;
+}

@@ -52,7 +52,7 @@ export function listAdvice(ticket: Ticket): readonly string[] {
   if (isAdviceOver(ticket)) return [];
   const refused = findRefusedPlan(ticket);
   const handedOver = phase === 'escalated' || isClosed(phase) ? findEscalation(ticket)?.advice : undefined;
-  const found = refused ? describeRefusedPlan(refused) : handedOver;
+  const found = refused ? describeRefusedPlan(refused, ticket) : handedOver;
   const [worst, ...others] = sortBySeverity(violations);
   const leading = getLeadingHypothesis(hypotheses);
   // Advice about a cause that was found says more than advice about its symptom.

@@ -45,6 +45,7 @@ describe('a ticket that only explains', () => {
           hints: [{ by: 'ana', text: 'why?' }],
         });
         expect(summariseTicket(ticket).refusedPlan?.steps).toEqual(manualSteps);
+        expect(summariseTicket(ticket).advice[0]).not.toContain('refused');
         expect(calls).toMatchObject({ acts: 0, gates: 0, notices: [], archived: [expect.any(String)] });
       });
     },
