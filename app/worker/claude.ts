@@ -31,7 +31,7 @@ export interface LiveClaudeDeps {
     ServiceDefinition<never>,
     'name' | 'modes' | 'upstream' | 'actions' | 'adminCalls' | 'exampleHostCommands' | 'tools' | 'promptContext'
   > &
-    Partial<Pick<PromptInputs, 'playbooks'> & Pick<ServiceDefinition<never>, 'httpClassifiers'>>;
+    Partial<Pick<PromptInputs, 'playbooks'> & Pick<ServiceDefinition<never>, 'httpClassifiers' | 'condenseResponse'>>;
   readonly hosts: readonly string[];
   readonly rules: Reasoner;
   /** `conversation` (the default) keeps the prompt that it started with. `today` uses the current prompt. */
@@ -55,6 +55,7 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
     rejectedByModel.set(model, features);
     return features;
   };
+  const mask = (text: string) => redact(text, { known: deps.secrets }).text;
   let opening: Promise<ModelPlatform> | undefined;
   return {
     name: 'claude',
@@ -76,7 +77,8 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
           settle,
           reserve: deps.budget.reserve,
           evidence: deps.evidence,
-          redact: (text) => redact(text, { known: deps.secrets }).text,
+          redact: mask,
+          condense: (call, body) => mask(deps.subject.condenseResponse?.(call, body) ?? ''),
           now: deps.now,
         });
       const chain = createReasonerChain({

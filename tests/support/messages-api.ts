@@ -217,6 +217,15 @@ export function getLastMessageText({ messages }: ReceivedModelRequest): string {
   return typeof content === 'string' ? content : content.map(getBlockText).join('\n');
 }
 
+/** Returns the text that started the latest turn, with the evidence lines of the earlier turns put back in its list. */
+export function getTurnText(request: ReceivedModelRequest): string {
+  const turns = request.messages
+    .map((message) => getLastMessageText({ ...request, messages: [message] }))
+    .filter((text) => /^TURN \d+ of ticket/m.test(text));
+  const earlier = turns.slice(0, -1).flatMap((text) => text.match(/^- e\d+ .* -> .*\n/gm) ?? []);
+  return (turns.at(-1) ?? '').replace(/^(?=EVIDENCE$|TURN \d+ of ticket)/m, () => earlier.join(''));
+}
+
 function getBlockText(block: ContentBlockParam): string {
   if (block.type === 'text') return block.text;
   if (block.type !== 'tool_result') return '';

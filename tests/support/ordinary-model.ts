@@ -1,7 +1,7 @@
 import {
   buildToolCall,
   countResponses,
-  getLastMessageText,
+  getTurnText,
   type ReceivedModelRequest,
   respondWith,
   type ScriptedResponse,
@@ -31,7 +31,7 @@ interface Diagnosis {
  * more time, and then decides.
  */
 export function carefulModel(modelRequest: ReceivedModelRequest): ScriptedResponse {
-  const inputText = findReasonerInput(modelRequest);
+  const inputText = getTurnText(modelRequest);
   if (/^VIOLATED NOW\n- nothing$/m.test(inputText)) return concludeRecovered(inputText);
   const found = diagnose(inputText);
   if (!found) return waitOrRequery(modelRequest, 'nothing explains it yet');
@@ -53,7 +53,7 @@ export function carefulModel(modelRequest: ReceivedModelRequest): ScriptedRespon
  * - a proposal without evidence
  */
 export function ordinaryModel(modelRequest: ReceivedModelRequest): ScriptedResponse {
-  const found = diagnose(findReasonerInput(modelRequest));
+  const found = diagnose(getTurnText(modelRequest));
   if (!found) return carefulModel(modelRequest);
   const { target } = found.cause;
   const favourite = { cause: { class: 'link-loss', target }, claim: 'it is cut off', status: 'open', confidence: 0.8 };
@@ -76,17 +76,6 @@ export function ordinaryModel(modelRequest: ReceivedModelRequest): ScriptedRespo
     respondWith(groundless),
   ];
   return mistakes[countResponses(modelRequest)] ?? carefulModel(modelRequest);
-}
-
-/**
- * Returns the latest message with a `TURN N of ticket` heading, which starts a round of the investigation. Later
- * messages are tool results.
- */
-function findReasonerInput(modelRequest: ReceivedModelRequest): string {
-  const openings = modelRequest.messages.map((_, i) =>
-    getLastMessageText({ ...modelRequest, messages: modelRequest.messages.slice(0, i + 1) }),
-  );
-  return openings.findLast((openingText) => /^TURN \d+ of ticket/m.test(openingText)) ?? '';
 }
 
 function diagnose(inputText: string): Diagnosis | null {

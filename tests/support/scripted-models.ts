@@ -1,6 +1,7 @@
 import {
   buildToolCall,
   getLastMessageText,
+  getTurnText,
   type ReceivedModelRequest,
   respondWith,
   type ScriptedResponse,
@@ -12,7 +13,7 @@ import {
  * shown.
  */
 export function reasonableClaude(modelRequest: ReceivedModelRequest): ScriptedResponse {
-  const messageText = getLastMessageText(modelRequest);
+  const messageText = getTurnText(modelRequest);
   const store =
     /\b(tikv-\d) is not responding/.exec(messageText)?.[1] ?? /\btikv-\d\b/.exec(messageText)?.[0] ?? 'tikv-0';
   const inspected = findLatestEvidence(messageText, `labctl inspect ${store}`);
@@ -97,7 +98,6 @@ function buildProposal(
       cause: cause('process-dead', store),
       evidence: [host, port],
       test: { evidence: host, wouldHaveRefuted: 'a process that runs or is paused, or a stop by request' },
-      alternative: { cause: cause('process-frozen', store), why: 'the same symptom; the host lists no process' },
       effect: 'it serves again, its peers catch up',
       risk: 'none: it takes nothing away',
       steps: [{ kind: 'action', action: 'start-store', target: store }],

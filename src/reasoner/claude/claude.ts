@@ -9,9 +9,8 @@ import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
 import { dropMisquotedFacts, dropUnreadRunbook } from './check-quotes.js';
 import { fitConversationContext } from './context.js';
-import { widenExcerpts } from './excerpts.js';
+import { type ExcerptSources, widenExcerpts } from './excerpts.js';
 import { type ExchangeResult, runExchange } from './exchange.js';
-import { getEvidenceNumber } from './input-text.js';
 import { callModel, type ModelCallDeps } from './model-call.js';
 import type { Prompt } from './prompt.js';
 import { toSystemBlocks } from './prompt.js';
@@ -19,6 +18,7 @@ import type { PromptId } from './transcript.js';
 import {
   EMPTY_TRANSCRIPT,
   loadTranscript,
+  markSeen,
   storeTranscript,
   type Transcript,
   type TranscriptTurn,
@@ -53,7 +53,7 @@ function nullOnMedicError(error: unknown): null {
 
 const toStoredForm = (tools: Prompt['tools']): unknown => JSON.parse(JSON.stringify(tools));
 
-export interface ClaudeDeps extends ModelCallDeps {
+export interface ClaudeDeps extends ModelCallDeps, Pick<ExcerptSources, 'condense'> {
   readonly contextTokens: number;
   readonly prompt: Prompt;
   /** `conversation` keeps the prompt that it started with. `today` reruns recorded turns with the current one. */
@@ -78,11 +78,12 @@ export function createClaudeReasoner(deps: ClaudeDeps): Reasoner {
 async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult> {
   const loaded = await loadTranscript(deps.evidence, reasonerInput.transcript);
   const { prompt, transcript } = await resumeTranscript(deps, loaded ?? EMPTY_TRANSCRIPT);
-  const widened = await widenExcerpts(reasonerInput, { seenUpTo: transcript.seenUpTo, body: tools.body });
+  const widened = await widenExcerpts(reasonerInput, { ...transcript, body: tools.body, condense: deps.condense });
   const context = fitConversationContext(widened, transcript, {
     contextTokens: deps.contextTokens,
     prefixBytes: Buffer.byteLength(prompt.text),
     reserveTokens: EVIDENCE_READ_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
+    hostGuide: prompt.hostGuide,
   });
   await deps.evidence.put(prompt.text);
   const notes = new Set<string>();
@@ -92,7 +93,7 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
     turns: [...turns, { turn: reasonerInput.turn, ended: decided.step.kind, messages: decided.messages }],
     open: decided.open,
     ...(decided.skipped && { skipped: decided.skipped }),
-    seenUpTo: Math.max(transcript.seenUpTo, ...reasonerInput.evidence.map(getEvidenceNumber)),
+    ...markSeen(transcript, reasonerInput),
   };
   const hypotheses = await dropMisquotedFacts(decided.updates, tools.body, (note) => notes.add(note));
   const conversation = [...transcript.turns, ...grown.turns].flatMap(({ messages }) => messages);

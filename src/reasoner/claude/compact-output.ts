@@ -72,3 +72,22 @@ export const dropCarriageReturns = (text: string): string =>
 export const isIndentedJson = (text: string): boolean => /^[[{]\n/.test(text);
 
 export const joinJsonLines = (text: string): string => text.replace(/\n */g, '');
+
+/** Puts each element of a JSON document on one line, so that it is kept or left out whole. */
+export const splitJsonElements = (text: string): string =>
+  /^(\[\s*)?\{\s*"/.test(text)
+    ? (isIndentedJson(text) ? joinJsonLines(text) : text).replace(/([}\]]),(?=["{[])/g, '$1,\n')
+    : text;
+
+/** In a list of `key=value` records, states the fields that all of them share only once. */
+export function factorSharedFields(text: string): string {
+  const records = text
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.split(' '));
+  if (records.length < 3 || !records.every((fields) => fields.every((field) => /^[\w-]+=/.test(field)))) return text;
+  const shared = new Set(records[0]?.filter((field, at) => records.every((fields) => fields[at] === field)));
+  if (shared.size === 0) return text;
+  const rest = records.map((fields) => fields.filter((field) => !shared.has(field)).join(' '));
+  return [`[all ${records.length} lines have: ${[...shared].join(' ')}]`, ...rest].join('\n');
+}

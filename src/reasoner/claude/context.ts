@@ -1,7 +1,8 @@
 import type { ContentBlockParam, MessageParam } from '@anthropic-ai/sdk/resources/messages';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { ModelFailure } from '../model-failure.js';
-import { DETAIL_LEVELS, type DetailLevel, type RenderedInput, renderReasonerInput } from './input-text.js';
+import { DETAIL_LEVELS, type DetailLevel } from './evidence-text.js';
+import { type RenderedInput, type RenderOptions, renderReasonerInput } from './input-text.js';
 import { BYTES_PER_TOKEN } from './token-counts.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';
 
@@ -14,7 +15,7 @@ export interface Context {
   readonly note: string | null;
 }
 
-export interface ContextBounds {
+export interface ContextOptions extends Pick<RenderOptions, 'hostGuide'> {
   readonly contextTokens: number;
   /** Size of the tool definitions and system prompt, which start every request. */
   readonly prefixBytes: number;
@@ -36,30 +37,31 @@ const FIRST_MESSAGE_SHARE = 0.5;
 export function fitConversationContext(
   reasonerInput: ReasonerInput,
   transcript: Transcript,
-  bounds: ContextBounds,
+  options: ContextOptions,
 ): Context {
-  const availableBytes = (bounds.contextTokens - bounds.reserveTokens) * BYTES_PER_TOKEN - bounds.prefixBytes;
-  const { turns, open, seenUpTo } = transcript;
+  const { contextTokens, reserveTokens, prefixBytes, hostGuide } = options;
+  const availableBytes = (contextTokens - reserveTokens) * BYTES_PER_TOKEN - prefixBytes;
+  const { turns, open } = transcript;
   const earlier = JSON.stringify(turns);
   const wasShown = (part: string) => earlier.includes(JSON.stringify(part).slice(1, -1));
-  const rendered = renderReasonerInput(reasonerInput, { detail: 'excerpts', seenUpTo, wasShown });
+  const rendered = renderReasonerInput(reasonerInput, { ...transcript, detail: 'excerpts', wasShown, hostGuide });
   if (countBytes(earlier, rendered.observations, rendered.instructions) <= availableBytes) {
     const opening =
       open.length > 0 ? [answerOpenCalls(transcript, rendered)] : buildFirstRead(reasonerInput, rendered, { turns });
     return { turns, opening, note: null };
   }
-  return restartConversation(reasonerInput, turns, availableBytes, bounds.contextTokens);
+  return restartConversation(reasonerInput, turns, availableBytes, options);
 }
 
 function restartConversation(
   reasonerInput: ReasonerInput,
   turns: readonly TranscriptTurn[],
   availableBytes: number,
-  contextTokens: number,
+  { contextTokens, hostGuide }: ContextOptions,
 ): Context {
   const earlier = turns.length === 0 ? '' : `EARLIER TURNS, omitted here: ${turns.map(formatTurn).join(', ')}.\n\n`;
   for (const detail of DETAIL_LEVELS) {
-    const rendered = renderReasonerInput(reasonerInput, { detail, seenUpTo: 0 });
+    const rendered = renderReasonerInput(reasonerInput, { detail, seenUpTo: 0, hostGuide });
     const bytes = countBytes(earlier, rendered.observations, rendered.instructions);
     if (bytes > (detail === 'cited' ? availableBytes : availableBytes * FIRST_MESSAGE_SHARE)) continue;
     const left = turns.map((turn) => ({ ...turn, messages: [] }));

@@ -2,10 +2,19 @@ import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import { type Call, ESTATE_API, QUERIES_API } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { isKnowledgeQuery } from '../../domain/diagnosis/runbook.js';
-import { getHeadAndTail } from '../../domain/text/plain-text.js';
+import { DIFF_API } from '../../domain/drift/comparison.js';
+import { escapeControls, getHeadAndTail } from '../../domain/text/plain-text.js';
 import type { ReasonerTools } from '../reasoner.js';
-import { collapseHealthChecks, collapseLogLines, dropCarriageReturns } from './compact-output.js';
-import { getEvidenceNumber } from './input-text.js';
+import {
+  collapseHealthChecks,
+  collapseLogLines,
+  dropCarriageReturns,
+  factorSharedFields,
+  splitJsonElements,
+} from './compact-output.js';
+import { isWhole } from './evidence-text.js';
+import { selectLines } from './select-lines.js';
+import { isUnseen, type Seen } from './transcript.js';
 
 /** Output up to this size is shown in full, because that costs less than an extra model call to read it. */
 const MAX_WHOLE_BYTES = 4_096;
@@ -13,8 +22,8 @@ const MAX_WHOLE_BYTES = 4_096;
 const MAX_REQUESTED_BYTES = 8_192;
 /** A service's description takes the place of its part of the prompt. */
 const MAX_DESCRIPTION_BYTES = 16_384;
-const MAX_EXCERPT_BYTES = 1_024;
-const MAX_COLLAPSED_BYTES = 256 * 1_024;
+/** A larger result keeps only its start and end, because ranking its lines would hold up the worker. */
+const MAX_RANKED_BYTES = 2 * 1_024 * 1_024;
 
 const isKubernetes = (call: Call | null): boolean => call?.kind === 'http' && call.api === 'kubernetes';
 
@@ -28,42 +37,59 @@ function isContainerLog(call: Call | null): boolean {
   return /^(sudo )?((docker|podman|kubectl|compose|-n \S+) )*logs /.test(command) && !/[;\n]|&&|\|\|/.test(command);
 }
 
+export interface ExcerptSources extends Seen {
+  readonly body: ReasonerTools['body'];
+  /** Returns the service's own summary of a response, or an empty text. Evidence keeps only the ends of a long one. */
+  readonly condense?: (call: Call, body: string) => string;
+}
+
 /**
- * Prepares the output of each command, declared query and Kubernetes read that the model has not seen yet. Repeated log lines are
- * collapsed, and what is then short enough is shown in full.
+ * Prepares each result that the model has not seen yet. Repeated log lines are collapsed, and what is then short enough
+ * is shown in full. Of anything longer, the most useful lines are shown.
  */
-export async function widenExcerpts(
-  input: ReasonerInput,
-  { seenUpTo, body }: { readonly seenUpTo: number; readonly body: ReasonerTools['body'] },
-): Promise<ReasonerInput> {
+export async function widenExcerpts(input: ReasonerInput, sources: ExcerptSources): Promise<ReasonerInput> {
   // A conversation that is restarted needs its runbook again.
   const runbook = input.evidence.find(({ document }) => document);
+  const names = [...new Set(input.violations.flatMap(({ target }) => target ?? []))];
   const widen = async (one: Evidence): Promise<Evidence> => {
-    if (one === runbook || (isKnowledgeQuery(one.call) && getEvidenceNumber(one) > seenUpTo)) {
-      const whole = await body(one.id).catch(() => null);
-      return whole === null ? one : { ...one, head: whole, tail: '' };
-    }
-    if (one.call?.kind === 'http' && one.call.api === ESTATE_API && getEvidenceNumber(one) > seenUpTo) {
-      const whole = await body(one.id).catch(() => null);
-      return whole === null ? one : { ...one, ...getHeadAndTail(whole, MAX_DESCRIPTION_BYTES) };
-    }
-    if (!isOutput(one.call) || one.bytes > MAX_COLLAPSED_BYTES || getEvidenceNumber(one) <= seenUpTo) return one;
-    const whole = one.tail === '' ? null : await body(one.id).catch(() => null);
-    if (whole === null) return one.tail === '' ? collapseExcerpt(one) : one;
-    // An object's spec is in its middle, which a short excerpt leaves out.
-    if (isKubernetes(one.call) && !isContainerLog(one.call) && /^(spec:|\[?\{)/m.test(whole))
-      return { ...one, ...getHeadAndTail(whole, MAX_DESCRIPTION_BYTES) };
-    const text = collapseLines(whole, one.call);
-    const bytes = Buffer.byteLength(text);
-    if (bytes <= (seenUpTo > 0 ? MAX_REQUESTED_BYTES : MAX_WHOLE_BYTES)) return { ...one, head: text, tail: '', bytes };
-    return text === whole ? one : { ...one, ...getHeadAndTail(text, MAX_EXCERPT_BYTES) };
+    const { call } = one;
+    const api = call?.kind === 'http' ? call.api : null;
+    // A comparison has already put its most useful part first.
+    if (!call || api === DIFF_API || (one !== runbook && !isUnseen(one, sources))) return one;
+    if (isWhole(one) && !isKnowledgeQuery(call)) return isOutput(call) ? collapseExcerpt(one) : one;
+    const whole = one.bytes > MAX_RANKED_BYTES ? null : await sources.body(one.id).catch(() => null);
+    if (whole === null) return one;
+    if (isKnowledgeQuery(one.call)) return { ...one, head: whole, tail: '' };
+    if (api === ESTATE_API) return { ...one, ...getHeadAndTail(whole, MAX_DESCRIPTION_BYTES) };
+    const uncut = findUncutText(one, whole, sources);
+    if (uncut === null) return one;
+    // An object's spec is in its middle, and any line of it may matter.
+    const isObject = isKubernetes(call) && !isContainerLog(call) && /^(spec:|\[?\{)/m.test(uncut);
+    const maxBytes = isObject ? MAX_DESCRIPTION_BYTES : sources.seenUpTo > 0 ? MAX_REQUESTED_BYTES : MAX_WHOLE_BYTES;
+    const fits = (text: string) => Buffer.byteLength(text) <= maxBytes;
+    const escaped = isProtocol(call) ? dropCarriageReturns(escapeControls(uncut)) : escapeControls(uncut);
+    const collapsed = isObject ? escaped : collapseLines(escaped, call);
+    const head = fits(collapsed) ? collapsed : factorSharedFields(splitJsonElements(collapsed));
+    if (fits(head)) return { ...one, head, tail: '', ...(uncut === whole && { bytes: Buffer.byteLength(head) }) };
+    return { ...one, head: selectLines(head, { maxBytes, names, isNumbered: head === whole }), tail: '' };
   };
   return { ...input, evidence: (await Promise.all(input.evidence.map(widen))).map(normalizeLineEnds) };
 }
 
+/** Returns the response or the summary from which an excerpt was cut, or `null` if it is a complete summary. */
+function findUncutText({ call, head, tail }: Evidence, whole: string, { condense }: ExcerptSources): string | null {
+  const squash = (text: string) => escapeControls(text).replace(/\s+/g, '');
+  // A service may have kept only the end of a log.
+  if (tail === '') return call?.kind === 'shell' && squash(whole).endsWith(squash(head)) ? whole : null;
+  if (!call || isOutput(call)) return whole;
+  return [whole, condense?.(call, whole) ?? ''].find((text) => squash(text).startsWith(squash(head))) ?? null;
+}
+
 /** A command may print a file, whose line ends matter. */
+const isProtocol = (call: Call | null): boolean => call?.kind === 'http' && !isKubernetes(call);
+
 function normalizeLineEnds(one: Evidence): Evidence {
-  if (one.call?.kind !== 'http' || isKubernetes(one.call)) return one;
+  if (!isProtocol(one.call)) return one;
   const [head, tail] = [dropCarriageReturns(one.head), dropCarriageReturns(one.tail)];
   const dropped = (one.head.length - head.length) / '\\u000d'.length;
   return { ...one, head, tail, bytes: one.bytes - dropped };

@@ -6,22 +6,18 @@ import { toOneLine } from '../../domain/text/plain-text.js';
 import { ModelFailure } from '../model-failure.js';
 import type { ReasonerTools } from '../reasoner.js';
 import { type ParsedResponse, parseModelResponse } from './response.js';
+import { splitLines } from './select-lines.js';
 import type { EvidenceRead, Toolbox } from './tools.js';
 import { EMPTY_RESPONSE_BLOCK } from './transcript.js';
 import { markUntrusted } from './untrusted.js';
 
 const MAX_READ_CHARS = 8_000;
-/** Wraps a long line into pieces of up to 1,000 characters, which end at a comma or space if possible. */
-const LINE_PIECE = /.{1,1000}$|.{0,999}[, ]|.{1000}/gsu;
 
 /** Returns the requested lines, numbered and marked as untrusted, or explains why there are none. */
 export async function readEvidence({ id, range, grep }: EvidenceRead, body: ReasonerTools['body']): Promise<string> {
   const text = await tryReadBody(id, body);
   if (text.kind === 'unreadable') return text.message;
-  const all = text.body
-    .split('\n')
-    .flatMap((line) => line.match(LINE_PIECE) ?? [''])
-    .map((line, index) => ({ number: index + 1, line }));
+  const all = splitLines(text.body).map((line, index) => ({ number: index + 1, line }));
   const wanted = all
     .filter(({ number }) => range === null || (number >= range.from && number <= range.to))
     .filter(({ line }) => grep === null || line.toLowerCase().includes(grep.toLowerCase()));

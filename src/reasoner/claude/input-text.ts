@@ -1,33 +1,16 @@
-import { hasPassedEverywhere, isCheckQuery } from '../../checks/query.js';
 import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagnosis/memory.js';
-import { describeAnsweredCall, serializeCall } from '../../domain/diagnosis/query.js';
 import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
-import { isKnowledgeQuery, KNOWLEDGE_API } from '../../domain/diagnosis/runbook.js';
-import { indentLogLines, isIndentedJson, joinJsonLines } from './compact-output.js';
+import { KNOWLEDGE_API } from '../../domain/diagnosis/runbook.js';
+import { DIFF_API } from '../../domain/drift/comparison.js';
+import { type EvidenceOptions, renderEvidence } from './evidence-text.js';
 import { hasUntrustedText, markUntrusted, markUntrustedLine } from './untrusted.js';
 
-/**
- * The level of detail with which evidence is shown to the model.
- *
- * - `excerpts`: one line per item, plus the start and end of items that are new since the last investigation round.
- * - `lines`: one line per item.
- * - `cited`: lines only for items that a hypothesis cites and for the newest response to each call. The other items are
- *   shown only as a count.
- */
-export type DetailLevel = 'excerpts' | 'lines' | 'cited';
-
-/** Detail levels, from most to least. All of them include the hypotheses in full. */
-export const DETAIL_LEVELS: readonly DetailLevel[] = ['excerpts', 'lines', 'cited'];
-
-export interface RenderOptions {
-  readonly detail: DetailLevel;
-  /** Highest evidence number whose excerpt the model has already seen. */
-  readonly seenUpTo: number;
-  /** Checks whether the conversation already contains a text. */
-  readonly wasShown?: (text: string) => boolean;
+export interface RenderOptions extends EvidenceOptions {
+  /** How to repair a host, if the prompt does not say. It is sent once the ticket has looked at one. */
+  readonly hostGuide?: string;
 }
 
 export interface RenderedInput {
@@ -40,6 +23,7 @@ export interface RenderedInput {
 /** Renders the ticket's current state as text for the model. Output from other machines is marked as untrusted. */
 export function renderReasonerInput(reasonerInput: ReasonerInput, options: RenderOptions): RenderedInput {
   const { left } = reasonerInput;
+  const { hostGuide, wasShown } = options;
   return {
     observations: joinSections([
       ...formatObservations(reasonerInput, options),
@@ -49,7 +33,10 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
       `TURN ${reasonerInput.turn} of ticket ${reasonerInput.ticket}, subject ${reasonerInput.subject}, environment ${reasonerInput.environment}, ${reasonerInput.at}`,
       reasonerInput.reopenedAt === undefined ? '' : `REOPENED at ${reasonerInput.reopenedAt} ${REOPENED_NOTE}`,
       ...formatRetry(reasonerInput),
-      reasonerInput.memory?.isSearchable && !options.wasShown?.(DOCUMENTS_GUIDE) ? DOCUMENTS_GUIDE : '',
+      reasonerInput.memory?.isSearchable && !wasShown?.(DOCUMENTS_GUIDE) ? DOCUMENTS_GUIDE : '',
+      hostGuide && reasonerInput.evidence.some(mayShowHost) && !wasShown?.(hostGuide)
+        ? `STEPS ON HOSTS\n${hostGuide}`
+        : '',
       ...formatOutcomes(reasonerInput, (line) => !hasUntrustedText(line)),
       formatSection(
         'HINTS',
@@ -60,8 +47,12 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
   };
 }
 
-function formatObservations(reasonerInput: ReasonerInput, { detail, seenUpTo, wasShown }: RenderOptions): string[] {
-  const excerpted = detail === 'excerpts' ? selectExcerpts(reasonerInput.evidence, seenUpTo) : [];
+const mayShowHost = ({ call, service, exit }: Evidence): boolean =>
+  exit !== null && (call?.kind === 'shell' || (call?.api === DIFF_API && service !== undefined));
+
+function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions): string[] {
+  const { detail, wasShown, neighbours } = options;
+  const evidence = renderEvidence(reasonerInput, options);
   return [
     formatSection('VIOLATED NOW', formatViolations(reasonerInput)),
     detail === 'excerpts' ? formatAlertTexts(reasonerInput, wasShown) : '',
@@ -85,14 +76,17 @@ function formatObservations(reasonerInput: ReasonerInput, { detail, seenUpTo, wa
       ),
     ),
     formatSection('OTHER OPEN TICKETS', reasonerInput.others.map(formatOtherTicket)),
-    formatSection('NEIGHBOURS, nearest first', reasonerInput.neighbours ?? []),
+    formatSection(
+      neighbours ? 'NEIGHBOURS that changed' : 'NEIGHBOURS, nearest first',
+      reasonerInput.neighbours?.filter((line) => !neighbours?.includes(line)) ?? [],
+    ),
     formatSection(
       KNOWLEDGE_HEADING,
       formatKnowledge(reasonerInput).filter((note) => !wasShown?.(note)),
     ),
     formatSection('HYPOTHESES', reasonerInput.hypotheses.map(formatHypothesis)),
-    formatSection('EVIDENCE', formatEvidenceLines(reasonerInput, detail, excerpted)),
-    formatExcerpts(excerpted),
+    formatSection('EVIDENCE', evidence.lines),
+    evidence.excerpts,
   ];
 }
 
@@ -164,7 +158,7 @@ function formatKnowledge({ memory, violations }: ReasonerInput): string[] {
 function formatHypothesis(hypothesis: Hypothesis): string {
   const { id, cause, status, confidence, claim, because } = hypothesis;
   const course = confidence.map(({ value }) => value.toFixed(2)).join(' > ');
-  return `${id} ${formatCause(cause)} ${status} ${course} | ${claim} | for ${formatIds(hypothesis.for)} against ${formatIds(hypothesis.against)} | ${because}`;
+  return `${id} ${formatCause(cause)} ${status} ${course} | ${claim} | for ${formatIds(hypothesis.for)} against ${formatIds(hypothesis.against)}${because === claim ? '' : ` | ${because}`}`;
 }
 
 const formatIds = (ids: readonly string[]): string => (ids.length === 0 ? '-' : ids.join(' '));
@@ -207,71 +201,3 @@ function formatRefusals({ refusals, untrustedRefusals, proposals }: ReasonerInpu
   const hasOutput = proposals.some((past) => mayQuoteOutput(past) || past.verification !== undefined);
   return refusals.map((text, at) => ((untrustedRefusals?.includes(at) ?? hasOutput) ? markUntrustedLine(text) : text));
 }
-
-function formatEvidenceLines(
-  reasonerInput: ReasonerInput,
-  detail: DetailLevel,
-  excerpted: readonly Evidence[],
-): string[] {
-  const queryEvidence = reasonerInput.evidence.filter(({ call }) => call !== null);
-  if (detail !== 'cited')
-    return queryEvidence.map((one) => formatEvidence(excerpted.includes(one) ? withoutFirstLine(one) : one));
-  const cited = new Set(reasonerInput.hypotheses.flatMap((h) => [...h.for, ...h.against]));
-  const newest = new Map(queryEvidence.map((one) => [one.call ? serializeCall(one.call) : one.id, one.id]));
-  const kept = queryEvidence.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
-  const dropped = queryEvidence.length - kept.length;
-  return [
-    ...kept.map(formatEvidence),
-    ...(dropped > 0 ? [`${dropped} older results of the same queries are omitted`] : []),
-  ];
-}
-
-/** A result that no service summarised is described by its exit code and first line, which its excerpt repeats. */
-const withoutFirstLine = (one: Evidence): Evidence =>
-  one.line.startsWith('exit 0: ') ? { ...one, line: 'exit 0' } : one;
-
-function formatEvidence({ id, at, call, service, line, failure }: Evidence): string {
-  const callText = call ? describeAnsweredCall(call, service) : 'cluster state';
-  return `${id} ${at.slice(11, 19)} ${callText} -> ${markUntrustedLine(failure ?? line)}`;
-}
-
-/** Of the standard queries, a check that passed needs neither its condition nor its advice. */
-function selectExcerpts(evidence: readonly Evidence[], seenUpTo: number): Evidence[] {
-  const isPassed = ({ call, head }: Evidence) => call !== null && isCheckQuery(call) && hasPassedEverywhere(head);
-  const unseen = evidence.filter((one) => getEvidenceNumber(one) > seenUpTo && hasMoreThanLine(one));
-  return seenUpTo === 0 ? unseen.filter((one) => !isPassed(one)) : unseen;
-}
-
-/** A shorter output is easier to read again than to look up. */
-const MIN_REPEAT_CHARS = 100;
-
-function formatExcerpts(evidence: readonly Evidence[]): string {
-  const keys = evidence.map((one) => (isWhole(one) ? one.head.trimEnd() : one.sha256));
-  const excerpts = evidence.map((one, at) => {
-    const first = evidence[keys.indexOf(keys[at] ?? '')] ?? one;
-    const isRepeat = first !== one && one.head.length >= MIN_REPEAT_CHARS;
-    return isRepeat ? `${one.id} has the same output as ${first.id}` : formatExcerpt(one);
-  });
-  return evidence.length === 0 ? '' : ['NEW', ...excerpts].join('\n');
-}
-
-/** With an empty `tail`, `head` may still be a summary. Escaped control characters can make it longer than the response. */
-const isWhole = ({ head, tail, bytes }: Evidence): boolean => tail === '' && Buffer.byteLength(head) >= bytes;
-
-function hasMoreThanLine({ call, head, tail, line }: Evidence): boolean {
-  if (call === null || head.trim() === '') return false;
-  return tail !== '' || call.kind === 'shell' || line !== `HTTP 200: ${head.trim().replace(/\s+/g, ' ')}`;
-}
-
-function formatExcerpt(evidence: Evidence): string {
-  const { id, call, head, tail, bytes } = evidence;
-  if (isKnowledgeQuery(call) && tail === '') return markUntrusted(head, id);
-  const compact = call?.kind === 'http' && isIndentedJson(head) ? joinJsonLines : indentLogLines;
-  const shown = tail === '' ? compact(head.trimEnd()) : `${compact(head.trimEnd())}\n[...]\n${compact(tail.trimEnd())}`;
-  if (isWhole(evidence)) return markUntrusted(shown, id);
-  const note =
-    tail === '' ? 'a summary; read_evidence has the raw form' : `truncated; read_evidence has all ${bytes} bytes`;
-  return `${markUntrusted(shown, id)}\n(${note} of ${id})`;
-}
-
-export const getEvidenceNumber = ({ id }: Pick<Evidence, 'id'>): number => Number(id.slice(1));

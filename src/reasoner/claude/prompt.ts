@@ -3,6 +3,7 @@ import type { TextBlockParam, Tool } from '@anthropic-ai/sdk/resources/messages'
 import type { PromptFile } from '../../config/prompt.js';
 import type { Agent } from '../../domain/agents/agent.js';
 import { DIFF_API } from '../../domain/drift/comparison.js';
+import { SOURCE_HOST } from '../../policy/readers/git.js';
 import { groupBy } from '../../util/group-by.js';
 import type { Catalogue } from './catalogue.js';
 import { createToolbox, type Toolbox } from './tools.js';
@@ -17,7 +18,11 @@ export interface Prompt {
   readonly sha256: string;
   /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
   readonly version: string;
+  /** The passages about hosts, if they were left out because the service has none. A neighbour may have some. */
+  readonly hostGuide: string;
 }
+
+const HOST_PASSAGE = /<!-- hosts -->\n(.*?)<!-- end -->\n?/gs;
 
 /** The parts that change least come first, to help prompt caching. */
 export function buildPrompt({
@@ -32,10 +37,13 @@ export function buildPrompt({
   readonly additions?: string;
 }): Prompt {
   const toolbox = createToolbox(catalogue);
+  const hasHosts = catalogue.hosts.some((host) => host !== SOURCE_HOST);
+  const adapt = (text: string) => text.replace(HOST_PASSAGE, hasHosts ? '$1' : '');
+  const omitted = hasHosts ? [] : [...`${system.text}${agent.runbook}`.matchAll(HOST_PASSAGE)];
   const parts = [
-    system.text,
+    adapt(system.text),
     `# The monitored system\n\n${catalogue.context}\n\n${formatCatalogue(catalogue)}`,
-    agent.runbook,
+    adapt(agent.runbook),
     ...(additions ? [`# Instructions from the team that runs this system\n\n${additions}`] : []),
   ];
   const text = JSON.stringify({ tools: toolbox.definitions, system: parts }, null, 1);
@@ -43,6 +51,7 @@ export function buildPrompt({
     toolbox,
     tools: toolbox.definitions,
     system: toSystemBlocks(parts),
+    hostGuide: omitted.map(([, passage]) => passage).join(''),
     text,
     sha256: hashText(text),
     version: `${system.name}@${system.version} ${agent.name}@${agent.version}${additions ? ` additions@${hashText(additions).slice(0, 8)}` : ''}`,
@@ -62,7 +71,7 @@ export const toSystemBlocks = (parts: readonly string[]): TextBlockParam[] =>
 const READ_ONLY_PROGRAMS =
   'cat head tail grep cut sort wc diff test ls stat find namei readlink lsattr df du findmnt lslocks ps id free uptime dmesg sysctl ss ip tc jq';
 
-const DIFF_QUERIES = `On the API ${DIFF_API}, /nodes/NODE compares any node with its healthy snapshot and peers. "/nodes/NODE?fact=KIND NAME" rereads one difference and says differs or same. With faultWhen contains "differs", it is the best probe for an exact restore. If you leave other edits in a file, probe the line with grep instead.`;
+const DIFF_QUERIES = `On the API ${DIFF_API}, /nodes/NODE compares any node with its healthy snapshot and peers. "/nodes/NODE?fact=KIND NAME" rereads one difference and says differs or same. With faultWhen contains "differs", it is the best probe for an exact restore. If you leave other edits in a file, probe the line instead.`;
 
 function formatCatalogue({ causes, upstream, actions, adminCalls = [], hosts, apis, programs }: Catalogue): string {
   const named = causes.filter(({ title }) => title === undefined).map((cause) => cause.class);

@@ -1,5 +1,7 @@
 import type { ContentBlockParam, MessageParam } from '@anthropic-ai/sdk/resources/messages';
 import * as z from 'zod';
+import type { Evidence } from '../../domain/diagnosis/evidence.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { MedicError } from '../../domain/errors.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 
@@ -8,7 +10,7 @@ import type { EvidenceStore } from '../../evidence/store.js';
  * thinking blocks only after the exact content that preceded them. It is kept in the evidence store, and the workflow
  * history contains its hash.
  */
-export interface Transcript {
+export interface Transcript extends Seen {
   /** The prompt used for the whole conversation. `null` if the prompt is unknown or the conversation is empty. */
   readonly prompt: PromptId | null;
   readonly turns: readonly TranscriptTurn[];
@@ -16,8 +18,27 @@ export interface Transcript {
   readonly open: readonly string[];
   /** Says which queries of the last response were left out. */
   readonly skipped?: string;
-  /** Number of the newest evidence item whose excerpt the model has seen, such as 12 for `e12`. */
+}
+
+/** What the model has been sent, and is not sent again. */
+export interface Seen {
+  /** Number of the newest evidence item, such as 12 for `e12`. */
   readonly seenUpTo: number;
+  /** Lower numbers that had no result yet, because a slow query ends after later ones. */
+  readonly gaps?: readonly number[];
+  readonly neighbours?: readonly string[];
+}
+
+const getEvidenceNumber = ({ id }: Evidence): number => Number(id.slice(1));
+
+export const isUnseen = (one: Evidence, { seenUpTo, gaps = [] }: Seen): boolean =>
+  getEvidenceNumber(one) > seenUpTo || gaps.includes(getEvidenceNumber(one));
+
+export function markSeen(before: Seen, { evidence, neighbours }: ReasonerInput): Seen {
+  const numbers = evidence.map(getEvidenceNumber);
+  const seenUpTo = Math.max(before.seenUpTo, ...numbers);
+  const added = Array.from({ length: seenUpTo - before.seenUpTo }, (_, at) => before.seenUpTo + at + 1);
+  return { seenUpTo, gaps: [...(before.gaps ?? []), ...added].filter((one) => !numbers.includes(one)), neighbours };
 }
 
 export interface PromptId {
@@ -44,6 +65,8 @@ const StoredTranscript = z.object({
   open: z.array(z.string()),
   skipped: z.string().optional(),
   seenUpTo: z.number(),
+  gaps: z.array(z.number()).optional(),
+  neighbours: z.array(z.string()).optional(),
 });
 
 /** Returns `null` if it is missing or corrupt, in which case the model only loses its earlier conversation. */

@@ -167,16 +167,17 @@ describe("the model's input", () => {
 
   it('has more of an output that the model asked for', async () => {
     const input = buildReasonerInput({ evidence: [buildQueryEvidence(2, { tail: 'end', bytes: 6_000 })] });
-    const getTail = async (seenUpTo: number) =>
-      (await widenExcerpts(input, { seenUpTo, body: async () => 'x'.repeat(6_000) })).evidence[0]?.tail;
-    expect([await getTail(0), await getTail(1)]).toEqual(['end', '']);
+    const isWhole = async (seenUpTo: number) =>
+      (await widenExcerpts(input, { seenUpTo, body: async () => 'x'.repeat(6_000) })).evidence[0]?.head.length ===
+      6_000;
+    expect([await isWhole(0), await isWhole(1)]).toEqual([false, true]);
   });
 
   it('has the whole output of a command if it is short', async () => {
     const evidence = [2_000, 9_000].map((bytes, at) => buildQueryEvidence(at + 2, { tail: 'end', bytes }));
     const body = async (id: string) => (id === 'e2' ? 'whole' : 'x'.repeat(9_000));
     const widened = await widenExcerpts(buildReasonerInput({ evidence }), { seenUpTo: 0, body });
-    expect(widened.evidence.map(({ head }) => head)).toEqual(['whole', 'answer 3']);
+    expect(widened.evidence.map(({ head }) => head)).toEqual(['whole', expect.stringContaining('[... lines ')]);
   });
 
   it.each([

@@ -1,6 +1,8 @@
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
+import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
 import { getHeadAndTail } from '../../../../src/domain/text/plain-text.js';
 import { widenExcerpts } from '../../../../src/reasoner/claude/excerpts.js';
+import { readEvidence } from '../../../../src/reasoner/claude/exchange.js';
 import { renderReasonerInput } from '../../../../src/reasoner/claude/input-text.js';
 import { buildQueryEvidence, buildReasonerInput } from './fixtures.js';
 
@@ -45,4 +47,59 @@ it.each([
 it('does not call a summary truncated', () => {
   const input = buildReasonerInput({ evidence: [buildQueryEvidence(2, { bytes: 453 })] });
   expect(renderReasonerInput(input, { detail: 'excerpts', seenUpTo: 0 }).observations).not.toContain('truncated');
+});
+
+describe('a long result', () => {
+  const call = { kind: 'http', api: 'lamps', method: 'GET', path: '/all' } as const;
+  const bury = (line: string, usual: (n: number) => string, count = 2_000) =>
+    Array.from({ length: count }, (_, n) => (n === count / 2 ? line : usual(n))).join('\n');
+  const served = (n: number) => `served /item/${n} to ${(n * 7_919).toString(36)}`;
+  const client = (n: number, bytes = 0) => `id=${n} ${'shared-field=1 '.repeat(20)}omem=${bytes} cmd=get`;
+  async function shorten(body: string, part: Partial<Evidence> = {}, summary = '') {
+    const evidence = [
+      buildQueryEvidence(2, { call, ...getHeadAndTail(summary || body, 1_024), bytes: body.length, ...part }),
+    ];
+    const sources = { seenUpTo: 0, body: async () => body, condense: () => summary };
+    const head = (await widenExcerpts(buildReasonerInput({ evidence }), sources)).evidence[0]?.head ?? '';
+    expect(Buffer.byteLength(head)).toBeLessThanOrEqual(4_096);
+    return head;
+  }
+
+  it.each([
+    ['an error', 'FATAL', served],
+    ['the broken node', 'served /item/1 to lamp-1', served],
+    ['a rare line', 'now in read-only mode', served],
+    ['a rare line among errors', 'now in read-only mode', (n: number) => `error: ${served(n)}`],
+    ['a rare error among errors', 'error: the log is gone', (n: number) => `error: ${served(n)}`],
+    ['a large value', 'queue 1000 holds 98765432', (n: number) => `queue ${n} holds ${n % 50}`],
+  ])('keeps %s from its middle', async (_, line, usual) => {
+    expect((await shorten(bury(line, usual, 20_000))).split('\n')).toContain(line);
+  });
+
+  it('keeps the odd element of a JSON list', async () => {
+    const list = Array.from({ length: 900 }, (_, id) => ({ id, state: id === 400 ? 'Down' : 'Up' }));
+    for (const indent of [0, 2])
+      expect(await shorten(JSON.stringify(list, null, indent))).toMatch(/400,"state": ?"Down"/);
+  });
+
+  it('keeps every record if the fields that differ fit, and otherwise the odd one', async () => {
+    expect((await shorten(bury(client(1, 9e8), client, 100))).match(/^id=/gm)).toHaveLength(100);
+    expect(await shorten(bury(client(1, 9e8), client))).toContain('id=1 omem=900000000');
+  });
+
+  it("keeps an error that the service's own summary lost", async () => {
+    const log = bury('FATAL', served);
+    expect(await shorten(JSON.stringify({ log }), {}, log)).toContain('\nFATAL\n');
+    const end = { call: buildQueryEvidence(2).call, head: log.slice(-900), tail: '' };
+    expect(await shorten(log, end)).toContain('\nFATAL\n');
+  });
+
+  it('numbers a gap as read_evidence does', async () => {
+    const log = bury('FATAL', served);
+    const [, last, next] = /lines \d+-(\d+)\]\n(.*)/.exec(await shorten(log)) ?? [];
+    const range = { from: Number(last) + 1, to: Number(last) + 1 };
+    expect(await readEvidence({ id: buildQueryEvidence(2).id, range, grep: null }, async () => log)).toContain(
+      `: ${next}\n`,
+    );
+  });
 });

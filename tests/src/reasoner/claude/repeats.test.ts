@@ -1,0 +1,68 @@
+import { expect, it } from '@jest/globals';
+import { contentFiles } from '../../../../app/config/content.js';
+import { loadAgent } from '../../../../src/config/agent.js';
+import { loadPrompt } from '../../../../src/config/prompt.js';
+import type { ReasonerInput } from '../../../../src/domain/diagnosis/reasoner-input.js';
+import { fitConversationContext } from '../../../../src/reasoner/claude/context.js';
+import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
+import { EMPTY_TRANSCRIPT, markSeen } from '../../../../src/reasoner/claude/transcript.js';
+import { buildQueryEvidence, buildReasonerInput, CATALOGUE } from './fixtures.js';
+
+/** Returns what each turn adds to the conversation. */
+function converse(...parts: Partial<ReasonerInput>[]): string[] {
+  let transcript = EMPTY_TRANSCRIPT;
+  return parts.map((part, turn) => {
+    const input = buildReasonerInput(part);
+    const options = { contextTokens: 100_000, prefixBytes: 0, reserveTokens: 0, hostGuide: 'use sudo' };
+    const { turns, opening: messages } = fitConversationContext(input, transcript, options);
+    transcript = {
+      ...transcript,
+      ...markSeen(transcript, input),
+      turns: [...turns, { turn, ended: 'look', messages }],
+    };
+    return JSON.stringify(messages);
+  });
+}
+
+const count = (turns: readonly string[], text: string) => turns.map((one) => one.split(text).length - 1);
+const pad = (word: string) => `${'a'.repeat(300)} ${word} ${'z'.repeat(300)}`;
+const ask = (n: number, command: string, output: string) =>
+  buildQueryEvidence(n, { call: { kind: 'shell', host: `h${n}`, command: pad(command) }, head: pad(output) });
+
+it('sends a long command, and an unchanged output, once', () => {
+  const evidence = [
+    ask(2, 'COMMAND', 'OLD'),
+    ask(3, 'COMMAND', 'OLD'),
+    ask(4, 'COMMAND', 'OLD'),
+    ask(5, 'COMMAND', 'CHANGED'),
+  ];
+  const turns = converse({ evidence: evidence.slice(0, 2) }, { evidence });
+  for (const text of ['COMMAND', 'OLD', '- e2 ']) expect(count(turns, text)).toEqual([1, 0]);
+  for (const text of ['CHANGED', 'e4 has the same output as e2']) expect(count(turns, text)).toEqual([0, 1]);
+});
+
+it('spells out commands that differ only in the middle', () => {
+  const evidence = [ask(2, 'ONE', ''), ask(3, 'TWO', ''), ask(4, 'ONE', '')];
+  expect(count(converse({ evidence }), 'ONE')).toEqual([2]);
+});
+
+it('sends a result that arrives after later ones', () => {
+  const [early, all] = [[3], [3, 2]].map((numbers) => ({ evidence: numbers.map((n) => buildQueryEvidence(n)) }));
+  expect(count(converse(early!, early!, all!, all!), 'answer 2')).toEqual([0, 0, 1, 0]);
+});
+
+it('lists a neighbour again only when it changes, even back', () => {
+  const turns = converse(...['up', 'up', 'down', 'up'].map((state) => ({ neighbours: [`shop: ${state}`] })));
+  expect(count(turns, 'shop: ')).toEqual([1, 0, 1, 1]);
+});
+
+it('tells a service without hosts how to repair one only once it has looked at one', async () => {
+  const { systemPromptFile, agentFile } = contentFiles();
+  const files = { system: await loadPrompt(systemPromptFile), agent: await loadAgent(agentFile) };
+  const build = (hosts: string[]) => buildPrompt({ ...files, catalogue: { ...CATALOGUE, hosts } });
+  const texts = [build(['a']), build([])].flatMap(({ text, hostGuide }) => [text, hostGuide]);
+  for (const text of ['/etc/fstab', 'iptables-save']) expect(count(texts, text)).toEqual([1, 0, 0, 1]);
+  expect(texts.join()).not.toContain('<!--');
+  const evidence = [buildQueryEvidence(2)];
+  expect(count(converse({}, { evidence }, { evidence }), 'use sudo')).toEqual([0, 1, 0]);
+});
