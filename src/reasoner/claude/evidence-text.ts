@@ -29,11 +29,12 @@ export interface EvidenceOptions extends Seen {
 
 /** Renders the results that the model has not seen. The others are still in its conversation. */
 export function renderEvidence(input: ReasonerInput, options: EvidenceOptions) {
+  const { running = [] } = input;
   const unseen = input.evidence.filter((one) => one.call !== null && isUnseen(one, options));
   const listed = options.detail === 'cited' ? selectCited(unseen, input) : unseen;
   const excerpted = options.detail === 'excerpts' ? selectExcerpts(unseen, options.seenUpTo) : [];
   const formatCall = createCallFormatter(
-    input.evidence.flatMap(({ call }) => call ?? []),
+    [...input.evidence, ...running].flatMap(({ call }) => call ?? []),
     options,
   );
   const lines = listed.map((one) => {
@@ -43,6 +44,7 @@ export function renderEvidence(input: ReasonerInput, options: EvidenceOptions) {
   const dropped = unseen.length - listed.length;
   return {
     lines: [...lines, ...(dropped > 0 ? [`${dropped} older results of the same queries are omitted`] : [])],
+    running: running.map(({ id, call }) => `${id} ${formatCall(call)}`),
     excerpts: formatExcerpts(excerpted, input.evidence, options),
   };
 }

@@ -33,6 +33,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
       `TURN ${reasonerInput.turn} of ticket ${reasonerInput.ticket}, subject ${reasonerInput.subject}, environment ${reasonerInput.environment}, ${reasonerInput.at}`,
       reasonerInput.reopenedAt === undefined ? '' : `REOPENED at ${reasonerInput.reopenedAt} ${REOPENED_NOTE}`,
       ...formatRetry(reasonerInput),
+      reasonerInput.running?.length ? RUNNING_NOTE : '',
       reasonerInput.memory?.isSearchable && !wasShown?.(DOCUMENTS_GUIDE) ? DOCUMENTS_GUIDE : '',
       hostGuide && reasonerInput.evidence.some(mayShowHost) && !wasShown?.(hostGuide)
         ? `STEPS ON HOSTS\n${hostGuide}`
@@ -87,6 +88,7 @@ function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions
     formatSection('HYPOTHESES', reasonerInput.hypotheses.map(formatHypothesis)),
     formatSection('EVIDENCE', evidence.lines),
     evidence.excerpts,
+    formatSection('STILL RUNNING', evidence.running),
   ];
 }
 
@@ -116,6 +118,9 @@ function formatAlertTexts({ violations }: ReasonerInput, wasShown: RenderOptions
   const unseen = texts.filter((text) => !wasShown?.(text));
   return unseen.length === 0 ? '' : ['ALERTS IN FULL', ...unseen].join('\n');
 }
+
+const RUNNING_NOTE =
+  'The queries that are still running will be sent in a later turn: do not repeat or cite them. Propose now only if the plan does not depend on them. Otherwise look at something else, or wait, which ends when they do. Do not conclude or escalate yet.';
 
 const REOPENED_NOTE =
   'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';

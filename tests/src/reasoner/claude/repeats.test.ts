@@ -51,6 +51,12 @@ it('sends a result that arrives after later ones', () => {
   expect(count(converse(early!, early!, all!, all!), 'answer 2')).toEqual([0, 0, 1, 0]);
 });
 
+it('names a running query, and does not spell it out again with its result', () => {
+  const slow = ask(2, 'COMMAND', '');
+  const turns = converse({ running: [{ id: slow.id, call: slow.call! }] }, { evidence: [slow] });
+  for (const text of ['STILL RUNNING', 'COMMAND']) expect(count(turns, text)).toEqual([1, 0]);
+});
+
 it('lists a neighbour again only when it changes, even back', () => {
   const turns = converse(...['up', 'up', 'down', 'up'].map((state) => ({ neighbours: [`shop: ${state}`] })));
   expect(count(turns, 'shop: ')).toEqual([1, 0, 1, 1]);
