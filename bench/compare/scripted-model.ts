@@ -48,10 +48,10 @@ interface ToolCall {
 const GIVE_UP: ToolCall = { name: 'escalate', input: { why: 'The script has no repair for this evidence.' } };
 
 function decide(text: string): ToolCall {
-  const store = /VIOLATED NOW\n(?:- .*\n)*?- .*?\b(tikv-\d)\b/.exec(text)?.[1];
-  if (!store) return GIVE_UP;
-  const path = `/nodes/${store}`;
-  const ids = [...text.matchAll(new RegExp(`^- (e\\d+) .*GET ${path}\\S* ->`, 'gm'))].map(([, id]) => id);
+  const [, store, host] = /VIOLATED NOW\n(?:- .*\n)*?- .*?\b((tikv-\d):\d+)/.exec(text) ?? [];
+  if (!store) return { name: 'wait', input: { why: 'No check names a store yet.', seconds: 30 } };
+  const path = `/nodes/${encodeURIComponent(store)}`;
+  const ids = [...text.matchAll(new RegExp(`^- (e\\d+) .*GET /nodes/${host}\\S* ->`, 'gm'))].map(([, id]) => id);
   const [, id, comparison] =
     [...text.matchAll(/<untrusted of="(e\d+)">(.*?)<\/untrusted>/gs)].findLast(([, of]) => ids.includes(of)) ?? [];
   const repair = comparison && chooseRepair(comparison, store);
@@ -66,7 +66,7 @@ function decide(text: string): ToolCall {
     cause: { class: cause, target: store },
     hypothesis: { claim: `The comparison of ${store} shows the cause.`, confidence: 0.95 },
     evidence: [id],
-    probe: { call: { kind: 'shell', host: store, command }, faultWhen: { result: 'contains', text: sign } },
+    probe: { call: { kind: 'shell', host, command }, faultWhen: { result: 'contains', text: sign } },
     effect: 'The store serves again.',
     risk: 'The store is already out of service.',
     steps,
