@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { quote } from '../util/quote.js';
 import type { CommandOutcome, ShellRequest } from './host.js';
+import type { Link } from './link.js';
 import { LOGIN_SHELL } from './supervised.js';
 
 /** How long a connection accepts new commands. This also limits how long a revoked key keeps working. */
@@ -17,7 +18,10 @@ const RETRY_MS = 60_000;
  */
 const MAX_LOGINS = 3;
 const MAX_SESSIONS = 6;
-/** After this long, a query logs in by itself, so that commands that hang do not hold up the others. */
+/**
+ * After this long, a query logs in by itself, so that commands that hang do not hold up the others. It waits longer on a
+ * slow link, where a login takes about ten round trips and a session two.
+ */
 const SHARING_WAIT_MS = 3_000;
 const POLL_MS = 20;
 
@@ -26,8 +30,9 @@ const MASTER_OPTIONS = '-o ControlMaster=yes -o ControlPersist=no -o ClearAllFor
 interface Login {
   /** The address and port of the sshd. */
   readonly server: string;
+  readonly link: Link;
   /** Builds the `ssh` command line for the host, with additional options and without a remote command. */
-  readonly buildLogin: (options: string) => string;
+  readonly buildLogin: (options: string, patience?: number) => string;
   /** The complete environment of `ssh`. */
   readonly env: Readonly<Record<string, string>>;
 }
@@ -123,7 +128,7 @@ class Connections {
 
   #expectsSession({ entry }: Command, waitedMs: number): boolean {
     const state = this.#master?.getState() ?? 'closed';
-    const isPatient = waitedMs < SHARING_WAIT_MS;
+    const isPatient = waitedMs < SHARING_WAIT_MS * this.#login.link.patience;
     if (state === 'closed') return [...this.#logins].some((other) => isPatient || other.entry === entry);
     return state !== 'unused' && isPatient;
   }
@@ -167,7 +172,7 @@ const connectionsByLogin = new Map<string, Connections>();
 
 /** All the services in this process that log in to a host in the same way get the same connections. */
 export function getConnections(login: Login): Pick<Connections, 'run'> {
-  const key = JSON.stringify([login.buildLogin(''), login.env]);
+  const key = JSON.stringify([login.buildLogin('', 1), login.env]);
   const connections = connectionsByLogin.get(key) ?? new Connections(login);
   connectionsByLogin.set(key, connections);
   return connections;

@@ -1,5 +1,6 @@
 import { quote } from '../util/quote.js';
 import type { Host } from './host.js';
+import { Link } from './link.js';
 import type { SshSettings } from './settings.js';
 import { getConnections } from './ssh-connections.js';
 import { formatJumpOption } from './ssh-jump.js';
@@ -21,8 +22,10 @@ export interface SshHostOptions extends SshSettings {
  * Options for `ssh`. It runs non-interactively, so it must not prompt for a password or accept a new host key. The
  * timeouts keep a host that is down, or goes down mid-command, from blocking a query.
  */
-const OPTIONS =
-  '-T -o BatchMode=yes -o ConnectTimeout=5 -o StrictHostKeyChecking=yes -o ServerAliveInterval=3 -o ServerAliveCountMax=2';
+const formatOptions = (patience: number): string =>
+  `-T -o BatchMode=yes -o ConnectTimeout=${5 * patience} -o StrictHostKeyChecking=yes -o ServerAliveInterval=3 -o ServerAliveCountMax=${2 * patience}`;
+
+const linksByServer = new Map<string, Link>();
 
 /** Directory in which a remote host records the repair commands that it has run. It is in the XDG state directory. */
 export const JOURNAL_DIR = '.local/state/medic/journal';
@@ -36,7 +39,12 @@ export function createSshHost({
   sharingEnv,
   ...login
 }: SshHostOptions): Host {
-  const buildLogin = (options: string) => `ssh ${OPTIONS} ${options}${formatLoginOptions(login)} -- ${quote(address)}`;
+  const server = `${address}:${login.port ?? 22}`;
+  const link = linksByServer.get(server) ?? new Link();
+  linksByServer.set(server, link);
+  // Compression spans a connection, so the scripts that wrap every command cost few bytes after the first.
+  const buildLogin = (options: string, patience = link.patience) =>
+    `ssh ${formatOptions(patience)} -o Compression=yes ${options}${formatLoginOptions(login, patience)} -- ${quote(address)}`;
   const create = (options: string, onStart?: () => void) =>
     createSupervisedHost({
       name,
@@ -45,30 +53,33 @@ export function createSshHost({
       ...shell,
       enter: `${buildLogin(options)} ${shell.enter}`,
       from,
+      link,
       onStart,
       explain: (output) => explainSshFailure(name, output),
     });
   const plain = create('');
-  const server = `${address}:${login.port ?? 22}`;
-  const connections = sharingEnv && getConnections({ server, buildLogin, env: sharingEnv });
-  const entry = [name, buildLogin(''), shell.enter, shell.preamble].join('\n');
+  const connections = sharingEnv && getConnections({ server, link, buildLogin, env: sharingEnv });
+  const entry = [name, buildLogin('', 1), shell.enter, shell.preamble].join('\n');
   return {
     ...plain,
-    unshared: create('-o ControlPath=none'),
+    unshared: { ...plain, run: (request, signal) => create('-o ControlPath=none').run(request, signal) },
     run(request, signal) {
-      if (!connections) return plain.run(request, signal);
+      if (!connections) return create('').run(request, signal);
       return connections.run({ ...request, entry, signal, run: (...route) => create(...route).run(request, signal) });
     },
   };
 }
 
-const formatLoginOptions = ({ port, user, identity, config, jump, jumpIdentity }: SshSettings): string =>
+const formatLoginOptions = (
+  { port, user, identity, config, jump, jumpIdentity }: SshSettings,
+  patience: number,
+): string =>
   [
     config === undefined ? '' : ` -F ${quote(config)}`,
     port === undefined ? '' : ` -p ${port}`,
     user === undefined ? '' : ` -l ${quote(user)}`,
     identity === undefined ? '' : ` -i ${quote(identity)}`,
-    formatJumpOption({ jump, jumpIdentity, config }, OPTIONS),
+    formatJumpOption({ jump, jumpIdentity, config }, formatOptions(patience)),
   ].join('');
 
 /** Known errors from `ssh` or the remote shell, with advice for each. Other errors are shown unchanged. */

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type FramedEnd, FramedOutput } from './framed-output.js';
 import { HeadTail } from './head-tail.js';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
+import { CONNECTION_GRACE_MS, Link, MAX_LINK_WAIT_MS, ReplyDeadline } from './link.js';
 import { DEFAULTS } from './local.js';
 import { buildCommandLine } from './read/confine.js';
 import { buildSupervisorScript, parseSupervisorExit, type ResourceLimits } from './supervisor.js';
@@ -17,6 +18,8 @@ export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'
   readonly from: Host;
   /** Builds an error message from the output that was received when bash did not start. */
   readonly explain: (message: string) => string;
+  /** What earlier commands have measured. By default, each command measures for itself. */
+  readonly link?: Link;
   /** Called once bash has started on the host. */
   readonly onStart?: () => void;
 }
@@ -28,9 +31,6 @@ export const LOGIN_SHELL: HostShell = { enter: 'bash --noprofile --norc' };
 /** Resource limits for any command on a cluster host, so that the command cannot starve the monitored service. */
 const RESOURCE_LIMITS: ResourceLimits = { memoryMib: 1_024, processes: 250 };
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
-
-/** Time added to a command's timeout for connecting, and for the host to report the timeout itself. */
-const CONNECTION_GRACE_MS = 2_000;
 
 /** If the connection stays open this long after the exit, a process that left the group presumably holds it. */
 const ESCAPE_TIMEOUT_MS = 500;
@@ -51,32 +51,37 @@ export function createSupervisedHost({ name, journalDir, isRemote, ...transport 
 
 type Request = ShellRequest & typeof DEFAULTS;
 
-async function run(
-  request: Request,
-  transport: Pick<Transport, 'name' | 'enter' | 'preamble' | 'from' | 'explain' | 'onStart'>,
-  signal: AbortSignal | undefined,
-): Promise<CommandOutcome> {
+async function run(request: Request, transport: Transport, signal: AbortSignal | undefined): Promise<CommandOutcome> {
   const mark = `medic-${randomUUID()}`;
   const received = new OutputReceiver(request, mark);
+  const deadline = new ReplyDeadline(transport.link ?? new Link(), request.timeoutMs);
   const transportOutcome = await transport.from.run(
     {
       command: `${transport.enter} 2>&1`,
       input: `${transport.preamble ?? ''}\n${buildScript(request, mark)}${encodeInput(request.input)}`,
-      timeoutMs: request.timeoutMs + CONNECTION_GRACE_MS,
+      timeoutMs: request.timeoutMs + MAX_LINK_WAIT_MS,
       killAfterMs: request.killAfterMs + CONNECTION_GRACE_MS,
       sink(chunk) {
         const hadBegun = received.framed.hasBegun;
         received.push(chunk);
-        if (!hadBegun && received.framed.hasBegun) transport.onStart?.();
+        if (!received.framed.hasBegun) return;
+        deadline.noteProgress();
+        if (!hadBegun) transport.onStart?.();
       },
       sinkBytes: Number.POSITIVE_INFINITY,
     },
-    signal ? AbortSignal.any([signal, received.enough]) : received.enough,
+    AbortSignal.any([received.enough, deadline.signal, ...(signal ? [signal] : [])]),
   );
+  deadline.close();
+  const isOverdue = deadline.signal.aborted && !signal?.aborted;
   return {
     ...received.close(),
     durationMs: transportOutcome.durationMs,
-    ...resolveOutcome(received, transportOutcome, transport),
+    ...resolveOutcome(
+      received,
+      { ...transportOutcome, ...(isOverdue && { timedOut: true, canceled: false }) },
+      transport,
+    ),
   };
 }
 
