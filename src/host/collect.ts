@@ -27,10 +27,11 @@ export function explainMissingExitCode({
   canceled,
   exitCode,
   signal,
+  bytes,
 }: CommandOutcome): string | null {
   if (failure !== null) return failure;
   if (exceeded !== null) return LIMIT_EXCEEDED_MESSAGES[exceeded];
-  if (timedOut) return 'the command timed out';
+  if (timedOut) return `the command timed out${bytes > 0 ? ', so its output is incomplete' : ''}`;
   if (canceled) return 'the command was cancelled';
   return exitCode === null ? `the command was killed by ${signal}` : null;
 }

@@ -1,3 +1,4 @@
+import { gunzipSync } from 'node:zlib';
 import type { FilterPlan } from '../policy/filters/plan.js';
 import type { FileSource, Source } from '../policy/filters/sources.js';
 import { quote } from '../util/quote.js';
@@ -13,6 +14,9 @@ export const LIMITS = {
   /** The most redacted files that one filter can be given. Each costs a process. */
   files: 200,
 } as const;
+
+/** A longer text is sent through gzip if the host has it, because SSH compresses base64 poorly. */
+const MAX_PLAIN_CHARS = 16_384;
 
 type Script = Pick<ReadRequest, 'command' | 'input'>;
 
@@ -32,10 +36,12 @@ export function buildReadScript(parts: Extract<FilterPlan, { kind: 'staged' }>['
   );
   const definitions = String.raw`exec 2>&1
 take() { head -c $(($1 + 3)) | base64 | tr -d '\n'; }
+replay() { printf %s "$text" | base64 -d; } 2> /dev/null
 record() {
-  local code=$? is_whole=1
+  local code=$? is_whole=1 packed=
   [ ${'$'}{#text} -le $((($2 + 2) / 3 * 4)) ] || text=- is_whole=
-  printf '\0%s' ${mark} "$index" $1 $code "$3" "$text" ''; [ -n "$is_whole" ]
+  [ ${'$'}{#text} -le ${MAX_PLAIN_CHARS} ] || packed=*$(set -o pipefail; { replay | gzip | base64; } 2> /dev/null) || packed=
+  printf '\0%s' ${mark} "$index" $1 $code "$3" "${'$'}{packed:-$text}" ''; [ -n "$is_whole" ]
 }
 finish() { printf '\0%s\0' ${mark}; }`;
   return withDefinitions([...steps, 'finish'].join('\n'), definitions);
@@ -44,7 +50,12 @@ finish() { printf '\0%s\0' ${mark}; }`;
 function buildSourceScript(source: Source): string {
   const limit = source.selection ? LIMITS.pickableBytes : LIMITS.wholeBytes;
   const pick = source.selection ? capture('picked', source.selection.command, LIMITS.wholeBytes) : ':';
-  if (source.kind === 'command') return `${capture('whole', source.command, limit)} || { ${pick}; }`;
+  if (source.kind === 'command') {
+    // If the text turns out to hold no secret, picking its lines now saves sending it back to the host.
+    const stages = source.selection?.command.slice(source.command.length);
+    const pickFromText = stages ? capture('picked', `replay${stages}`, LIMITS.wholeBytes) : ':';
+    return `if ${capture('whole', source.command, limit)}; then ${pickFromText}; else ${pick}; fi`;
+  }
   const printer = source.kind === 'files' ? source.printer : 'cat';
   const read = `${capture('whole', `${printer} "$file" < /dev/null`, limit)} "$file"`;
   const loop =
@@ -73,24 +84,41 @@ export interface Capture extends Omit<Printed, 'text'> {
   readonly text: Buffer | null;
 }
 
-/** Parses the output of the read script. Returns `null` if the script did not run to its end. */
-export function parseCaptures(output: string, mark: string): Capture[] | null {
+/**
+ * Parses the records of the read script that arrived whole. Returns `null` if their texts exceed the limit or are
+ * damaged. `hasEnded` says whether the script ran to its end.
+ */
+export function parseCaptures(output: string, mark: string): { captures: Capture[]; hasEnded: boolean } | null {
   const [first = '', ...records] = output.split(`\0${mark}\0`);
-  if (records.pop() !== '') return null;
+  const captures: Capture[] = [];
+  let leftBytes = (LIMITS.totalBytes / 4) * 3;
   let errors = first;
-  return records.map((record) => {
+  for (const record of records) {
     const [index, role, code, name = '', text = '', ...rest] = record.split('\0');
-    const own = errors;
-    errors = rest.join('\0');
-    return {
+    if (rest.length === 0) break;
+    const bytes = unpack(text);
+    if (bytes === null || bytes.length > leftBytes) return null;
+    leftBytes -= bytes.length;
+    captures.push({
       index: Number(index),
       role: role === 'picked' ? role : 'whole',
       code: Number(code),
       name,
-      text: text === '-' ? null : Buffer.from(text, 'base64'),
-      errors: own,
-    };
-  });
+      text: text === '-' ? null : bytes,
+      errors,
+    });
+    errors = rest.join('\0');
+  }
+  return { captures, hasEnded: records.at(-1) === '' };
+}
+
+function unpack(text: string): Buffer | null {
+  if (!text.startsWith('*')) return Buffer.from(text, 'base64');
+  try {
+    return gunzipSync(Buffer.from(text.slice(1), 'base64'), { maxOutputLength: LIMITS.totalBytes });
+  } catch {
+    return null;
+  }
 }
 
 const print = (text: Buffer | string): string => `printf %s ${quote(Buffer.from(text).toString('base64'))} | base64 -d`;

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { getQueryAccess } from '../policy/classifiers/restricted-paths.js';
-import { planFilters } from '../policy/filters/plan.js';
+import { type FilterPlan, planFilters } from '../policy/filters/plan.js';
 import type { Source, Span } from '../policy/filters/sources.js';
 import { literal } from '../policy/shell/words.js';
 import { type CollectedOutput, explainMissingExitCode } from './collect.js';
@@ -24,7 +24,7 @@ interface FilteredReadRequest extends Omit<ReadRequest, 'input'> {
 /**
  * Runs a read-only command line so that its filters see only redacted text. The line's sources run first, and each
  * one's text is redacted whole. The line then runs on the same host, with that text in place of the sources. The caller
- * must still redact the output. Each run may take `timeoutMs`, and both together half as long again.
+ * must still redact the output. Each run may take `timeoutMs`.
  */
 export async function runFilteredRead(
   host: Host,
@@ -38,10 +38,14 @@ export async function runFilteredRead(
   const mark = randomUUID();
   const script = buildReadScript(plan.parts, mark);
   const { outcome, output } = await runRead(host, { ...request, ...script, maxBytes: LIMITS.totalBytes }, signal);
-  if (outcome.bytes > LIMITS.totalBytes) return fail(TOO_MANY_FILES);
-  if (explainMissingExitCode(outcome) !== null) return { outcome: withoutText(outcome), output: '' };
-  const captures = parseCaptures(output, mark);
-  if (!captures)
+  const parsed = parseCaptures(output, mark);
+  if (!parsed || outcome.bytes > LIMITS.totalBytes) return fail(TOO_MANY_FILES);
+  const { captures, hasEnded } = parsed;
+  if (explainMissingExitCode(outcome) !== null) {
+    const text = Buffer.from(printFinishedParts(plan.parts, captures, redact)).subarray(0, request.maxBytes);
+    return { outcome: { ...withoutText(outcome), bytes: text.length }, output: text.toString() };
+  }
+  if (!hasEnded)
     return fail(`the query's input could not be read: ${redact(output.split('\0')[0] ?? '').slice(0, 500)}`);
 
   const replacements: Replacement[] = [];
@@ -57,8 +61,7 @@ export async function runFilteredRead(
     const text = Buffer.concat([Buffer.from(printed.errors), printed.text]).subarray(0, request.maxBytes);
     return { outcome: { ...withoutText(outcome), exitCode: printed.code }, output: text.toString() };
   }
-  const timeoutMs = Math.min(request.timeoutMs, Math.round(request.timeoutMs * 1.5 - outcome.durationMs));
-  return runRead(host, { ...request, ...rewriteLine(request.command, replacements), timeoutMs }, signal);
+  return runRead(host, { ...request, ...rewriteLine(request.command, replacements) }, signal);
 }
 
 const fail = (failure: string): CollectedOutput => ({ outcome: { ...EMPTY_OUTCOME, failure }, output: '' });
@@ -78,6 +81,22 @@ interface Replacement extends Span {
 
 type Redact = FilteredReadRequest['redact'];
 
+/** For a query that was cut off, prints the lines that it had already picked, each set under its command. */
+function printFinishedParts(
+  parts: Extract<FilterPlan, { kind: 'staged' }>['parts'],
+  captures: readonly Capture[],
+  redact: Redact,
+): string {
+  const sections = parts.map((part, index) => {
+    const own = captures.filter((capture) => capture.index === index);
+    if (part.kind === 'setup' || !part.selection || own.at(-1)?.role !== 'picked') return '';
+    const result = replaceSource(part, own, redact);
+    if ('failure' in result || !result.printed || result.end !== part.selection.end) return '';
+    return `$ ${part.selection.command}\n${result.printed.errors}${result.printed.text.toString()}`;
+  });
+  return sections.join('');
+}
+
 /**
  * Decides what stands in for a source. Lines that the host picked from the raw text are used if the text is too large to
  * redact whole, or if redacting it whole changes nothing.
@@ -91,7 +110,12 @@ function replaceSource(
   const picked = captures.find(({ role }) => role === 'picked');
   const isLarge = wholes.some((whole) => whole.isLarge);
   if (source.selection && picked && wholes.every(({ isChanged }) => !isChanged)) {
-    const printed = clean(picked, isLarge ? (text) => maskKeyLines(redact(text)) : redact);
+    // A command that was read whole ran only once, so its errors came with that text.
+    const earlier = source.kind === 'command' && !isLarge ? (wholes[0]?.errors ?? '') : '';
+    const printed = clean(
+      { ...picked, errors: earlier + picked.errors },
+      isLarge ? (text) => maskKeyLines(redact(text)) : redact,
+    );
     return printed.isLarge ? { failure: TOO_LARGE } : { ...source.selection, body: buildReplayBody(printed), printed };
   }
   if (isLarge) {

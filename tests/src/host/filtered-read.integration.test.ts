@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { redact } from '../../../src/domain/text/redact.js';
 import { runFilteredRead } from '../../../src/host/filtered-read.js';
-import type { Host } from '../../../src/host/host.js';
+import { EMPTY_OUTCOME, type Host } from '../../../src/host/host.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSupervisedHost, LOGIN_SHELL } from '../../../src/host/supervised.js';
 
@@ -172,4 +172,35 @@ describe('a query on a log that is too large to redact whole', () => {
       expect(await query(command)).toEqual({ exit: null, output: '', failure: expect.stringContaining('too large') });
     },
   );
+});
+
+describe('a query on a slow link', () => {
+  it("picks lines from a command's output in one run, and transfers that output compressed", async () => {
+    writeFileSync(join(raw, 'medium.log'), `${'the same line again\n'.repeat(20_000)}the end\n`);
+    const sizes: number[] = [];
+    const run: Host['run'] = async (request) => {
+      const outcome = await supervised.run(request);
+      sizes.push(outcome.bytes);
+      return outcome;
+    };
+    expect(await query('zcat -f DIR/missing DIR/medium.log | tail -n 1', { ...supervised, run })).toMatchObject({
+      exit: 0,
+      output: expect.stringMatching(/^gzip: DIR\/missing.*\nthe end\n$/),
+    });
+    expect(sizes).toHaveLength(1);
+    expect(sizes[0]).toBeLessThan(5_000);
+  });
+
+  it('keeps the parts that arrived before it was cut off, unless a filter saw a secret', async () => {
+    const run: Host['run'] = async (request) => {
+      const { head } = await supervised.run({ ...request, sink: undefined });
+      request.sink?.(Buffer.from(head.slice(0, -45)));
+      return { ...EMPTY_OUTCOME, timedOut: true };
+    };
+    const command = 'grep user DIR/web/site.conf; grep = DIR/conf/app.toml; tail DIR/web/site.conf';
+    expect(await query(command, { ...supervised, run })).toMatchObject({
+      exit: null,
+      output: '$ grep user DIR/web/site.conf\nuser admin\n',
+    });
+  });
 });
