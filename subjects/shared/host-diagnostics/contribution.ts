@@ -37,7 +37,7 @@ export function contributeHosts<P extends HostsState>(
 ): Contribution<P> {
   return {
     name: 'hosts',
-    rulesVersion: 'hosts-2',
+    rulesVersion: 'hosts-3',
     modes: [...[packetFilter, slowQueue, linkFlapping].map((mode) => applyMode(mode, view)), defineDiskFull(view)],
     commandClassifiers: listUnits ? buildHostFaultClassifiers(listUnits) : [],
     summary: summarizeObstacles,
@@ -115,7 +115,9 @@ function describeDropRules(firewall: string, ruleset: Ruleset | null): string | 
   const rules = listRules(ruleset)
     .filter(isDropRule)
     .sort((a, b) => (b.packets ?? 0) - (a.packets ?? 0));
-  if (rules.length === 0) return `${firewall} has no drop rules`;
+  const queue = listRules(ruleset).find(({ verdict }) => verdict.kind === 'queue');
+  if (rules.length === 0)
+    return `${firewall} has no drop rules${queue ? `, but passes packets to a program: ${queue.name}` : ''}`;
   const shown = rules
     .slice(0, MAX_RULES_SHOWN)
     .map(({ name, packets }) => name + (packets === null ? '' : ` (${packets} packets)`));

@@ -2,6 +2,7 @@ import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Service } from '../processes/manager.js';
 import { LIST_NFT, NFT } from './firewall/nftables.js';
 import { LINK_STATUS_COMMAND, parseUnstableLinks, type UnstableLink } from './link.js';
+import { LIST_QUEUES } from './queue.js';
 import { parseRoundTrips, ROUND_TRIPS_COMMAND, type RoundTrips } from './round-trips.js';
 import { type ChangedSetting, DROP_IN_SETTINGS_COMMAND, parseChangedSettings } from './setting.js';
 import type { HostTraffic } from './traffic.js';
@@ -59,6 +60,13 @@ export const buildNftQuery = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): S
   kind: 'shell',
   host,
   command: `${sudo ? 'sudo -n ' : ''}${LIST_NFT}`,
+});
+
+/** Builds the query for what can delay packets: `NFQUEUE` rules and traffic shapers. */
+export const buildQueuesQuery = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): ShellCall => ({
+  kind: 'shell',
+  host,
+  command: `${buildIptablesSaveCommand({ sudo })}; ${LIST_QUEUES}`,
 });
 
 export const buildStrayFilesQuery = (host: string, volume: Volume): ShellCall => ({

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { RoundTrip } from '../../../subjects/shared/host-diagnostics/round-trips.js';
 import {
   buildHostStateQuery,
+  buildQueuesQuery,
   type HostState,
   parseHostState,
 } from '../../../subjects/shared/host-diagnostics/state.js';
@@ -112,19 +113,21 @@ describe('host kernel measurements', () => {
     expect([isGone(102), isGone(0.2)]).toEqual(['no', 'yes']);
   });
 
-  it('make an NFQUEUE rule a candidate cause only when network latency is high', () => {
+  it('make an NFQUEUE rule a candidate cause only when network latency is high, even if only a small query gets through', () => {
     const queue = {
       name: 'OUTPUT -o eth0 -j NFQUEUE --queue-num 7',
       activity: 'handed 9 packets to a program',
       removal: null,
     };
     const traffic = { ...HEALTHY_HOST.traffic, queues: [queue] };
-    const found = (ms: number) =>
+    const found = (ms: number, reply = HOST_REPLY) =>
       assessCandidates(
         withHostStates({ 'tikv-2': { traffic, roundTrips: { medianMs: ms, resending: 0, worst: [] } } }),
-        [HOST_REPLY],
+        [reply],
       );
     expect(found(102)['slow-queue/tikv-2']).toMatchObject({ status: 'supported' });
+    const small = { call: buildQueuesQuery({ host: 'tikv-2', sudo: true }), exit: 0 };
+    expect(found(102, small)['slow-queue/tikv-2']).toMatchObject({ status: 'supported' });
     expect(found(0.1)['slow-queue/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 });

@@ -1,7 +1,15 @@
 import { allOf, no } from '../../verdicts/verdict.js';
 import { describeNetworkQuality, getNetworkQuality, isDegraded } from '../network-quality.js';
-import type { NetworkMode } from '../view.js';
-import { checkCleared, defineRemoval, diagnoseObstacle, type ObstacleKind, searchHost } from './obstacle.js';
+import { buildQueuesQuery } from '../state.js';
+import { findUnit, type NetworkMode } from '../view.js';
+import {
+  checkCleared,
+  defineRemoval,
+  diagnoseObstacle,
+  listForRepair,
+  type ObstacleKind,
+  searchHost,
+} from './obstacle.js';
 
 export const TRAFFIC_SHAPER: ObstacleKind = {
   id: 'slow-queue',
@@ -10,7 +18,7 @@ export const TRAFFIC_SHAPER: ObstacleKind = {
   listedBy: '`tc -s qdisc show`',
   byHand:
     'Medic will not delete this traffic shaper because the deletion could not be rolled back: raise the rate limit, or delete the shaper with `tc`',
-  reverts: ['qdisc'],
+  reverts: ['qdisc', 'iptables', 'nftables'],
   // A shaper counts only while it is delaying packets and the host's round trips are worse than those of other hosts.
   find({ queues, rulesGap }, state, node) {
     if (queues === null)
@@ -36,7 +44,18 @@ export const slowQueue: NetworkMode = {
   title: 'a traffic shaper on a host slows all of its outbound traffic',
   advice: 'List the traffic shapers with `tc qdisc show`, and delete the one that is not intended.',
   actions: [defineRemoval(TRAFFIC_SHAPER)],
-  diagnose: (view, state, suspect) => diagnoseObstacle(TRAFFIC_SHAPER, view, state, suspect),
+  diagnose(view, state, suspect) {
+    // The answer has to pass through the shaper, so the diagnosis must not depend on a large one.
+    const unit = listForRepair(TRAFFIC_SHAPER, state, suspect).length > 0 && findUnit(state, suspect.node);
+    const large = diagnoseObstacle(TRAFFIC_SHAPER, view, state, suspect);
+    if (!unit) return large;
+    const small = diagnoseObstacle(TRAFFIC_SHAPER, view, state, { ...suspect, hostQuery: buildQueuesQuery(unit) });
+    return {
+      ...small,
+      assess: (facts) =>
+        (typeof facts.getResponse(suspect.hostQuery)?.evidence.exit === 'number' ? large : small).assess(facts),
+    };
+  },
   isGone(state, node) {
     const quality = getNetworkQuality(state, node);
     return allOf(
