@@ -78,7 +78,7 @@ function chooseRepair(comparison: string, target: string) {
   const toStep = (change: object) => ({ kind: 'change', target, change });
   const option = comparison.includes(optionsFile) && /\+ ?(--[\w-]+=\w+)/.exec(comparison)?.[1];
   if (option) {
-    const edit = { kind: 'edit-file', path: optionsFile, edits: [{ old: `${option}\n`, new: '' }] };
+    const edit = { kind: 'edit-file', path: optionsFile, edits: [{ old: option, new: '' }] };
     const steps = [edit, { kind: 'control-unit', operation: 'restart' }].map(toStep);
     return { cause: 'unknown-option', command: `cat ${optionsFile}`, sign: option, steps };
   }
