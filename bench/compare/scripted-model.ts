@@ -87,7 +87,7 @@ function chooseRepair(comparison: string, target: string) {
     const steps = rules.map((rule) =>
       toStep({ kind: 'network', table: 'iptables', operation: 'delete', entry: `-t filter -A ${rule}` }),
     );
-    return { cause: 'firewall-rules', command: 'iptables -S', sign: '-j DROP', steps };
+    return { cause: 'firewall-rules', command: 'sudo -n iptables -S', sign: '-j DROP', steps };
   }
   if (!/^process failing/m.test(comparison)) return null;
   const steps = [{ kind: 'action', action: 'start-store', target }];
