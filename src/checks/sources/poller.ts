@@ -72,6 +72,8 @@ const FULL_SHARES = 4;
 const RETRIES_PER_SECOND = 2;
 /** The longest retry delay, as a multiple of `sampleMs`. It is extended to meet `RETRIES_PER_SECOND`. */
 const RETRY_SAMPLES = 6;
+/** A scrape that times out may have filled a narrow link for nothing, so such scrapes get only this share of the time. */
+const FAILED_SCRAPE_SHARE = 0.1;
 /** The share of its interval after which a source is read again while a value is near its limit. */
 const URGENT_SHARE = 1 / 3;
 
@@ -188,12 +190,13 @@ async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, op
   const usualMs = slot.reading === null ? intervalMs * read.phase : intervalMs;
   const waitMs = isUrgent ? intervalMs * URGENT_SHARE : usualMs;
   const retryMs = Math.max(RETRY_SAMPLES * options.sampleMs, (1000 * polled.slots.size) / RETRIES_PER_SECOND);
+  slot.tookMs = options.now() - askedAtMs;
+  const restMs = read.variant.isScraped ? slot.tookMs / FAILED_SCRAPE_SHARE : 0;
   const getRetryMs = ({ isTooLarge }: SourceFailure) =>
-    isTooLarge ? MAX_DEFAULT_INTERVAL_MS : Math.min(waitMs, retryMs);
+    isTooLarge ? MAX_DEFAULT_INTERVAL_MS : Math.min(Math.max(waitMs, restMs), retryMs);
   slot.dueAtMs = atMs + (result.kind === 'response' ? waitMs : getRetryMs(result));
   const hasResponded = result.kind !== 'response' && (slot.reading?.kind === 'response' || slot.reading?.hasResponded);
   slot.reading = { ...result, atMs, intervalMs, ...(hasResponded && { hasResponded }) };
-  slot.tookMs = options.now() - askedAtMs;
   slot.inProgress = null;
 }
 

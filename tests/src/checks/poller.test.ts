@@ -57,3 +57,23 @@ it('paces scheduled reads, but reads immediately for a ticket and then skips the
   turns[0]?.();
   expect([poller.poll(node), reads]).toEqual([[], 1]);
 });
+
+it.each([
+  ['times out', 3_000, 2],
+  ['is refused at once', 0, 12],
+])('spaces the retries of a scrape that %s', async (_, tookMs, readsPerMinute) => {
+  const set = await loadChecks('sources: { s: { http: "http://db/" } }\nchecks: [{ id: a, when: s > 1 }]');
+  const plan = planSources(set, set.checks);
+  for (const variant of plan.flatMap(({ source }) => source.variants)) Object.assign(variant, { isScraped: true });
+  let [nowMs, reads] = [0, 0];
+  const read = async () => {
+    [nowMs, reads] = [nowMs + tookMs, reads + 1];
+    return { kind: 'failed', reason: 'no response' } as const;
+  };
+  const poller = createPoller({ plan, sampleMs: SAMPLE_MS, now: () => nowMs, read });
+  for (let sample = 0; sample < 12; sample++) {
+    nowMs = sample * SAMPLE_MS;
+    await Promise.all(poller.poll(NODES.slice(0, 1)).map(({ done }) => done));
+  }
+  expect(reads).toBe(readsPerMinute);
+});
