@@ -2,14 +2,15 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { parseSubject } from '../app/config/subject.js';
 import { getMeasuredCommit } from '../app/eval/commit.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { pollUntil } from '../chaos/poll-until.js';
+import { packageRoot } from '../src/util/package-root.js';
 import { listProcessGroupPids, readTotalProcessCost } from './process-cost.js';
 import { type SyntheticCluster, startSyntheticCluster, type Traffic } from './synthetic-cluster.js';
-import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
+import type { WorkerFleet } from './worker-fleet.js';
 
 /*
  * Measures one Medic instance monitoring many external clusters: the cost while they are healthy, and the behaviour
@@ -19,6 +20,7 @@ import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
  *     node dist/bench/clusters.js  # 50, 100, 200 and 500 clusters of 3 stores, in turn
  *     node dist/bench/clusters.js --clusters 500 --workers 2 --add  # two workers; adds to the results file
  *     node dist/bench/clusters.js --clusters 1 --stores 300 --regions 200000 --out bench/results/large-cluster.json
+ *     node dist/bench/clusters.js --clusters 500 --against DIR  # measures another built checkout first, and adds ratios
  *
  * Also accepts `--calm-seconds N`, `--out FILE` and `--note TEXT`. Exits with 1 if a limit is exceeded.
  */
@@ -68,6 +70,7 @@ async function main(): Promise<void> {
       'calm-seconds': { type: 'string', default: '30' },
       add: { type: 'boolean', default: false },
       out: { type: 'string', default: 'bench/results/clusters.json' },
+      against: { type: 'string' },
       note: { type: 'string' },
     },
   });
@@ -76,7 +79,14 @@ async function main(): Promise<void> {
   mkdirSync(dirname(values.out), { recursive: true });
   for (const clusters of values.clusters.split(',').map(Number)) {
     const size = { clusters, stores, regions, workers };
-    const measured = { ...(await measureSize(size, 1_000 * Number(values['calm-seconds']))), note: values.note };
+    const calmMs = 1_000 * Number(values['calm-seconds']);
+    const baseline = values.against ? await measureSize(values.against, size, calmMs) : undefined;
+    const current = await measureSize(packageRoot(), size, calmMs);
+    const ratios = baseline && {
+      calm: compareWorkers(current.calm, baseline.calm),
+      storm: compareWorkers(current.storm, baseline.storm),
+    };
+    const measured = { ...current, note: values.note, baseline, ratios };
     sizes.splice(0, sizes.length, ...sizes.filter((one) => !isSameSize(one, size)), measured);
     sizes.sort((a, b) => a.workers - b.workers || a.clusters - b.clusters);
     const whole = {
@@ -107,14 +117,31 @@ const getBounds = ({ clusters }: FleetSize) => ({
   ...(clusters === 1 && { workerPercent: MAX_WORKER_CPU_PERCENT }),
 });
 
+type Phase = Awaited<ReturnType<typeof measure>>;
+
+/** An overloaded worker skips samples, so its CPU is also compared for each sample that it took. */
+function compareWorkers(current: Phase, baseline: Phase) {
+  const sumWorkers = (byProcess: Record<string, number>) =>
+    Object.entries(byProcess).reduce((sum, [name, value]) => sum + (name.startsWith('worker') ? value : 0), 0);
+  const ratio = (read: (phase: Phase) => number) => Number((read(current) / read(baseline)).toFixed(2));
+  return {
+    workerCpu: ratio((phase) => sumWorkers(phase.percentOfOneCore)),
+    workerCpuPerSample: ratio((phase) => sumWorkers(phase.percentOfOneCore) / phase.samplesOfThoseDue),
+    workerMemory: ratio((phase) => sumWorkers(phase.memoryMiB)),
+  };
+}
+
 /** Runs the benchmark for one fleet size, from starting a fresh Medic instance until every cluster has a ticket. */
-async function measureSize(size: FleetSize, calmMs: number) {
+async function measureSize(checkout: string, size: FleetSize, calmMs: number) {
+  const load = (path: string) => import(pathToFileURL(join(checkout, 'dist', path)).href);
+  const { parseSubject }: typeof import('../app/config/subject.js') = await load('app/config/subject.js');
+  const { startWorkerFleet }: typeof import('./worker-fleet.js') = await load('bench/worker-fleet.js');
   const clusters = await Promise.all(
     Array.from({ length: size.clusters }, (_, id) => startSyntheticCluster({ id, ...size })),
   );
   const folder = mkdtempSync(join(tmpdir(), 'medic-clusters-'));
   const children: ChildEvent[] = [];
-  const subjects = clusters.map(({ endpoint }, id) => buildSubject(endpoint, id));
+  const subjects = clusters.map(({ endpoint }, id) => parseSubject(buildSubject(endpoint, id)));
   const fleet = await startWorkerFleet({ folder, subjects, ...size, report: (event) => children.push(event) });
   try {
     const watched = await waitUntilAllPolled(fleet, size);
@@ -138,7 +165,7 @@ async function measureSize(size: FleetSize, calmMs: number) {
     return {
       ...size,
       at: new Date().toISOString(),
-      commit: getMeasuredCommit(),
+      commit: getMeasuredCommit(checkout),
       watched,
       calm: baseline,
       storm,
@@ -156,7 +183,7 @@ async function measureSize(size: FleetSize, calmMs: number) {
 
 function buildSubject(endpoint: string, id: number) {
   const name = `c${String(id).padStart(3, '0')}`;
-  return parseSubject({ name, type: 'tikv', environment: 'production', pd: { endpoints: [endpoint] } });
+  return { name, type: 'tikv', environment: 'production', pd: { endpoints: [endpoint] } };
 }
 
 interface MeasureOptions {
