@@ -1,3 +1,4 @@
+import { memoize } from '../src/domain/memoize.js';
 import { getEndpointHost, isLoopback } from '../src/policy/inventory.js';
 import { groupBy } from '../src/util/group-by.js';
 import { findVisibleService } from './estate.js';
@@ -50,18 +51,24 @@ export function omitHiddenToolHosts(contexts: SubjectContexts, from: string, own
   return { ...owner, endpoints: () => Object.fromEntries(kept) };
 }
 
+const locateEndpoint = memoize((endpoint: string) => toPlace(getEndpointHost(endpoint)), 20_000);
+
+/** A service that discovers its members can have nodes on machines that it does not list as hosts. */
+function indexListeners(contexts: SubjectContexts) {
+  const listeners: (Resident & { readonly place: string })[] = [];
+  for (const context of contexts.values())
+    for (const [endpoint, api] of Object.entries(context.endpoints()))
+      if (!context.subject.tools?.includes(api)) listeners.push({ context, place: locateEndpoint(endpoint) });
+  return groupBy(listeners, ({ place }) => place);
+}
+
 /** Says who else runs on the hosts that a ticket reaches through other services. Create one for each query. */
 export function surveyHosts(contexts: SubjectContexts, from: string) {
-  // A service that discovers its members can have nodes on machines that it does not list as hosts.
-  const endpoints = [...contexts.values()].flatMap((context) =>
-    Object.entries(context.endpoints()).flatMap(([endpoint, api]) =>
-      context.subject.tools?.includes(api) ? [] : { context, place: toPlace(getEndpointHost(endpoint)) },
-    ),
-  );
-  const listening = groupBy(endpoints, ({ place }) => place);
+  let listening: ReturnType<typeof indexListeners> | undefined;
   const listServices = (access: HostAccess, host: string): Resident[] => {
+    listening ??= indexListeners(contexts);
     const places = listPlaces(access, host);
-    return [...listResidents(contexts, places), ...places.flatMap((place) => listening.get(place) ?? [])];
+    return [...listResidents(contexts, places), ...places.flatMap((place) => listening?.get(place) ?? [])];
   };
   return {
     listServices,

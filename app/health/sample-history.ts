@@ -33,12 +33,14 @@ const MAX_TARGETS = 50;
 /** Maximum time between two samples, in sample intervals. A longer pause leaves a gap in the history. */
 const MAX_PAUSE_SAMPLES = 3;
 
+type OpenSpan = Omit<CheckSpan, 'to'> & { to: number };
+
 /** The part of a service's history that this worker has sampled. It is updated in place. */
 export interface Recording {
-  readonly spans: Map<string, CheckSpan[]>;
+  readonly spans: Map<string, OpenSpan[]>;
   readonly values: ValueHistory;
-  /** The checks that had a result in the latest sample. */
-  known: ReadonlySet<string>;
+  /** The time of the latest sample. A check had a result in it if its last span ends then. */
+  sampledAt: number;
   isFailing: boolean;
   /** When a check last failed, in epoch ms. */
   failedAt: number;
@@ -47,7 +49,7 @@ export interface Recording {
 export const createRecording = (): Recording => ({
   spans: new Map(),
   values: createValueHistory(),
-  known: new Set(),
+  sampledAt: Number.NEGATIVE_INFINITY,
   isFailing: false,
   failedAt: Number.NEGATIVE_INFINITY,
 });
@@ -71,47 +73,39 @@ export function joinRecording(stored: SampleHistory | null, { spans, values }: R
   for (const [check, recent] of spans) {
     const starts = new Set(recent.map(({ from }) => from));
     const others = (checks.get(check) ?? []).filter(({ from }) => !starts.has(from));
-    checks.set(check, [...others, ...recent].sort((a, b) => a.from - b.from).slice(-MAX_SPANS_PER_CHECK));
+    checks.set(
+      check,
+      [...others, ...recent.map((span) => ({ ...span }))].sort((a, b) => a.from - b.from).slice(-MAX_SPANS_PER_CHECK),
+    );
   }
   return { checks: Object.fromEntries(checks), values: stored ? joinHistories(stored.values, values) : values };
 }
 
 function recordResults(recording: Recording, { at, sampleMs, results }: TimedSample): void {
-  const known = results.filter(isRecordable);
-  for (const result of known) {
+  const isInTime = at - recording.sampledAt <= MAX_PAUSE_SAMPLES * sampleMs;
+  for (const result of results) {
+    const failing = result.broken.length === 0 ? NONE : result.broken.map(({ target }) => target);
+    const unknown = listUnknownTargets(result);
+    if (!result.known || failing.length + unknown.length > MAX_TARGETS) continue;
     const spans = recording.spans.get(result.invariant) ?? [];
-    const isContinuous =
-      recording.known.has(result.invariant) && at - (spans.at(-1)?.to ?? 0) <= MAX_PAUSE_SAMPLES * sampleMs;
-    appendSpan(spans, toSpan(result, at), isContinuous);
-    recording.spans.set(result.invariant, spans);
+    const last = spans.at(-1);
+    // A new span starts if the result changed or sampling had a gap.
+    if (isInTime && last?.to === recording.sampledAt) {
+      last.to = at;
+      if (isSame(last.failing, failing) && isSame(last.unknown, unknown)) continue;
+    }
+    recording.spans.set(
+      result.invariant,
+      [...spans, { from: at, to: at, failing, unknown }].slice(-MAX_SPANS_PER_CHECK),
+    );
   }
-  recording.known = new Set(known.map(({ invariant }) => invariant));
+  recording.sampledAt = at;
 }
 
-const listUnknownTargets = ({ unjudged = [], pending = [], waiting = [] }: CheckResult) => [
-  ...unjudged,
-  ...pending,
-  ...waiting,
-];
+const NONE: readonly string[] = [];
 
-const isRecordable = (result: CheckResult): boolean =>
-  result.known && result.broken.length + listUnknownTargets(result).length <= MAX_TARGETS;
-
-const toSpan = (result: CheckResult, at: number): CheckSpan => ({
-  from: at,
-  to: at,
-  failing: result.broken.map(({ target }) => target),
-  unknown: listUnknownTargets(result),
-});
-
-/** Starts a new span if the result changed or sampling had a gap. Otherwise extends the last span. */
-function appendSpan(spans: CheckSpan[], next: CheckSpan, isContinuous: boolean): void {
-  const last = spans.at(-1);
-  if (last && isContinuous) spans[spans.length - 1] = { ...last, to: next.to };
-  if (!last || !isContinuous || !isSame(last.failing, next.failing) || !isSame(last.unknown, next.unknown))
-    spans.push(next);
-  if (spans.length > MAX_SPANS_PER_CHECK) spans.shift();
-}
+const listUnknownTargets = ({ unjudged = NONE, pending = NONE, waiting = NONE }: CheckResult) =>
+  unjudged.length + pending.length + waiting.length === 0 ? NONE : [...unjudged, ...pending, ...waiting];
 
 const isSame = (a: readonly unknown[], b: readonly unknown[]): boolean =>
   a.length === b.length && a.every((target, at) => target === b[at]);

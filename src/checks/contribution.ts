@@ -38,7 +38,7 @@ export function contributeChecks(
   return {
     ...overrides,
     rulesVersion: RULES_VERSION,
-    checks: results.map((result) => ignoreStoppedNodes({ ...buildHealthCheck(result), hasOwnSeverity: true }, members)),
+    checks: results.map((result) => ignoreStoppedNodes({ hasOwnSeverity: true, ...buildHealthCheck(result) }, members)),
     symptoms: [buildFailingCheckSymptom(all)],
     modes: all.map(buildCheckMode),
     refuseAction: explainBlock,

@@ -1,4 +1,5 @@
 import type { Target } from '../domain/ids.js';
+import { memoizeByObject } from '../domain/memoize.js';
 import type { CheckResult } from '../domain/monitor/violation.js';
 import { fillProse } from '../playbooks/fill.js';
 import {
@@ -12,17 +13,21 @@ import {
 import type { CheckVerdict, HealthCheck } from '../subject/health-check.js';
 import type { MissingSource } from '../subject/sources.js';
 
-const resultsById = new WeakMap<ChecksState, ReadonlyMap<string, RecordedCheck>>();
+/** Every sample of a service lists its checks in the same order, so the position at which an ID was last seen is tried first. */
+const lastPositions = new Map<string, number>();
 
 export function findRecordedCheck(state: unknown, id: string): RecordedCheck | undefined {
   const checks = getChecksState(state);
   if (!checks) return undefined;
-  const index =
-    resultsById.get(checks) ??
-    new Map([...checks.results, ...(checks.modes ?? [])].map((result) => [result.id, result]));
-  resultsById.set(checks, index);
-  return index.get(id);
+  const guess = checks.results[lastPositions.get(id) ?? 0];
+  if (guess?.id === id) return guess;
+  const position = indexResults(checks).get(id);
+  if (position === undefined) return checks.modes?.find((mode) => mode.id === id);
+  lastPositions.set(id, position);
+  return checks.results[position];
 }
+
+const indexResults = memoizeByObject(({ results }: ChecksState) => new Map(results.map(({ id }, at) => [id, at])));
 
 function listTargets(state: unknown, { scope, roles, targets }: RecordedCheck): readonly Target[] {
   if (targets) return targets;
@@ -35,18 +40,23 @@ export const getGenericTitle = ({ id, title = id }: RecordedCheck, node = 'a nod
   fillProse(title, { node });
 
 /** The YAML check has already been evaluated, so this only looks up its result in the cluster state. */
-export const buildHealthCheck = (check: RecordedCheck): HealthCheck<unknown> => ({
-  name: check.id,
-  title: getGenericTitle(check),
-  use: check.severity === 'info' ? 'evidence' : 'files',
-  optional: true,
-  ...(check.explains && { explains: check.explains }),
-  check: (state) => toCheckResult(state, check.id),
-});
+export const buildHealthCheck = memoizeByObject(
+  (check: RecordedCheck): HealthCheck<unknown> => ({
+    name: check.id,
+    title: getGenericTitle(check),
+    use: check.severity === 'info' ? 'evidence' : 'files',
+    optional: true,
+    ...(check.explains && { explains: check.explains }),
+    check: (state) => toCheckResult(state, check.id),
+  }),
+);
+
+const toPass = memoizeByObject(({ id }: RecordedCheck): CheckResult => ({ invariant: id, known: true, broken: [] }));
 
 function toCheckResult(state: unknown, invariant: string): CheckResult {
   const recorded = findRecordedCheck(state, invariant);
   if (!recorded) return { invariant, known: false, broken: [], unavailable: true };
+  if (!(recorded.failing ?? recorded.pending ?? recorded.unknown ?? recorded.passedAt)) return toPass(recorded);
   const { severity, risk, explains, passedAt, failing = [], pending = [], unknown = [] } = recorded;
   const broken = failing.map(({ target, message, advice, isOwnAdvice, runbook }) => ({
     target,

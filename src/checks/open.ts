@@ -267,11 +267,12 @@ class CheckMonitor {
       if (this.known.has(check, { target, node })) return false;
       return target === CLUSTER ? context.getFailingTargets().size > 0 : context.getFailingTargets().has(target);
     };
+    const withCover = { isCovered, ...round };
     const results = this.checks.map((check, index) => {
       const mustBeFresh = this.deps.isOnDemand || check.id === cause?.class;
       const reused = mustBeFresh ? null : this.rotation.reuse(check, index, this.last?.results[index]);
       if (reused) return reused;
-      const evaluations = this.evaluator.evaluate(check, { ...round, isCovered });
+      const evaluations = this.evaluator.evaluate(check, withCover);
       this.known.add(check, evaluations);
       const isTrue = evaluations.some(({ verdict }) => verdict === 'failing' || verdict === 'pending');
       const graphed = listCheckGauges(check, evaluations, this.redactor);

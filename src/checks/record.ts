@@ -1,4 +1,5 @@
 import { instant, type Target } from '../domain/ids.js';
+import { memoizeByObject } from '../domain/memoize.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { MASK } from '../domain/text/redact.js';
 import { shortHash } from '../domain/text/short-hash.js';
@@ -114,40 +115,39 @@ export function describeAdvice(
 /** Words a check's title for a list, in which it is about no particular node. */
 export const describeCheck = (check: Check): string => getGenericTitle(recordDefinition(check));
 
-const recordDefinition = ({
-  id,
-  title,
-  severity,
-  scope,
-  roles,
-  risk,
-  explains,
-  blocks,
-  oneTicket,
-  symptom,
-  repair,
-  hasRepair,
-  evidence,
-}: Check): RecordedCheck => ({
-  id,
-  title: removeEvidence(title, evidence),
-  severity,
-  ...(scope === 'cluster' ? { scope } : roles && { roles }),
-  ...(risk && { risk }),
-  ...(explains && { explains }),
-  ...(blocks && { blocks }),
-  ...(oneTicket && { oneTicket }),
-  ...(symptom && { symptom }),
-  ...(repair && { repair }),
-  ...(hasRepair && { hasRepair }),
-});
-
-/** A passing check usually stores only its definition, so most polls can reuse the same object. */
-const definitions = new WeakMap<Check, RecordedCheck>();
+/** A passing check usually stores only its definition, so most polls of all services share one object. */
+const recordDefinition = memoizeByObject(
+  ({
+    id,
+    title,
+    severity,
+    scope,
+    roles,
+    risk,
+    explains,
+    blocks,
+    oneTicket,
+    symptom,
+    repair,
+    hasRepair,
+    evidence,
+  }: Check): RecordedCheck => ({
+    id,
+    title: removeEvidence(title, evidence),
+    severity,
+    ...(scope === 'cluster' ? { scope } : roles && { roles }),
+    ...(risk && { risk }),
+    ...(explains && { explains }),
+    ...(blocks && { blocks }),
+    ...(oneTicket && { oneTicket }),
+    ...(symptom && { symptom }),
+    ...(repair && { repair }),
+    ...(hasRepair && { hasRepair }),
+  }),
+);
 
 export function recordCheck(check: Check, evaluations: readonly Evaluation[], context: RecordContext): RecordedCheck {
-  const definition = definitions.get(check) ?? recordDefinition(check);
-  definitions.set(check, definition);
+  const definition = recordDefinition(check);
   if (evaluations.every(({ verdict }) => verdict === 'passing')) {
     const readAtMs = check.explains && check.scope === 'cluster' ? evaluations[0]?.getReadAtMs() : undefined;
     return readAtMs !== undefined && Number.isFinite(readAtMs)

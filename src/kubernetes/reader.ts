@@ -28,6 +28,7 @@ interface Collection {
   /** The whole list is not requested before this time, because it was refused or is too long to be worth reading. */
   unlistedUntilMs: number;
   listedAtMs?: number;
+  sweptAtMs?: number;
 }
 
 /** From this many different reads of a collection, one list of it serves them all. */
@@ -71,6 +72,8 @@ export function createObjectReader(
     const nowMs = now();
     collections.set(list, collection);
     demand.set(`${id} ${path}`, nowMs);
+    if (Math.abs(nowMs - (collection.sweptAtMs ?? 0)) < sampleMs) return collection;
+    collection.sweptAtMs = nowMs;
     for (const [key, atMs] of demand) if (nowMs - atMs > FORGET_MS) demand.delete(key);
     for (const [key, { atMs }] of responses) if (nowMs - atMs > SLOW_SAMPLES * sampleMs) responses.delete(key);
     return collection;

@@ -22,16 +22,16 @@ export function planSources(set: CheckSet, chosen: readonly Check[]): readonly P
   const requesting = [...used].flatMap((source) => listRequestUses(source, sources, set.checks));
   const checks = new Set([...chosen, ...requesting.flatMap(({ check }) => check ?? [])]);
   const all = [...facts, ...checks].flatMap((check) =>
-    listSourceUses(check).map((use) => ({ ...use, roles: check.roles, check })),
+    listSourceUses(check).map((use) => ({ roles: check.roles, check, ...use })),
   );
   return [...sources.values()].flatMap((source) => {
     const uses = all.filter((use) => use.source === source.name);
     const hasDefaultCheck = requesting.some((use) => use.source === source && !use.check);
     if (uses.length === 0 && !hasDefaultCheck) return [];
-    const polled = uses.filter(({ check }) => isPolled(check));
+    const polled = [...new Set(uses.map(({ check }) => check))].filter(isPolled);
     return {
       source,
-      isPolledOn: (node: SubjectNode | null) => hasDefaultCheck || polled.some((use) => coversNode(use, node)),
+      isPolledOn: (node: SubjectNode | null) => hasDefaultCheck || polled.some((check) => coversNode(check, node)),
       roles:
         !hasDefaultCheck && uses.every(({ roles }) => roles)
           ? [...new Set(uses.flatMap(({ roles = [] }) => roles))]

@@ -55,23 +55,22 @@ export function trackUnknownChecks(
   before: CheckHistories,
   input: UnknownChecksInput,
 ): { readonly histories: CheckHistories; readonly violations: readonly Violation[] } {
-  const histories: Record<string, CheckHistory> = {};
+  const changed: [string, CheckHistory][] = [];
   const violations: Violation[] = [];
-  const results = new Map(input.checks.map((check) => [check.invariant, check]));
-  for (const definition of input.definitions) {
-    const check = results.get(definition.name);
+  for (const [index, definition] of input.definitions.entries()) {
+    const isOwn = (result?: CheckResult) => result?.invariant === definition.name;
+    const check = isOwn(input.checks[index]) ? input.checks[index] : input.checks.find(isOwn);
     if (!check) continue;
     const history = before[definition.name] ?? NO_HISTORY;
     const outage = nextOutage(history, { definition, check }, input);
-    histories[definition.name] = {
-      everKnown: history.everKnown || check.known,
-      everComplete: history.everComplete || isFullyEvaluated(check),
-      outage,
-    };
+    const everKnown = history.everKnown || check.known;
+    const everComplete = history.everComplete || isFullyEvaluated(check);
+    if (everKnown !== history.everKnown || everComplete !== history.everComplete || outage !== history.outage)
+      changed.push([definition.name, { everKnown, everComplete, outage }]);
     if (outage && outage.samples >= getGraceSamples(definition))
       violations.push(toViolation({ definition, check }, outage.since, input));
   }
-  return { histories, violations };
+  return { histories: changed.length === 0 ? before : { ...before, ...Object.fromEntries(changed) }, violations };
 }
 
 interface DefinedCheck {

@@ -1,4 +1,5 @@
 import type { Instant } from '../ids.js';
+import { memoizeByObject } from '../memoize.js';
 import {
   type CheckFailure,
   type CheckResult,
@@ -12,7 +13,7 @@ import {
 export interface WatchState {
   /** Violations that are failing or have not yet passed for long enough to clear, keyed by fingerprint. */
   readonly tracks: Readonly<Record<string, TrackedViolation>>;
-  /** Number of consecutive samples, up to the current one, in which each health check had a result. */
+  /** Number of consecutive samples, up to the current one, in which each health check had a result. It stops at `clearSamples`. */
   readonly knownRuns: Readonly<Record<string, number>>;
   /** For each health check that uses cached observations, the timestamp of the data on which it was last evaluated. */
   readonly toldAt?: Readonly<Record<string, Instant>>;
@@ -56,11 +57,12 @@ export function advanceWatchState(
   const isRepeated = ({ invariant, asOf }: CheckResult) => asOf !== undefined && asOf === state.toldAt?.[invariant];
   const fresh = checks.filter((check) => !isRepeated(check));
   const repeated = new Set(checks.filter(isRepeated).map(({ invariant }) => invariant));
-  const asOfEntries = checks.flatMap(({ invariant, asOf }) => (asOf === undefined ? [] : [[invariant, asOf] as const]));
+  const toldAt: Record<string, Instant> = {};
+  for (const { invariant, asOf } of checks) if (asOf !== undefined) toldAt[invariant] = asOf;
   const next = {
     tracks: nextTracks(state, { checks: fresh, repeated }, sampling),
-    knownRuns: nextKnownRuns(state, { checks: fresh, repeated }),
-    toldAt: Object.fromEntries(asOfEntries),
+    knownRuns: nextKnownRuns(state, { checks: fresh, repeated }, sampling),
+    toldAt,
   };
   return { state: next, findings: buildFindings(next, sampling) };
 }
@@ -102,6 +104,7 @@ function nextTracks(
   { checks, repeated }: SampleResults,
   sampling: SamplingOptions,
 ): Record<string, TrackedViolation> {
+  if (Object.keys(state.tracks).length === 0 && checks.every(({ broken }) => broken.length === 0)) return {};
   const byCheckName = new Map(checks.map((check) => [check.invariant, check]));
   const broken = new Map(checks.flatMap((check) => listFailures(check, sampling.subject)));
   const kept = Object.entries(state.tracks).flatMap(([id, track]): [string, TrackedViolation][] => {
@@ -148,11 +151,22 @@ function recordBadSample(
 
 const recordGoodSample = (track: TrackedViolation): TrackedViolation => ({ ...track, bad: 0, good: track.good + 1 });
 
-function nextKnownRuns({ knownRuns }: WatchState, { checks, repeated }: SampleResults): Record<string, number> {
+const listNames = memoizeByObject((knownRuns: WatchState['knownRuns']) => Object.keys(knownRuns));
+
+/** Most samples change no count, and then return the same object. */
+function nextKnownRuns(
+  { knownRuns }: WatchState,
+  { checks, repeated }: SampleResults,
+  { clearSamples }: SamplingOptions,
+): WatchState['knownRuns'] {
   const getRunCount = (checkName: string) => knownRuns[checkName] ?? 0;
+  const advance = (check: CheckResult) =>
+    isFullyEvaluated(check) ? Math.min(clearSamples, getRunCount(check.invariant) + 1) : 0;
+  const hasSameChecks = listNames(knownRuns).length === checks.length + repeated.size;
+  if (hasSameChecks && checks.every((check) => advance(check) === knownRuns[check.invariant])) return knownRuns;
   return Object.fromEntries([
     ...[...repeated].map((checkName) => [checkName, getRunCount(checkName)]),
-    ...checks.map((check) => [check.invariant, isFullyEvaluated(check) ? getRunCount(check.invariant) + 1 : 0]),
+    ...checks.map((check) => [check.invariant, advance(check)]),
   ]);
 }
 
@@ -163,7 +177,7 @@ function buildFindings({ tracks, knownRuns }: WatchState, { clearSamples }: Samp
   return {
     active: active.map(({ violation }) => violation).sort(bySince),
     suspect: candidate.map(({ violation }) => violation.fingerprint).sort(),
-    judged: Object.keys(knownRuns).filter((name) => (knownRuns[name] ?? 0) >= clearSamples),
+    judged: listNames(knownRuns).filter((name) => (knownRuns[name] ?? 0) >= clearSamples),
   };
 }
 

@@ -1,3 +1,4 @@
+import { memoize } from '../memoize.js';
 import { findInEscapedStrings } from './secrets/escaped.js';
 import { findNamedSecrets } from './secrets/named.js';
 import { isOrdinaryWord, isSecretValue } from './secrets/names.js';
@@ -35,7 +36,9 @@ export function redact(text: string, { known }: { readonly known: readonly strin
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const spans = listUnmasked(
       current,
-      findSecrets(current).concat(values.flatMap((value) => findOccurrences(current, value))),
+      (current.length <= MAX_CACHED_LENGTH ? findInShortText(current) : findSecrets(current)).concat(
+        values.flatMap((value) => findOccurrences(current, value)),
+      ),
     );
     if (spans.length === 0) return { text: current, redactions };
     redactions += spans.length;
@@ -59,6 +62,12 @@ export function listSecretValues(text: string): readonly string[] {
     (value) => value.length >= MIN_SECRET_LENGTH && !value.includes(MASK) && !isOrdinaryWord(value),
   );
 }
+
+/** Every sample and report repeats the same names and messages. A longer text is rarely seen twice. */
+const MAX_CACHED_LENGTH = 200;
+const findInQuoted = memoize((quoted: string) => findSecrets(JSON.parse(quoted)), 2_000);
+/** Quoting copies the text. A slice would keep the whole response that it came from in the cache. */
+const findInShortText = (text: string) => findInQuoted(JSON.stringify(text));
 
 /** How many levels of strings within strings are decoded. */
 const MAX_NESTING = 3;

@@ -90,7 +90,7 @@ export function createPdClient({
     const origin = filterUsableEndpoints(endpoints, present).find(({ name }) => name === node)?.clientUrl;
     if (origin === undefined)
       return { node, outcome: { kind: 'broken', why: `Medic has no direct access to ${node}` } };
-    const httpRequest = { ...question, origin, deadlineMs: Math.max(1, deadlineMs), access: present };
+    const httpRequest = { origin, deadlineMs: Math.max(1, deadlineMs), access: present, ...question };
     return { node, outcome: await sendHttpRequest(httpRequest) };
   }
 
