@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { loadAgent } from '../../src/config/agent.js';
+import { isFileAgent, loadAgent } from '../../src/config/agent.js';
 import { loadModels } from '../../src/config/models.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -8,7 +8,7 @@ import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { hashRulesVersion } from '../../src/reasoner/rules.js';
 import { listOwnSecrets } from '../config/claude.js';
 import { agentsFolder, type ContentFiles, contentFiles } from '../config/content.js';
-import { isFileAgent, rebuildReasonerParts } from '../replay/recorded-subject.js';
+import { rebuildReasonerParts } from '../replay/recorded-subject.js';
 import type { Recording } from '../replay/whatif/recording.js';
 import { createLiveClaude, currentPrompt } from '../worker/claude.js';
 import type { WorkerSettings } from '../worker/settings.js';

@@ -1,4 +1,4 @@
-import { getAgentAnalyzer } from '../../src/agents/tools.js';
+import { isFileAgent } from '../../src/config/agent.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createReportReasoner, REPORT_RULES_VERSION } from '../../src/reasoner/report.js';
@@ -18,8 +18,6 @@ interface RecordedSubject {
   readonly forRules: ServiceDefinition<unknown>;
   readonly forPrompt: Pick<LiveClaudeDeps, 'subject' | 'hosts'>;
 }
-
-export const isFileAgent = (agent: string): boolean => getAgentAnalyzer(agent) !== undefined;
 
 /** The recorded ticket is about either a service or an agent's input files. */
 export async function rebuildReasonerParts(recording: Recording, evidence: Pick<EvidenceStore, 'get' | 'has'>) {

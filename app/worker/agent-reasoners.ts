@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { getAgentAnalyzer } from '../../src/agents/tools.js';
-import { listAgentNames } from '../../src/config/agent.js';
+import { isFileAgent, listAgentNames } from '../../src/config/agent.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createReportReasoner } from '../../src/reasoner/report.js';
 import { agentsFolder } from '../config/content.js';
@@ -14,7 +13,7 @@ export async function openAgentReasoners(
   { reasoner }: Pick<WorkerSettings, 'reasoner'>,
   deps: Deps,
 ): Promise<ReadonlyMap<string, { readonly reasoner: Reasoner }>> {
-  const names = (await listAgentNames(agentsFolder())).filter((name) => getAgentAnalyzer(name) !== undefined);
+  const names = (await listAgentNames(agentsFolder())).filter(isFileAgent);
   if (reasoner.kind !== 'claude') return new Map(names.map((name) => [name, { reasoner: createReportReasoner() }]));
   const { createLiveClaude } = await import('./claude.js');
   const claude = (name: string) =>

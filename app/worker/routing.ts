@@ -5,7 +5,7 @@ import { parsePagerdutyWebhook } from '../../src/agents/events/pagerduty.js';
 import { applyDeployRules, type ParsedEvent } from '../../src/agents/events/parsed-event.js';
 import { interpretFile } from '../../src/agents/events/read-event.js';
 import type { InputFile } from '../../src/agents/input-file.js';
-import { getAgentAnalyzer } from '../../src/agents/tools.js';
+import { isFileAgent } from '../../src/config/agent.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
 import type { Alert, GroupedAlerts } from '../../src/domain/dispatch/alert.js';
@@ -90,8 +90,8 @@ async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<Routin
     return result?.ticket ? result : { because: seen.quiet };
   }
   const { agent: name, because } = routeEvent(seen.event, await deps.agents());
-  if (alert && name !== null && !getAgentAnalyzer(name)) return (await deliverAlert(deps, alert)) ?? { because };
-  const isTaken = name !== null && getAgentAnalyzer(name) !== undefined;
+  if (alert && name !== null && !isFileAgent(name)) return (await deliverAlert(deps, alert)) ?? { because };
+  const isTaken = name !== null && isFileAgent(name);
   const inputFiles = [builds ?? { name: intakeMessage.name, text: intakeMessage.text }];
   const { about, event } = seen;
   return startOnce(deps, { about, title: event.title, material: inputFiles, agent: isTaken ? name : null, because });
@@ -121,7 +121,7 @@ async function closeRouterTickets(deps: Deps, alerts: readonly Alert[]): ReturnT
 export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
   alerts.filter((alert) => {
     const { agent } = routeEvent(alertToEvent(alert), agents);
-    return agent !== null && !getAgentAnalyzer(agent);
+    return agent !== null && !isFileAgent(agent);
   });
 
 interface RoutedMessage extends Pick<AgentRunRequest, 'title' | 'material'> {

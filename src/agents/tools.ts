@@ -1,3 +1,4 @@
+import { type FileAgent, isFileAgent } from '../config/agent.js';
 import type { AgentReport } from '../domain/agents/agent-report.js';
 import { examineRuns } from './ci-health/examine.js';
 import { type Analysis, concludeReport } from './conclude.js';
@@ -9,17 +10,17 @@ import type { InputFile } from './input-file.js';
 /** The part of an agent's analysis that needs no model. It is deterministic and costs nothing to run. */
 export type AgentAnalyzer = (material: readonly InputFile[]) => AgentReport;
 
-const TOOLS: ReadonlyMap<string, (files: readonly InputFile[]) => Analysis> = new Map([
-  ['ci-health', examineRuns],
-  ['cost-monitoring', examineCosts],
-  ['deploy-verification', examineDeploy],
-  ['dependency-triage', examineDependencies],
-]);
+const TOOLS: Readonly<Record<FileAgent, (files: readonly InputFile[]) => Analysis>> = {
+  'ci-health': examineRuns,
+  'cost-monitoring': examineCosts,
+  'deploy-verification': examineDeploy,
+  'dependency-triage': examineDependencies,
+};
 
 /** Returns `undefined` if the agent investigates live services instead of input files. */
 export function getAgentAnalyzer(agent: string): AgentAnalyzer | undefined {
-  const examine = TOOLS.get(agent);
-  if (!examine) return undefined;
+  if (!isFileAgent(agent)) return undefined;
+  const examine = TOOLS[agent];
   return (material) => {
     const analysis = examine(material.filter((file) => describeUnusable(file) === null));
     const unusable = material.flatMap((file) => describeUnusable(file) ?? []);

@@ -110,3 +110,9 @@ const buildFrontMatterSchema = (name: string) =>
     path: ['name'],
     error: `must be \`${name}\` to match the file name`,
   });
+
+const FILE_AGENTS = ['ci-health', 'cost-monitoring', 'deploy-verification', 'dependency-triage'] as const;
+export type FileAgent = (typeof FILE_AGENTS)[number];
+
+/** Checks whether an agent analyses input files rather than live services. */
+export const isFileAgent = (agent: string): agent is FileAgent => FILE_AGENTS.some((name) => name === agent);

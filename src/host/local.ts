@@ -1,4 +1,5 @@
-import { execa } from 'execa';
+import { type ChildProcess as Child, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { HeadTail } from './head-tail.js';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
 import { buildCommandLine } from './read/confine.js';
@@ -54,20 +55,21 @@ const ESCAPE_TIMEOUT_MS = 500;
 /** Runs commands on this machine, each in its own process group and with a minimal, fixed environment. */
 export function createLocalHost(options: LocalHostOptions): Host {
   const { name, path, env, cwd = '/', clock = () => performance.now() } = options;
-  const start = ({ input, ...request }: ShellRequest) =>
-    execa('bash', ['--noprofile', '--norc', '-c', buildCommandLine(request, 'own')], {
+  const start = ({ input, ...request }: ShellRequest) => {
+    const child = spawn('bash', ['--noprofile', '--norc', '-c', buildCommandLine(request, 'own')], {
       env: { LANG: 'C.UTF-8', ...env, PATH: path },
-      extendEnv: false,
       cwd,
       detached: true,
-      ...(input === undefined ? { stdin: 'ignore' } : { input }),
-      buffer: false,
-      reject: false,
+      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     });
+    // A command may exit without reading its input. Its exit code says how it went.
+    for (const stream of [child.stdin, child.stdout, child.stderr]) stream?.on('error', () => undefined);
+    child.stdin?.end(input);
+    return child;
+  };
   return { name, run: (request, signal) => run({ ...DEFAULTS, ...request }, { start, clock, signal }) };
 }
 
-type Child = ReturnType<typeof execa>;
 type Request = ShellRequest & typeof DEFAULTS;
 
 interface RunDeps {
@@ -80,17 +82,17 @@ async function run(request: Request, { start, clock, signal }: RunDeps): Promise
   if (signal?.aborted)
     return { ...EMPTY_OUTCOME, canceled: true, failure: 'the command was canceled before it started' };
   const began = clock();
-  const child = start(request);
-  const { pid } = child;
-  if (pid === undefined) return { ...EMPTY_OUTCOME, failure: await getSpawnError(child) };
+  let child: Child;
+  try {
+    child = start(request);
+    // Node throws some errors, such as a command that is too long, and emits the others.
+    if (child.pid === undefined) await once(child, 'spawn');
+  } catch (error) {
+    return { ...EMPTY_OUTCOME, failure: (error as Error).message };
+  }
   const output = new HeadTail(request);
-  const flags = await supervise({ child, group: new ProcessGroup(pid), request, output, signal });
+  const flags = await supervise({ child, group: new ProcessGroup(child.pid as number), request, output, signal });
   return { ...EMPTY_OUTCOME, ...flags, ...output.read(), durationMs: Math.round(clock() - began) };
-}
-
-async function getSpawnError(child: Child): Promise<string> {
-  const result = await child;
-  return String('originalMessage' in result ? result.originalMessage : 'the command could not be started');
 }
 
 interface SuperviseOptions {
@@ -104,9 +106,8 @@ interface SuperviseOptions {
 type Flags = Pick<CommandOutcome, 'exitCode' | 'signal' | 'timedOut' | 'canceled' | 'leftover' | 'escaped'>;
 
 /**
- * Supervises a child process. It uses its own timers, because execa's timeout waits for pipes that a grandchild may
- * keep open. A timeout or cancellation terminates the whole process group. Leftover processes are killed once the
- * output goes quiet after the exit. The wait for the streams is bounded.
+ * Supervises a child process. A timeout or cancellation terminates the whole process group. Leftover processes are
+ * killed once the output goes quiet after the exit. The wait for the streams is bounded.
  */
 async function supervise({ child, group, request, output, signal }: SuperviseOptions): Promise<Flags> {
   const ended = { timedOut: false, canceled: false };

@@ -1,4 +1,3 @@
-import { execa } from 'execa';
 import { toOneLine } from '../domain/text/plain-text.js';
 
 const GIT_TIMEOUT_MS = 3_000;
@@ -12,6 +11,7 @@ export async function findLastSettingChange(folder: string, setting: string): Pr
   const key = setting.split('.').at(-1) ?? setting;
   const paths = [':/', ':(exclude,top)*.md'];
   const gitArgs = ['log', '-1', '--format=%an on %as: %s', `-S${key}`, '--', ...paths];
+  const { execa } = await import('execa');
   const { exitCode, stdout } = await execa('git', gitArgs, {
     cwd: folder,
     reject: false,

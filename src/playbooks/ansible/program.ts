@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, symlink } from 'node:fs/promises';
 import { basename, delimiter, dirname, join } from 'node:path';
-import { execa } from 'execa';
 import { MedicError } from '../../domain/errors.js';
 
 /** Installed if Ansible is missing. It needs Python 3.11+ on Medic's machine and 3.8+ on the target hosts. */
@@ -25,6 +24,7 @@ export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansi
   const searchDirs = [...path.split(delimiter).filter((directory) => directory !== ''), join(folder, 'bin')];
   for (const bin of searchDirs) {
     if (!existsSync(join(bin, 'ansible-playbook'))) continue;
+    const { execa } = await import('execa');
     const { stdout, exitCode, timedOut } = await execa(join(bin, 'ansible-playbook'), ['--version'], {
       reject: false,
       timeout: VERSION_TIMEOUT_MS,
@@ -64,6 +64,7 @@ async function installAnsible(folder: string): Promise<string | null> {
     [join(folder, 'bin', 'pip'), 'install', '--quiet', ANSIBLE_CORE],
   ] as const;
   for (const [program, ...args] of steps) {
+    const { execa } = await import('execa');
     const { exitCode, all, shortMessage } = await execa(program, args, execOptions);
     if (exitCode !== 0) return all?.trim().split('\n').at(-1) || shortMessage || `${program} failed`;
   }
