@@ -71,6 +71,7 @@ sources:
       files=$(grep -RhoP '^[^#]*\bssl_certificate\s+"?\K/[^;"]+' {{pack.configDir}} --exclude='snakeoil.conf' 2>/dev/null | sort -u | head -n 50)
       if [ -z "$files" ]; then exit 0; fi
       for port in {{port}} 443; do
+        if [ "$port" != 443 ] && [ {{pack.scheme}} = http ]; then continue; fi
         served=$(timeout 5 openssl s_client -connect "{{hostname}}:$port" </dev/null 2>/dev/null |
           openssl x509 -noout -subject -fingerprint 2>/dev/null) && break
       done

@@ -6,7 +6,7 @@ import { toOneLine } from '../domain/text/plain-text.js';
 import { startTimeout } from '../host/responsive-clock.js';
 import type { HttpResult } from '../subject/observer.js';
 import type { Env } from '../util/env.js';
-import { joinUrl, REQUEST_TIMEOUT_MS, readBody, type WebRequest } from '../util/http-request.js';
+import { joinUrl, REQUEST_TIMEOUT_MS, readBody, USER_AGENT, type WebRequest } from '../util/http-request.js';
 
 /** Maximum response size. A larger response means that the query was too broad to be useful. */
 const MAX_RESPONSE_BYTES = 1024 * 1024;
@@ -27,7 +27,7 @@ export async function requestWebTool(
     agent = await createAgent(tool, env);
     const tenant = tool.tenant && { 'x-scope-orgid': tool.tenant };
     const answer = await fetch(joinUrl(tool.url, path), {
-      headers: { ...(await buildAuthHeaders(tool, env)), ...tenant, ...headers },
+      headers: { ...USER_AGENT, ...(await buildAuthHeaders(tool, env)), ...tenant, ...headers },
       dispatcher: agent,
       // Do not follow redirects, which may lead to a login page or to a different server.
       redirect: 'manual',

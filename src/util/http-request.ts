@@ -1,6 +1,9 @@
 /** Request timeout, the same as for a query on a host. */
 export const REQUEST_TIMEOUT_MS = 10_000;
 
+/** Lets a server's owner recognise Medic's requests, and leave them out of its access log. */
+export const USER_AGENT = { 'user-agent': 'medic' };
+
 export interface WebRequest {
   /** Path and query string, relative to the tool's URL. */
   readonly path: string;

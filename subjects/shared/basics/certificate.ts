@@ -19,6 +19,9 @@ export type KnownTls = RequestVariant['tlsConfig'] | false;
 /** Ports that are assigned to protocols over TLS. */
 const TLS_PORTS = ['443', '465', '636', '853', '993', '995', '5671', '6443', '8443', '8883', '9443'];
 
+/** Ports whose protocols start in plain text, even if the server has a certificate. */
+const PLAIN_PORTS = ['21', '22', '25', '80', '110', '143', '389', '587', '3306'];
+
 /** Protocols that switch to TLS on request, by port. This is the SSLRequest message, to which `S` means yes. */
 const UPGRADES: Readonly<Record<string, { readonly request: Uint8Array; readonly consent: string }>> = {
   5432: { request: Buffer.from('0000000804d2162f', 'hex'), consent: 'S' },
@@ -31,15 +34,16 @@ const NO_TLS = unavailable('nothing shows that the node serves TLS');
  * only if something says that the port uses TLS. If that is wrong, it is not sent again until the process restarts.
  */
 export function createCertificateReader({ open, sources, env, now }: CodedReaderDeps, known?: KnownTls): CodedReader {
-  const declared = sources
-    .flatMap(({ variants }) => variants.filter(isRequest))
-    .find(({ template }) => /^https:\/\/\{\{\s*address\s*\}\}/i.test(template));
+  const requests = sources.flatMap(({ variants }) => variants.filter(isRequest));
+  const isPlain = requests.some(({ template }) => /^http:\/\/\{\{\s*address\s*\}\}/i.test(template));
+  const declared = requests.find(({ template }) => /^https:\/\/\{\{\s*address\s*\}\}/i.test(template));
   const settings = known || declared?.tlsConfig || {};
   const plainRuns = new Map<Target, string | undefined>();
   const serving = new Set<Target>();
 
   async function mayServeTls(node: NodeDescription, port: string, signal: AbortSignal): Promise<boolean | null> {
     if (known || declared || serving.has(node.name) || TLS_PORTS.includes(port) || port in UPGRADES) return true;
+    if (isPlain || PLAIN_PORTS.includes(port)) return false;
     const host = open.hosts.get(node.host);
     if (!host) return null;
     const request = { timeoutMs: HOST_QUERY_TIMEOUT_MS, maxBytes: 0, canShareConnection: true };

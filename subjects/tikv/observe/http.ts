@@ -13,6 +13,7 @@ import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow, startTimeout } from '../../../src/host/responsive-clock.js';
+import { USER_AGENT } from '../../../src/util/http-request.js';
 
 /** Certificates and keys are PEM text. By default, the system CAs are trusted and no credentials are sent. */
 export interface HttpAccess {
@@ -172,6 +173,7 @@ function isSecureOrigin(origin: string): boolean {
 function buildHeaders({ origin, body, access }: HttpRequest): OutgoingHttpHeaders {
   const isSent = access?.token !== undefined && isSecureOrigin(origin);
   return {
+    ...USER_AGENT,
     ...(isSent && { authorization: `Bearer ${access.token}` }),
     ...(body === undefined ? { 'accept-encoding': 'gzip' } : { 'content-type': 'application/json' }),
   };
