@@ -80,7 +80,11 @@ function answer(command: string, host: number): string {
   if (command.includes('read_node; echo end')) return RESOURCES;
   if (command.includes('state connected')) return describeSockets(host);
   if (command.includes('read_startup')) return describeSnapshot(unit, !/\npart=\W*node/.test(command));
-  return command.includes('TZ=UTC systemctl show') ? describeUnit(unit) : '';
+  return command.includes('TZ=UTC systemctl show')
+    ? UNITS.filter((one) => command.includes(one))
+        .map(describeUnit)
+        .join('\n')
+    : '';
 }
 
 function describeSockets(host: number): string {

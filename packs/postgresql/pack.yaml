@@ -13,10 +13,12 @@ params:
   psql: psql --cluster {{pack.version}}/{{pack.cluster}} -d postgres
 snippets:
   # Sets $log, or exits. With `logging_collector`, the file's name changes, and often only the server's user may read it.
+  # A running server without a logger process has no such file, which spares the journal a use of sudo.
   readLog: |
     log=$({ cd {{pack.dataDir}} && tail -n 60 -- "$(sed -n 's/^stderr //p' current_logfiles)"; } 2>/dev/null ||
+      { [ "$(ps -o args= -C postgres 2>/dev/null | sed -nE 's#^postgres: {{pack.clusterName}}: (logger|checkpointer) *$#\1#p')" != checkpointer ] &&
       sudo -n bash -c 'cd {{pack.dataDir}} && file=$(sed -n "s/^stderr //p" current_logfiles) &&
-        runuser -u postgres -- tail -n 60 -- "$file"' 2>/dev/null ||
+        runuser -u postgres -- tail -n 60 -- "$file"' 2>/dev/null; } ||
       tail -n 60 {{pack.logFile}}) || exit 1
     if echo "$log" | tail -n 1 | grep 'Future log output will'; then exit 1; fi
   countClients: |

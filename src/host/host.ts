@@ -1,4 +1,5 @@
 import type { ServiceManager } from '../domain/changes/prepared.js';
+import type { OwnLogin } from './own-traces.js';
 import type { HostSettings } from './settings.js';
 
 /** A place where commands run. Every transport implements this interface: local, dry-run, recorded, Docker and SSH. */
@@ -12,6 +13,8 @@ export interface Host {
   readonly unshared?: Host;
   /** How Medic edits files and manages services on the host. If omitted, it uses systemd and no `sudo`. */
   readonly control?: HostControl;
+  /** The shared SSH connections that this process has opened, oldest first. */
+  readonly listOwnLogins?: () => readonly OwnLogin[];
   /**
    * Runs one command line with `bash --noprofile --norc -c`, exactly as the policy parsed it. Never throws because of
    * the command: exit codes, signals, timeouts and a missing bash are all reported in the outcome.
@@ -46,6 +49,8 @@ export interface ShellRequest {
   readonly sinkBytes?: number;
   /** Lets the command use Medic's shared SSH connection to the host. Set it only for queries. */
   readonly canShareConnection?: boolean;
+  /** Marks a scheduled read, which may wait a moment for the shell that the shared connection keeps open. */
+  readonly isPeriodic?: boolean;
   /**
    * Runs the command without the power to change the host. `sudo` says whether Medic may use sudo to set that up. Only
    * `runRead` sets this. `guard` defines the shell function `within_level`, which must accept each use of sudo.

@@ -10,6 +10,8 @@ export interface PollRequest {
   readonly timeoutMs: number;
   readonly nowMs: number;
   readonly signal?: AbortSignal;
+  /** Finds a list of names in the command. Polls that differ only in it run once with all names, and share the output. */
+  readonly operands?: RegExp;
 }
 
 export interface PollResult extends CollectedOutput {
@@ -20,7 +22,7 @@ export interface PollResult extends CollectedOutput {
 /** Builds the command for a read at the given time. */
 type BuildCommand = (atMs: number) => string;
 
-interface Poll {
+interface Poll extends Pick<PollRequest, 'operands'> {
   readonly build: BuildCommand;
   readonly intervalMs: number;
   readonly askedAtMs: number;
@@ -42,11 +44,13 @@ const BATCH_LIMITS = { commands: 12, charsEach: 4_000 };
 export function createPollGroup(preamble?: string) {
   const getPolls = keepPerLogin(() => new Map<object, Poll>());
 
-  async function run(host: Host, commands: readonly string[], { timeoutMs, nowMs: atMs, signal }: PollRequest) {
+  async function run(host: Host, commands: readonly string[], poll: PollRequest) {
+    const { timeoutMs, nowMs: atMs, signal } = poll;
     const mark = randomUUID();
     const frame = (one: string) => `${preamble ? one : `(eval ${quote(one)})`}\nprintf '\\n${mark} %s\\n' $?`;
     const command = [preamble ?? [], commands.length > 1 ? commands.map(frame) : commands].flat().join('\n');
-    const request = { command, timeoutMs, maxBytes: MAX_BYTES * commands.length, canShareConnection: true };
+    const isPeriodic = poll.intervalMs !== undefined;
+    const request = { command, timeoutMs, maxBytes: MAX_BYTES * commands.length, canShareConnection: true, isPeriodic };
     const whole = await runAndCollect(host, request, signal);
     const parts = whole.output.split(new RegExp(`\n${mark} (\\d+)\n`));
     const [own = { ...whole, atMs }, ...others] = Array.from({ length: (parts.length - 1) / 2 }, (_, at) => ({
@@ -70,18 +74,38 @@ export function createPollGroup(preamble?: string) {
       const joining = [...polls.values()]
         .filter((other) => isDueSoon(other, nowMs, intervalMs))
         .slice(0, BATCH_LIMITS.commands - 1);
-      const batch = run(host, [command, ...joining.map((other) => other.build(nowMs))], request);
+      const asked = [{ ...before, command }, ...joining.map((other) => ({ ...other, command: other.build(nowMs) }))];
+      const merged = mergeCommands(asked);
+      const distinct = [...new Set(merged)];
+      const batch = run(host, distinct, request).then(({ own, others }) =>
+        merged.map((one, at) => {
+          const answer = [own, ...others][distinct.indexOf(one)];
+          // A program may stop at a name that it rejects, so each poll then asks for itself.
+          return one !== asked[at]?.command && answer?.outcome.exitCode ? undefined : answer;
+        }),
+      );
       for (const [at, other] of joining.entries()) {
         other.readAtMs = nowMs;
-        other.ahead = { command: other.build(nowMs), result: batch.then(({ others }) => others[at]) };
+        other.ahead = { command: other.build(nowMs), result: batch.then((answers) => answers[at + 1]) };
       }
-      result = (await batch).own;
+      result = (await batch)[0] ?? (await run(host, [command], request)).own;
     }
+    const operands = result.outcome.exitCode === 0 ? request.operands : undefined;
     // A command that hangs stays out of the others' batches until it has finished in its own.
     if (explainMissingExitCode(result.outcome) === null && command.length <= BATCH_LIMITS.charsEach)
-      polls.set(owner, { build, intervalMs, askedAtMs: nowMs, readAtMs: result.atMs });
+      polls.set(owner, { build, operands, intervalMs, askedAtMs: nowMs, readAtMs: result.atMs });
     return result;
   };
+}
+
+/** Returns the command that answers each poll. */
+function mergeCommands(polls: readonly { readonly command: string; readonly operands?: RegExp }[]): string[] {
+  return polls.map(({ command, operands }) => {
+    if (!operands) return command;
+    const form = command.replace(operands, '');
+    const alike = polls.filter((other) => other.operands && other.command.replace(operands, '') === form);
+    return command.replace(operands, () => alike.map((other) => operands.exec(other.command)?.[0]).join(' '));
+  });
 }
 
 /** A poll that its owner no longer asks for is never due, as when another worker has taken over the service. */

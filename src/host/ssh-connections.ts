@@ -1,11 +1,14 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { quote } from '../util/quote.js';
-import type { CommandOutcome, ShellRequest } from './host.js';
+import type { CommandOutcome, Host, ShellRequest } from './host.js';
 import type { Link } from './link.js';
+import type { OwnLogin } from './own-traces.js';
+import { PollShell } from './poll-shell.js';
 import { LOGIN_SHELL } from './supervised.js';
 
 /** How long a connection accepts new commands. This also limits how long a revoked key keeps working. */
@@ -24,6 +27,10 @@ const MAX_SESSIONS = 6;
  */
 const SHARING_WAIT_MS = 3_000;
 const POLL_MS = 20;
+/** After this long, or behind a script that has run this long, a periodic read opens a session of its own. */
+const SHELL_WAIT_MS = 1_000;
+/** About a day's connections. */
+const MAX_OWN_LOGINS = 300;
 
 const MASTER_OPTIONS = '-o ControlMaster=yes -o ControlPersist=no -o ClearAllForwardings=yes';
 
@@ -37,11 +44,11 @@ interface Login {
   readonly env: Readonly<Record<string, string>>;
 }
 
-interface Command extends Pick<ShellRequest, 'canShareConnection' | 'timeoutMs'> {
+interface Command extends Pick<ShellRequest, 'canShareConnection' | 'isPeriodic' | 'timeoutMs'> {
   /** Commands with the same value enter the host in the same way, so if one cannot start, neither can the others. */
   readonly entry: string;
   readonly signal?: AbortSignal;
-  run(sshOptions: string, onStart?: () => void): Promise<CommandOutcome>;
+  run(sshOptions: string, onStart?: () => void, through?: Host): Promise<CommandOutcome>;
 }
 
 /**
@@ -50,6 +57,7 @@ interface Command extends Pick<ShellRequest, 'canShareConnection' | 'timeoutMs'>
  */
 class Master {
   readonly socket: string;
+  readonly shell: PollShell;
   readonly #endMark: string;
   sessions = 0;
   /** Set if the connection worked until it expired, so that the next one needs no trial login. */
@@ -57,7 +65,7 @@ class Master {
   #wasOpen = false;
   #isExpired = false;
 
-  constructor({ buildLogin, env }: Login) {
+  constructor({ buildLogin, env }: Login, onLogin: (login: OwnLogin) => void) {
     const dir = mkdtempSync(join(tmpdir(), 'medic-ssh-'));
     this.socket = join(dir, 's');
     this.#endMark = join(dir, 'ended');
@@ -65,18 +73,21 @@ class Master {
     const master = `${buildLogin(`${MASTER_OPTIONS} -S ${quote(this.socket)}`)} ${LOGIN_SHELL.enter}`;
     // Keep the socket's directory until Medic closes standard input, which ends `cat`, even if ssh exits early. If the
     // directory were removed sooner, another user could recreate it and put their own socket in it.
-    const script = `cat | { ${hasOwnSharing} || ${master}; : > ${quote(this.#endMark)}; }; rm -r -- ${quote(dir)}`;
+    // Standard output ends with the connection.
+    const connect = `${hasOwnSharing} || ${master}; : > ${quote(this.#endMark)}; exec cat > /dev/null`;
+    const script = `cat <&0 | { ${connect}; } & exec > /dev/null; wait; rm -r -- ${quote(dir)}`;
     const child = spawn('bash', ['--noprofile', '--norc', '-c', script], {
       env,
       cwd: '/',
       detached: true,
-      stdio: ['pipe', 'ignore', 'ignore'],
+      stdio: ['pipe', 'pipe', 'ignore'],
     });
     child.on('error', () => undefined).unref();
+    this.shell = new PollShell(child.stdin, (child.stdout as Socket).unref(), onLogin);
     const expire = () => {
       this.isRenewable = this.getState() === 'open';
       this.#isExpired = true;
-      child.stdin?.destroy();
+      child.stdin.end();
     };
     setTimeout(() => {
       if (this.getState() === 'open') setTimeout(expire, LIFETIME_MS - RETRY_MS).unref();
@@ -99,6 +110,7 @@ const loginsByServer = new Map<string, Set<Command>>();
 
 /** Decides when each command of one user on one host starts, and on which connection. */
 class Connections {
+  ownLogins: readonly OwnLogin[] = [];
   readonly #login: Login;
   readonly #logins: Set<Command>;
   #master: Master | null = null;
@@ -116,7 +128,8 @@ class Connections {
     if (canShareConnection && this.#master?.isRenewable) this.#openMaster();
     for (let waitedMs = 0; waitedMs < timeoutMs && !signal?.aborted; waitedMs += POLL_MS) {
       const master = canShareConnection ? this.#master : null;
-      if (master?.getState() === 'open' && master.sessions < MAX_SESSIONS) return runInSession(master, command);
+      const running = master?.getState() === 'open' && this.#share(master, command, waitedMs);
+      if (running) return running;
       // Hosts ban a client for repeated failures, so one failed login answers all the queries that waited for it.
       if (canShareConnection && this.#refusal !== earlier && this.#refusal?.entry === entry)
         return this.#refusal.outcome;
@@ -124,6 +137,25 @@ class Connections {
       await pause(POLL_MS);
     }
     return this.#logIn(command);
+  }
+
+  /** Starts a command on the shared connection, or returns `null` if it has to wait. */
+  #share(master: Master, command: Command, waitedMs: number): Promise<CommandOutcome> | null {
+    const { shell, sessions } = master;
+    if (command.isPeriodic && shell.isIdle) return this.#runInShell(shell, command);
+    const maxWaitMs = command.isPeriodic ? Math.min(SHELL_WAIT_MS, command.timeoutMs / 2) : 0;
+    if (Math.max(waitedMs, shell.busyMs) < maxWaitMs) return null;
+    return sessions < MAX_SESSIONS ? runInSession(master, command) : null;
+  }
+
+  /** If the connection turns out to be lost, the command takes the usual way, which also finds out why. */
+  async #runInShell(shell: PollShell, command: Command): Promise<CommandOutcome> {
+    let hasStarted = false;
+    const onStart = () => {
+      hasStarted = true;
+    };
+    const outcome = await command.run('', onStart, shell);
+    return hasStarted || outcome.timedOut || outcome.canceled ? outcome : this.run({ ...command, isPeriodic: false });
   }
 
   #expectsSession({ entry }: Command, waitedMs: number): boolean {
@@ -151,7 +183,9 @@ class Connections {
   #openMaster(): void {
     if (this.#master && this.#master.getState() !== 'closed') return;
     try {
-      this.#master = new Master(this.#login);
+      this.#master = new Master(this.#login, (login) => {
+        this.ownLogins = [...this.ownLogins, login].slice(-MAX_OWN_LOGINS);
+      });
     } catch {
       // Without a writable temporary directory, each command logs in separately.
     }
@@ -171,7 +205,7 @@ async function runInSession(master: Master, command: Command): Promise<CommandOu
 const connectionsByLogin = new Map<string, Connections>();
 
 /** All the services in this process that log in to a host in the same way get the same connections. */
-export function getConnections(login: Login): Pick<Connections, 'run'> {
+export function getConnections(login: Login): Pick<Connections, 'run' | 'ownLogins'> {
   const key = JSON.stringify([login.buildLogin('', 1), login.env]);
   const connections = connectionsByLogin.get(key) ?? new Connections(login);
   connectionsByLogin.set(key, connections);

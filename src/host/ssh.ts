@@ -45,14 +45,14 @@ export function createSshHost({
   // Compression spans a connection, so the scripts that wrap every command cost few bytes after the first.
   const buildLogin = (options: string, patience = link.patience) =>
     `ssh ${formatOptions(patience)} -o Compression=yes ${options}${formatLoginOptions(login, patience)} -- ${quote(address)}`;
-  const create = (options: string, onStart?: () => void) =>
+  const create = (options: string, onStart?: () => void, through = from) =>
     createSupervisedHost({
       name,
       journalDir: JOURNAL_DIR,
       isRemote: true,
       ...shell,
       enter: `${buildLogin(options)} ${shell.enter}`,
-      from,
+      from: through,
       link,
       onStart,
       explain: (output) => explainSshFailure(name, output),
@@ -63,9 +63,18 @@ export function createSshHost({
   return {
     ...plain,
     unshared: { ...plain, run: (request, signal) => create('-o ControlPath=none').run(request, signal) },
+    listOwnLogins: connections && (() => connections.ownLogins),
     run(request, signal) {
       if (!connections) return create('').run(request, signal);
-      return connections.run({ ...request, entry, signal, run: (...route) => create(...route).run(request, signal) });
+      // A container is entered anew for each command, because it may have been replaced.
+      const isPeriodic = request.isPeriodic && shell === LOGIN_SHELL && request.input === undefined;
+      return connections.run({
+        ...request,
+        isPeriodic,
+        entry,
+        signal,
+        run: (...route) => create(...route).run(request, signal),
+      });
     },
   };
 }

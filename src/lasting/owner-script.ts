@@ -1,4 +1,5 @@
 import { bash } from '../drift/snapshot/script/bash.js';
+import { READ_AS_ROOT } from '../host/own-traces.js';
 import { quote } from '../util/quote.js';
 
 export const OWNER_TIMEOUT_MS = 6_000;
@@ -9,7 +10,7 @@ const MAX_JOB_BYTES = 16_384;
 export function buildOwnerCommand(paths: readonly string[], sudo: boolean): string {
   const script = `paths=(${paths.map(quote).join(' ')})\n${FUNCTIONS}\nmain < /dev/null 2> /dev/null`;
   // Standard input keeps the script out of sudo's log.
-  const asRoot = `printf %s "$script" | sudo -n bash`;
+  const asRoot = `printf %s "$script" | ${READ_AS_ROOT}`;
   return sudo
     ? `script=${quote(script)}\nif sudo -n -l bash > /dev/null 2>&1; then ${asRoot}; else eval "$script"; fi`
     : script;

@@ -31,7 +31,7 @@ export interface RestartWatchDeps extends RestartCheckDeps {
 }
 
 const MAX_CONCURRENT_NODES = 6;
-const STAT_LIMITS = { timeoutMs: 8_000, maxBytes: 32 * 1024, canShareConnection: true };
+const STAT_LIMITS = { timeoutMs: 8_000, maxBytes: 32 * 1024, canShareConnection: true, isPeriodic: true };
 
 /** Notices when a startup file changes under a running node, and asks the service's validator about it. */
 export class RestartWatch {

@@ -46,6 +46,8 @@ export interface ReadRequest {
   readonly needs: SourceNeeds;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  /** For a scheduled read, the time since the previous one. */
+  readonly intervalMs?: number;
   /** Set if a reader, not a check, gets the rows of a statement. Further rows are then left out instead of failing it. */
   readonly maxShownRows?: number;
 }
@@ -150,7 +152,13 @@ async function runCommand(
   const host = known ?? pod?.value;
   if (!host) return unavailable(`Medic has no access to the host ${name}`);
   const maxBytes = getMaxBytes(variant);
-  const shellRequest = { command, timeoutMs, maxBytes, canShareConnection: true };
+  const shellRequest = {
+    command,
+    timeoutMs,
+    maxBytes,
+    canShareConnection: true,
+    isPeriodic: request.intervalMs !== undefined,
+  };
   const { outcome, output: body } = await runAndCollect(host, shellRequest, signal);
   if (outcome.failure !== null) return inconclusive(`Medic cannot run commands on ${name}: ${outcome.failure}`);
   const failure = explainMissingExitCode(outcome);

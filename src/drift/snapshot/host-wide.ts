@@ -27,12 +27,12 @@ export async function readNodeAndHost(
   const latest = getReadings(host).get(node.sudo);
   const shared = latest && latest.atMs > hostFactsAfterMs && (await latest.records);
   if (shared) {
-    const own = await runScript(node, { ...options, part: 'node' }, deps);
+    const own = await runScript(node, { ...options, part: 'node', isPeriodic: true }, deps);
     own.records.copyOutputs(shared, HOST_WIDE);
     return own;
   }
   const atMs = deps.now();
-  const reading = runScript(node, options, deps);
+  const reading = runScript(node, { ...options, isPeriodic: true }, deps);
   getReadings(host).set(node.sudo, { atMs, records: reading.then(selectHostWide, () => null) });
   return reading;
 }

@@ -23,6 +23,7 @@ export interface RunOptions extends ScriptOptions {
    * - `full`: if it runs out of time now, it is also asked again, because the caller cannot use part of an answer.
    */
   readonly patience?: 'none' | 'full';
+  readonly isPeriodic?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -49,6 +50,7 @@ export async function runScript(
     timeoutMs: (SCRIPT_SECONDS + 1) * factor * 1000,
     maxBytes: MAX_OUTPUT_BYTES,
     canShareConnection: true,
+    isPeriodic: options.isPeriodic,
   };
   const result = host && (await runAndCollect(host, request, signal));
   const [records, toMs] = [new Records(result?.output ?? ''), deps.now()];

@@ -9,7 +9,7 @@ find_dirs() {
   if [ $runner != container ]; then
     [ -z "$base" ] || found+=(/var/{lib,log}/{"$base","#{base%-*}"})
     found+=(/var/log)
-    while IFS= read -r word; do found+=("#{word#-*=}"); done < <(list_arguments)
+    while IFS= read -r word; do found+=("#{word#-*=}"); done < <(echo "$arguments")
   fi
   for word in "#{found[@]}"; do
     case $word/ in // | /proc/* | /sys/* | /dev/* | /run/* | /var/run/* | /etc/* | /usr/share/*) continue ;; /?*) ;; *) continue ;; esac
@@ -60,6 +60,8 @@ find_mounts() {
     [ $one = "$pid" ] || pids+=($one)
     [ -e /proc/$one/root ] || is_denied=1
   done
+  # Ask outside the subshell, so that the other nodes can use the answer.
+  [ -z "$is_denied" ] || has_root_shell
   while read -r key value; do
     echo "$key $value"
     case $key in mount) mounts+=("$value") ;; dir) dirs+=("$value") ;; esac
@@ -77,7 +79,7 @@ find_visible() {
 }
 
 find_data_mount() {
-  [[ $runner$side != containerSource && $(list_arguments) =~ --data-dir[=[:space:]](/[^[:space:]]*) ]] || return
+  [[ $runner$side != containerSource && $arguments =~ --data-dir[=[:space:]](/[^[:space:]]*) ]] || return
   local directory=#{BASH_REMATCH[1]}
   find_visible && timeout 1 df -PTk -- "$directory" | sed 's/^/data /'
 }
@@ -91,7 +93,13 @@ measure_mount() {
 
 measure_with_rights() { measure_mount "$1" || [ $? = 124 ] || as_root measure_mount "$1"; }
 
+# Only GNU's df reports the space and the inodes in one run.
 measure_dirs() {
+  local type size used free inodes taken left point rows=0
+  while read -r type size used free inodes taken left point; do
+    ((rows++)) && printf '%s\n' "space $type $size $used $free 0% $point" "inodes $type $inodes $taken $left 0% $point"
+  done < <(exec timeout 3 df -k --output=fstype,size,used,avail,itotal,iused,iavail,target -- "$@")
+  ((rows > 0)) || df --output=size /proc > /dev/null && return
   timeout 3 df -PTk -- "$@" | sed 's/^/space /'
   timeout 3 df -PTi -- "$@" | sed 's/^/inodes /'
 }

@@ -27,7 +27,7 @@ export type ListChecked = (
   onHost: readonly NodeDescription[],
 ) => readonly (Resource | 'dataDisk')[];
 
-interface History extends Pick<Usage, 'pid' | 'dirs' | 'mounts' | 'isUnlisted' | 'dataMount'> {
+interface History extends Pick<Usage, 'pid' | 'run' | 'dirs' | 'mounts' | 'isUnlisted' | 'dataMount'> {
   /** When to search for the directories and open files again. */
   readonly searchAtMs: number;
   readonly points: Map<string, readonly Point[]>;
@@ -58,8 +58,8 @@ export function createResourceReader({ open, now }: CodedReaderDeps, listChecked
   async function readHost(host: Host, nodes: readonly NodeDescription[], request: PollRequest) {
     const ask = (atMs: number) =>
       nodes.map((node) => {
-        const { dirs = [], mounts = [], searchAtMs = 0 } = histories.get(node.name) ?? {};
-        return { node, dirs, mounts, searches: atMs >= searchAtMs };
+        const { dirs = [], mounts = [], run = '', searchAtMs = 0 } = histories.get(node.name) ?? {};
+        return { node, dirs, mounts, run, searches: atMs >= searchAtMs };
       });
     const { outcome, output, atMs } = await pollResources(host, (atMs) => buildResourceCalls(ask(atMs)), request);
     if (outcome.failure !== null) {
@@ -172,6 +172,7 @@ function advance(before: History | undefined, usage: Usage, read: { atMs: number
   const isNewProcess = pid !== '' && pid !== before?.pid;
   return {
     pid,
+    run: usage.run,
     dirs: [...new Set([...keptDirs, ...usage.dirs])],
     mounts: [...new Set([...keptMounts, ...usage.mounts])],
     isUnlisted: hasSearched ? usage.isUnlisted : (before?.isUnlisted ?? false),

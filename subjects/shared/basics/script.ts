@@ -1,4 +1,5 @@
 import { bash } from '../../../src/host/bash.js';
+import { READ_AS_ROOT } from '../../../src/host/own-traces.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
 import { quote } from '../../../src/util/quote.js';
@@ -11,6 +12,8 @@ export interface ScriptNode {
   readonly mounts: readonly string[];
   /** Whether to search for the node's directories and open files again. */
   readonly searches: boolean;
+  /** The `run` of the previous read. */
+  readonly run: string;
 }
 
 /** Sets the variables that `find_process` needs. */
@@ -61,7 +64,20 @@ find_process() {
 
 const READ_RESOURCES = bash`
 # Calls a function in a root shell. It goes on standard input, to keep sudo's log short.
-as_root() { may_sudo bash && { echo 'set -f'; declare -f $1; printf '%q ' "$@"; } | sudo -n bash; }
+as_root() { has_root_shell && { echo 'set -f'; declare -f $1; printf '%q ' "$@"; } | ${READ_AS_ROOT}; }
+has_root_shell() {
+  [ -n "$use_sudo" ] || return
+  [ -n "$root_status" ] || { may_sudo bash; root_status=$?; }
+  return $root_status
+}
+
+# Sets $started to the time at which the process $pid started. Fails if it has ended.
+read_start() {
+  local line
+  [ -n "$pid" ] && read -r line < /proc/$pid/stat || return
+  set -- #{line##*) }
+  started=#{20}; [ "$1" != Z ]
+}
 
 count_files() { ls -U /proc/$1/fd | wc -l; }
 
@@ -89,9 +105,9 @@ read_files() {
   read -ra children < /proc/$pid/task/$pid/children
   for one in $pid "#{children[@]:0:64}"; do paths+=(/proc/$one/fd); done
   while read -r count one; do
-    one=#{one//[^0-9]} limit= table=0
-    while read -r _ key _ value _; do [ "$key" != open ] || limit=$value; done < /proc/$one/limits
-    [[ $limit == [1-9]* ]] || continue
+    one=#{one//[^0-9]} table=0
+    value=; read -r -d '' value < /proc/$one/limits
+    [[ $value =~ open\ files\ +([1-9][0-9]*) ]] && limit=#{BASH_REMATCH[1]} || continue
     if [ "$count" = 0 ]; then
       while read -r key value; do [ "$key" != FDSize: ] || table=$value; done < /proc/$one/status
       [ $((2 * table)) -ge $limit ] || { [ $one = $pid ] && [ -r /proc/$one/fd ]; } || continue
@@ -102,13 +118,19 @@ read_files() {
 }
 
 read_node() {
-  find_process
+  local since
+  set -- $run; pid=$1 since=$2 restarts=$3
+  # A process that is still running has not been restarted, so its manager need not be asked.
+  [ -z "$searches" ] && read_start && [ "$started" = "$since" ] || find_process
+  ! read_start || echo "run $pid $started $restarts"
   echo "pid $pid"
   [ -z "$restarts" ] || echo "restarts $restarts"
-  [ -z "$searches" ] || { find_dirs; find_mounts; find_data_mount; }
+  [ -z "$searches" ] || { arguments=$(list_arguments); find_dirs; find_mounts; find_data_mount; }
   read_disks
   [ -z "$pid" ] || { read_memory; read_files; }
-  while read -r key value _; do case $key in MemTotal: | MemAvailable:) echo "#{key%:} $value" ;; esac; done < /proc/meminfo
+  while read -r key value _; do
+    case $key in MemTotal:) echo "MemTotal $value" ;; MemAvailable:) echo "MemAvailable $value"; break ;; esac
+  done < /proc/meminfo
 }
 `;
 
@@ -116,10 +138,10 @@ export const RESOURCE_FUNCTIONS = [FIND_PROCESS, READ_DISKS, READ_RESOURCES].joi
 
 /** Builds the calls of `RESOURCE_FUNCTIONS`. Their output has a section for each node, which ends with the line `end`. */
 export function buildResourceCalls(nodes: readonly ScriptNode[]): string {
-  const calls = nodes.map(({ node, dirs, mounts, searches }) => {
+  const calls = nodes.map(({ node, dirs, mounts, searches, run }) => {
     const { dataDirs = [], logFiles = [] } = node;
     const known = [...dataDirs, ...logFiles.map((file) => file.replace(/(?<=.)\/[^/]*$/, '')), ...dirs];
-    const flags = `searches=${searches ? 1 : ''} mounts=(${mounts.map(quote).join(' ')})`;
+    const flags = `run=${quote(run)} searches=${searches ? 1 : ''} mounts=(${mounts.map(quote).join(' ')})`;
     return `${describeToScript(node)} ${flags} dirs=(${known.map(quote).join(' ')})\nread_node; echo end`;
   });
   return calls.join('\n');
@@ -132,4 +154,8 @@ find_process
 [ -z "$pid" ] || for word in $(timeout 1 head -c 8192 /proc/$pid/cmdline | tr '\0' ' '); do
   case $word in *.conf | *.cfg | *.cnf | *.toml | *.yaml | *.yml | *.ini | *.json) [ ! -f "#{word#-*=}" ] || files+=("#{word#-*=}") ;; esac
 done
-timeout 3 grep -qaiE '^[[:space:]]*[^#;[:space:]][^#]*([.](crt|pem|cer|p12|jks)\b|cert(ificate)?[-_]?(file|path))' -- #{pid:+/proc/$pid/cmdline} "#{files[@]}"`;
+# A client names an authority's certificate too.
+{ [ -z "$pid" ] || timeout 1 cat /proc/$pid/cmdline | tr '\0' ' ' | sed 's/ -/\n-/g'; echo; timeout 3 grep -ah '' -- "#{files[@]}"; } |
+  grep -aviE '^[[:space:]"-]*([a-z_.-]*[_.-])?(ca|(ssl)?root|trusted)[-_]?(cert|file|path|bundle|[[:space:]=:"])' |
+  grep -qaiE '^[[:space:]]*[^#;[:space:]][^#]*([.](crt|pem|cer|p12|jks)\b|cert(ificate)?[-_]?(file|path))'
+codes=("#{PIPESTATUS[@]}"); exit $((codes[0] == 124 ? 124 : codes[2]))`;

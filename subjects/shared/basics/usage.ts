@@ -11,6 +11,8 @@ export interface Volume {
 /** One node's section of the host's output. A value that could not be read is omitted. */
 export interface Usage {
   readonly pid: string;
+  /** Identifies the running process to the script's next read. */
+  readonly run?: string;
   readonly dirs: readonly string[];
   /** The mounts that a search found, as the script writes them. */
   readonly mounts: readonly string[];
@@ -85,6 +87,7 @@ export function parseUsage(section: string): Usage {
     Number.isFinite(usedBytes) ? { percent: toPercent(usedBytes, limitBytes), usedBytes, limitBytes, of } : undefined;
   return {
     pid: list('pid')[0] ?? '',
+    run: list('run')[0],
     dirs: list('dir'),
     mounts: list('mount'),
     measured: stats.map(({ path }) => path),

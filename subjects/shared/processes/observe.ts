@@ -27,6 +27,8 @@ export interface ProcessQuery {
 export const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 const MAX_BYTES = 512 * 1024;
+/** The units or containers in a status query. */
+const NAMES = /(?<= show ).+(?= -p )|(?<=}' ).+$/;
 
 export async function observeProcesses(processQuery: ProcessQuery): Promise<ProcessStatusLookup> {
   const { manager, otherwise, clock } = processQuery;
@@ -57,6 +59,7 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
     timeoutMs,
     nowMs,
     signal,
+    operands: NAMES,
   });
   const seen = { at: instant(intervalMs === undefined ? clock() : atMs), source: question.host };
   const failure = explainMissingExitCode(outcome);

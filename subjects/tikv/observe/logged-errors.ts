@@ -74,7 +74,7 @@ export function createLoggedErrorsReader({ open }: CodedReaderDeps): CodedReader
     return path;
   }
 
-  return async ({ node: wanted, timeoutMs, signal }, nodes) => {
+  return async ({ node: wanted, timeoutMs, intervalMs, signal }, nodes) => {
     const node = nodes.find(({ name }) => name === wanted?.name);
     const host = node && open.hosts.get(node.host);
     const path = node && host && (await findLogFile(node, signal));
@@ -87,6 +87,7 @@ export function createLoggedErrorsReader({ open }: CodedReaderDeps): CodedReader
       timeoutMs: Math.max(timeoutMs, HOST_QUERY_TIMEOUT_MS),
       maxBytes: 2 * TAIL_BYTES,
       canShareConnection: true,
+      isPeriodic: intervalMs !== undefined,
     };
     const { outcome, output } = await runAndCollect(host, request, signal);
     const [seconds, ...log] = output.split('\n');

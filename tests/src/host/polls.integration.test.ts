@@ -7,7 +7,7 @@ import type { HostSettings } from '../../../src/host/settings.js';
 
 const WEB: HostSettings = { name: 'web', address: 'web.test', transport: 'ssh', services: [], sudo: false };
 
-function openServices() {
+function openServices(operands?: RegExp) {
   const [share, poll] = [createLoginPool(), createPollGroup()];
   const local = createLocalHost({ name: 'web', path: '/usr/bin:/bin' });
   const commands: string[] = [];
@@ -22,7 +22,7 @@ function openServices() {
     };
     share([settings], new Map([[host.name, host]]));
     return (nowMs: number, isRoutine = true) =>
-      poll(host, build, { nowMs, timeoutMs: 30_000, intervalMs: isRoutine ? 15 : undefined });
+      poll(host, build, { nowMs, operands, timeoutMs: 30_000, intervalMs: isRoutine ? 15 : undefined });
   }
   return { add, commands };
 }
@@ -34,6 +34,17 @@ it("reads a host's services with one command, and gives each its own output, exi
   expect(await a(15)).toMatchObject({ output: 'a\n', outcome: { exitCode: 0 }, atMs: 15 });
   expect(await b(19)).toMatchObject({ output: "b'", outcome: { exitCode: 3 }, atMs: 15 });
   expect(commands).toHaveLength(3);
+});
+
+it.each([
+  ['runs polls that differ only in their names once', 'true', ['a b\n', 'a b\n'], 3],
+  ['asks separately if the merged command fails', '[ $# = 1 ]', ['a\n', 'b\n'], 5],
+])('%s', async (_, test, outputs, count) => {
+  const { add, commands } = openServices(/(?<=set )[^;]+/);
+  const [a, b] = [add(() => `set a; echo $*; ${test}`), add(() => `set b; echo $*; ${test}`)];
+  await Promise.all([a(0), b(4)]);
+  expect([(await a(15)).output, (await b(19)).output]).toEqual(outputs);
+  expect(commands).toHaveLength(count);
 });
 
 it.each<Partial<HostSettings>>([{ sudo: true }, { ssh: { user: 'root' } }, { address: 'db.test' }, { container: 'c' }])(

@@ -1,5 +1,6 @@
 import type { FactKind } from '../../../domain/drift/comparison.js';
 import { NOT_SHOWN_PATTERN, VIEW } from '../../../host/container/paths.js';
+import { READ_AS_ROOT } from '../../../host/own-traces.js';
 import { parseAddress } from '../../../subject/address.js';
 import type { NodeDescription } from '../../../subject/members.js';
 import { quote } from '../../../util/quote.js';
@@ -106,10 +107,10 @@ export function buildCollectCommand(node: NodeDescription, options: ScriptOption
   const script = `${buildVariables(node, options)}\ntime_factor=${timeFactor}\n${FUNCTIONS}\nmain < /dev/null 2> /dev/null\nexit 0`;
   if (!node.sudo) return script;
   // Pass the script on standard input to keep it out of sudo's log. Run `timeout` as root, because the login user
-  // cannot signal a root process to stop it.
+  // cannot signal a root process to stop it. `cat` reads the script, because bash would read it a byte at a time.
   return bash`script=${quote(script)}
 if [ $EUID != 0 ] && sudo -n -l bash > /dev/null 2>&1; then
-  printf 'exec timeout -k 1 ${SCRIPT_SECONDS * timeFactor} bash --noprofile --norc -c %q' "$script" | sudo -n bash 2> /dev/null
+  printf 'exec timeout -k 1 ${SCRIPT_SECONDS * timeFactor} bash --noprofile --norc -c "$(cat)"\n%s' "$script" | ${READ_AS_ROOT} 2> /dev/null
   [ $? = 1 ] || exit 0
 fi
 eval "$script"`;
@@ -163,7 +164,8 @@ paths=() start_files=() data_dirs=() logs=() open_files=() outliers=() filled=()
 holders=() own=() ticks=() scanned_at=0
 
 emit() { printf '%s\0%s\0%s\0' "$1" "$2" "$3"; }
-timeout() { command timeout $(($1 * time_factor)) "\${@:2}"; }
+# The function costs a process for each command.
+[ $time_factor = 1 ] || timeout() { command timeout $(($1 * time_factor)) "\${@:2}"; }
 # Reports that $1 was not read, because the command that has just ended timed out or else for the reason $2.
 unread() {
   if [ $? = 124 ]; then emit out late ''; emit skip "$1" 'it could not be read in time'; else emit skip "$1" "$2"; fi

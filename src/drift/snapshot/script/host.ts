@@ -2,7 +2,10 @@ import { bash } from './bash.js';
 
 export const HOST_FUNCTIONS = bash`
 describe_holder() {
-  [[ $1 =~ ^[0-9]+$ && -r /proc/$1/comm ]] && holders+=("$1") && emit holder "$1" "$(< /proc/$1/cgroup)"$'\n'"$(tr '\n' ' ' < /proc/$1/comm)"
+  local groups title
+  [[ $1 =~ ^[0-9]+$ && -r /proc/$1/comm ]] || return
+  read -r -d '' groups < /proc/$1/cgroup; IFS= read -r -d '' title < /proc/$1/comm
+  holders+=("$1"); emit holder "$1" "$groups"$'\n'"\${title//$'\n'/ }"
 }
 
 read_listeners() {
@@ -37,9 +40,11 @@ capture_as_root() {
 
 # Prints a unit or cron file, and the executable scripts outside the system's own directories that it names.
 print_job() {
-  local file
-  head -c 65536 -- "$1" || return
-  for file in $(grep -aoE '/[A-Za-z0-9_./-]+' -- "$1" | grep -vE '^/(usr/)?s?bin/|^/(proc|sys|dev)/' | head -n 4); do
+  local file rest count=0 system='^/((usr/)?s?bin|proc|sys|dev)/'
+  IFS= read -r -N 65536 rest < "$1"; printf %s "$rest"
+  while ((count < 4)) && [[ $rest =~ (/[A-Za-z0-9_./-]+)(.*) ]]; do
+    file=\${BASH_REMATCH[1]} rest=\${BASH_REMATCH[2]}
+    [[ ! $file =~ $system ]] && ((++count)) || continue
     [ -f "$file" ] && [ -x "$file" ] && [ -z "\${has_role[start$file]}" ] && head -c 65536 -- "$file" | grep -I ''
   done
 }

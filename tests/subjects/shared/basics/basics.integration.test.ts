@@ -121,6 +121,24 @@ describe('a file system that the configuration does not name', () => {
   });
 });
 
+it('asks the manager about a process again only once it has ended', async () => {
+  const main = spawn('cat');
+  cleanups.push(() => main.kill());
+  const calls = join(folder, 'calls');
+  writeFileSync(
+    join(folder, 'systemctl'),
+    `#!/bin/sh\necho >> ${calls}; echo MainPID=${main.pid}; echo NRestarts=2\n`,
+    { mode: 0o755 },
+  );
+  const evaluate = await monitor('127.0.0.1:1', '{}', { runner: { kind: 'systemd', name: 'app', isUserUnit: false } });
+  await evaluate('disk-nearly-full');
+  expect((await evaluate('disk-nearly-full')).getReading('resources')).toMatchObject({ value: { restarts: 0 } });
+  expect(readFileSync(calls)).toHaveLength(2);
+  await new Promise((resolve) => main.once('exit', resolve).kill());
+  await evaluate('disk-nearly-full');
+  expect(readFileSync(calls)).toHaveLength(4);
+});
+
 describe('a command that never started', () => {
   const withCommand = (command: string) =>
     JSON.stringify({
@@ -148,6 +166,15 @@ describe('a command that never started', () => {
     const evaluate = await monitor('127.0.0.1:1', withCommand(command));
     expect(await evaluate('it')).toMatchObject({ verdict });
   });
+});
+
+it('names Medic in its requests', async () => {
+  const server = await serveHttp(
+    ({ headers }, response) => void response.writeHead(headers['user-agent'] === 'medic' ? 200 : 500).end(),
+  );
+  cleanups.push(server.close);
+  const evaluate = await monitor(server.address, 'sources: { s: { http: "http://{{address}}/", timeout: 30s } }');
+  expect(await evaluate('requests-fail')).toMatchObject({ verdict: 'passing' });
 });
 
 describe('a source without a check', () => {
@@ -188,6 +215,8 @@ describe('a source without a check', () => {
 describe('the served certificate', () => {
   const configFile = join(folder, 'app.conf');
   writeFileSync(configFile, 'cert_file = /etc/app/server.crt\n');
+  const clientFile = join(folder, 'client.conf');
+  writeFileSync(clientFile, 'db_ssl_ca = /etc/ca.pem\nsslrootcert: /etc/root.crt\n');
 
   it('is read if the configuration names a certificate', async () => {
     const [cert, key] = ['server.pem', 'server.key'].map((name) =>
@@ -201,13 +230,15 @@ describe('the served certificate', () => {
   it.each([
     { configFiles: [], handshakes: 0 },
     { configFiles: [configFile], handshakes: 2 },
-  ])('costs two plain servers $handshakes handshakes in all', async ({ configFiles, handshakes }) => {
+    { configFiles: [clientFile], handshakes: 0 },
+    { configFiles: [configFile], yaml: 'sources: { page: { http: "http://{{address}}/" } }', handshakes: 0 },
+  ])('costs two plain servers $handshakes handshakes in all', async ({ configFiles, yaml, handshakes }) => {
     let connections = 0;
     const server = createTcpServer((socket) => {
       connections += 1;
       socket.on('error', () => {}).end('ERROR unknown command\r\n');
     });
-    const evaluate = await monitor(await listen(server), '{}', { configFiles });
+    const evaluate = await monitor(await listen(server), yaml, { configFiles });
     await evaluate('certificate-expired');
     expect(await evaluate('certificate-expired')).toMatchObject({ verdict: 'unknown' });
     expect(connections).toBe(handshakes);

@@ -1,0 +1,50 @@
+import { expect, it } from '@jest/globals';
+import { omitOwnTraces } from '../../../src/host/own-traces.js';
+
+const LOGINS = [{ user: 'medic', address: '192.0.2.1', port: '40000', pids: ['129', '122'], session: '7' }];
+const READ = 'PWD=/home/medic ; USER=root ; COMMAND=/usr/bin/bash -s medic-read';
+const log = (...entries: string[]) => entries.map((entry) => `Dec 31 20:08:20 web ${entry}`);
+
+it.each([
+  {
+    command: 'journalctl -n 50',
+    own: log(
+      'sshd[122]: Accepted publickey for medic from 192.0.2.1 port 40000 ssh2: ED25519 SHA256:abc',
+      'sshd[122]: pam_unix(sshd:session): session opened for user medic(uid=1001) by (uid=0)',
+      'systemd-logind[40]: New session 7 of user medic.',
+      `sudo[200]:    medic : ${READ}`,
+      'sudo[200]: pam_unix(sudo:session): session closed for user root',
+    ),
+    others: log(
+      'sshd[300]: Accepted publickey for medic from 192.0.2.1 port 40002 ssh2',
+      'sshd[122]: pam_unix(sshd:session): session opened for user ana(uid=1002) by (uid=0)',
+      'sshd[129]: error: fork: Cannot allocate memory',
+      'systemd-logind[40]: New session 8 of user medic.',
+      'sudo[201]:    medic : PWD=/ ; USER=root ; COMMAND=/usr/bin/systemctl restart app',
+      'sudo[201]: pam_unix(sudo:session): session closed for user root',
+      `sudo[202]:    medic : TTY=pts/0 ; ${READ}`,
+      `sudo[203]:      ana : ${READ}`,
+      `app[9]: bad request sudo[200]: medic : ${READ}`,
+    ),
+  },
+  {
+    command: 'ps -ef',
+    own: [
+      'root  122  31  0 20:07 ?  00:00:00 sshd: medic [priv]',
+      'medic 130 129  0 20:07 ?  00:00:00 bash --noprofile --norc',
+      'root  400 399  0 20:07 ?  00:00:00 sudo -n bash /dev/shm/medic-read.abcde12345/functions confine',
+    ],
+    others: [
+      'medic 310 301 99 20:07 ?  00:10:00 bash --noprofile --norc',
+      'root  300  31  0 20:07 ?  00:00:00 sshd: medic [priv]',
+    ],
+  },
+  {
+    command: 'ss -tn; ss -tin',
+    own: ['ESTAB 0 0 192.0.2.2:22 192.0.2.1:40000'],
+    others: ['ESTAB 0 0 192.0.2.2:22 192.0.2.1:40002', 'ESTAB 0 0 192.0.2.2:22 192.0.2.1:40000', '\t rtt:350/1'],
+  },
+])("leaves only Medic's reads out of `$command`, and counts them", ({ command, own, others }) => {
+  const lines = omitOwnTraces(command, [...own, ...others].join('\n'), LOGINS).split('\n');
+  expect(lines).toEqual([...others, expect.stringContaining(`: ${own.length}]`), '']);
+});
