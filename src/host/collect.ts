@@ -6,7 +6,8 @@ export interface CollectedOutput {
   readonly output: string;
 }
 
-interface CollectRequest extends Pick<ShellRequest, 'command' | 'input' | 'timeoutMs' | 'canShareConnection' | 'read'> {
+interface CollectRequest
+  extends Pick<ShellRequest, 'command' | 'input' | 'timeoutMs' | 'canShareConnection' | 'isPeriodic' | 'read'> {
   readonly maxBytes: number;
 }
 
