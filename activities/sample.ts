@@ -122,6 +122,7 @@ export function createSampleActivities({
         at,
         healthy,
         evidence: withoutRepair ? 'none' : await weighEvidence(context, recovery, dispatcher),
+        tookMs: Math.max(0, now() - Date.parse(at)),
         ...(clients ? { clients } : {}),
         impact: observeImpact(context.subject, state),
         ...(isLate ? { late: true } : {}),

@@ -311,6 +311,7 @@ describe('a verification sample', () => {
     };
     expect(await sample(false, undefined, house('high'))).toEqual({
       at: expect.any(String),
+      tookMs: expect.any(Number),
       healthy: 'yes',
       impact: { clients: expect.objectContaining({ tone: 'unknown' }), quorum: expect.any(Object) },
       broken: [],

@@ -7,6 +7,8 @@ import type { Verdict } from '../monitor/reading.js';
 /** Taken directly from the service and its hosts after a repair, without relying on the model's judgement. */
 export interface VerificationSample {
   readonly at: Instant;
+  /** How long the reads took, from `at`. Missing in samples from older versions. */
+  readonly tookMs?: number;
   /** `yes` if every health check that opens tickets had a result and passed. */
   readonly healthy: Verdict;
   /** Fingerprints of the violations in this sample. */
@@ -143,10 +145,12 @@ export function planNextSample(
   elapsedMs: number,
 ): number | AwaitedRecovery {
   const short = findShortRule(samples, rule);
-  const { broken = [], exit } = samples.at(-1) ?? {};
+  const { broken = [], exit, tookMs = 0 } = samples.at(-1) ?? {};
   const inRow = getHealthyStreak(samples, rule).length;
-  if (!short || exit || (inRow === 0 ? elapsedMs >= rule.windowMs : inRow >= rule.samples)) return rule.sampleMs;
-  return broken.length > 0 ? { fingerprints: broken, withinMs: rule.sampleMs } : short.sampleMs;
+  // Healthy samples start one interval apart, so that slow reads do not stretch the window.
+  const getWaitMs = ({ sampleMs }: StreakRule) => (inRow > 0 ? Math.max(sampleMs - tookMs, sampleMs / 10) : sampleMs);
+  if (!short || exit || (inRow === 0 ? elapsedMs >= rule.windowMs : inRow >= rule.samples)) return getWaitMs(rule);
+  return broken.length > 0 ? { fingerprints: broken, withinMs: rule.sampleMs } : getWaitMs(short);
 }
 
 /** Without this limit, verification could run forever, because `late` samples neither pass nor fail. */

@@ -1,4 +1,4 @@
-import type { Target } from '../../../src/domain/ids.js';
+import { msBetween, type Target } from '../../../src/domain/ids.js';
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { broken, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
@@ -81,7 +81,7 @@ export const storeUpCheck = defineStoreCheck(
     widespread: { isAffected: isMissingHeartbeats, describe: describeDisconnectedStores, severity: 'critical' },
     // Report a removal without delay. It can be cancelled only until PD has moved the store's last region, which takes
     // seconds for a small store.
-    isDefinite: (state, target) => findPdStore(state, target)?.state === 'Offline',
+    isDefinite: (state, target) => findPdStore(state, target)?.state === 'Offline' || isCutOffFromPd(state, target),
   },
   (clusterState, store) => {
     const { name } = store;
@@ -108,6 +108,17 @@ export const storeUpCheck = defineStoreCheck(
     return buildStoreLossFinding(store, `${name} is ${state} (${silence})`);
   },
 );
+
+/**
+ * PD has already waited for two heartbeats before it calls a store Disconnected. More waiting helps only if the store
+ * may be paused or starting, or if PD misses other stores too.
+ */
+function isCutOffFromPd(state: TikvState, target: Target): boolean {
+  const { silent, answering } = countDisconnectedStores(state);
+  const { state: pdState, startedAt, lastHeartbeat } = findPdStore(state, target) ?? {};
+  const hasReportedSinceStart = startedAt && lastHeartbeat && msBetween(startedAt, lastHeartbeat) > 0;
+  return pdState === 'Disconnected' && silent === 1 && answering === 1 && hasReportedSinceStart === true;
+}
 
 const REMOVAL_EFFECTS = ['placement-rule-unmet', 'regions-missing-replicas', 'scale-in-stuck', 'leaders-spread'];
 const FULL_DISK_EFFECTS = ['store-has-space', 'host-disk-full'];

@@ -36,6 +36,9 @@ export interface ClientsWatch {
   close(): void;
 }
 
+/** An old report of failures would delay the verification of a repair by up to a whole interval. */
+const SPEED_UP_WHILE_FAILING = 5;
+
 /** Polls the client metrics in the background, on a timer separate from the health checks. */
 export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOptions): ClientsWatch {
   const source = `clients at ${url}`;
@@ -49,15 +52,23 @@ export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOpt
       last = report ? known(report, seen) : gap('the client metrics could not be parsed', seen);
     }
   };
-  void fetchReport();
-  const timer = setInterval(() => void fetchReport(), everyMs);
-  timer.unref();
+  let isClosed = false;
+  const poll = async () => {
+    if (isClosed) return;
+    const startedMs = performance.now();
+    await fetchReport();
+    const intervalMs = last.known && last.value.regions.failed > 0 ? everyMs / SPEED_UP_WHILE_FAILING : everyMs;
+    setTimeout(() => void poll(), Math.max(0, startedMs + intervalMs - performance.now())).unref();
+  };
+  void poll();
   return {
     reading: (storeAt) => ({
       probe: mapReading(last, (report) => toProbe(report, storeAt)),
       clients: mapReading(last, (report) => getClientStats(report, storeAt)),
     }),
-    close: () => clearInterval(timer),
+    close() {
+      isClosed = true;
+    },
   };
 }
 

@@ -84,12 +84,18 @@ describe('a store', () => {
     ]);
   });
 
+  const silent = (startedAt = secondsAgo(900)) =>
+    pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(21), startedAt });
+  const cutOff = withStore(healthy(), 'tikv-2', { pd: silent() });
+
   it.each([
-    ['Offline', true],
-    ['Disconnected', false],
-  ] as const)('that is %s has its failure confirmed at once: %s', (state, isDefinite) => {
+    ['Offline', true, withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) })],
+    ['Disconnected but responds', true, cutOff],
+    ['Disconnected and does not respond', false, withStore(cutOff, 'tikv-2', { reach: REFUSED })],
+    ['Disconnected and starting', false, withStore(cutOff, 'tikv-2', { pd: silent(secondsAgo(3)) })],
+    ['Disconnected like another store', false, withStore(cutOff, 'tikv-1', { pd: silent() })],
+  ])('that is %s has its failure confirmed at once: %s', (_, isDefinite, cluster) => {
     const check = TIKV.checks.find(({ name }) => name === 'store-up');
-    const cluster = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state }) });
     expect(check?.isDefinite?.(cluster, 'tikv-2')).toBe(isDefinite);
   });
 

@@ -142,6 +142,9 @@ describe('verification by evidence', () => {
   it.each([
     ['for failing checks to pass', [down], 0, { fingerprints: ['x'], withinMs: 1_000 }],
     ['briefly between healthy samples', good('complete', 0), 0, 400],
+    ['less after a slow healthy sample', [sample(0, { evidence: 'complete', tookMs: 300 })], 0, 100],
+    ['a moment after a sample that took longer than the interval', [sample(0, { tookMs: 3_000 })], 0, 100],
+    ['a full interval after a slow sample that failed', [{ ...down, tookMs: 300 }], 6_000, 1_000],
     ['a full interval after an exit', [{ ...down, exit: { isNewStart: true } }], 0, 1_000],
     ['a full interval once recovery is slow', [down], 6_000, 1_000],
     ['a full interval without evidence', good('none', 0), 0, 1_000],

@@ -48,6 +48,21 @@ describe('client-reported service metrics', () => {
     await server.close();
   });
 
+  it('are read more often while requests fail', async () => {
+    const reads = { failing: 0, served: 0 };
+    const start = async (kind: keyof typeof reads, failed: number) => {
+      const server = await serveHttp((_, response) => {
+        reads[kind] += 1;
+        response.end(JSON.stringify({ ...REPORT, regions: { served: 20, failed } }));
+      });
+      return [watchClients({ url: server.origin, everyMs: 500, requestMs: 1_000, clock: Date.now }), server];
+    };
+    const opened = [...(await start('served', 0)), ...(await start('failing', 4))];
+    await until('more reads of the failing clients', () => reads.failing > reads.served + 2 || undefined).finally(() =>
+      Promise.all(opened.map(async (one) => one.close())),
+    );
+  });
+
   it('flag a single slow store, but not all stores when they are slow at once', () => {
     const summarizeStores = (...now: readonly ReturnType<typeof buildStoreStats>[]) => {
       const stores = now.map((one, index) => [`tikv-${index}`, { now: one, usual: buildStoreStats(0, 12) }]);
