@@ -7,6 +7,7 @@ import { resolveNamedPrograms } from '../lab/machines/programs.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { measureFreshClone, measureProposal, measureWarmStart } from './compare/demo.js';
 import type { Checkouts, Figures } from './compare/figures.js';
+import { measureGuest } from './compare/guest.js';
 import { measureLink } from './compare/link.js';
 import { measureObserve } from './compare/observe.js';
 import { measureRepair } from './compare/repair.js';
@@ -15,18 +16,19 @@ import { measureRepair } from './compare/repair.js';
  * Benchmarks this checkout of Medic against another one, by running the CLI of each. Run `npm run setup` in both
  * first. Each measurement is also broken down, by phase or by process.
  *
- *     node dist/bench/compare.js --against DIR [--parts fresh,start,observe,proposal,repair,link] [--runs 3] [--out FILE]
- *         [--note TEXT] [--pd-server FILE --tikv-server FILE]
+ *     node dist/bench/compare.js --against DIR [--parts fresh,start,observe,guest,proposal,repair,link] [--runs 3]
+ *         [--out FILE] [--note TEXT] [--pd-server FILE --tikv-server FILE]
  *
- * The clusters are simulated, unless the parts `repair` and `link` are given the real binaries. They and `proposal` need
- * root, because they run test hosts in local Linux containers. Parts left out of `--parts` keep their earlier results
- * in the output file.
+ * The clusters are simulated, unless the parts `repair` and `link` are given the real binaries. They, `guest` and
+ * `proposal` need root, because they run test hosts in local Linux containers. Parts left out of `--parts` keep their
+ * earlier results in the output file.
  */
 
 const PARTS: Readonly<Record<string, (checkouts: Checkouts) => Promise<Figures>>> = {
   fresh: measureFreshClone,
   start: measureWarmStart,
   observe: measureObserve,
+  guest: measureGuest,
   proposal: measureProposal,
   repair: (checkouts) => measureRepair(checkouts, resolvePrograms()),
   link: (checkouts) => measureLink(checkouts, resolvePrograms()),
