@@ -6,7 +6,7 @@ import { ACCESS_LEVELS, type AccessLevel, type HostSettings } from '../../src/ho
 import { groupBy } from '../../src/util/group-by.js';
 import { listGrantedHosts } from '../config/grants.js';
 import { mapPhysicalMachines } from '../config/hosts.js';
-import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
+import { DEFAULT_CONFIG_FILE, loadMedicConfig, type MedicConfig } from '../config/medic.js';
 import { resolvePack } from '../config/packs.js';
 import { buildAccessPlay, buildAccessScript, type HostSetup } from './access-script.js';
 import { resolveConfigFile } from './config-file.js';
@@ -22,7 +22,7 @@ interface AccessOptions {
 
 /** Implements `medic access`. It connects to no host. */
 export async function printAccess(level: AccessLevel | undefined, options: AccessOptions, screen: Screen) {
-  const config = await loadMedicConfig(resolveConfigFile(options.config));
+  const config = await loadMedicConfig(resolveConfigFile(options.config ?? DEFAULT_CONFIG_FILE));
   const setups = listHostSetups(config, level, options);
   for (const line of (options.ansible ? buildAccessPlay : buildAccessScript)(setups).split('\n')) screen.out(line);
   if (level && config.hosts.some(({ name, access }) => access !== level && (options.host ?? name) === name))

@@ -133,7 +133,8 @@ async function initFromTemplate(template: string, options: Options, screen: Scre
   await writeDraft(await readTemplate(template, subject), options);
   screen.out(out);
   screen.err(`Change the addresses in ${out} to those of your hosts. Every repair waits for approval (autonomy: ask).`);
-  printNextSteps(out, screen);
+  screen.err('`access: repair` gives Medic root on those hosts. For less, write `read` or `restart`.');
+  printNextSteps(out, screen, true);
   return EXIT.ok;
 }
 

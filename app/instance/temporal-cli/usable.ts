@@ -4,7 +4,7 @@ import { runProgram } from './run-program.js';
 
 export const CLI_VERSION = '1.9.1';
 
-/** The oldest accepted CLI version. See docs/start.md for the reason. */
+/** The oldest accepted CLI version. Medic has not been tested with an older one. */
 export const MIN_CLI_VERSION = '1.9.1';
 
 const VERSION_TIMEOUT_MS = 10_000;
