@@ -30,7 +30,7 @@ const Failover = z
     units: Names.optional().describe('The units that only the manager may start or stop.'),
     commands: Names.optional().describe('The programs and functions that only the manager may use.'),
     files: z
-      .array(z.string().startsWith('/').max(1_000))
+      .array(z.string().regex(/^\//, 'must be an absolute path').max(1_000))
       .max(20)
       .optional()
       .describe('The files that the manager writes. The rules never revert them.'),
