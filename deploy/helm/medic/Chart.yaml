@@ -1,6 +1,6 @@
 apiVersion: v2
 name: medic
-description: An on-call operator for stateful services
+description: An on-call operator for alerts and services
 type: application
-version: 0.3.0
-appVersion: 0.3.0
+version: 0.4.0
+appVersion: 0.4.0
