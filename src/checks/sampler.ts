@@ -1,7 +1,7 @@
 import type { Target } from '../domain/ids.js';
 import type { WatchTimings } from '../domain/profile.js';
 import type { Pacer } from '../host/pacer.js';
-import { startTimeout } from '../host/responsive-clock.js';
+import { countStallsDuring, startTimeout } from '../host/responsive-clock.js';
 import type { NodeDescription, SubjectNode } from '../subject/members.js';
 import { type CheckSet, type CodedReader, findVariant, type RequestVariant } from './definition.js';
 import type { Round } from './evaluator.js';
@@ -59,7 +59,7 @@ export function createSampler(
   function read(request: ReadRequest): Promise<SourceResult> {
     const { variant } = request;
     const reader = codedReaders.get(variant) ?? variant.createReader?.({ ...deps, sources: [...sources.values()] });
-    if (!reader) return readSource(request, deps);
+    if (!reader) return countStallsDuring(readSource(request, deps));
     codedReaders.set(variant, reader);
     described ??= open.subject.describeNodes?.(latest?.state) ?? [];
     return reader(request, described).catch((error: Error) => failed(error.message));

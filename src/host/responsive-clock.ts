@@ -8,16 +8,16 @@ const TICK_MS = 20;
 /** Longest normal time between two ticks. Any time beyond this counts as a stall. */
 const MAX_STEP_MS = 30;
 /**
- * Time without a clock read or a pending timeout after which the clock's background timer stops. Running that timer
+ * Time without a clock read or pending work after which the clock's background timer stops. Running that timer
  * constantly would cost an idle worker more CPU than its polling does.
  */
-const IDLE_MS = 1_000;
+const IDLE_MS = 40;
 
 let ticker: NodeJS.Timeout | null = null;
 let lastTickAt = 0;
 let lastReadAt = 0;
 let stalledMs = 0;
-let pendingTimeouts = 0;
+let pendingWork = 0;
 
 const stallSinceTickMs = (now: number): number => Math.max(0, now - lastTickAt - MAX_STEP_MS);
 
@@ -25,7 +25,7 @@ function tick(): void {
   const now = performance.now();
   stalledMs += stallSinceTickMs(now);
   lastTickAt = now;
-  if (ticker === null || pendingTimeouts > 0 || now - lastReadAt < IDLE_MS) return;
+  if (ticker === null || pendingWork > 0 || now - lastReadAt < IDLE_MS) return;
   clearInterval(ticker);
   ticker = null;
 }
@@ -43,16 +43,25 @@ export function totalStallMs(): number {
 /** Like `performance.now()`, but it does not advance while this process is stalled. */
 export const responsiveNow = (): number => performance.now() - totalStallMs();
 
+/** Keeps the clock counting stalls until `work` settles. Work that runs under `startTimeout` does not need this. */
+export function countStallsDuring<T>(work: Promise<T>): Promise<T> {
+  totalStallMs();
+  pendingWork += 1;
+  return work.finally(() => {
+    pendingWork -= 1;
+  });
+}
+
 /** Like `setTimeout`, but stalls of this process do not count. Returns a function that cancels the timeout. */
 export function startTimeout(onTimeout: () => void, timeoutMs: number): () => void {
   const dueAt = responsiveNow() + timeoutMs;
   let timer: NodeJS.Timeout | null = setTimeout(expire, timeoutMs);
-  pendingTimeouts += 1;
+  pendingWork += 1;
   function cancel(): void {
     if (timer === null) return;
     clearTimeout(timer);
     timer = null;
-    pendingTimeouts -= 1;
+    pendingWork -= 1;
   }
   function expire(): void {
     const leftMs = dueAt - responsiveNow();

@@ -1,7 +1,7 @@
 import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap, getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import { totalStallMs } from '../../../src/host/responsive-clock.js';
+import { countStallsDuring, totalStallMs } from '../../../src/host/responsive-clock.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { DecisionScope, ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
 import type { Service } from '../../shared/processes/manager.js';
@@ -168,7 +168,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   }
 
   const http = createApiClient({ inventory, pd, requestMs, access });
-  return { observe, http, close: async () => slowdown.close() };
+  return { observe: (...args) => countStallsDuring(observe(...args)), http, close: async () => slowdown.close() };
 }
 
 function compareClusterId(

@@ -1,6 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import { responsiveNow } from '../../../src/host/responsive-clock.js';
+import { countStallsDuring, responsiveNow } from '../../../src/host/responsive-clock.js';
 import { quantile } from '../../../src/util/statistics.js';
 import type { Probe } from '../state.js';
 
@@ -69,7 +69,7 @@ export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
   const start = (key: string) => {
     if (underWay.has(key) || underWay.size >= inFlight) return;
     underWay.add(key);
-    void probeKey(options, key)
+    void countStallsDuring(probeKey(options, key))
       .then((result) => tried.set(key, result))
       .finally(() => underWay.delete(key));
   };

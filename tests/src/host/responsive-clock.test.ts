@@ -1,10 +1,21 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { totalStallMs } from '../../../src/host/responsive-clock.js';
+import { countStallsDuring, totalStallMs } from '../../../src/host/responsive-clock.js';
 
 describe('the stall counter', () => {
   afterEach(() => {
+    jest.spyOn(performance, 'now').mockReturnValue(60_000);
+    jest.runOnlyPendingTimers();
     jest.restoreAllMocks();
     jest.useRealTimers();
+  });
+
+  it('ticks for as long as work is measured, and stops soon afterwards', async () => {
+    jest.useFakeTimers();
+    void countStallsDuring(new Promise((resolve) => setTimeout(resolve, 3_000)));
+    await jest.advanceTimersByTimeAsync(2_900);
+    expect(jest.getTimerCount()).toBe(2);
+    await jest.advanceTimersByTimeAsync(200);
+    expect(jest.getTimerCount()).toBe(0);
   });
 
   it('includes a stall both before and after the next tick', () => {
