@@ -6,7 +6,7 @@ import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js
 import { type Call, ESTATE_API, type HttpCall, type ShellCall } from '../src/domain/diagnosis/query.js';
 import { isKnowledgeQuery } from '../src/domain/diagnosis/runbook.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
-import { limitAlike } from '../src/domain/monitor/consequences.js';
+import { limitAlike, linkConsequences } from '../src/domain/monitor/consequences.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { redact } from '../src/domain/text/redact.js';
 import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
@@ -15,6 +15,7 @@ import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
 import { runFilteredRead } from '../src/host/filtered-read.js';
 import type { Host } from '../src/host/host.js';
+import { omitOwnTraces } from '../src/host/own-traces.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import { answerKnowledgeQuery } from '../src/knowledge/query.js';
 import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
@@ -25,6 +26,7 @@ import { getCancellationSignal } from './cancellation.js';
 import { listUnknownChecks, listViolations, observeImpact } from './health.js';
 import { answerEstateQuery, hasNeighbours, listNeighbours, type NeighbourDeps } from './neighbours.js';
 import { type Route, type RouteDeps, readSecrets, routeQuery } from './query-route.js';
+import type { ReadAhead, Timed } from './read-ahead.js';
 import { getCurrentRunId } from './run-id.js';
 import { withStorageErrors } from './storage-errors.js';
 import { getSubjectContext, type SubjectContext } from './subject-context.js';
@@ -35,29 +37,26 @@ export interface QueryDeps extends RouteDeps, NeighbourDeps {
   readonly knowledge?: KnowledgeBase;
   readonly secrets: readonly string[];
   readonly onQuery: (call: Call) => void;
+  readonly readAhead?: ReadAhead<QueryResponse>;
 }
 
 const QUERY_TIMEOUT_MS = 10_000;
 
 /** A non-zero exit, a refusal or an unresponsive port is recorded as evidence and fails no activity. */
 export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'look' | 'lookAtPicture'> {
-  const listSecrets = async (route: Route, call: Call | null) => [
-    ...deps.secrets,
-    ...(await readSecrets(route, call?.kind === 'shell' ? call.host : undefined)),
-  ];
   // The secrets are listed again after a query, because a comparison that ran meanwhile may have found a new one.
   const describe = async (route: Route, seen: Parameters<typeof describeEvidence>[0]) =>
-    withStorageErrors(describeEvidence(seen, { store: deps.evidence, known: await listSecrets(route, seen.call) }));
+    withStorageErrors(
+      describeEvidence(seen, { store: deps.evidence, known: await listSecrets(deps, route, seen.call) }),
+    );
 
   return {
     async look({ ticket, id, call }): Promise<Evidence> {
       const own = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const route = routeQuery(deps, getTicketSubject(ticket), call);
       const context = route.owner;
-      const secrets = await listSecrets(route, call);
-      const began = deps.now();
-      const answer = finishResponse(route, call, await runQuery({ ...deps, secrets }, { ...route, own }, call));
-      deps.onQuery(call);
+      const read = (await deps.readAhead?.takeAnswer(ticket, call)) ?? (await ask(deps, { ...route, own }, call));
+      const answer = read.value;
       const isAnswer = isSuccessful(call, answer) && !isKnowledgeQuery(call);
       const responseSummary = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
       const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;
@@ -65,9 +64,9 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       return describe(route, {
         id,
         ...(context.subject !== own.subject && !route.isShared && { service: context.subject.name }),
-        at: instant(began),
+        at: instant(read.beganMs),
         call,
-        durationMs: deps.now() - began,
+        durationMs: read.endedMs - read.beganMs,
         ...answer,
         ...(responseSummary ? { says: responseSummary } : {}),
         ...(excerpt ? { excerpt } : {}),
@@ -83,11 +82,20 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       onlyChecks,
       expects,
       alerts = [],
+      isFirstTurn,
     }): Promise<StateObservation> {
       const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
-      const began = deps.now();
-      const [clusterState, neighbours] = await Promise.all([
-        context.observer.observe('placement', getCancellationSignal()),
+      const showsFault = (state: unknown) => {
+        const failing = listViolations(context.subject, state, instant(deps.now()));
+        return (
+          about.every((name) => failing.some(({ target }) => target === name)) &&
+          (checks ?? []).every((name) => failing.some(({ invariant }) => invariant === name))
+        );
+      };
+      const findState = async () =>
+        (await deps.readAhead?.takeState(ticket, isFirstTurn ? showsFault : null)) ?? readState(deps, context);
+      const [{ value: clusterState, beganMs: began, endedMs }, neighbours] = await Promise.all([
+        findState(),
         hasNeighbours(context) && context.reasoner.name !== 'rules' && listNeighbours(deps, context),
       ]);
       const lines = context.subject.summary(clusterState);
@@ -103,7 +111,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         host: 'picture',
         call: null,
         exit: 0,
-        durationMs: deps.now() - began,
+        durationMs: endedMs - began,
         body: serializeState(context.subject, clusterState),
       });
       const initialQueries = chooseInitialQueries(context, [...broken, ...alerts], clusterState, expects);
@@ -121,10 +129,57 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         watched: summariseWatched(assessWatched(context.subject.checks, clusterState)),
         absent: about.filter((target) => !nodes.has(target)),
         ...(neighbours && { neighbours }),
+        ...(usesModel(context) && { asksEarly: true }),
         firstLooks: initialQueries.slice(0, MAX_CALLS_PER_QUERY),
       };
     },
   };
+}
+
+const usesModel = ({ reasoner }: SubjectContext): boolean => reasoner.name === 'claude';
+
+const listSecrets = async (deps: QueryDeps, route: Route, call: Call | null) => [
+  ...deps.secrets,
+  ...(await readSecrets(route, call?.kind === 'shell' ? call.host : undefined)),
+];
+
+async function readState({ now }: QueryDeps, { observer }: SubjectContext): Promise<Timed<unknown>> {
+  const beganMs = now();
+  return { value: await observer.observe('placement', getCancellationSignal()), beganMs, endedMs: now() };
+}
+
+async function ask(deps: QueryDeps, route: TicketRoute, call: Call): Promise<Timed<QueryResponse>> {
+  const secrets = await listSecrets(deps, route, call);
+  const beganMs = deps.now();
+  const value = finishResponse(route, call, await runQuery({ ...deps, secrets }, route, call));
+  deps.onQuery(call);
+  return { value, beganMs, endedMs: deps.now() };
+}
+
+const MAX_READ_AHEAD_AGE_MS = 10_000;
+
+/** Starts the reads that a model's first turn would wait for. Call it in the activity that has sampled `suspects`. */
+export function startFirstReads(
+  deps: QueryDeps,
+  own: SubjectContext,
+  sampled: unknown,
+  suspects: readonly Violation[],
+): void {
+  const { subject, watch } = own;
+  if (!usesModel(own) || watch.sampleMs > MAX_READ_AHEAD_AGE_MS) return;
+  deps.readAhead?.start({
+    service: subject.name,
+    keepMs: Math.min(MAX_READ_AHEAD_AGE_MS, 2 * watch.sampleMs),
+    signal: getCancellationSignal(),
+    sampled,
+    readState: () => readState(deps, own),
+    listQueries: (state) =>
+      subject
+        .initialQueries(linkConsequences(suspects, subject.checks), state)
+        .slice(0, MAX_CALLS_PER_QUERY)
+        .filter((call) => !isKnowledgeQuery(call)),
+    ask: async (call) => ask(deps, { ...routeQuery(deps, subject.name, call), own }, call),
+  });
 }
 
 /**
@@ -162,7 +217,7 @@ function finishResponse({ owner, residents, advice }: Route, call: Call, answer:
   };
 }
 
-type QueryResponse = Pick<
+export type QueryResponse = Pick<
   Parameters<typeof describeEvidence>[0],
   'host' | 'exit' | 'body' | 'says' | 'document' | keyof QueryFailure
 >;
@@ -221,7 +276,12 @@ async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: She
     getCancellationSignal(),
   );
   const failure = explainMissingExitCode(outcome);
-  return { host: call.host, exit: outcome.exitCode, body: output, ...(failure === null ? {} : { failure }) };
+  return {
+    host: call.host,
+    exit: outcome.exitCode,
+    body: omitOwnTraces(call.command, output, host.listOwnLogins?.() ?? []),
+    ...(failure === null ? {} : { failure }),
+  };
 }
 
 const LISTED_COMMAND = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^;'"\\])+/gs;

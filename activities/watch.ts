@@ -2,7 +2,7 @@ import { Context } from '@temporalio/activity';
 import { type Instant, instant } from '../src/domain/ids.js';
 import { groupByCause, limitFindings } from '../src/domain/monitor/consequences.js';
 import { type CheckHistories, type Coverage, trackUnknownChecks } from '../src/domain/monitor/unknown-checks.js';
-import { type CheckResult, isFullyEvaluated } from '../src/domain/monitor/violation.js';
+import { type CheckResult, isFullyEvaluated, type Violation } from '../src/domain/monitor/violation.js';
 import {
   advanceWatchState,
   confirmViolations,
@@ -34,6 +34,8 @@ export interface WatchDeps extends ReporterDeps {
    */
   readonly countLapses?: () => number;
   readonly onResults?: (context: SubjectContext, state: unknown, results: readonly CheckResult[]) => void;
+  /** Called if the next sample, or the quick ones that confirm a definite failure, would open a ticket. */
+  readonly onTicketDue?: (context: SubjectContext, state: unknown, suspects: readonly Violation[]) => void;
   /** Called after each sample to update metrics and `medic status`. */
   readonly onSample: (subject: string, at: Instant, reported: boolean, gaps: SampleGaps) => void;
 }
@@ -193,6 +195,12 @@ function createSampler(deps: WatchDeps, subjectContext: SubjectContext, memory: 
       ({ invariant, target }) =>
         target !== null && definitions.find(({ name }) => name === invariant)?.isDefinite?.(clusterState, target),
     );
+    const isAlmostDue = (one: Violation) => state.tracks[one.fingerprint]?.bad === sampling.graceSamples - 1;
+    if (
+      findings.active.every(({ risk, unknown }) => risk || unknown) &&
+      (definite.length > 0 || unconfirmed.some(isAlmostDue))
+    )
+      deps.onTicketDue?.(subjectContext, clusterState, unconfirmed);
     return {
       findings,
       isSuspect: unconfirmed.length > 0 && findings.active.length === 0,

@@ -211,6 +211,8 @@ export interface QueryActivities {
       readonly checks?: TicketScope['checks'];
       readonly onlyChecks?: TicketScope['onlyChecks'];
       readonly expects?: string;
+      /** Allows the use of what was read while the monitor was confirming the failure. */
+      readonly isFirstTurn?: boolean;
       /** The ticket's firing alerts. They choose the initial queries too, since no check may be failing. */
       readonly alerts?: readonly Violation[];
     },
@@ -288,6 +290,8 @@ export interface StateObservation extends RestartAnswer {
   readonly neighbours?: readonly string[];
   /** The first queries to run for these violations. Omitted in histories stored by Medic 0.1. */
   readonly firstLooks?: readonly Call[];
+  /** Set if a model reasons, which need not wait for slow queries. Omitted up to Medic 0.3. */
+  readonly asksEarly?: true;
 }
 
 /** Pure computation on stored data, which is safe to retry. */

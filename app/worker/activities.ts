@@ -17,7 +17,7 @@ import { keepBrokenNodes } from '../../activities/observe-recovery.js';
 import { createPlaybookActivities } from '../../activities/playbook.js';
 import type { PolicyDecisionDeps } from '../../activities/policy-decision.js';
 import { createProbeActivities, createProbeRunner } from '../../activities/probe.js';
-import { createQueryActivities, type QueryDeps } from '../../activities/query.js';
+import { createQueryActivities, type QueryDeps, startFirstReads } from '../../activities/query.js';
 import { createReasoningActivities } from '../../activities/reasoning.js';
 import { getCurrentEventId } from '../../activities/run-id.js';
 import { createSampleActivities } from '../../activities/sample.js';
@@ -81,6 +81,7 @@ export interface ActivityDeps {
   readonly metrics: Metrics;
   readonly selfMonitor: SelfMonitor;
   readonly share: WatchShare;
+  readonly readAhead: QueryDeps['readAhead'];
   readonly areTicketsLate: () => boolean;
   /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
   readonly getConfig: () => Promise<MedicConfig>;
@@ -98,7 +99,9 @@ const NEIGHBOUR_CACHE_MS = 5_000;
 interface DiagnosisDeps
   extends Pick<ActivityDeps, 'settings' | 'client' | 'subjectContexts' | 'evidence' | 'archive' | 'secrets' | 'now'>,
     Pick<ActivityDeps, 'getConfig' | 'getKnowledgeFolder'>,
-    Partial<Pick<ActivityDeps, 'health' | 'log' | 'metrics' | 'agents' | 'settingsTracker' | 'areTicketsLate'>> {
+    Partial<
+      Pick<ActivityDeps, 'health' | 'log' | 'metrics' | 'agents' | 'settingsTracker' | 'areTicketsLate' | 'readAhead'>
+    > {
   readonly dispatcher: Pick<DispatcherPort, 'listOpenTickets' | 'countRecentRuns'> &
     Partial<Pick<DispatcherPort, 'read'>>;
   /** Overrides the autonomy of every service. */
@@ -187,7 +190,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
     ...withHeartbeats(
       withRestarts(
         {
-          ...createQueryActivities({ ...queryDeps, knowledge }),
+          ...createQueryActivities({ ...queryDeps, knowledge, readAhead: deps.readAhead }),
           ...createProbeActivities(queryDeps),
           ...createPolicyActivities({
             ...policyDeps,
@@ -274,17 +277,20 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
   };
 }
 
-export const createWatchQueueActivities = (
-  { subjectContexts, dispatcher, share, health, metrics, log, now }: ActivityDeps,
+export function createWatchQueueActivities(
+  deps: ActivityDeps,
   latest: { readonly coverage: Map<string, Coverage>; readonly sampledMs: Map<string, number> },
   pacing: Pick<WatchDeps, 'heartbeatMs' | 'pacer' | 'countLapses'>,
-): WatchActivities =>
-  createWatchActivities({
+): WatchActivities {
+  const { subjectContexts, dispatcher, share, health, metrics, log, readAhead, now } = deps;
+  const queryDeps = { ...buildSharedDeps(deps).queryDeps, readAhead };
+  return createWatchActivities({
     subjectContexts,
     dispatcher,
     share,
     now,
     ...pacing,
+    onTicketDue: (...due) => startFirstReads(queryDeps, ...due),
     onResults: ({ subject: service, watch, listRestartWarnings }, state, results) => {
       try {
         const warnings = listRestartWarnings?.();
@@ -302,6 +308,7 @@ export const createWatchQueueActivities = (
     },
     warn: (message, fields) => log.warn(fields, message),
   });
+}
 
 /** Collects the deployment's parts of the prompt, so that a ticket can be replayed without its medic.yaml. */
 export async function capturePromptInputs(

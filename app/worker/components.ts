@@ -1,4 +1,5 @@
 import { attemptDelivery } from '../../activities/deliver.js';
+import { ReadAhead } from '../../activities/read-ahead.js';
 import { getSubjectContext } from '../../activities/subject-context.js';
 import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
 import { readSecret, type SecretSource } from '../../src/config/secret-source.js';
@@ -104,6 +105,7 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     warn,
   });
   const activityDeps: ActivityDeps = {
+    readAhead: new ReadAhead(now),
     health,
     slack,
     settings,

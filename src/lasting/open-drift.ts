@@ -104,8 +104,8 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const comparer = new NodeComparer({
     ...shared,
     getHealthHistory: (node) => keeper.getHealthHistory(node),
-    onRead(read) {
-      nodeSecrets.track(read);
+    onRead(read, otherHost) {
+      nodeSecrets.track(read, otherHost);
       read.then((collection) => recoveries.onRead(collection)).catch(() => {});
     },
   });

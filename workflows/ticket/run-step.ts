@@ -61,6 +61,7 @@ async function attemptStep(
       lastActAt: run.now(),
       spent: { ...spent, acts: spent.acts + Number(!isTypedRollback && isNewAction(run, step, earlier)) },
     });
+  run.startedSteps.push({ at: run.now(), call: step.call });
   run.isActing = true;
   try {
     const end = await executeStepOnce(run, at, gate);

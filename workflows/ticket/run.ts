@@ -1,9 +1,10 @@
-import { proxySinks, setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow';
+import { type CancellationScope, proxySinks, setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { addObjections, type Objection } from '../../src/domain/diagnosis/objection.js';
 import { getNoProgressWarning, type Progress } from '../../src/domain/diagnosis/progress.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { GateNews } from '../../src/domain/fleet/state.js';
 import { type EvidenceId, evidenceId, type Instant, instant, type TicketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
@@ -33,6 +34,17 @@ export interface StopRequest extends StopSignal {
   readonly stopsPlan?: true;
 }
 
+export interface StartedQuery {
+  readonly id: EvidenceId;
+  readonly call: Call;
+  readonly why: string;
+  readonly scope: CancellationScope;
+  isDone: boolean;
+  /** Set once the ticket has gone on without it. */
+  isLate?: true;
+  found: Evidence | null;
+}
+
 /** Holds the only mutable reference to a ticket's state. Every change and event goes through these methods. */
 export class TicketRun {
   /** An abort, close or takeover request that has not been handled yet. */
@@ -41,6 +53,10 @@ export class TicketRun {
   waitsOn: boolean;
   /** Counts the messages that added or cleared violations. */
   symptomChanges = 0;
+  /** The queries whose results are not in the ticket's evidence yet. */
+  queries: StartedQuery[] = [];
+  /** The steps and rollbacks of this workflow run. */
+  readonly startedSteps: { readonly at: Instant; readonly call: Call }[] = [];
   /** True while a command may be running. */
   isActing = false;
   /** Set while the ticket has a repair slot or waits for one. `preApproved` are its plan's pre-approved actions. */

@@ -39,6 +39,7 @@ import { archiveBeforeNextRun, canContinueAsNew } from './next-run.js';
 import { notify } from './notify.js';
 import { proposeOwnPlan } from './own-plan.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
+import { dropQueries } from './query.js';
 import { draftTicketPostMortem, recallPastIncidents } from './recall.js';
 import { getRecoveryCheckOrigin, looksFixedByHand, startRecoveryCheck, verifyRecovery } from './recovery.js';
 import { remediate } from './remediate.js';
@@ -81,18 +82,27 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   if (!input.carried) recordTicketOpened(run, input);
   else if (hasPatch('shown-in-each-run')) run.publishStatus(`continuing: ${describeWaitReason(run.ticket)}`);
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
+    if (run.queries.length > 0 && !needsResults(run)) dropQueries(run);
     if (shouldStopNow(run.stopRequest, phase)) await handleStopRequest(run);
     else if (mustReopen(run.ticket)) await runStage(run, () => reopen(run, input.admission.limits));
     else if (isRetryDue(run.ticket)) applyRetry(run, input.admission.limits);
     else if (isRepairing(phase) && isPlaceOutdated(run)) await runStage(run, () => updatePlace(run));
     else await runStage(run, () => stages[phase](run, inbox));
     await leaveGateIfDone(run);
-    if (canContinueAsNew(run, inbox)) await continueInNewRun(run, inbox, input);
+    if (run.queries.length === 0 && canContinueAsNew(run, inbox)) await continueInNewRun(run, inbox, input);
   }
+  dropQueries(run);
   const result = await CancellationScope.nonCancellable(() => finish(run));
   await condition(allHandlersFinished);
   return result;
 }
+
+/** A plan may be sent back, so slow queries go on until the policy has accepted it. */
+const needsResults = ({ ticket }: TicketRun): boolean =>
+  ['investigating', 'proposing'].includes(ticket.phase) &&
+  !ticket.retryRequest &&
+  !ticket.incident?.lead &&
+  !mustReopen(ticket);
 
 /** In the other phases, the ticket asks the gate for its place before it reasons, notifies or waits. */
 const isRepairing = (phase: OpenPhase): boolean => phase === 'remediating' || phase === 'verifying';

@@ -4,7 +4,6 @@ import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
 import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { filterActiveObjections, listUntrustedObjections } from '../../src/domain/diagnosis/objection.js';
 import { getStuckReason, trackClusterState, trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js';
-import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { listKnowledgeEvidence, listRunbookQueries } from '../../src/domain/diagnosis/runbook.js';
 import { msBetween } from '../../src/domain/ids.js';
@@ -28,10 +27,11 @@ import { hasPatch } from '../patches.js';
 import { listBlockingAlerts } from './await-alerts.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './inbox.js';
+import { runInitialQueries } from './initial-queries.js';
 import { canVerifyAgain, verifyAgain } from './late-recovery.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
 import { draftProposal } from './propose.js';
-import { runQueries } from './query.js';
+import { collectResults, finishQueries, runQueries } from './query.js';
 import { recallNewRunbooks } from './recall.js';
 import { startRecoveryCheck } from './recovery.js';
 import { askAboutRestart, recordRestart } from './restart.js';
@@ -47,20 +47,21 @@ import { runWaitStep } from './wait.js';
 export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   updateSpentWallTime(run);
   const end = describeReachedLimit(run.ticket.limits, run.ticket.spent) ?? getStuckReason(run.ticket.progress);
-  if (end) return escalate(run, end);
+  if (end) return giveUp(run, end);
   const { number, openedBy, others } = await startTurn(run);
   const observed = await observeState(run, { number, openedBy });
-  if (!observed.ok) return escalate(run, `the cluster state could not be read: ${observed.why}`);
+  if (!observed.ok) return giveUp(run, `the cluster state could not be read: ${observed.why}`);
   const observation = observed.value;
   if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
   if (observation.broken.length === 0 && !isAwaitingAlerts(run.ticket) && canVerifyAgain(run)) return verifyAgain(run);
-  if (hasPatch('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
+  if (hasPatch('first-looks')) await runInitialQueries(run, observation.firstLooks ?? [], observation);
   if (isPlaceOutdated(run)) await updatePlace(run);
   if (run.ticket.incident?.lead) return;
   // Older histories never have `isSearchable`, so they need no patch.
   if (run.ticket.memory?.isSearchable) await recallNewRunbooks(run);
   const runbooks = listRunbookQueries(run.ticket.memory?.runbooks ?? [], listCurrentEvidence(run.ticket));
-  if (runbooks.length > 0) await runInitialQueries(run, runbooks);
+  if (runbooks.length > 0) await runInitialQueries(run, runbooks, observation);
+  collectResults(run);
   const seen: TurnObservation = { observation, others };
   // Mark any advice sent with `medic ticket hint` as handled, because the model or the rules are about to read it. A new hint
   // withdraws the pending proposal, so an unmarked hint would withdraw the very proposal that it led to.
@@ -68,14 +69,19 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.ticket.hypotheses.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
   const reasonerResult = await callReasoner(run, number, seen);
-  if (!reasonerResult.ok) return escalate(run, `the diagnosis failed: ${reasonerResult.why}`);
+  if (!reasonerResult.ok) return giveUp(run, `the diagnosis failed: ${reasonerResult.why}`);
   applyReasonerResult(run, reasonerResult.value);
   if (isPlaceOutdated(run)) await updatePlace(run);
   if (run.ticket.incident?.lead) return;
   // If someone has run `medic retry` in the meantime, skip the step that was just chosen. The retry discards the
   // evidence on which that step is based.
   if (run.ticket.retryRequest) return;
-  await runNextStep(run, inbox, { step: reasonerResult.value.nextStep, seen });
+  await runNextStep(run, inbox, reasonerResult.value, seen);
+}
+
+async function giveUp(run: TicketRun, reason: string): Promise<void> {
+  if (run.queries.length > 0) await finishQueries(run);
+  return escalate(run, reason);
 }
 
 /**
@@ -113,6 +119,7 @@ async function observeState(
           ...getCheckScope(run.ticket),
           ...(expects !== null && { expects }),
           ...(alerts.length > 0 && { alerts }),
+          ...(number === 1 && { isFirstTurn: true }),
           ...askAboutRestart(run),
         },
       ],
@@ -130,21 +137,6 @@ async function observeState(
   // Older Medic versions did not record `expected`, which lists explanations for apparent faults, such as planned
   // stops.
   return success({ ...seen, expected: seen.expected ?? [] });
-}
-
-/**
- * Runs the standard first queries before the model or the rules have to request them. Results from before the last
- * action or reopening are stale and are fetched again.
- */
-async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promise<void> {
-  const { lastActAt, symptomLog } = run.ticket;
-  const evidence = listCurrentEvidence(run.ticket);
-  const changes = [lastActAt, symptomLog?.reopenedAt].filter((at) => typeof at === 'string');
-  const fresh = evidence.filter(({ at }) => changes.every((changedAt) => msBetween(changedAt, at) > 0));
-  const queriedCalls = new Set(fresh.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
-  const unasked = calls.filter((call) => !queriedCalls.has(serializeCall(call)));
-  if (unasked.length > 0 && getRemainingLimits(run.ticket.limits, run.ticket.spent).looks > 0)
-    await runQueries(run, unasked, 'initial queries for this symptom');
 }
 
 async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<Result<ReasonerResult>> {
@@ -191,6 +183,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
     ...(expects !== null && { expects }),
     hypotheses: ticket.hypotheses,
     evidence: listCurrentEvidence(ticket),
+    ...(run.queries.length > 0 && { running: run.queries.map(({ id, call }) => ({ id, call })) }),
     proposals: listCurrentProposals(ticket),
     refusals: ticket.objections?.map(({ words }) => words) ?? ticket.refusals,
     untrustedRefusals: ticket.objections && listUntrustedObjections(ticket.objections),
@@ -255,14 +248,24 @@ function describeNextStep(step: NextStep): string {
   }
 }
 
+/** The model has asked for these results, and a further call to it takes longer than this. */
+const REQUESTED_GRACE_MS = 5_000;
+
 async function runNextStep(
   run: TicketRun,
   inbox: Inbox,
-  { step, seen }: { readonly step: NextStep; readonly seen: TurnObservation },
+  { nextStep: step, model }: ReasonerResult,
+  seen: TurnObservation,
 ): Promise<void> {
+  if (run.queries.length > 0 && step.kind !== 'look' && step.kind !== 'propose') return postponeStep(run, step);
   switch (step.kind) {
     case 'look':
-      return runQueries(run, step.calls, step.why);
+      return runQueries(
+        run,
+        step.calls,
+        step.why,
+        model && seen.observation.asksEarly ? REQUESTED_GRACE_MS : undefined,
+      );
     case 'wait':
       return runWaitStep(run, inbox, step);
     case 'propose':
@@ -274,6 +277,17 @@ async function runNextStep(
     case 'escalate':
       return escalate(run, step.why, step);
   }
+}
+
+/** A ticket is not handed over or closed until its reasoner has seen every result. */
+function postponeStep(run: TicketRun, step: NextStep): Promise<void> {
+  const ids = run.queries.map(({ id }) => id).join(', ');
+  const words = `your last step was not taken, because ${ids} had not arrived. Decide again with the results`;
+  // This is no refusal, so it does not count as one. An objection about a hypothesis lasts for one turn.
+  const objections = [...(run.ticket.objections ?? []), { about: 'hypothesis', words, quotesOutput: false } as const];
+  if (step.kind !== 'wait') run.updateState({ objections });
+  run.publishStatus(`waiting for the results of ${ids}`);
+  return finishQueries(run);
 }
 
 /** The cluster state and the service's other open tickets, collected before each call to the model or the rules. */

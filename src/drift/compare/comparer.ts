@@ -38,6 +38,7 @@ import { translatePeers } from './peers.js';
 import { findRelated, type NodeInCluster, readOutlinesAhead } from './related.js';
 import { planRestoration } from './restoration.js';
 import { limitComparison } from './serialize.js';
+import { keepUpWith } from './stragglers.js';
 
 /** A start script normally replaces itself with the service's program well within this time. */
 const SCRIPT_MS = 10_000;
@@ -61,8 +62,8 @@ export interface ComparerDeps extends CollectDeps {
   /** The longest time for which a fault can go unnoticed by the checks. */
   readonly settleMs: number;
   readonly getHealthHistory: (node: Target) => HealthHistory;
-  /** Receives each read for a comparison as it starts. */
-  readonly onRead?: (read: Promise<Collection>) => void;
+  /** Receives each read for a comparison as it starts. `otherHost` is set if it reads a related node only in outline. */
+  readonly onRead?: (read: Promise<Collection>, otherHost?: string) => void;
 }
 
 interface CompareOptions {
@@ -94,6 +95,7 @@ interface NodeReading {
   readonly collection: Collection;
   readonly context: CompareContext;
   readonly peerNames: readonly Target[];
+  readonly unreadPeers: readonly Target[];
 }
 
 const hasAnswered = ({ collection }: NodeReading): boolean => collection.records.output('clock') !== undefined;
@@ -128,7 +130,8 @@ export class NodeComparer {
       return hasAnswered(other) ? limitComparison(this.#describe({ ...target, node }, other)) : null;
     };
     const ownRead = this.#read(target, signal, isAlone ? { patience: 'full' } : {});
-    const compareOther = isAlone || target.isHealthy(target.node) ? null : readOutlinesAhead(target, readOther);
+    const compareOther =
+      isAlone || target.isHealthy(target.node) ? null : readOutlinesAhead(target, readOther, ownRead);
     const reading = await ownRead;
     const { failure, snapshot, secrets } = reading.collection;
     if (failure !== null && !hasAnswered(reading)) return { failure };
@@ -152,7 +155,7 @@ export class NodeComparer {
     };
   }
 
-  #describe({ node, nodes }: NodeInCluster, { collection, context, peerNames }: NodeReading): Comparison {
+  #describe({ node, nodes }: NodeInCluster, { collection, context, peerNames, unreadPeers }: NodeReading): Comparison {
     const { snapshot, notChecked, clock, secrets } = collection;
     const { baseline, peers, isFailing } = context;
     const { state, startedAtMs } = snapshot.process;
@@ -181,7 +184,11 @@ export class NodeComparer {
       ...(snapshot.container && { container: describeContainer(context, collection.records) }),
       processes: buildProcessTable(collection, baseline?.latest),
       ...(notices.length > 0 && { notices }),
-      notChecked: [...notChecked, ...listUnreadFiles(collection, context)],
+      notChecked: [
+        ...notChecked,
+        ...listUnreadFiles(collection, context),
+        ...unreadPeers.map((name) => ({ what: `differences from ${name}`, why: 'it was slow or could not be read' })),
+      ],
       ...(collection.needsMoreTime && { needsMoreTime: true }),
       ...(state === 'running' && unappliedFiles.length > 0 && { unappliedFiles }),
     };
@@ -248,16 +255,28 @@ export class NodeComparer {
   ): Promise<NodeReading> {
     const { node } = target;
     const baseline = await this.#deps.store.read(node);
-    const finding = this.#findPeers(target, node.role ?? baseline?.latest.role ?? null, signal);
+    const reads = this.#readPeers(target, node.role ?? baseline?.latest.role ?? null, signal);
+    const findPeers = async (pace: Promise<unknown>) => {
+      const found = await Promise.all([...reads.values()].map((read) => keepUpWith(pace, read)));
+      return new Map([...reads.keys()].flatMap((name, at) => (found[at] ? [[name, found[at]] as const] : [])));
+    };
+    const findFirst = () =>
+      Promise.any([...reads.values()].map(async (read) => (await read) ?? Promise.reject())).catch(() => {});
     // If this node has no healthy snapshot, use a peer's snapshot to learn which files and ports to inspect. They
     // cannot be discovered from a process that is down.
-    const [model] = baseline ? [baseline] : translatePeers([...(await finding).values()], describeIdentity(node));
+    const [model] = baseline
+      ? [baseline]
+      : translatePeers([...(await findPeers(findFirst())).values()], describeIdentity(node));
     const known = listKnownDependencies(model, { isOwn: baseline !== null, fact });
     const readsSettings = !part || fact?.kind === 'setting';
     const options = { known, part, kind: fact?.kind, readsErrors: !part, readsSettings, patience, signal };
     const collecting = collect(node, options, this.#deps);
-    if (!fact) this.#deps.onRead?.(collecting);
-    const [collection, peers] = await Promise.all([collecting, finding]);
+    if (!fact) this.#deps.onRead?.(collecting, part && node.host);
+    // The answer about one fact must not depend on which peers were quick.
+    const [collection, peers] = await Promise.all([
+      collecting,
+      findPeers(fact ? Promise.all(reads.values()) : collecting),
+    ]);
     const { snapshot: current, records, report, clock } = collection;
     const isHealthy = target.isHealthy(node);
     const moves = [...records.all('moved')].map(
@@ -276,15 +295,15 @@ export class NodeComparer {
       clockOffsetMs: clock.offsetMs,
       unredacted: records.all('text'),
     };
-    return { collection, context, peerNames: [...peers.keys()] };
+    const unreadPeers = [...reads.keys()].filter((name) => !peers.has(name));
+    return { collection, context, peerNames: [...peers.keys()], unreadPeers };
   }
 
-  async #findPeers({ node, nodes, isHealthy }: NodeInCluster, role: string | null, signal?: AbortSignal) {
+  #readPeers({ node, nodes, isHealthy }: NodeInCluster, role: string | null, signal?: AbortSignal) {
     const isPeer = (other: NodeDescription) =>
       other.name !== node.name && role !== null && other.role === role && other.runner.kind === node.runner.kind;
     const peers = nodes.filter((other) => isPeer(other) && isHealthy(other)).slice(0, MAX_PEERS);
-    const baselines = await Promise.all(peers.map((peer) => this.#readPeer(peer, signal)));
-    return new Map(peers.flatMap(({ name }, at) => (baselines[at] ? [[name, baselines[at]] as const] : [])));
+    return new Map(peers.map((peer) => [peer.name, this.#readPeer(peer, signal).catch(() => null)]));
   }
 
   async #readPeer(peer: NodeDescription, signal: AbortSignal | undefined): Promise<Baseline | null> {

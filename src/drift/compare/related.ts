@@ -3,6 +3,7 @@ import { isStrongClue } from '../../domain/drift/recorded.js';
 import type { NodeDescription } from '../../subject/members.js';
 import { rankDifferences } from '../rank/rank.js';
 import { isSameChange } from '../rules/same-change.js';
+import { keepUpWith } from './stragglers.js';
 
 export interface NodeInCluster {
   readonly node: NodeDescription;
@@ -25,13 +26,23 @@ function listOthers({ node, nodes }: NodeInCluster): readonly NodeDescription[] 
 /** A lab's processes share Medic's own network, and are read only for a change to a node with their role. */
 const isInLab = ({ runner }: NodeDescription): boolean => runner.kind === 'lab';
 
-/** Starts to read the outlines that `findRelated` asks for, so that they are ready when the node itself has been read. */
-export function readOutlinesAhead(target: NodeInCluster, compare: CompareOther): CompareOther {
+/**
+ * Starts to read the outlines that `findRelated` asks for, so that they are ready when the node itself has been read. A
+ * node whose outline lags behind `ownRead` counts as unread.
+ */
+export function readOutlinesAhead(
+  target: NodeInCluster,
+  compare: CompareOther,
+  ownRead: Promise<unknown>,
+): CompareOther {
   const others = listOthers(target).filter((other) => !isInLab(other));
   const outlines = new Map(
-    others.slice(0, MAX_RELATED_NODES).map((other) => [other.name, compare(other, 'outline').catch(() => null)]),
+    others.slice(0, MAX_RELATED_NODES).map((other) => [other.name, keepUpWith(ownRead, compare(other, 'outline'))]),
   );
-  return (other, part) => (part && outlines.get(other.name)) || compare(other, part);
+  return async (other, part) => {
+    const outline = await outlines.get(other.name);
+    return outline === null ? null : (part && outline) || compare(other, part);
+  };
 }
 
 /**

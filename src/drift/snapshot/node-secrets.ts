@@ -34,7 +34,7 @@ export function listConfiguredSecrets(node: NodeDescription, records: Records, r
 export class NodeSecrets {
   readonly #byNode = new Map<Target, { readonly host: string; readonly values: readonly string[] }>();
   readonly #nextAttemptAtMs = new Map<string, number>();
-  readonly #reads = new Set<Promise<unknown>>();
+  readonly #reads = new Map<Promise<unknown>, string | undefined>();
 
   remember({ name, host }: NodeDescription, found: readonly string[]): void {
     const values = [...new Set([...found, ...(this.#byNode.get(name)?.values ?? [])])].slice(0, MAX_VALUES);
@@ -51,20 +51,24 @@ export class NodeSecrets {
     return [...new Set(nodes.flatMap(({ values }) => values))].slice(0, MAX_VALUES);
   }
 
-  /** Makes queries wait for a read of a node's configuration, because the fault may be a secret that has just changed. */
-  track(read: Promise<unknown>): void {
+  /**
+   * Makes queries wait for a read of a node's configuration, because the fault may be a secret that has just changed.
+   *
+   * @param onlyHost - If given, queries on other hosts do not wait.
+   */
+  track(read: Promise<unknown>, onlyHost?: string): void {
     const wait: Promise<unknown> = pTimeout(read, { milliseconds: MAX_WAIT_MS })
       .catch(() => {})
       .finally(() => this.#reads.delete(wait));
-    this.#reads.add(wait);
+    this.#reads.set(wait, onlyHost);
   }
 
-  /** Calls `read` unless it was called for this host in the last minute, and waits for all reads in progress. */
+  /** Calls `read` unless it was called for this host in the last minute, and waits for the reads in progress. */
   async refresh(host: string, nowMs: number, read: () => Promise<unknown>): Promise<void> {
     if (nowMs >= (this.#nextAttemptAtMs.get(host) ?? 0)) {
       this.#nextAttemptAtMs.set(host, nowMs + RETRY_MS);
       this.track(read());
     }
-    await Promise.all(this.#reads);
+    await Promise.all([...this.#reads].flatMap(([wait, only = host]) => (only === host ? wait : [])));
   }
 }
