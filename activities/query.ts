@@ -3,7 +3,7 @@ import { isAlertQuery } from '../src/domain/diagnosis/alert-reading.js';
 import type { Evidence, QueryFailure } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
-import { type Call, ESTATE_API, type HttpCall, type ShellCall } from '../src/domain/diagnosis/query.js';
+import { type Call, ESTATE_API, type HttpCall, QUERIES_API, type ShellCall } from '../src/domain/diagnosis/query.js';
 import { isKnowledgeQuery } from '../src/domain/diagnosis/runbook.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
 import { limitAlike, linkConsequences } from '../src/domain/monitor/consequences.js';
@@ -13,6 +13,7 @@ import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
+import { readWithIncludes } from '../src/host/config-read.js';
 import { runFilteredRead } from '../src/host/filtered-read.js';
 import type { Host } from '../src/host/host.js';
 import { omitOwnTraces } from '../src/host/own-traces.js';
@@ -195,7 +196,10 @@ function chooseInitialQueries(
 ): readonly Call[] {
   const isKnown = expects !== undefined && reasoner.name === 'rules';
   const expected = isKnown ? listExpectedCauseQueries(subject, { violations, clusterState, expects }) : null;
-  const all = subject.initialQueries(violations, clusterState);
+  // The rules cannot interpret a declared query's result.
+  const all = subject
+    .initialQueries(violations, clusterState)
+    .filter((call) => reasoner.name !== 'rules' || call.kind === 'shell' || call.api !== QUERIES_API);
   return expected ? [...all.filter(isAlertQuery), ...expected] : all;
 }
 
@@ -236,7 +240,12 @@ async function runQuery(deps: QueryDeps, route: TicketRoute, call: Call): Promis
     const response = await runHttpQuery(deps, route, route.request);
     return { ...response, exit: response.exit && (isSuccessful(route.request, response) ? 0 : 1) };
   }
-  return call.kind === 'shell' ? runShellQuery(deps, route.owner, call) : runHttpQuery(deps, route, call);
+  if (call.kind === 'http') return runHttpQuery(deps, route, call);
+  return readWithIncludes(call, {
+    run: (one) => runShellQuery(deps, route.owner, one),
+    isAllowed: (one) =>
+      !routeQuery(deps, route.own.subject.name, one).refusal && deps.getRefusalReason(route.owner, one) === null,
+  });
 }
 
 async function runHttpQuery(deps: QueryDeps, route: TicketRoute, call: HttpCall): Promise<QueryResponse> {

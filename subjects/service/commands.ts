@@ -1,4 +1,5 @@
 import type { ShellCall } from '../../src/domain/diagnosis/query.js';
+import { CONFIG_READ } from '../../src/host/config-read.js';
 import { quote } from '../../src/util/quote.js';
 import type { NodeLayout } from './state.js';
 
@@ -14,11 +15,10 @@ export const listLogQueries = (node?: NodeLayout): readonly ShellCall[] =>
     node?.logFiles.map((file) => `tail -n 50 ${formatPath(file)}`),
   );
 
-/** Comments and empty lines are left out, because they make up most of a packaged configuration file. */
 const listConfigQueries = (node: NodeLayout): readonly ShellCall[] =>
   buildQueries(
     node,
-    node.configFiles.map((file) => `grep -nEv '^[[:space:]]*(#|$)' ${formatPath(file)}`),
+    node.configFiles.map((file) => `${CONFIG_READ} ${formatPath(file)}`),
   );
 
 /** Every file system is listed, because `df` fails on a data directory that the login user cannot enter. */

@@ -14,6 +14,7 @@ import { type ReadDeps, readSource } from '../sources/read.js';
 import { failed, type SourceResult } from '../sources/reading.js';
 import { FreeSql, MAX_SHOWN_ROWS, QUERY_TIMEOUT_MS } from './free-sql.js';
 import { checkArguments } from './parameters.js';
+import { listRelatedQueries } from './related.js';
 import { MAX_STATEMENT_LENGTH } from './schema.js';
 
 /** How often, and on how many nodes, Medic finds out whether to offer free SQL. */
@@ -59,7 +60,7 @@ export function openQueries(
   }
 
   return attach(open, {
-    contribution: contributeQueries(listUsage),
+    contribution: contributeQueries([...queries.values()], listUsage),
     queryNames: [...queries.keys()],
     async observe(...args) {
       const state = await open.observer.observe(...args);
@@ -75,7 +76,7 @@ export function openQueries(
 
 const PROMPT = `The API \`${QUERIES_API}\` runs the service's own read-only queries on \`node\`. Use it instead of a database client in the shell, which is refused. Its paths:`;
 
-const contributeQueries = (listUsage: () => readonly string[]): Contribution<unknown> => ({
+const contributeQueries = (queries: readonly Query[], listUsage: () => readonly string[]): Contribution<unknown> => ({
   name: 'declared-queries',
   tools: [QUERIES_API],
   httpClassifiers: (['POST', 'PUT', 'DELETE'] as const).map((method) => ({
@@ -84,6 +85,9 @@ const contributeQueries = (listUsage: () => readonly string[]): Contribution<unk
     path: /^\//,
     classify: () => ({ kind: 'forbidden', reason: 'declared queries accept only GET requests' }),
   })),
+  // The best match is always run, and the next only if there is room.
+  leadingQueries: (ticket) => listRelatedQueries(queries, ticket).slice(0, 1),
+  initialQueries: (ticket) => listRelatedQueries(queries, ticket).slice(1, 2),
   ownsCall: (call) => call.kind === 'http' && call.api === QUERIES_API,
   describeResponse: () => null,
   condenseResponse: () => null,

@@ -1,7 +1,12 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { describe, expect, it } from '@jest/globals';
 import type { RequestVariant } from '../../../src/checks/definition.js';
 import { EVERYTHING } from '../../../src/checks/sources/parse-body.js';
 import { readSource } from '../../../src/checks/sources/read.js';
+import { describeCall } from '../../../src/domain/diagnosis/query.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
+import { CONFIG_READ } from '../../../src/host/config-read.js';
 import { loadChecks } from './fixtures.js';
 import { openService } from './query-helpers.js';
 
@@ -27,6 +32,18 @@ describe('a declared query', () => {
     expect((await ask('queries GET /slot?slot=b&k=y')).body).toBe(`1 row\n{"ran":"select 'b', 'y'"}`);
     expect(await ask('queries a GET /broken')).toMatchObject({ exit: 500, body: expect.stringContaining('/no/such') });
     expect((await ask('queries a GET /login')).body).not.toContain('hunter2');
+  });
+
+  it.each([
+    ['alert:DbLoginsRejected', ['queries a GET /login']],
+    ['secrets-expire', ['queries a GET /login']],
+    ['slot-full', []],
+    ['replica-lag', []],
+    ['queries-fail', []],
+  ])('is among the first queries for %s only if it is related and can run as it is', async (invariant, expected) => {
+    const { subject } = (await openService(SETTINGS)).deps.open;
+    const calls = subject.initialQueries([{ invariant, target: 'a' } as Violation], { nodes: [] });
+    expect(calls.map(describeCall)).toEqual(expected);
   });
 
   it('gives a source a list of rows', async () => {
@@ -70,3 +87,22 @@ it('runs the allowed commands of a line whose other commands are refused, and re
   const found = await ask("here$ echo 'a;b'; no-such-tool; echo c");
   expect(found).toMatchObject({ exit: null, body: 'a;b\nc\n', failure: expect.stringContaining('no-such-tool') });
 });
+
+it.each(['!includedir DIR/d/', "include_dir = 'd' # more", '  include DIR/d/*.conf;', 'Include "d/a.conf"'])(
+  'reads what a configuration file includes with `%s`, without its secrets',
+  async (line) => {
+    const dir = mkdtempSync(`${tmpdir()}/includes-`);
+    try {
+      mkdirSync(`${dir}/d`);
+      for (const name of ['a.cnf', 'a.conf'])
+        writeFileSync(`${dir}/d/${name}`, '# x\nlimit=1\npassword=hunter2hunter2\n');
+      writeFileSync(`${dir}/.env`, 'hunter2');
+      writeFileSync(`${dir}/main.conf`, `${line.replace('DIR', dir)}\ninclude .env\ninclude gone\ninclude $(id)\n`);
+      const { exit, body } = await (await openService({})).ask(`here$ ${CONFIG_READ} ${dir}/main.conf`);
+      expect([exit, body.match(/\/d\/a\.co?nf:2:limit=1/g)?.length]).toEqual([0, 1]);
+      expect(body).not.toMatch(/hunter2|uid=/);
+    } finally {
+      rmSync(dir, { recursive: true });
+    }
+  },
+);
