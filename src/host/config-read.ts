@@ -1,8 +1,5 @@
 import { posix } from 'node:path';
-import type { ShellCall } from '../domain/diagnosis/query.js';
-
-/** Comments and empty lines are left out, because they make up most of a packaged configuration file. */
-export const CONFIG_READ = `grep -nEv '^[[:space:]]*(#|$)'`;
+import { CONFIG_READ, type ShellCall } from '../domain/diagnosis/query.js';
 
 /** The path comes from a host, so it may have no character that a shell interprets, except `*`. */
 const INCLUDE = /^\d+:\s*(!?include(?:_?dir|_if_exists|optional)?)[\s=]+['"]?([\w@+./*-]+)['"]?;?\s*(?:#.*)?$/gim;

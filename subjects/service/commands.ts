@@ -1,5 +1,4 @@
-import type { ShellCall } from '../../src/domain/diagnosis/query.js';
-import { CONFIG_READ } from '../../src/host/config-read.js';
+import { CONFIG_READ, type ShellCall } from '../../src/domain/diagnosis/query.js';
 import { quote } from '../../src/util/quote.js';
 import type { NodeLayout } from './state.js';
 

@@ -112,3 +112,6 @@ export function parseQuery(text: string): Call | null {
     ? { kind: 'http', api, ...(node && { node }), method: 'GET', path: encodeQueryValues(path) }
     : null;
 }
+
+/** Reads a configuration file without its comments and empty lines, which make up most of a packaged one. */
+export const CONFIG_READ = `grep -nEv '^[[:space:]]*(#|$)'`;

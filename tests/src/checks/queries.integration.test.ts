@@ -4,9 +4,8 @@ import { describe, expect, it } from '@jest/globals';
 import type { RequestVariant } from '../../../src/checks/definition.js';
 import { EVERYTHING } from '../../../src/checks/sources/parse-body.js';
 import { readSource } from '../../../src/checks/sources/read.js';
-import { describeCall } from '../../../src/domain/diagnosis/query.js';
+import { CONFIG_READ, describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import { CONFIG_READ } from '../../../src/host/config-read.js';
 import { loadChecks } from './fixtures.js';
 import { openService } from './query-helpers.js';
 
