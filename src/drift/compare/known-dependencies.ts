@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
+import { NETWORK_KINDS } from '../../domain/drift/comparison.js';
 import { parseAddress } from '../../subject/address.js';
 import type { KnownDependencies } from '../snapshot/script/build-script.js';
-import { CHURNING_NAME, type FactId, PATH_KINDS, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
+import { CHURNING_NAME, type FactId, isBelow, PATH_KINDS, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
 import type { Baseline } from '../snapshot/store.js';
 
 const union = <T>(...lists: readonly (readonly T[] | undefined)[]): T[] => [
@@ -20,9 +21,12 @@ export function listKnownDependencies(
 ): KnownDependencies {
   const snapshots = baseline ? [baseline.atStart, baseline.latest] : [];
   const paths = new Map(fact && [...PATH_KINDS, 'mount'].includes(fact.kind) ? [[fact.name, '']] : []);
+  // These facts do not depend on the node's other paths, which can be hundreds, and a verification reads them often.
+  const alone = isOwn && fact && ['file', ...NETWORK_KINDS].includes(fact.kind) ? fact.name : null;
   for (const { facts, inodes, outliers } of snapshots)
     for (const { kind, name } of Object.keys(facts).map(parseFactKey)) {
       if (kind !== 'entry' || (outliers.includes(name) && CHURNING_NAME.test(posix.basename(name)))) continue;
+      if (alone !== null && name !== alone && !isBelow(alone, name)) continue;
       paths.set(name, paths.get(name) || (isOwn && inodes[name]?.number) || '');
     }
   const all = snapshots.map(({ dependencies }) => dependencies);
