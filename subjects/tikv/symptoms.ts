@@ -4,6 +4,8 @@ import type { Violation } from '../../src/domain/monitor/violation.js';
 import { defineSymptom } from '../../src/subject/definition.js';
 import { type Lead, type Symptom, UPSTREAM_SYMPTOM } from '../../src/subject/failure-mode.js';
 import { listObstacles } from '../shared/host-diagnostics/contribution.js';
+import { searchHost } from '../shared/host-diagnostics/modes/obstacle.js';
+import { TRAFFIC_SHAPER } from '../shared/host-diagnostics/modes/slow-queue.js';
 import { listUpstreamCandidates } from './diagnosis/upstream.js';
 import { NEW_PD_LEADER } from './modes/pd-stale.js';
 import { findPdStore, findStore, getTimings, isExitedOrPaused, isUnresponsive } from './state/lookup.js';
@@ -16,6 +18,7 @@ import {
   getStoreLatency,
   getUnresponsiveMs,
   isDrained,
+  listSlowLinks,
 } from './state/trends.js';
 import type { Store, TikvState } from './state.js';
 
@@ -66,7 +69,8 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
     leadsTo({ state, target }) {
       // Stores that are slow together are assumed to be slow for the same reason.
       const slowest = findStoreWithMost(state, 1, (name) => getValueOrNull(getSlowScoreRise(state, name))?.to ?? 0);
-      return suspectStore(state, findMostBlamedStore(state) ?? (target === 'cluster' ? slowest : null) ?? target);
+      const blamed = findMostBlamedStore(state) ?? findShapedEnd(state, target);
+      return suspectStore(state, blamed ?? (target === 'cluster' ? slowest : null) ?? target);
     },
   },
   {
@@ -118,6 +122,12 @@ function suspectStore(state: TikvState, target: Target): readonly Lead[] {
   if (store && isPermanentlyGone(state, store)) return [{ symptom: 'store-gone', target }];
   const symptoms = isExitedOrPaused(state, target) ? ['store-failing'] : ['store-failing', 'store-degraded'];
   return symptoms.map((symptom) => ({ symptom, target }));
+}
+
+/** Slow scores cannot tell which end of a link is at fault, but a traffic shaper that is delaying packets can. */
+function findShapedEnd(state: TikvState, target: Target): Target | undefined {
+  const links = getValueOrNull(listSlowLinks(state))?.find(({ store }) => store === target);
+  return [target, ...(links?.to ?? [])].find((end) => searchHost(TRAFFIC_SHAPER, state, end).obstacles.length > 0);
 }
 
 /** If the quorum is lost, dead members are part of that cause rather than competing causes. */

@@ -131,3 +131,14 @@ describe('host kernel measurements', () => {
     expect(found(0.1)['slow-queue/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 });
+
+it.each(['tikv-1', 'tikv-2'])('blames the end of a slow link that has a traffic shaper: %s', (end) => {
+  const queues = [{ name: 'eth0 tbf rate 100Kbit', activity: 'dropped 9 packets', removal: null }];
+  const traffic = { ...HEALTHY_HOST.traffic, queues };
+  const state = withHostStates({ [end]: { traffic, roundTrips: { medianMs: 400, resending: 0, worst: [] } } });
+  const rise = { kind: 'network', reporter: 'tikv-1', about: 'tikv-2', from: 1, to: 90, since: state.at, fellAt: null };
+  const health = { ...state.health, trends: { ...state.health.trends, rises: fact([rise]) } };
+  const reply = { call: buildQueuesQuery({ host: end, sudo: true }), exit: 0 };
+  const found = assessCandidates({ ...state, health }, [reply], ['slow-store', 'tikv-2']);
+  expect(found[`slow-queue/${end}`]).toMatchObject({ status: 'supported' });
+});
