@@ -124,6 +124,14 @@ const COVERED = new Unknown('failed', 'another check already fails there');
 
 const OVER_NODES: readonly Term['kind'][] = ['nodes', 'peers', 'peerMedian', 'peerDifferences'];
 
+/** Checks whether a condition can change its value with time alone, while its readings stay the same. */
+export const dependsOnClock = ({ text, terms }: Expression): boolean =>
+  /\b(?:now|age)\b/.test(text) ||
+  terms.some(({ kind, argument }) => !OVER_NODES.includes(kind) && !hasOwnTime(argument));
+
+const hasOwnTime = ({ uses, terms }: Pick<Expression, 'uses' | 'terms'>): boolean =>
+  uses.length > 0 && !terms.some(({ kind }) => OVER_NODES.includes(kind));
+
 class CheckRound implements TermContext {
   readonly nodes: readonly SubjectNode[];
   /** Set once an expression has exceeded `MAX_STEPS`. The check's other nodes are then skipped for this sample. */
@@ -173,8 +181,7 @@ class CheckRound implements TermContext {
       intervalMs = Math.max(intervalMs, reading.intervalMs, isScraped ? MAX_SCRAPE_INTERVAL_MS : 0);
       isStable &&= reading.kind === 'response';
     }
-    const hasOwnTime = uses.length > 0 && !terms.some(({ kind }) => OVER_NODES.includes(kind));
-    return { atMs: hasOwnTime ? atMs : this.round.nowMs, intervalMs, isStable };
+    return { atMs: hasOwnTime({ uses, terms }) ? atMs : this.round.nowMs, intervalMs, isStable };
   }
 
   judge(node: SubjectNode | null): Evaluation {

@@ -276,6 +276,7 @@ class CheckMonitor {
       this.known.add(check, evaluations);
       const isTrue = evaluations.some(({ verdict }) => verdict === 'failing' || verdict === 'pending');
       const graphed = listCheckGauges(check, evaluations, this.redactor);
+      this.rotation.noteEvaluated(check, graphed.length > 0);
       if (isTrue) gauges.unshift(...graphed);
       else (check.isBasic ? basicGauges : gauges).push(...graphed);
       return recordCheck(check, evaluations, context);

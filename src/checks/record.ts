@@ -151,7 +151,7 @@ export function recordCheck(check: Check, evaluations: readonly Evaluation[], co
   if (evaluations.every(({ verdict }) => verdict === 'passing')) {
     const readAtMs = check.explains && check.scope === 'cluster' ? evaluations[0]?.getReadAtMs() : undefined;
     return readAtMs !== undefined && Number.isFinite(readAtMs)
-      ? { ...definition, passedAt: instant(readAtMs) }
+      ? { passedAt: instant(readAtMs), ...definition }
       : definition;
   }
   const select = (verdict: Evaluation['verdict']) => evaluations.filter((one) => one.verdict === verdict);
@@ -166,8 +166,11 @@ export function recordCheck(check: Check, evaluations: readonly Evaluation[], co
   const unknown = select('unknown')
     .filter((one) => !isGap(one))
     .map((one) => recordUnknown(check, one, context));
+  // In Node 20, an object that starts with a spread gets a hidden class of its own, which slows every later read.
+  const { id, ...rest } = definition;
   return {
-    ...definition,
+    id,
+    ...rest,
     ...(failing.length > 0 && { failing, measure: hashMeasure(check) }),
     ...(preexisting.length > 0 && { preexisting }),
     ...(pending.length > 0 && { pending }),

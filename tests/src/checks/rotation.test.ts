@@ -34,3 +34,34 @@ it.each([
   });
   expect(evaluated).toHaveLength(expected);
 });
+
+it.each([
+  ['nothing changed', true, {}],
+  ['its time window has no new reading', true, { when: "rate(s, '1m') > 1" }],
+  ['another node was read again', false, { reread: 'n1' }],
+  ['the roles changed', false, { role: 'replica' }],
+  ['it reads the time', false, { when: 'age(s) > 60' }],
+  ['it times a comparison of nodes', false, { when: 'durationOf(s > peerMedian(s)) > 60' }],
+  ['it is graphed', false, { isGraphed: true }],
+])('if %s, reuses the result of a passing check in a small cluster: %s', async (_, expected, options) => {
+  const { when, reread, role, isGraphed } = {
+    when: 's > 1',
+    reread: '',
+    role: 'primary',
+    isGraphed: false,
+    ...options,
+  };
+  const { checks } = await loadChecks(`sources: { s: { http: "http://db/" } }\nchecks: [{ id: a, when: "${when}" }]`);
+  const check = { ...checks[0]!, origin: 'shipped' };
+  const nodes = ['n0', 'n1'].map((name) => ({ name, role: 'primary', parameters: {} }));
+  const reading = { kind: 'response', value: 1, atMs: 0, intervalMs: 15_000 } as const;
+  const rotation = createRotation({ sampleMs: 5_000 });
+  rotation.advance({ nodes, nowMs: 0, getReading: () => reading });
+  rotation.noteEvaluated(check, isGraphed);
+  rotation.advance({
+    nodes: nodes.map((node) => ({ ...node, role })),
+    nowMs: 5_000,
+    getReading: (_source, node) => (node?.name === reread ? { ...reading, atMs: 5_000 } : reading),
+  });
+  expect(rotation.reuse(check, 0, PASSING) === PASSING).toBe(expected);
+});
