@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { NodeSecrets } from '../../../src/drift/snapshot/node-secrets.js';
 import { redactLines, redactValue } from '../../../src/drift/snapshot/secrets.js';
 
 it("redacts a password in a container's command", () => {
@@ -13,4 +14,13 @@ it.each(['/Ab3', '/Ab3/x', '$ecret1', '"$ecret1"'])('redacts the password %s', (
 
 it.each(['ssl_certificate_key /etc/ssl/a.key;', `requirepass \${REDIS_PASS}`])('keeps the line %s', (line) => {
   expect(redactLines(line, [])).toEqual([line]);
+});
+
+it("makes only the queries on a related node's host wait for its secrets", async () => {
+  const [secrets, order] = [new NodeSecrets(), [] as string[]];
+  secrets.track(new Promise((resolve) => setImmediate(() => resolve(order.push('read')))), 'slow');
+  await Promise.all(
+    ['slow', 'quick'].map((host) => secrets.refresh(host, 0, async () => {}).then(() => order.push(host))),
+  );
+  expect(order).toEqual(['quick', 'read', 'slow']);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Comparison, Difference } from '../../../src/domain/drift/comparison.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { listDifferences } from '../../../src/drift/compare/compare.js';
-import { findRelated } from '../../../src/drift/compare/related.js';
+import { findRelated, readOutlinesAhead } from '../../../src/drift/compare/related.js';
 import { buildBlockCandidate, buildDifferenceCandidate } from '../../../src/drift/rules/candidates.js';
 import { listSuspects } from '../../../src/drift/rules/explain.js';
 import { parseNetworkTables } from '../../../src/drift/snapshot/network-facts.js';
@@ -52,6 +52,16 @@ describe('one change on several nodes', () => {
       return all.find(({ node }) => node === name);
     });
     expect([reads, related.map(({ node }) => node)]).toEqual([expected, ['app-2']]);
+  });
+
+  it('does not wait for a node that hangs, and lists it as unread', async () => {
+    const change = differs('mode', CONFIG, ['0644', '0000']);
+    const all = [on(1, [change], CRASHED), on(2, [change], RUNNING), on(3, [], RUNNING)];
+    const nodes = all.map(({ node, host }) => ({ name: node, host, addresses: [], runner: { kind: 'systemd' } }));
+    const target = { node: nodes[0], nodes };
+    const read = async ({ name }) => (name === 'app-3' ? new Promise(() => {}) : all[1]);
+    const found = await findRelated(all[0], target, readOutlinesAhead(target, read, Promise.resolve()));
+    expect(found).toMatchObject({ related: [{ node: 'app-2' }], unreadNodes: ['app-3'] });
   });
 
   it('is reverted everywhere, and only the node that is down is started', async () => {
