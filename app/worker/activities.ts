@@ -26,8 +26,7 @@ import { getSubjectContext, type SubjectContext, type SubjectContexts } from '..
 import { createTargetsActivities } from '../../activities/targets.js';
 import { withTouchedServices } from '../../activities/touched-services.js';
 import { createWatchActivities, type WatchDeps, type WatchShare } from '../../activities/watch.js';
-import { getAgentAnalyzer } from '../../src/agents/tools.js';
-import { loadAgent } from '../../src/config/agent.js';
+import { isFileAgent, loadAgent } from '../../src/config/agent.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
@@ -116,7 +115,7 @@ function buildSharedDeps(deps: DiagnosisDeps) {
     self,
     now,
     policy: async (subject) => ({ ...(await loadSubjectPolicy(subject, settings)), ...(autonomy && { autonomy }) }),
-    agent: (name) => loadAgent(getAgentAnalyzer(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
+    agent: (name) => loadAgent(isFileAgent(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
     authority: async () => (await reloadMedicConfig(settings.configFile, await knownNames())).authority,
   };
   const queryDeps: QueryDeps = {

@@ -7,7 +7,7 @@ import { registerBudgetMetrics } from '../../src/telemetry/budget-metrics.js';
 import { createLog, getLogLevel } from '../../src/telemetry/logging.js';
 import { createMetrics } from '../../src/telemetry/metrics.js';
 import { pumpSdkMetrics, SDK_METRICS_BUFFER } from '../../src/telemetry/sdk-metrics.js';
-import { buildTemporalRuntimeOptions } from '../../src/telemetry/temporal.js';
+import { buildTemporalRuntimeOptions, flushLessOften } from '../../src/telemetry/temporal.js';
 import { getTaskQueues } from '../../workflows/contract.js';
 import { createInstanceBudget } from '../budget/instance-budget.js';
 import { connectClient } from '../client/connection.js';
@@ -31,16 +31,18 @@ export async function openWorkerRuntime(settings: WorkerSettings) {
   const secrets = await listOwnSecrets(settings.claude, process.env);
   const log = createLog({ name: 'worker', level: getLogLevel(process.env), stream: process.stderr, known: secrets });
   const warn = (why: string) => log.warn(why);
-  const buffer = new MetricsBuffer(SDK_METRICS_BUFFER);
-  Runtime.install({
+  // The SDK allocates the whole buffer at once, at about 100 bytes for each update.
+  const maxBufferSize = Math.min(SDK_METRICS_BUFFER.maxBufferSize, 10_000 + 200 * settings.subjects.length);
+  const buffer = new MetricsBuffer({ ...SDK_METRICS_BUFFER, maxBufferSize });
+  const { logger } = Runtime.install({
     ...buildTemporalRuntimeOptions({ log, buffer }),
     shutdownSignals: ['SIGTERM', 'SIGINT', 'SIGHUP'],
   });
+  flushLessOften(logger);
   const { client, connection } = await connectClient(settings);
   const { main } = getTaskQueues(settings.taskQueue);
   const bundlePath = workflowBundlePath();
   const failStartup = (error: unknown) => saveAndThrowStartError(settings.stateDir, error);
-  await assertHistoriesReplay({ client, taskQueue: main, bundlePath, stateDir: settings.stateDir }).catch(failStartup);
   const archive = createArchive({ home: settings.home });
   const tickets = createTicketRepository({ client, archive });
   const slowdown = startSlowdownWatch();
@@ -57,6 +59,7 @@ export async function openWorkerRuntime(settings: WorkerSettings) {
   const budget = createInstanceBudget({ ...settings, client, now });
   registerBudgetMetrics({ registry: metrics.registry, read: budget.view });
   const stopPump = pumpSdkMetrics({ source: buffer, registry: metrics.registry, onUpdate: delays.record });
+  await assertHistoriesReplay({ client, taskQueue: main, bundlePath, stateDir: settings.stateDir }).catch(failStartup);
   const evidence = createFileStore({ home: settings.home });
   return {
     settings,

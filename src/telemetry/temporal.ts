@@ -15,6 +15,18 @@ export function buildTemporalRuntimeOptions({ log, buffer }: { log: Logger; buff
   };
 }
 
+/**
+ * Flushes the SDK's buffered log once a second and at exit. Its own timer does so ten times a second, and those wake-ups
+ * are a large part of an idle worker's CPU time. `close` only stops that timer.
+ */
+export function flushLessOften(logger: TemporalLogger & { flush?: () => void; close?: () => void }): void {
+  const { flush, close } = logger;
+  if (!flush || !close) return;
+  close();
+  setInterval(flush, 1_000).unref();
+  process.once('exit', flush);
+}
+
 export function createTemporalLogger(log: Logger): TemporalLogger {
   const write = (level: LogLevel, message: string, meta?: LogMetadata) => {
     const { error, ...rest } = meta ?? {};
