@@ -13,6 +13,7 @@ import { getLabType } from '../../chaos/labs.js';
 import { pollUntil } from '../../chaos/poll-until.js';
 import { injectFault } from '../../chaos/run.js';
 import type { TicketId } from '../../src/domain/ids.js';
+import { DEFAULT_WATCH } from '../../src/domain/profile.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
@@ -58,7 +59,7 @@ export async function runTrials(setup: Setup, trials: readonly Trial[]): Promise
   while (results.length < trials.length)
     await withCluster(setup, async (cluster) => {
       for (const trial of trials.slice(results.length)) {
-        await requireHealthy(cluster.site.lab, POLLING.withinMs, 'spread');
+        await requireHealthy(cluster.site.lab, POLLING.withinMs, 'anywhere');
         const restore = await trial.impair?.(cluster.site.lab.dir);
         const result = await runTrial(cluster, trial).finally(restore);
         results.push(result);
@@ -99,6 +100,7 @@ async function withCluster({ checkout, programs, modelUrl }: Setup, use: (cluste
 async function runTrial({ site, folder, tickets }: Cluster, { name, fault, store }: Trial) {
   const from = (await tickets.readDispatcher()).nextNumber;
   await sleep(SETTLE_MS);
+  await waitForMidInterval(tickets);
   const journal = openChaosJournal(join(folder, 'chaos'));
   const target = { pick: 'named', name: store } as const;
   const { injection } = await injectFault({ fault, labDir: site.lab.dir, journal, target });
@@ -109,6 +111,13 @@ async function runTrial({ site, folder, tickets }: Cluster, { name, fault, store
   const others = ((await tickets.list(from)) ?? []).filter((one) => one.ticket !== ticket && isOpen(one.phase));
   const figures = { ...splitPhases(timeline, faultMs), otherOpenTickets: others.length };
   return { name, ticket, openedMs: toMs(timeline[0]), endedMs: Date.now(), figures };
+}
+
+/** Puts every fault halfway between two samples, so that chance does not favour one checkout. */
+async function waitForMidInterval(tickets: LabTickets): Promise<void> {
+  const { sampleMs } = DEFAULT_WATCH.real;
+  const { lastReport } = await tickets.readDispatcher();
+  if (lastReport) await sleep(sampleMs - ((Date.now() - Date.parse(lastReport.at) + sampleMs / 2) % sampleMs));
 }
 
 const isOpen = (phase: string): boolean => !isClosed(phase as Phase);
