@@ -47,7 +47,7 @@ export function readOutlinesAhead(
 
 /**
  * Looks on the other nodes for the changes that an unhealthy node has, and for changes that affect its traffic. A node
- * is read in full only if its outline shows such a change to a file, or could not show the change.
+ * is read in full only if its outline shows such a change to a file or unit, or could not show the change.
  */
 export async function findRelated(
   comparison: Comparison,
@@ -61,13 +61,15 @@ export async function findRelated(
     .filter(({ kind }) => kind !== 'setting' || !node.settings?.isShared);
   const local = own.filter(({ kind }) => !NETWORK_KINDS.includes(kind));
   const { startFiles } = comparison.dependencies;
-  const isInOutline = local.every(({ kind, name }) => kind === 'file' && startFiles.includes(name));
-  const sharesFile = (other: Comparison) =>
+  const isInOutline = local.every(({ kind, name }) =>
+    kind === 'file' ? startFiles.includes(name) : kind === 'unit' && node.runner.kind === 'systemd',
+  );
+  const sharesChange = (other: Comparison) =>
     other.differences.some((theirs) => local.some((one) => isSameChange([one, comparison], [theirs, other])));
   const readOther = async (other: NodeDescription) => {
     if (!isInOutline || isInLab(other)) return compare(other, undefined);
     const outline = await compare(other, 'outline');
-    return outline && sharesFile(outline) ? compare(other, undefined) : outline;
+    return outline && sharesChange(outline) ? compare(other, undefined) : outline;
   };
   const others = listOthers(target).filter(
     (other) => !isInLab(other) || (local.length > 0 && other.role === node.role),

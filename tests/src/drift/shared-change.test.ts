@@ -41,6 +41,7 @@ async function diagnose(own: Comparison, ...others: Comparison[]) {
 describe('one change on several nodes', () => {
   it.each([
     ['an edit', BAD, ['app-2 outline', 'app-3 outline', 'app-2 all']],
+    ['a changed unit', differs('unit', 'LimitNOFILE', ['1024', '20']), ['app-2 outline', 'app-3 outline', 'app-2 all']],
     ['a change that no outline shows', differs('mode', CONFIG, ['0644', '0000']), ['app-2 all', 'app-3 all']],
   ])('has only the nodes that may have it read in full, if it is %s', async (_, change, expected) => {
     const build = (number, differences, rest) => ({ ...on(number, [], rest), differences });
