@@ -18,10 +18,17 @@ find_dirs() {
   done
 }
 
-list_processes() {
-  local level=$pid
-  while [ -n "$level" ]; do echo "$level"; level=$(pgrep -P "#{level//$'\n'/,}"); done
-  [ -z "$cgroup" ] || (set +f; grep -lF ":$cgroup" /proc/[0-9]*/cgroup | cut -d/ -f3)
+# Reads every process's parent, once for all the nodes.
+read_parents() {
+  local one parent
+  [ #{#children_of[@]} = 0 ] || return
+  while read -r one parent; do children_of[parent]+=" $one"; done < <(ps -e -o pid= -o ppid=)
+}
+
+# Adds processes and their descendants to the set $members, which is indexed by PID.
+add_members() {
+  local one
+  for one; do [ -n "#{members[one]}" ] || { members[one]=1; add_members #{children_of[one]}; }; done
 }
 
 # Prints the writable mounts on which these processes have a file open, even a deleted one. It reads only /proc, so a
@@ -54,14 +61,16 @@ list_mounts_below_dirs() {
 
 # Only root and a process's own user can list its files. A process without a command line has exited.
 find_mounts() {
-  local one key value is_denied= pids=($pid)
-  for one in $(list_processes | sort -nu); do
+  local one key value is_denied= pids=($pid) members=()
+  read_parents; add_members $pid
+  [ -z "$cgroup" ] || for one in $(set +f; exec grep -lF ":$cgroup" /proc/[0-9]*/cgroup); do members[#{one//[^0-9]}]=1; done
+  for one in "#{!members[@]}"; do
     read -r -n 1 _ < /proc/$one/cmdline || continue
     [ $one = "$pid" ] || pids+=($one)
     [ -e /proc/$one/root ] || is_denied=1
   done
-  # Ask outside the subshell, so that the other nodes can use the answer.
-  [ -z "$is_denied" ] || has_root_shell
+  # Open it outside the subshell, so that the other nodes can use it.
+  [ -z "$is_denied" ] || open_root_shell
   while read -r key value; do
     echo "$key $value"
     case $key in mount) mounts+=("$value") ;; dir) dirs+=("$value") ;; esac

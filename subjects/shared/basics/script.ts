@@ -63,12 +63,24 @@ find_process() {
 `;
 
 const READ_RESOURCES = bash`
-# Calls a function in a root shell. It goes on standard input, to keep sudo's log short.
-as_root() { has_root_shell && { echo 'set -f'; declare -f $1; printf '%q ' "$@"; } | ${READ_AS_ROOT}; }
-has_root_shell() {
+# Opens one root shell for all the nodes, because sudo logs several lines each time. If sudo fails, cat takes the input.
+open_root_shell() {
   [ -n "$use_sudo" ] || return
-  [ -n "$root_status" ] || { may_sudo bash; root_status=$?; }
-  return $root_status
+  [ -z "$root_status" ] || return $root_status
+  root_status=1; may_sudo bash || return
+  coproc { ${READ_AS_ROOT}; exec cat > /dev/null; }
+  exec 5<&#{COPROC[0]}- 6>&#{COPROC[1]}-
+  trap "exec 5<&- 6>&-; wait $!" EXIT
+  root_status=0
+}
+
+# Calls a function in the root shell.
+as_root() {
+  local line
+  open_root_shell || return
+  { echo 'set -f'; declare -f $1; printf '%q ' "$@"; echo '< /dev/null; echo "status $?"'; } >&6
+  while IFS= read -r line; do [[ $line != 'status '* ]] || return #{line#* }; echo "$line"; done <&5
+  return 1
 }
 
 # Sets $started to the time at which the process $pid started. Fails if it has ended.

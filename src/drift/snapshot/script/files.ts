@@ -31,11 +31,18 @@ may_read() {
   [ -r "$1" ] || { emit denied "$1" ''; return 1; }
 }
 
+# Sets $text without a new process, if the file is text of the size $2. This has no timeout of its own, so it is not used
+# on a failing node, or outside the system's own folders, where a file system is more likely to hang.
+read_directly() {
+  [[ -z $reads_errors && $real =~ ^/(etc|usr)/ ]] || return
+  ! IFS= read -r -d '' -n $(($2 + 1)) text < "$1" && [ \${#text} = $2 ] && text+=.
+}
+
 read_file() {
   local size text
   may_read "$1" && size=$(stat -Lc %s -- "$1") || return
   [ ! -x "$1" ] || has_role[program$1]=1
-  [ $size -gt ${MAX_TEXT_BYTES} ] || text=$(timeout 2 head -c ${MAX_TEXT_BYTES} -- "$1" && echo .) ||
+  [ $size -gt ${MAX_TEXT_BYTES} ] || read_directly "$1" $size || text=$(timeout 2 head -c ${MAX_TEXT_BYTES} -- "$1" && echo .) ||
     { unread "$1" 'the file could not be read'; return; }
   # Bash drops NUL bytes, so a text of the expected length had none.
   if [ $size -gt ${MAX_TEXT_BYTES} ] || { [ \${#text} != $((size + 1)) ] && timeout 1 grep -qaP '\x00' -- "$1"; }; then

@@ -4,6 +4,7 @@ import type { Host } from '../../../../src/host/host.js';
 import { createLocalHost } from '../../../../src/host/local.js';
 import { createLoginPool } from '../../../../src/host/logins.js';
 import { createResourceReader } from '../../../../subjects/shared/basics/resources.js';
+import { RESOURCE_FUNCTIONS } from '../../../../subjects/shared/basics/script.js';
 
 const NODE = {
   role: 'app',
@@ -39,4 +40,17 @@ it('measures a shared disk with one command for all the nodes of two services', 
     nowMs += 1_000;
   }
   expect(commands).toBe(1);
+});
+
+it.each([
+  ['uses sudo once for all the reads that need root', '"$@"', 'sudo\na b 3\nc 3\n'],
+  ['fails those reads at once if sudo refuses', 'false', 'sudo\n1\n1\n'],
+])('%s', async (_, sudo, head) => {
+  const command = `${RESOURCE_FUNCTIONS}
+exec 3>&1; use_sudo=1
+may_sudo() { :; }; sudo() { echo sudo >&3; shift; ${sudo}; }; say() { echo "$1"; return 3; }
+open_root_shell
+for word in 'a b' c; do echo $(as_root say "$word"; echo $?); done`;
+  const outcome = await createLocalHost({ name: 'here', path: '/usr/bin:/bin' }).run({ command, timeoutMs: 30_000 });
+  expect(outcome).toMatchObject({ head, exitCode: 0, leftover: false });
 });
