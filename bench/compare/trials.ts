@@ -127,7 +127,10 @@ async function followTicket(tickets: LabTickets, { from, store }: { readonly fro
   const approved = new Set<string>();
   let ticket: TicketId | undefined;
   const hasEnded = async () => {
-    const status = (await tickets.list(from))?.find((one) => one.symptom.includes(store) && one.phase !== 'duplicate');
+    // A ticket may open for the clients' errors, before any check names the store.
+    const status = (await tickets.list(from))?.find(
+      ({ symptom, belief, phase }) => `${symptom} ${belief?.cause}`.includes(store) && phase !== 'duplicate',
+    );
     if (!status) return false;
     ticket = status.ticket;
     const plan = `${status.pending?.proposal.id} ${status.pending?.basisHash}`;
