@@ -239,9 +239,11 @@ class RecordedResponder {
 
   /** Lists the completed activities that ran after the same actions as this run has taken, and that made `call`. */
   private listComparable(name: string, call?: Call): RecordedActivity[] {
-    return listCompleted(this.deps.facts, name).filter(
-      ({ world, input }) => world === this.world && (!call || isSameQuery((input as { call: Call }).call, call)),
-    );
+    return listCompleted(this.deps.facts, name).filter((fact) => this.isComparable(fact, call));
+  }
+
+  private isComparable({ world, input }: RecordedActivity, call?: Call): boolean {
+    return world === this.world && (!call || isSameQuery((input as { call: Call }).call, call));
   }
 
   /**
@@ -261,10 +263,11 @@ class RecordedResponder {
     };
   }
 
-  /** Drops `firstLooks` queries with no recorded result, because they would make the what-if run diverge. */
+  /** Drops `firstLooks` queries that the ticket never started, which would make the run diverge. A slow one may have no result. */
   private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;
-    const isRecorded = (call: Call) => this.listComparable('look', call).length > 0;
+    const isRecorded = (call: Call) =>
+      this.deps.facts.some((fact) => fact.name === 'look' && this.isComparable(fact, call));
     return firstLooks.every(isRecorded)
       ? state
       : { ...(state as StateObservation), firstLooks: firstLooks.filter(isRecorded) };
