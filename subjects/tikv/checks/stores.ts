@@ -8,6 +8,7 @@ import { findPdStore, isResponding, isTiFlashStore, isUnresponsive } from '../st
 import {
   countDisconnectedStores,
   describeLastHeartbeat,
+  explainNewPdLeader,
   getPdStoreView,
   hasRecentHeartbeat,
   isAbandonedStore,
@@ -111,9 +112,10 @@ export const storeUpCheck = defineStoreCheck(
 
 /**
  * PD has already waited for two heartbeats before it calls a store Disconnected. More waiting helps only if the store
- * may be paused or starting, or if PD misses other stores too.
+ * may be paused, starting or looking for a new PD leader, or if PD misses other stores too.
  */
 function isCutOffFromPd(state: TikvState, target: Target): boolean {
+  if (explainNewPdLeader(state) !== null) return false;
   const { silent, answering } = countDisconnectedStores(state);
   const { state: pdState, startedAt, lastHeartbeat } = findPdStore(state, target) ?? {};
   const hasReportedSinceStart = startedAt && lastHeartbeat && msBetween(startedAt, lastHeartbeat) > 0;

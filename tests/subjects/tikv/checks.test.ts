@@ -87,12 +87,17 @@ describe('a store', () => {
   const silent = (startedAt = secondsAgo(900)) =>
     pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(21), startedAt });
   const cutOff = withStore(healthy(), 'tikv-2', { pd: silent() });
+  const elected: TikvState = {
+    ...healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(21) }) }),
+    profile: 'real',
+  };
 
   it.each([
     ['Offline', true, withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) })],
     ['Disconnected but responds', true, cutOff],
     ['Disconnected and does not respond', false, withStore(cutOff, 'tikv-2', { reach: REFUSED })],
     ['Disconnected and starting', false, withStore(cutOff, 'tikv-2', { pd: silent(secondsAgo(3)) })],
+    ['the last to find a new PD leader', false, withStore(elected, 'tikv-2', { pd: silent() })],
     ['Disconnected like another store', false, withStore(cutOff, 'tikv-1', { pd: silent() })],
   ])('that is %s has its failure confirmed at once: %s', (_, isDefinite, cluster) => {
     const check = TIKV.checks.find(({ name }) => name === 'store-up');
