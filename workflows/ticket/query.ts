@@ -36,7 +36,7 @@ export async function runQueries(run: TicketRun, calls: readonly Call[], why: st
     return graceMs === undefined ? finishQueries(run) : waitForMost(run, batch, graceMs);
   }
   const results = await Promise.all(
-    allowedCalls.map(async (call) => ({ call, found: await runQuery(run, run.allocateEvidenceId(), call) })),
+    allowedCalls.map(async (call) => ({ call, ...(await runQuery(run, run.allocateEvidenceId(), call)) })),
   );
   countQueries(run, results.length);
   recordResults(run, why, results);
@@ -49,8 +49,10 @@ function countQueries(run: TicketRun, count: number): void {
 function recordResults(
   run: TicketRun,
   why: string,
-  results: readonly Pick<StartedQuery, 'call' | 'found' | 'isLate'>[],
+  results: readonly Pick<StartedQuery, 'call' | 'found' | 'failure' | 'isLate'>[],
 ): void {
+  // An objection recorded while the model was thinking would be cleared, unread, by its answer.
+  for (const { failure } of results) if (failure) run.recordObjection('look', failure);
   const evidence = results.flatMap(({ found }) => found ?? []);
   run.updateState({ evidence: [...run.ticket.evidence, ...evidence] });
   run.recordEvent({ type: 'looked', why, evidence: evidence.map(withoutExcerpt) });
@@ -69,7 +71,7 @@ function startQuery(run: TicketRun, call: Call, why: string): StartedQuery {
   countQueries(run, 1);
   scope
     .run(async () => {
-      query.found = await runQuery(run, query.id, call);
+      Object.assign(query, await runQuery(run, query.id, call));
       query.isDone = true;
     })
     .catch((error: unknown) => {
@@ -144,14 +146,13 @@ function isRepeatedQuery(run: TicketRun, calls: readonly Call[]): boolean {
   return calls.every((call) => before.has(serializeCall(call)));
 }
 
-async function runQuery(run: TicketRun, id: EvidenceId, call: Call): Promise<Evidence | null> {
+async function runQuery(run: TicketRun, id: EvidenceId, call: Call): Promise<Pick<StartedQuery, 'found' | 'failure'>> {
   const found = await catchActivityFailure(
     queryActivities.look.executeWithOptions(
       { summary: run.describeRow(`collect evidence ${id}: ${formatInlineCode(describeCall(call))}`) },
       [{ ticket: run.ticket.id, id, call }],
     ),
   );
-  if (found.ok) return found.value;
-  run.recordObjection('look', `${describeCall(call)} could not be run: ${found.why}`);
-  return null;
+  if (found.ok) return { found: found.value };
+  return { found: null, failure: `${describeCall(call)} could not be run: ${found.why}` };
 }

@@ -43,6 +43,8 @@ export interface StartedQuery {
   /** Set once the ticket has gone on without it. */
   isLate?: true;
   found: Evidence | null;
+  /** Why it could not be run. */
+  failure?: string;
 }
 
 /** Holds the only mutable reference to a ticket's state. Every change and event goes through these methods. */

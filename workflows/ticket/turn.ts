@@ -80,7 +80,10 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
 }
 
 async function giveUp(run: TicketRun, reason: string): Promise<void> {
-  if (run.queries.length > 0) await finishQueries(run);
+  if (run.queries.length > 0) {
+    await finishQueries(run);
+    if (run.stopRequest || run.ticket.retryRequest) return;
+  }
   return escalate(run, reason);
 }
 

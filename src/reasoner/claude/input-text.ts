@@ -120,7 +120,7 @@ function formatAlertTexts({ violations }: ReasonerInput, wasShown: RenderOptions
 }
 
 const RUNNING_NOTE =
-  'The queries that are still running will be sent in a later turn: do not repeat or cite them. Propose now only if the plan does not depend on them. Otherwise look at something else, or wait, which ends when they do. Do not conclude or escalate yet.';
+  'The queries that are still running will be sent in a later turn: do not repeat or cite them. Propose now only if the plan does not depend on them, since an accepted plan cancels them. Otherwise look at something else, or wait, which ends when they do. Do not conclude or escalate yet.';
 
 const REOPENED_NOTE =
   'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';

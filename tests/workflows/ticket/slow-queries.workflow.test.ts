@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { ApplicationFailure } from '@temporalio/common';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { buildDiffCall } from '../../../src/domain/drift/comparison.js';
@@ -75,6 +76,44 @@ describe('a slow query', () => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
     expect(turns[1]).toMatchObject({ ready: ['e2'], running: ['e3'] });
+  });
+
+  it('is reported to the next turn if it fails while the model thinks', async () => {
+    const other: Call = { ...QUICK, command: 'free' };
+    const { activities } = setUp([QUICK, SLOW], [{ kind: 'look', why: 'more', calls: [other] }]);
+    const { look, think } = activities;
+    let isThinking = false;
+    let hasFailed = false;
+    let refusals: readonly string[] = [];
+    activities.look = async (input) => {
+      if (input.id !== 'e3' || !isThinking) return look(input);
+      hasFailed = true;
+      throw ApplicationFailure.nonRetryable('no route');
+    };
+    activities.think = async (input) => {
+      isThinking = true;
+      if (!hasFailed) throw new Error('not yet');
+      refusals = input.digest.refusals;
+      return think(input);
+    };
+    await withTicket(temporal, { activities }, (ticket) => ticket.result());
+    expect(refusals).toContainEqual(expect.stringContaining('no route'));
+  });
+
+  it('pages no one if a retry comes while it delays a handover', async () => {
+    const { activities, counts, reachTurn } = setUp([QUICK, SLOW], []);
+    const { think } = activities;
+    activities.think = async (input) => {
+      const result = await think(input);
+      if (input.digest.turn === 1) throw ApplicationFailure.nonRetryable('no model');
+      return result;
+    };
+    await withTicket(temporal, { activities }, async (ticket) => {
+      await reachTurn(1);
+      await ticket.signal(MESSAGES.retry, { by: 'ana' });
+      await reachTurn(2);
+      expect(counts.notices).not.toContain('escalated');
+    });
   });
 
   it('is started again after a retry', async () => {
