@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals';
 import { contentFiles } from '../../../../app/config/content.js';
 import { loadAgent } from '../../../../src/config/agent.js';
 import { loadPrompt } from '../../../../src/config/prompt.js';
+import { ALERT_QUERY } from '../../../../src/domain/diagnosis/alert-reading.js';
 import type { ReasonerInput } from '../../../../src/domain/diagnosis/reasoner-input.js';
 import { fitConversationContext } from '../../../../src/reasoner/claude/context.js';
 import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
@@ -44,6 +45,16 @@ it('sends a long command, and an unchanged output, once', () => {
 it('spells out commands that differ only in the middle', () => {
   const evidence = [ask(2, 'ONE', ''), ask(3, 'TWO', ''), ask(4, 'ONE', '')];
   expect(count(converse({ evidence }), 'ONE')).toEqual([2]);
+});
+
+it("shortens an alert's URL, and no other query to Prometheus", () => {
+  const call = { ...ALERT_QUERY, path: ALERT_QUERY.path + encodeURIComponent('{"alert":"WHOLE_ALERT"}') };
+  const graph = { ...ALERT_QUERY, path: '/api/v1/query?query=up' };
+  const evidence = [buildQueryEvidence(2, { call }), buildQueryEvidence(3, { call: graph })];
+  const turns = converse({ running: [{ id: evidence[0]!.id, call }] }, { evidence });
+  expect(count(turns, '/alert?…')).toEqual([1, 1]);
+  expect(count(turns, 'WHOLE_ALERT')).toEqual([0, 0]);
+  expect(count(turns, graph.path)).toEqual([0, 1]);
 });
 
 it('sends a result that arrives after later ones', () => {
