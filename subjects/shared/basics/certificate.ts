@@ -35,7 +35,10 @@ const NO_TLS = unavailable('nothing shows that the node serves TLS');
  */
 export function createCertificateReader({ open, sources, env, now }: CodedReaderDeps, known?: KnownTls): CodedReader {
   const requests = sources.flatMap(({ variants }) => variants.filter(isRequest));
-  const isPlain = requests.some(({ template }) => /^http:\/\/\{\{\s*address\s*\}\}/i.test(template));
+  // A shipped pack assumes HTTP unless it is told otherwise, so only the team's own sources show that a port is plain.
+  const isPlain = sources
+    .flatMap(({ variants, isConfigured }) => (isConfigured ? variants.filter(isRequest) : []))
+    .some(({ template }) => /^http:\/\/\{\{\s*address\s*\}\}/i.test(template));
   const declared = requests.find(({ template }) => /^https:\/\/\{\{\s*address\s*\}\}/i.test(template));
   const settings = known || declared?.tlsConfig || {};
   const plainRuns = new Map<Target, string | undefined>();

@@ -26,6 +26,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 interface World extends Pick<BasicsOptions, 'listChecked'> {
   loginError?: string;
+  /** Makes the sources those of a shipped pack. */
+  isPack?: boolean;
 }
 
 /** Monitors two nodes on this machine. The result reads one check's sources again, and evaluates it. */
@@ -36,6 +38,7 @@ async function monitor(address: string, yaml = '{}', details: Partial<NodeDescri
   );
   const set = await loadChecks(yaml, { ...support, files: support.basicFiles });
   expect(set.mistakes).toEqual([]);
+  if (world.isPack) for (const source of set.sources.values()) Object.assign(source, { isConfigured: undefined });
   const local = createLocalHost({ name: 'here', path: `${folder}:/usr/bin:/bin` });
   const commands: string[] = [];
   const host: Host = {
@@ -218,12 +221,15 @@ describe('the served certificate', () => {
   const clientFile = join(folder, 'client.conf');
   writeFileSync(clientFile, 'db_ssl_ca = /etc/ca.pem\nsslrootcert: /etc/root.crt\n');
 
-  it('is read if the configuration names a certificate', async () => {
+  it.each([
+    ['without a source', '{}'],
+    ["despite a pack's default of HTTP", 'sources: { page: { http: "http://{{address}}/" } }'],
+  ])('is read if the configuration names a certificate, %s', async (_, yaml) => {
     const [cert, key] = ['server.pem', 'server.key'].map((name) =>
       readFileSync(join(packageRoot(), 'tests/fixtures/tls', name)),
     );
     const address = await listen(createTlsServer({ cert, key }, (socket) => socket.resume()));
-    const evaluate = await monitor(address, '{}', { configFiles: [configFile] });
+    const evaluate = await monitor(address, yaml, { configFiles: [configFile] }, { isPack: true });
     expect(await evaluate('certificate-expired')).toMatchObject({ verdict: 'passing' });
   });
 
