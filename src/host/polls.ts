@@ -34,6 +34,8 @@ interface Poll extends Pick<PollRequest, 'operands'> {
 const MAX_BYTES = 1024 ** 2;
 /** The commands of a batch share one timeout, and one argument, which Linux limits to 128 KiB. */
 const BATCH_LIMITS = { commands: 12, charsEach: 4_000 };
+/** A merged command that failed may fail every time, as when a sudo rule names one container, and sudo logs each refusal. */
+const MERGE_RETRY_MS = 3_600_000;
 
 /**
  * Creates a group of periodic reads that go to a host as one command. The first that is due also reads for the others
@@ -43,6 +45,7 @@ const BATCH_LIMITS = { commands: 12, charsEach: 4_000 };
  */
 export function createPollGroup(preamble?: string) {
   const getPolls = keepPerLogin(() => new Map<object, Poll>());
+  const getMerging = keepPerLogin(() => ({ fromMs: 0 }));
 
   async function run(host: Host, commands: readonly string[], poll: PollRequest) {
     const { timeoutMs, nowMs: atMs, signal } = poll;
@@ -75,13 +78,15 @@ export function createPollGroup(preamble?: string) {
         .filter((other) => isDueSoon(other, nowMs, intervalMs))
         .slice(0, BATCH_LIMITS.commands - 1);
       const asked = [{ ...before, command }, ...joining.map((other) => ({ ...other, command: other.build(nowMs) }))];
-      const merged = mergeCommands(asked);
+      const merged = nowMs >= getMerging(host).fromMs ? mergeCommands(asked) : asked.map((one) => one.command);
       const distinct = [...new Set(merged)];
       const batch = run(host, distinct, request).then(({ own, others }) =>
         merged.map((one, at) => {
           const answer = [own, ...others][distinct.indexOf(one)];
+          if (one === asked[at]?.command || !answer?.outcome.exitCode) return answer;
           // A program may stop at a name that it rejects, so each poll then asks for itself.
-          return one !== asked[at]?.command && answer?.outcome.exitCode ? undefined : answer;
+          getMerging(host).fromMs = nowMs + MERGE_RETRY_MS;
+          return undefined;
         }),
       );
       for (const [at, other] of joining.entries()) {

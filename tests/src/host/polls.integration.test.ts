@@ -47,6 +47,13 @@ it.each([
   expect(commands).toHaveLength(count);
 });
 
+it('does not repeat a merged command that failed, as one does that sudo refuses', async () => {
+  const { add, commands } = openServices(/(?<=set )[^;]+/);
+  const [a, b] = [add(() => 'set a; [ $# = 1 ]'), add(() => 'set b; [ $# = 1 ]')];
+  for (const nowMs of [0, 15, 30, 45]) await a(nowMs).then(() => b(nowMs + 4));
+  expect(commands.filter((command) => command.includes('set a b'))).toHaveLength(1);
+});
+
 it.each<Partial<HostSettings>>([{ sudo: true }, { ssh: { user: 'root' } }, { address: 'db.test' }, { container: 'c' }])(
   'shares nothing with a service whose login has %j',
   async (login) => {
