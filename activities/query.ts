@@ -2,7 +2,7 @@ import { assessWatched, summariseWatched } from '../src/checks/watched.js';
 import { isAlertQuery } from '../src/domain/diagnosis/alert-reading.js';
 import type { Evidence, QueryFailure } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
-import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
+import { CUT_OFF_MARK, MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
 import { type Call, ESTATE_API, type HttpCall, QUERIES_API, type ShellCall } from '../src/domain/diagnosis/query.js';
 import { isKnowledgeQuery } from '../src/domain/diagnosis/runbook.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
@@ -271,8 +271,9 @@ async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: She
     const allowed = dropRefusedCommands(call, (part) => deps.getRefusalReason(context, part) === null);
     if (!allowed) return failedResponse(call.host, refused);
     // Without an exit code, no probe or rule takes this for the answer to the whole line.
-    const { body } = await runShellQuery(deps, context, allowed);
-    return { ...failedResponse(call.host, `${refused}. Only this part ran: ${allowed.command}`), body };
+    const { body, failure } = await runShellQuery(deps, context, allowed);
+    const part = `Only this part ran${failure ? ` (${failure})` : ''}: ${allowed.command}`;
+    return { ...failedResponse(call.host, `${refused}. ${part}`), body };
   }
   const { outcome, output } = await runFilteredRead(
     host,
@@ -285,10 +286,11 @@ async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: She
     getCancellationSignal(),
   );
   const failure = explainMissingExitCode(outcome);
+  const mark = Buffer.byteLength(output) >= MAX_QUERY_OUTPUT_BYTES ? CUT_OFF_MARK : '';
   return {
     host: call.host,
     exit: outcome.exitCode,
-    body: omitOwnTraces(call.command, output, host.listOwnLogins?.() ?? []),
+    body: omitOwnTraces(call.command, output, host.listOwnLogins?.() ?? []) + mark,
     ...(failure === null ? {} : { failure }),
   };
 }

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { CONFIG_READ, type ShellCall } from '../domain/diagnosis/query.js';
+import { formatFirst } from '../domain/render/format-values.js';
 
 /** The path comes from a host, so it may have no character that a shell interprets, except `*`. */
 const INCLUDE = /^\d+:\s*(!?include(?:_?dir|_if_exists|optional)?)[\s=]+['"]?([\w@+./*-]+)['"]?;?\s*(?:#.*)?$/gim;
@@ -29,14 +30,15 @@ export async function readWithIncludes<Response extends { readonly exit: number 
   const file = call.command.startsWith(CONFIG_READ) ? call.command.slice(CONFIG_READ.length + 1) : '';
   if (main.exit !== 0 || !/^\/[\w@+./-]+$/.test(file)) return main;
   const buildRead = (paths: string): ShellCall => ({ ...call, command: `${CONFIG_READ} -H ${paths}` });
-  const paths = [...main.body.matchAll(INCLUDE)]
+  const all = [...main.body.matchAll(INCLUDE)]
     .map(([, word = '', path = '']) => posix.resolve(file, '..', path, DIRECTORY_FILES[word] ?? ''))
-    .filter((path) => !BOILERPLATE.test(path))
-    .slice(0, MAX_INCLUDES)
-    .filter((path) => isAllowed(buildRead(path)))
-    .join(' ');
+    .filter((path) => !BOILERPLATE.test(path));
+  const chosen = all.slice(0, MAX_INCLUDES).filter((path) => isAllowed(buildRead(path)));
+  const unread = all.filter((path) => !chosen.includes(path));
+  const paths = chosen.join(' ');
   if (paths === '') return main;
   const included = await run(buildRead(paths));
+  const header = `[included: ${paths}${unread.length > 0 ? `; not read: ${formatFirst(unread)}` : ''}]`;
   // If the second query got no answer, a probe must not conclude that a setting is gone.
-  return { ...(included.exit === null ? included : main), body: `${main.body}[included: ${paths}]\n${included.body}` };
+  return { ...(included.exit === null ? included : main), body: `${main.body}${header}\n${included.body}` };
 }

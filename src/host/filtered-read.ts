@@ -49,10 +49,13 @@ export async function runFilteredRead(
     return fail(`the query's input could not be read: ${redact(output.split('\0')[0] ?? '').slice(0, 500)}`);
 
   const replacements: Replacement[] = [];
+  const needsEveryExit = /pipefail|PIPESTATUS/.test(request.command);
   for (const [index, part] of plan.parts.entries()) {
     if (part.kind === 'setup') continue;
     const own = captures.filter((capture) => capture.index === index);
-    const result = replaceSource(part, own, redact);
+    // Picked lines come with only the last stage's exit code.
+    const filtersAgain = needsEveryExit && own.every(({ text }) => text !== null);
+    const result = replaceSource(filtersAgain ? { ...part, selection: undefined } : part, own, redact);
     if ('failure' in result) return fail(result.failure);
     replacements.push(result);
   }

@@ -43,7 +43,9 @@ const SSH_ENDPOINT =
 const SSH_SESSION = /^pam_(?:unix\(sshd:session\): session \w+ for user ([^\s(]+)|env\(sshd:session\): deprecated )/;
 const LOGIND_SESSION =
   /^(?:New session (\w+) of user (\S+)\.|Started .*Session (\w+) of [Uu]ser (\S+)\.|Removed session (\w+)\.|Session (\w+) logged out\..*|session-(\w+)\.scope: (?:Deactivated successfully|Succeeded|Consumed .*)\.)$/;
-const READ_PROCESS = new RegExp(String.raw` ${READ_FOLDER}(functions (confine$|isolate )|bin/|\d+\.(out|err)$)`);
+const READ_PROCESS = new RegExp(
+  String.raw` ${READ_FOLDER}(functions (confine$|isolate )|bin/[^\s:]+( |$)|\d+\.(out|err)$)`,
+);
 /** A shell that only waits for a command. It has no terminal, and has used no CPU time. */
 const WAITING_SHELL = / \? .* (00:0)?0:00 bash --noprofile --norc( \/dev\/fd\/\d+)?$/;
 
@@ -62,6 +64,8 @@ export function omitOwnTraces(command: string, output: string, logins: readonly 
       isReadByPid.set(pid, isReadByPid.get(pid) !== false && isSudoRead(message));
   const loginsByPid = new Map(logins.flatMap((login) => login.pids.map((pid) => [pid, login] as const)));
   const sessions = new Set(logins.map(({ session }) => session));
+  // Session numbers start again at each boot, so a session counts as Medic's only after a line that names its user.
+  const usersBySession = new Map<string, string | undefined>();
   // A connection stays open for a moment after the next has replaced it.
   const open = logins.slice(-2);
 
@@ -70,7 +74,9 @@ export function omitOwnTraces(command: string, output: string, logins: readonly 
     if (program === 'sudo') return !(isSudoRead(message) || (isReadByPid.get(pid) && SUDO_SESSION.test(message)));
     if (program.startsWith('sshd') && pid) return !isOwnSshEntry(message, loginsByPid.get(pid));
     if (program.startsWith('systemd')) {
-      const [session, user = logins[0]?.user] = LOGIND_SESSION.exec(message)?.slice(1).filter(Boolean) ?? [];
+      const [session = '', user = usersBySession.get(session)] =
+        LOGIND_SESSION.exec(message)?.slice(1).filter(Boolean) ?? [];
+      usersBySession.set(session, message.startsWith('Removed') ? undefined : user);
       return !(session && sessions.has(session) && user === logins[0]?.user);
     }
     // `ss -i` continues on an indented line, which measures the link.

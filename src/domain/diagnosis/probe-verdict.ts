@@ -10,6 +10,8 @@ export interface ProbeResponse {
 
 /** Maximum size of a shell query's output. The rest is discarded. */
 export const MAX_QUERY_OUTPUT_BYTES = 256 * 1024;
+/** Follows an output that reached that size, which no longer shows once secrets or lines have been removed. */
+export const CUT_OFF_MARK = '\n[the rest was cut off]\n';
 
 /** The exit codes with which `timeout` and a shell report that a command did not finish. */
 const NOT_RUN_EXIT_CODES: readonly number[] = [124, 126, 127];
@@ -77,7 +79,8 @@ function isNegativeAnswer({ evidence: { call, exit }, body }: ProbeResponse): bo
 /** The absence of some text is meaningful only if the response was not truncated or cut short by an error. */
 function isCompleteText(response: ProbeResponse): boolean {
   const { evidence, body } = response;
-  if (evidence.call?.kind === 'shell' && evidence.bytes >= MAX_QUERY_OUTPUT_BYTES) return false;
+  if (evidence.call?.kind === 'shell' && (evidence.bytes >= MAX_QUERY_OUTPUT_BYTES || body.includes(CUT_OFF_MARK)))
+    return false;
   if (isSuccess(response)) return evidence.call?.kind !== 'shell' || !CURL_FAILURE.test(body);
   // With no output, exit code 1 is what `grep` returns if nothing matches. Any other failure without output, such as
   // that of `curl -s`, means that the command could not read anything.

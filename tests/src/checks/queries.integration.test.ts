@@ -4,8 +4,10 @@ import { describe, expect, it } from '@jest/globals';
 import type { RequestVariant } from '../../../src/checks/definition.js';
 import { EVERYTHING } from '../../../src/checks/sources/parse-body.js';
 import { readSource } from '../../../src/checks/sources/read.js';
+import { MAX_QUERY_OUTPUT_BYTES, showsFault } from '../../../src/domain/diagnosis/probe-verdict.js';
 import { CONFIG_READ, describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
+import { EMPTY_OUTCOME, type Host } from '../../../src/host/host.js';
 import { loadChecks } from './fixtures.js';
 import { openService } from './query-helpers.js';
 
@@ -87,6 +89,30 @@ it('runs the allowed commands of a line whose other commands are refused, and re
   expect(found).toMatchObject({ exit: null, body: 'a;b\nc\n', failure: expect.stringContaining('no-such-tool') });
 });
 
+it('says so if the allowed part of a line did not finish', async () => {
+  const { ask, deps } = await openService({});
+  deps.open.hosts.get('here')!.run = async () => ({ ...EMPTY_OUTCOME, timedOut: true });
+  expect((await ask('here$ uptime; no-such-tool')).failure).toContain('timed out');
+});
+
+it.each([
+  ['a secret', `password=${'hunter2'.repeat(5)}\n`],
+  ["Medic's own lines", 'Dec 31 20:08:20 web sudo[2]: medic : PWD=/ ; USER=root ; COMMAND=/bin/bash -s medic-read\n'],
+])('proves no absence with an output that was cut off, and then shrank by %s', async (_, line) => {
+  const { ask, deps } = await openService({});
+  Object.assign(deps.open.hosts.get('here')!, {
+    listOwnLogins: () => [{ user: 'medic', address: '192.0.2.1', port: '1', pids: [], session: '' }],
+    async run({ sink }) {
+      sink?.(Buffer.from(line.repeat(20).padEnd(MAX_QUERY_OUTPUT_BYTES, 'all is well\n')));
+      return { ...EMPTY_OUTCOME, exitCode: 0, bytes: 2 * MAX_QUERY_OUTPUT_BYTES };
+    },
+  } satisfies Partial<Host>);
+  const { body, ...evidence } = await ask('here$ journalctl -n 9000');
+  expect(evidence.bytes).toBeLessThan(MAX_QUERY_OUTPUT_BYTES);
+  const verdicts = ['well', 'panic'].map((text) => showsFault({ result: 'contains', text }, { evidence, body }));
+  expect(verdicts).toEqual(['yes', 'unknown']);
+});
+
 it.each(['!includedir DIR/d/', "include_dir = 'd' # more", '  include DIR/d/*.conf;', 'Include "d/a.conf"'])(
   'reads what a configuration file includes with `%s`, without its secrets',
   async (line) => {
@@ -100,6 +126,7 @@ it.each(['!includedir DIR/d/', "include_dir = 'd' # more", '  include DIR/d/*.co
       const { exit, body } = await (await openService({})).ask(`here$ ${CONFIG_READ} ${dir}/main.conf`);
       expect([exit, body.match(/\/d\/a\.co?nf:2:limit=1/g)?.length]).toEqual([0, 1]);
       expect(body).not.toMatch(/hunter2|uid=/);
+      expect(body).toContain(`not read: ${dir}/.env]`);
     } finally {
       rmSync(dir, { recursive: true });
     }

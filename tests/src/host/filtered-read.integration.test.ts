@@ -100,6 +100,8 @@ describe('a filtered query prints what it would if the files on the host were re
     'head -n 1 DIR/conf/app.toml DIR/app.log',
     'grep ERROR DIR/app.log | tail -n 50',
     'grep nothing DIR/app.log',
+    'set -o pipefail; zcat DIR/missing | tail -n 1',
+    'set -o pipefail; grep nothing DIR/app.log | tail -n 1',
     'grep port DIR/missing',
     'cut -c 1 DIR/missing',
     'grep -s port DIR/missing DIR/conf/app.toml',

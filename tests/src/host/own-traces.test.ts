@@ -28,6 +28,16 @@ it.each([
     ),
   },
   {
+    // Session numbers start again at each boot.
+    command: 'tail /var/log/auth.log',
+    own: log('systemd-logind[40]: New session 7 of user medic.', 'systemd-logind[40]: Removed session 7.'),
+    others: log(
+      'systemd-logind[40]: Session 7 logged out. Waiting for processes to exit.',
+      'systemd-logind[40]: New session 7 of user ana.',
+      'systemd[1]: session-7.scope: Consumed 2h 3min CPU time.',
+    ),
+  },
+  {
     command: 'ps -ef',
     own: [
       'root  122  31  0 20:07 ?  00:00:00 sshd: medic [priv]',
@@ -36,6 +46,7 @@ it.each([
     ],
     others: [
       'medic 310 301 99 20:07 ?  00:10:00 bash --noprofile --norc',
+      'bash: line 1: /dev/shm/medic-read.abcde12345/bin/sudo: Permission denied',
       'root  300  31  0 20:07 ?  00:00:00 sshd: medic [priv]',
     ],
   },
