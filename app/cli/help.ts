@@ -53,7 +53,7 @@ function formatProgramHelp(program: Command): string {
   const groups = commands.filter(isGroup).map((group) => formatRow(group, groupWidth));
   const half = Math.ceil(groups.length / 2);
   return [
-    'Usage: medic COMMAND [options]       The on-call operator for alerts and services',
+    'Usage: medic COMMAND [options]     The on-call operator for alerts and services',
     ...everyday,
     'Or: medic GROUP COMMAND [options]    `medic GROUP` lists its commands',
     ...groups.slice(0, half).map((left, row) => `${left.padEnd(COLUMN_WIDTH)}${groups[half + row] ?? ''}`.trimEnd()),
