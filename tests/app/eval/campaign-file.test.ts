@@ -32,7 +32,9 @@ describe('a campaign', () => {
     for (const name of readdirSync(folder).filter((file) => file.endsWith('.yaml'))) {
       const campaign = read(readFileSync(join(folder, name), 'utf8'), name);
       const planned = new Set(planTrials(campaign).map(({ fault }) => fault));
-      expect([...planned].sort()).toEqual([...campaign.faults, 'none'].sort());
+      // The reference result was measured without control trials.
+      const controls = name === 'reference.yaml' ? [] : ['none'];
+      expect([...planned].sort()).toEqual([...campaign.faults, ...controls].sort());
     }
   });
 
