@@ -18,13 +18,16 @@ const MAX_TUNED_SUBJECTS = 10;
 
 /**
  * A worker with few services runs a lot of different code in one short burst per health check. V8's optimising compiler
- * and parallel garbage collection then use more CPU than they save, so these flags make V8 optimise later and more
- * cheaply. `--liftoff-only` leaves WebAssembly unoptimised, such as the HTTP parser in `fetch`.
+ * then uses more CPU than it saves, so these flags make V8 optimise later and more cheaply.
+ * `--liftoff-only` leaves WebAssembly unoptimised, such as the HTTP parser in `fetch`.
  */
-const COMMON_FLAGS = ['--no-turbo-inlining', '--no-parallel-scavenge', '--liftoff-only'];
+const COMMON_FLAGS = ['--no-turbo-inlining', '--liftoff-only'];
 
-/** By default, V8 lets a large heap grow to four times its live size before it collects garbage. */
-const HEAP_FLAG = '--heap-growing-percent=100';
+/**
+ * By default, V8 lets a large heap grow to four times its live size before it collects garbage. Collecting young objects
+ * in parallel uses more CPU in total.
+ */
+const HEAP_FLAGS = ['--heap-growing-percent=50', '--no-parallel-scavenge'];
 
 /** An unlisted version gets no V8 flags, because Node refuses to start with a flag that it does not know. */
 const FLAGS_BY_NODE_MAJOR: Readonly<Record<number, readonly string[]>> = {
@@ -35,7 +38,7 @@ const FLAGS_BY_NODE_MAJOR: Readonly<Record<number, readonly string[]>> = {
 
 export function getWorkerV8Flags(subjects: number, nodeVersion = process.versions.node): readonly string[] {
   const flags = FLAGS_BY_NODE_MAJOR[Number.parseInt(nodeVersion, 10)];
-  return flags ? [HEAP_FLAG, ...(subjects > MAX_TUNED_SUBJECTS ? [] : flags)] : [];
+  return flags ? [...HEAP_FLAGS, ...(subjects > MAX_TUNED_SUBJECTS ? [] : flags)] : [];
 }
 
 export const TASK_QUEUE = 'medic';

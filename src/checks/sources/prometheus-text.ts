@@ -53,9 +53,22 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
     kept -= length;
   }
   const metrics = Object.create(null) as Record<string, Metric>;
-  for (const [name, series] of found) metrics[name] = new Metric(series);
+  for (const [name, series] of found)
+    if (series.length < PACKED_SERIES.least || series.length > PACKED_SERIES.most) metrics[name] = new Metric(series);
+    else Object.defineProperty(metrics, name, { enumerable: true, get: pack(series) });
   for (const name of dropped) Object.defineProperty(metrics, name, { get: () => throwTooLarge(name) });
   return metrics;
+}
+
+/** A smaller metric would save little, and a larger one takes too long to unpack. */
+const PACKED_SERIES = { least: 16, most: 2_000 };
+
+/** A histogram is used once but kept until the next scrape. As three lists, it takes a third of the memory. */
+function pack(series: readonly Series[]): () => Metric {
+  const keys = series.map(({ key }) => key);
+  const labels = series.map((one) => one.labels);
+  const values = series.map(({ value }) => value);
+  return () => new Metric(keys.map((key, at) => ({ key, labels: labels[at] ?? {}, value: values[at] ?? Number.NaN })));
 }
 
 const wantedLinePatterns = new WeakMap<ReadonlySet<string>, RegExp>();

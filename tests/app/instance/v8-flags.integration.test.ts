@@ -6,8 +6,11 @@ it('chooses flags that this version of Node accepts', () => {
   expect(spawnSync(process.execPath, [...getWorkerV8Flags(1), '-e', '0'])).toMatchObject({ status: 0 });
 });
 
-it("only limits the heap's growth for a large fleet, and sets nothing for an unknown version of Node", () => {
+it('only tunes garbage collection for a large fleet, and sets nothing for an unknown version of Node', () => {
   expect(getWorkerV8Flags(1, '22.13.0')).not.toEqual([]);
-  expect(getWorkerV8Flags(500, '22.13.0')).toEqual([expect.stringContaining('--heap-growing-percent')]);
+  expect(getWorkerV8Flags(500, '22.13.0')).toEqual([
+    expect.stringContaining('--heap-growing-percent'),
+    '--no-parallel-scavenge',
+  ]);
   expect(getWorkerV8Flags(1, '99.0.0')).toEqual([]);
 });

@@ -52,3 +52,11 @@ it('separates adjacent metrics whose names have the same length or prefix', () =
   const text = ['aa{n="1"} 1', 'aa{n="2"} 2', 'ab{n="3"} 3', 'aa{n="4"} 4', 'aaa{n="5"} 5'].join('\n');
   expect(parsePrometheusText(text, new Set(['aa'])).aa?.series.map(({ value }) => value)).toEqual([1, 2, 4]);
 });
+
+it.each([3, 40, 3_000])('returns every series of a metric that has %i', (length) => {
+  const values = Array.from({ length }, (_, at) => at + 0.5);
+  const metrics = parsePrometheusText(values.map((value) => `wait{le="${value}"} ${value}`).join('\n'), null);
+  expect(Object.values(metrics).flatMap(({ series }) => series)).toEqual(
+    values.map((value) => ({ key: `{le="${value}"}`, labels: { le: `${value}` }, value })),
+  );
+});
