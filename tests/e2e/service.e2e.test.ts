@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import {
   buildToolCall,
   getLastMessageText,
+  getTurnText,
   type MessagesApi,
   type ReceivedModelRequest,
   respondWith,
@@ -25,8 +26,10 @@ const DEAD = { class: 'process-dead', target: 'mailer-1' };
  * paused container or starting one that has exited.
  */
 function proposeRepair(modelRequest: ReceivedModelRequest): ScriptedResponse {
+  if (/^STILL RUNNING\n- e/m.test(getLastMessageText(modelRequest)))
+    return respondWith(buildToolCall('wait', { why: 'for the other results', seconds: 10 }));
   const [, evidence, status] =
-    /^- (e\d+) .*podman inspect.*<untrusted>mailer-1 (paused|exited)/m.exec(getLastMessageText(modelRequest)) ?? [];
+    /^- (e\d+) .*podman inspect.*<untrusted>mailer-1 (paused|exited)/m.exec(getTurnText(modelRequest)) ?? [];
   if (!evidence) return respondWith(buildToolCall('escalate', { why: 'the first queries do not show the process' }));
   const [cause, other, action] = status === 'paused' ? [FROZEN, DEAD, 'resume-process'] : [DEAD, FROZEN, 'start-node'];
   const common = { claim: 'see the status', because: `the host shows it ${status}` };
@@ -137,7 +140,7 @@ subjects:
   it.concurrent('resumes a frozen node, after the model has seen its description, log and configuration', async () => {
     process.kill(Number(engine.podman('inspect', '--format', '{{.State.Pid}}', 'mailer')), 'SIGSTOP');
     const ticket = await medic.waitForProposal('mail', FROZEN);
-    const prompt = JSON.stringify(api.requests.find(isAboutMail));
+    const prompt = JSON.stringify(api.requests.findLast(isAboutMail));
     for (const text of [
       'podman container mailer',
       'podman logs --tail 50 CONTAINER',
