@@ -19,9 +19,10 @@ const MAX_TUNED_SUBJECTS = 10;
 /**
  * A worker with few services runs a lot of different code in one short burst per health check. V8's optimising compiler
  * then uses more CPU than it saves, so these flags make V8 optimise later and more cheaply.
- * `--liftoff-only` leaves WebAssembly unoptimised, such as the HTTP parser in `fetch`.
+ * `--liftoff-only` leaves WebAssembly unoptimised, such as the HTTP parser in `fetch`. Without a limit, each thread's
+ * space for young objects grows to 32 MB during start-up, and can stay that large for minutes.
  */
-const COMMON_FLAGS = ['--no-turbo-inlining', '--liftoff-only'];
+const COMMON_FLAGS = ['--no-turbo-inlining', '--liftoff-only', '--max-semi-space-size=4'];
 
 /**
  * By default, V8 lets a large heap grow to four times its live size before it collects garbage. Collecting young objects
