@@ -17,6 +17,7 @@ cd_key='(^|[[:space:];])cd[[:space:]"'\'']+$'
 add_path() {
   path=$1
   [[ $path == /* && \${#path} -le 1024 ]] || return
+  [[ $path != /*[^/]/ ]] || path=\${path%/}
   [[ $path/ != *//* && $path/ != */./* && $path/ != */../* ]] || path=$(realpath -ms -- "$path") || return
   case $path/ in /proc/* | /sys/* | /dev/*) return 1 ;; "$scope"/*) ;; *) return 1 ;; esac
   [ -z "$inside" ] || is_shown "$path" || return
@@ -89,11 +90,17 @@ add_named() {
   else consider "$word" named; fi
 }
 
+# Sets $lines. A pipe would cost a process, and a here-string may need space on a disk.
+split_lines() { local IFS=$'\n'; lines=($1); }
+
 # Adds the paths that a text names. $2 is the directory of the file that has the text.
 scan() {
-  local line before word quoted count=0
+  local line before word quoted lines scanned=0 count=0
   [[ $1 == */* ]] || return
-  while IFS= read -r line; do
+  split_lines "$1"
+  for line in "\${lines[@]}"; do
+    [[ $line == */* && ! $line =~ ^[[:space:]]*[#\;] ]] || continue
+    ((scanned++ < 200)) || break
     line=\${line:0:2000}
     while [[ $line =~ $path_pattern ]] && [ $((count += 1)) -le 200 ]; do
       word=\${BASH_REMATCH[2]}
@@ -103,7 +110,7 @@ scan() {
       [[ $before == *\" && -e $quoted ]] && word=$quoted
       [[ $line == [%\$]* ]] || add_named "$before" "$word" "$script_cwd" "$cwd" "$known_cwd" "$2" "\${2%/*}"
     done
-  done < <(printf '%s\n' "$1" | grep -m 200 -aE '^[[:space:]]*([^#;[:space:]].*)?/')
+  done
 }
 
 # Adds a directory's entries. $2 is "all", or "stable" to leave out names that churn. Leaves them in $entries.
@@ -119,7 +126,7 @@ list_directory() {
     [ $((count += 1)) -le ${MAX_LISTED_ENTRIES} ] && add_path "$directory/$entry" || break
     entries+=("$path")
   done < <({ timeout 1 find -H "$directory" -mindepth 1 -maxdepth 1 -printf '%f\0' && printf '/\0'; } |
-    if [ $2 = all ]; then cat; else grep -azvE "$churning"; fi)
+    if [ $2 = all ]; then exec cat; else exec grep -azvE "$churning"; fi)
   emit skip "entries of $directory" 'the directory has too many entries'
 }
 

@@ -31,18 +31,20 @@ may_read() {
   [ -r "$1" ] || { emit denied "$1" ''; return 1; }
 }
 
-# Sets $text without a new process, if the file is text of the size $2. This has no timeout of its own, so it is not used
-# on a failing node, or outside the system's own folders, where a file system is more likely to hang.
+# Sets $text without a new process, if the file is short text. This has no timeout of its own, so it is not used
+# on a failing node, or outside the system's own folders, where a file system is more likely to hang. A read error looks
+# like the end of the file, so the last line must be complete.
 read_directly() {
   [[ -z $reads_errors && $real =~ ^/(etc|usr)/ ]] || return
-  ! IFS= read -r -d '' -n $(($2 + 1)) text < "$1" && [ \${#text} = $2 ] && text+=.
+  ! IFS= read -r -d '' -n ${MAX_TEXT_BYTES} text < "$1" && [[ \${text: -1} == $'\n' ]] && text+=.
 }
 
 read_file() {
   local size text
-  may_read "$1" && size=$(stat -Lc %s -- "$1") || return
+  may_read "$1" || return
+  if read_directly "$1"; then size=$((\${#text} - 1)); else text= size=$(stat -Lc %s -- "$1") || return; fi
   [ ! -x "$1" ] || has_role[program$1]=1
-  [ $size -gt ${MAX_TEXT_BYTES} ] || read_directly "$1" $size || text=$(timeout 2 head -c ${MAX_TEXT_BYTES} -- "$1" && echo .) ||
+  [ $size -gt ${MAX_TEXT_BYTES} ] || [ -n "$text" ] || text=$(timeout 2 head -c ${MAX_TEXT_BYTES} -- "$1" && echo .) ||
     { unread "$1" 'the file could not be read'; return; }
   # Bash drops NUL bytes, so a text of the expected length had none.
   if [ $size -gt ${MAX_TEXT_BYTES} ] || { [ \${#text} != $((size + 1)) ] && timeout 1 grep -qaP '\x00' -- "$1"; }; then
@@ -109,10 +111,10 @@ list_data_files() {
 read_stats() { stat --printf "stat\\0%n\\0$stat_format\\0" -- "$@"; }
 
 read_metadata() {
-  local file parent present=() plain=()
+  local file parent present=() plain=() links=()
   while IFS= read -r -d '' file; do add_path "$file"; done < <(timeout 2 realpath -ezq -- "\${paths[@]}")
   for file in "\${paths[@]}" "\${outliers[@]}"; do
-    if [ -L "$file" ]; then present+=("$file"); emit link "$file" "$(readlink -- "$file")"
+    if [ -L "$file" ]; then present+=("$file"); links+=("$file")
     elif [ -e "$file" ]; then
       present+=("$file")
       [[ $file != *$'\n'* ]] && { [ -f "$file" ] || [ -d "$file" ]; } && plain+=("$file")
@@ -124,6 +126,8 @@ read_metadata() {
       else emit missing "$file" ''; fi
     fi
   done
+  [ \${#links[@]} = 0 ] || find "\${links[@]}" -maxdepth 0 -printf 'link\0%p\0%l\0' ||
+    for file in "\${links[@]}"; do emit link "$file" "$(readlink -- "$file")"; done
   read_stats "\${present[@]}"
   if type -P lsattr > /dev/null; then emit out attributes "$(timeout 2 lsattr -d -- "\${plain[@]}")"
   else emit skip attributes 'lsattr is not installed'; fi
@@ -169,7 +173,7 @@ find_locks() {
     [[ $lock != '->' && $inode =~ ^[0-9a-f]+:[0-9a-f]+:[0-9]+$ ]] || continue
     locks+=("$holder $inode"); tests+=(-o -inum "\${inode##*:}")
   done < <(head -n 200 /proc/locks)
-  while IFS=' ' read -r -d '' device inode file; do
+  [ \${#locks[@]} = 0 ] || while IFS=' ' read -r -d '' device inode file; do
     [ "$device" != late ] || { emit skip 'file locks' 'the search took too long'; return; }
     printf -v device '%02x:%02x' $((device >> 8 & 4095)) $((device & 255 | device >> 12 & 1048320))
     for lock in "\${locks[@]}"; do

@@ -9,10 +9,11 @@ describe_holder() {
 }
 
 read_listeners() {
-  local holder
+  local word found=() IFS=$' ,\n'
   capture listeners ss -ltnpe || return
   sockets=$text
-  for holder in $(printf %s "$sockets" | grep -oE 'pid=[0-9]+' | sort -u | head -n 60); do describe_holder "\${holder#pid=}"; done
+  for word in $sockets; do [[ $word == pid=* && $word =~ ^pid=([1-9][0-9]{0,8})$ ]] && found[BASH_REMATCH[1]]=\${word#pid=}; done
+  for word in "\${found[@]:0:60}"; do describe_holder $word; done
 }
 
 read_network() {
@@ -38,14 +39,14 @@ capture_as_root() {
   else emit skip "$1" denied; fi
 }
 
-# Prints a unit or cron file, and the executable scripts outside the system's own directories that it names.
-print_job() {
+# Sets $text to a unit or cron file, and the executable scripts outside the system's own directories that it names.
+read_job() {
   local file rest count=0 system='^/((usr/)?s?bin|proc|sys|dev)/'
-  IFS= read -r -N 65536 rest < "$1"; printf %s "$rest"
+  IFS= read -r -N 65536 rest < "$1"; text=$rest
   while ((count < 4)) && [[ $rest =~ (/[A-Za-z0-9_./-]+)(.*) ]]; do
     file=\${BASH_REMATCH[1]} rest=\${BASH_REMATCH[2]}
     [[ ! $file =~ $system ]] && ((++count)) || continue
-    [ -f "$file" ] && [ -x "$file" ] && [ -z "\${has_role[start$file]}" ] && head -c 65536 -- "$file" | grep -I ''
+    [ -f "$file" ] && [ -x "$file" ] && [ -z "\${has_role[start$file]}" ] && text+=$(head -c 65536 -- "$file" | grep -I '')$'\n'
   done
 }
 
@@ -56,7 +57,9 @@ find_jobs() {
   while IFS= read -r -d '' file; do
     [ "$file" != late ] && [ $((count += 1)) -le 100 ] || { emit skip jobs 'there are too many to search'; return; }
     [ -r "$file" ] || { emit skip jobs denied; return; }
-    [ -z "\${has_role[start$file]}" ] && text=$(print_job "$file" | grep -av '^[[:space:]]*#') || continue
+    [ -z "\${has_role[start$file]}" ] || continue
+    read_job "$file"
+    [[ $text =~ kill|fuser|systemctl ]] && text=$(printf %s "$text" | grep -av '^[[:space:]]*#') || continue
     [[ $text =~ (^|[^A-Za-z])(p?kill|killall|fuser)[[:space:]]|systemctl[^$'\n']*(stop|restart|freeze) ]] || continue
     grep -qF "\${names[@]}" <<< "$text" || continue
     job=$file

@@ -22,11 +22,12 @@ const CONTAINER_FORMAT = `{"state":{{json .State}},"restarts":{{json .RestartCou
 
 export const PROCESS_FUNCTIONS = bash`
 inspect_systemd() {
-  local line value base directory file unit=$name.service
+  local line lines value base directory file unit=$name.service
   local bases=(/etc/systemd/system /run/systemd/system /etc/systemd/system.control /run/systemd/system.control)
   [ -z "$user_flag" ] || bases=("$HOME/.config/systemd/user" "$XDG_RUNTIME_DIR/systemd/user")
   capture unit systemctl $user_flag show -p ${[...STABLE_UNIT_PROPERTIES, ...STATUS_PROPERTIES].join(',')} -- "$unit" || return
-  while IFS= read -r line; do
+  split_lines "$text"
+  for line in "\${lines[@]}"; do
     value=\${line#*=}
     case $line in
       MainPID=*) pid=$value ;;
@@ -38,7 +39,7 @@ inspect_systemd() {
       StateDirectory=?*) [ -n "$user_flag" ] || for file in $value; do add_data_dir "/var/lib/$file"; done ;;
       ExecStart*) commands+=$value$'\n' ;;
     esac
-  done < <(printf '%s\n' "$text")
+  done
   # systemd reports only the drop-ins that it has loaded, but the next reload applies all of them.
   for base in "\${bases[@]}"; do
     for directory in "$base/$unit.d" "$base/\${name%%@*}@.service.d" "$base/\${name%-*}-.service.d" "$base/service.d"; do
@@ -114,7 +115,7 @@ inspect_process() {
   if word=$(readlink /proc/$pid/cwd); then
     cwd=\${word% (deleted)}
     word=$(readlink /proc/$pid/exe) && add_start_file "\${word% (deleted)}"
-    for file in 1 2; do word=$(readlink /proc/$pid/fd/$file) && [ -f "$word" ] && add_log "$word"; done
+    for file in 1 2; do [ -f /proc/$pid/fd/$file ] && word=$(readlink /proc/$pid/fd/$file) && [ -f "$word" ] && add_log "$word"; done
     while IFS= read -r -d '' file; do open_files+=("$file"); [ \${#open_files[@]} -lt 40 ] || break
     done < <(timeout 1 find /proc/$pid/fd -lname '/*' ! -lname '* (deleted)' ! -lname '/dev/*' ! -lname '/proc/*' \
       -printf '%l\0' | grep -zvE '[0-9]{3}[^/]*$')
