@@ -21,6 +21,13 @@ snippets:
         runuser -u postgres -- tail -n 60 -- "$file"' 2>/dev/null; } ||
       tail -n 60 {{pack.logFile}}) || exit 1
     if echo "$log" | tail -n 1 | grep 'Future log output will'; then exit 1; fi
+  # Runs $sql. Debian's wrapper takes three times the CPU of psql, and is not needed if the only socket is this cluster's.
+  runSql: |
+    set -- /var/run/postgresql/.s.PGSQL.*[0-9]; port=${1##*.}
+    if [ "$# {{pack.psql}}" = '1 psql --cluster {{pack.version}}/{{pack.cluster}} -d postgres' ] && [ -x {{pack.binDir}}/psql ] &&
+      [ -e "${1%/*}/{{pack.version}}-{{pack.cluster}}.pid" ] && grep -qsw "^port = $port" {{pack.configDir}}/postgresql.conf
+    then {{pack.binDir}}/psql -h /var/run/postgresql -p "$port" -d postgres -XAtw -c "$sql"
+    else {{pack.psql}} -XAtw -c "$sql"; fi
   countClients: |
     sed -nE '/ walsender /d; s#^postgres: ({{pack.clusterName}}: )?([^ :]+ [^ ]+) (\[local\]|([^ ]+)\([0-9]+\)) (.*[^ ]) *$#\2 \3 \5#p' |
       sed -E 's/\([0-9]+\) / /; s/ \(aborted\)$//; s/^([^ ]+ [^ ]+ [^ ]+) .* waiting$/\1 waiting for a lock/' | sort | uniq -c | sort -rn | head -n 5
@@ -59,7 +66,7 @@ sources:
     readOnly: true
     timeout: 10s
     command: |
-      {{pack.psql}} -XAtw -c "select json_build_object(
+      sql="select json_build_object(
         'in_recovery', pg_is_in_recovery(),
         'has_upstream', current_setting('primary_conninfo') <> '' or current_setting('restore_command') <> '',
         'should_stream', pg_is_in_recovery() and current_setting('primary_conninfo') <> '',
@@ -87,11 +94,12 @@ sources:
         'deadlocks', (select sum(deadlocks) from pg_stat_database),
         'oldest', (select json_build_object('database', datname, 'age', greatest(age(datfrozenxid), mxid_age(datminmxid)))
           from pg_database order by greatest(age(datfrozenxid), mxid_age(datminmxid)) desc limit 1))"
+      {{pack.runSql}}
   sessions:
     readOnly: true
     timeout: 10s
     command: |
-      {{pack.psql}} -XAtw -c "with a as (select pid, state, wait_event_type, wait_event, backend_type, backend_xid, backend_xmin,
+      sql="with a as (select pid, state, wait_event_type, wait_event, backend_type, backend_xid, backend_xmin,
           extract(epoch from now() - xact_start)::int as transaction_s, extract(epoch from now() - state_change)::int as state_s,
           floor(extract(epoch from backend_start))::bigint as started, left(query, 100) as query,
           coalesce(usename || ' from ' || coalesce(host(client_addr), 'the local socket'), backend_type) as who,
@@ -120,6 +128,7 @@ sources:
           union all select 'the replication slot ' || slot_name, greatest(age(xmin), age(catalog_xmin)) from pg_replication_slots
           union all select 'the prepared transaction ' || gid, age(transaction) from pg_prepared_xacts
           union all select 'nothing', 1000000) h(holder, age) where age is not null order by age desc limit 1))"
+      {{pack.runSql}}
   # Lines like `27 shop shop 192.0.2.5 idle in transaction`, most sessions first. Process titles need no connection.
   clients:
     readOnly: true

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { withHome } from '../src/evidence/home.js';
@@ -58,6 +58,36 @@ describe.each([
     expect(await (await openPack({ use }, { mocks })).read(source)).toMatchObject({ value });
   });
 });
+
+it.each([
+  ['http', 8080, ['443']],
+  ['http', 443, ['443']],
+  ['https', 8443, ['8443', '443']],
+])('asks nginx, declared as %s on port %d, for a certificate only on %j', (scheme, port, asked) =>
+  withHome(async (configDir) => {
+    writeFileSync(join(configDir, 'nginx.conf'), 'ssl_certificate /etc/site.pem;\n');
+    const calls = join(configDir, 'calls');
+    const mocks = { timeout: `echo "$*" >> ${calls}`, openssl: 'false' };
+    await (await openPack({ use: 'nginx', port, params: { scheme, configDir } }, { mocks })).read('renewed');
+    expect([...new Set(readFileSync(calls, 'utf8').match(/\d+$/gm))]).toEqual(asked);
+  }),
+);
+
+it.each([
+  [['15/main: checkpointer'], false],
+  [['15/main: checkpointer', '15/other: logger'], false],
+  [['15/main: logger', '15/main: checkpointer'], true],
+  [['15/other: checkpointer'], true],
+])("uses sudo for PostgreSQL's log unless the server runs without a logger: %j", (titles, usesSudo) =>
+  withHome(async (dataDir) => {
+    const [logFile, called] = [join(dataDir, 'server.log'), join(dataDir, 'called')];
+    writeFileSync(logFile, 'plain\n');
+    const mocks = { ps: `printf 'postgres: %s \n' '${titles.join("' '")}'`, sudo: `touch ${called}; echo collected` };
+    const { read } = await openPack({ use: 'postgresql', params: { dataDir, logFile } }, { mocks });
+    expect((await read('log')).value).toBe(usesSudo ? 'collected' : 'plain');
+    expect(existsSync(called)).toBe(usesSudo);
+  }),
+);
 
 describe('the MySQL pack', () => {
   const FULL = 'echo "ERROR 1040 (HY000): Too many connections"; false';

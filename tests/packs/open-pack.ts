@@ -34,7 +34,13 @@ export async function openPack(
   const node = {
     name: 'a',
     role: 'node',
-    parameters: { host: 'here', unit: 'app', address: `127.0.0.1:${entry.port}` },
+    parameters: {
+      host: 'here',
+      unit: 'app',
+      address: `127.0.0.1:${entry.port}`,
+      hostname: '127.0.0.1',
+      port: String(entry.port),
+    },
   };
   async function read(source: string): Promise<SourceResponse> {
     const [variant] = set.sources.get(source)!.variants;

@@ -4,6 +4,7 @@ params:
   configDir: "{{pack.dataDir}}"
   psql: psql -d postgres
 snippets:
+  runSql: '{{pack.psql}} -XAtw -c "$sql"'
   readLog: log=$(container_log | tail -n 60)
 exec:
   # The container's own login, which never leaves it.
