@@ -77,7 +77,7 @@ const RESOURCES =
 
 function answer(command: string, host: number): string {
   const [unit = ''] = /\bapp\d\b/.exec(command) ?? [];
-  if (command.includes('read_node; echo end')) return RESOURCES;
+  if (command.includes('$visit; echo end')) return RESOURCES;
   if (command.includes('state connected')) return describeSockets(host);
   if (command.includes('read_startup')) return describeSnapshot(unit, !/\npart=\W*node/.test(command));
   return command.includes('TZ=UTC systemctl show')

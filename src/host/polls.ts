@@ -41,17 +41,18 @@ const MERGE_RETRY_MS = 3_600_000;
  * Creates a group of periodic reads that go to a host as one command. The first that is due also reads for the others
  * with the same login, which then fall into step with it. Reads that can hang belong in a group of their own.
  *
- * @param preamble - Defines the shell functions that the commands use. The commands then run in one shell.
+ * @param buildScript - Adds the shell functions that the commands use. The commands then run in one shell.
  */
-export function createPollGroup(preamble?: string) {
+export function createPollGroup(buildScript?: (commands: string) => string) {
   const getPolls = keepPerLogin(() => new Map<object, Poll>());
   const getMerging = keepPerLogin(() => ({ fromMs: 0 }));
 
   async function run(host: Host, commands: readonly string[], poll: PollRequest) {
     const { timeoutMs, nowMs: atMs, signal } = poll;
     const mark = randomUUID();
-    const frame = (one: string) => `${preamble ? one : `(eval ${quote(one)})`}\nprintf '\\n${mark} %s\\n' $?`;
-    const command = [preamble ?? [], commands.length > 1 ? commands.map(frame) : commands].flat().join('\n');
+    const frame = (one: string) => `${buildScript ? one : `(eval ${quote(one)})`}\nprintf '\\n${mark} %s\\n' $?`;
+    const joined = (commands.length > 1 ? commands.map(frame) : commands).join('\n');
+    const command = buildScript?.(joined) ?? joined;
     const isPeriodic = poll.intervalMs !== undefined;
     const request = { command, timeoutMs, maxBytes: MAX_BYTES * commands.length, canShareConnection: true, isPeriodic };
     const whole = await runAndCollect(host, request, signal);

@@ -5,11 +5,11 @@ export const READ_DISKS = bash`
 list_arguments() { [ -z "$pid" ] || timeout 1 head -c 8192 /proc/$pid/cmdline | tr '\0 ' '\n\n'; echo; }
 
 find_dirs() {
-  local word base=#{name%%@*} found=("#{named[@]}")
+  local IFS=$'\n' word base=#{name%%@*} found=("#{named[@]}")
   if [ $runner != container ]; then
     [ -z "$base" ] || found+=(/var/{lib,log}/{"$base","#{base%-*}"})
     found+=(/var/log)
-    while IFS= read -r word; do found+=("#{word#-*=}"); done < <(echo "$arguments")
+    for word in $arguments; do found+=("#{word#-*=}"); done
   fi
   for word in "#{found[@]}"; do
     case $word/ in // | /proc/* | /sys/* | /dev/* | /run/* | /var/run/* | /etc/* | /usr/share/*) continue ;; /?*) ;; *) continue ;; esac
@@ -22,7 +22,7 @@ find_dirs() {
 read_parents() {
   local one parent
   [ #{#children_of[@]} = 0 ] || return
-  while read -r one parent; do children_of[parent]+=" $one"; done < <(ps -e -o pid= -o ppid=)
+  while read -r one parent; do children_of[parent]+=" $one"; done < <(exec ps -e -o pid= -o ppid=)
 }
 
 # Adds processes and their descendants to the set $members, which is indexed by PID.
@@ -38,13 +38,13 @@ list_open_mounts() {
   local -A first=() here=()
   for one; do folders+=(/proc/$one/fd); done
   ids=$(timeout 3 find "#{folders[@]}" -lname '/*' \( ! -lname '/dev/*' -o -lname '/dev/shm/*' \) -printf '%hinfo/%f\n' |
-    xargs -r grep -h ^mnt_id: | cut -f2 | sort -u; [ #{PIPESTATUS[0]} != 124 ]) || echo unlisted
-  while read -r _ _ device _ point options rest; do
+    xargs -r grep -h ^mnt_id: | sort -u; [ #{PIPESTATUS[0]} != 124 ]) || echo unlisted
+  [ -z "$ids" ] || while read -r _ _ device _ point options rest; do
     here[$device$point]=1
     [[ $options != rw* || ($rest == *'- overlay '* && $point != /) ]] || : "#{first[$device]:=$point}"
   done < /proc/self/mountinfo
-  while read -r id _ device _ point options rest; do
-    [[ $'\n'$ids$'\n' == *$'\n'$id$'\n'* && $options == rw* && ! $point =~ ^/(proc|sys)(/|$) ]] || continue
+  [ -z "$ids" ] || while read -r id _ device _ point options rest; do
+    [[ $ids$'\n' == *$'\t'$id$'\n'* && $options == rw* && ! $point =~ ^/(proc|sys)(/|$) ]] || continue
     [ -n "#{here[$device$point]}" ] || point=#{first[$device]:-/proc/$1/root$point}
     echo "mount $point"
   done < /proc/$1/mountinfo
@@ -113,6 +113,17 @@ measure_dirs() {
   timeout 3 df -PTi -- "$@" | sed 's/^/inodes /'
 }
 
+# Fills $usage_of, by directory. Whatever is missing from it, as after a timeout, each node measures for itself. The pipe
+# has a timeout too, because a signal cannot end a process that waits for a disk.
+declare -A usage_of
+measure_all_dirs() {
+  local type size used free inodes taken left point directory rest
+  [ #{#all_dirs[@]} = 0 ] || while read -r -t 1 type size used free inodes taken left point directory rest; do
+    [[ $directory != /* || -n $rest ]] ||
+      usage_of[$directory]="space $type $size $used $free 0% $point"$'\n'"inodes $type $inodes $taken $left 0% $point"
+  done < <(exec timeout 1 df -k --output=fstype,size,used,avail,itotal,iused,iavail,target,file -- "#{all_dirs[@]}")
+}
+
 # Gives the nodes that ask for the same measurement the same answer.
 declare -A answers
 once() {
@@ -128,7 +139,10 @@ read_disks() {
     [ -n "#{measured[$point]}" ] || once measure_with_rights "$point"
     measured[$point]=1
   done
-  for directory in "#{dirs[@]}"; do ! find_visible || visible+=("$directory"); done
+  for directory in "#{dirs[@]}"; do
+    find_visible || continue
+    if [ -n "#{usage_of[$directory]}" ]; then echo "#{usage_of[$directory]}"; else visible+=("$directory"); fi
+  done
   [ #{#visible[@]} = 0 ] || once measure_dirs "#{visible[@]}"
 }
 `;

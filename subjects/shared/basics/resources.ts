@@ -6,7 +6,7 @@ import type { Host } from '../../../src/host/host.js';
 import { createPollGroup, type PollRequest } from '../../../src/host/polls.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
 import { HOST_QUERY_TIMEOUT_MS } from '../processes/observe.js';
-import { buildResourceCalls, RESOURCE_FUNCTIONS } from './script.js';
+import { buildResourceCalls, buildResourceScript } from './script.js';
 import {
   addPoint,
   addRestarts,
@@ -41,7 +41,7 @@ const NEAR_LIMIT_PERCENT = 85;
 const FULL_PERCENT = 90;
 const SOON_HOURS = 4;
 
-const pollResources = createPollGroup(RESOURCE_FUNCTIONS);
+const pollResources = createPollGroup(buildResourceScript);
 
 interface HostRead {
   readonly askedAtMs: number;

@@ -58,7 +58,7 @@ find_process() {
       LogsDirectory) for word in $value; do named+=("/var/log/$word"); done ;;
       WorkingDirectory | Volume) named+=("#{value#[!/]}") ;;
     esac
-  done < <(timeout 3 "#{command[@]}")
+  done < <(exec timeout 3 "#{command[@]}")
 }
 `;
 
@@ -110,14 +110,23 @@ read_memory() {
   done < "$group/memory.stat" && echo "cgroup $used $limit"
 }
 
+# Sets $family to the process $1 and its first children.
+find_family() { family=(); read -ra family < /proc/$1/task/$1/children; family=($1 "#{family[@]:0:64}"); }
+
+# Adds these processes to $fd_sizes, which is indexed by PID.
+read_fd_sizes() {
+  local one size paths=()
+  for one; do [ -n "#{fd_sizes[one]}" ] || paths+=(/proc/$one/fd); done
+  [ #{#paths[@]} = 0 ] || while read -r size one; do fd_sizes[#{one//[^0-9]}]=$size; done < <(exec stat -c '%s %n' "#{paths[@]}")
+}
+
 # Linux 6.2 and later give anyone the count, as the size of the directory. Before that, the size of the descriptor table
 # is an upper bound, so the files are counted only if it is near the limit.
 read_files() {
-  local one key value limit table count children=() paths=()
-  read -ra children < /proc/$pid/task/$pid/children
-  for one in $pid "#{children[@]:0:64}"; do paths+=(/proc/$one/fd); done
-  while read -r count one; do
-    one=#{one//[^0-9]} table=0
+  local one key value limit table count
+  find_family $pid; read_fd_sizes "#{family[@]}"
+  for one in "#{family[@]}"; do
+    count=#{fd_sizes[one]} table=0
     value=; read -r -d '' value < /proc/$one/limits
     [[ $value =~ open\ files\ +([1-9][0-9]*) ]] && limit=#{BASH_REMATCH[1]} || continue
     if [ "$count" = 0 ]; then
@@ -126,7 +135,13 @@ read_files() {
       count=$(if [ -r /proc/$one/fd ]; then count_files $one; else as_root count_files $one; fi)
     fi
     [ -z "$count" ] || echo "files $count $limit $one"
-  done < <(stat -c '%s %n' "#{paths[@]}")
+  done
+}
+
+# It reads only /proc, so that one node's hung file system cannot block the nodes before it.
+plan_node() {
+  all_dirs+=("#{dirs[@]}")
+  [ -z "$run" ] || { find_family #{run%% *}; all_pids+=("#{family[@]}"); }
 }
 
 read_node() {
@@ -146,15 +161,23 @@ read_node() {
 }
 `;
 
-export const RESOURCE_FUNCTIONS = [FIND_PROCESS, READ_DISKS, READ_RESOURCES].join('\n');
+/** The calls run twice. The first pass lists what to measure, so that one `df` and one `stat` serve all the nodes. */
+export const buildResourceScript = (calls: string): string => bash`${FIND_PROCESS}${READ_DISKS}${READ_RESOURCES}
+visit_nodes() {
+${calls}
+}
+all_dirs=() all_pids=()
+visit=plan_node; visit_nodes > /dev/null
+measure_all_dirs; read_fd_sizes "#{all_pids[@]}"
+visit=read_node; visit_nodes`;
 
-/** Builds the calls of `RESOURCE_FUNCTIONS`. Their output has a section for each node, which ends with the line `end`. */
+/** Builds the calls for `buildResourceScript`. Their output has a section for each node, which ends with the line `end`. */
 export function buildResourceCalls(nodes: readonly ScriptNode[]): string {
   const calls = nodes.map(({ node, dirs, mounts, searches, run }) => {
     const { dataDirs = [], logFiles = [] } = node;
     const known = [...dataDirs, ...logFiles.map((file) => file.replace(/(?<=.)\/[^/]*$/, '')), ...dirs];
     const flags = `run=${quote(run)} searches=${searches ? 1 : ''} mounts=(${mounts.map(quote).join(' ')})`;
-    return `${describeToScript(node)} ${flags} dirs=(${known.map(quote).join(' ')})\nread_node; echo end`;
+    return `${describeToScript(node)} ${flags} dirs=(${known.map(quote).join(' ')})\n$visit; echo end`;
   });
   return calls.join('\n');
 }

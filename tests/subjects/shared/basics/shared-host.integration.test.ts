@@ -1,10 +1,14 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import type { Host } from '../../../../src/host/host.js';
 import { createLocalHost } from '../../../../src/host/local.js';
 import { createLoginPool } from '../../../../src/host/logins.js';
 import { createResourceReader } from '../../../../subjects/shared/basics/resources.js';
-import { RESOURCE_FUNCTIONS } from '../../../../subjects/shared/basics/script.js';
+import { buildResourceCalls, buildResourceScript } from '../../../../subjects/shared/basics/script.js';
+import { parseUsage } from '../../../../subjects/shared/basics/usage.js';
+import { withHome } from '../../../src/evidence/home.js';
 
 const NODE = {
   role: 'app',
@@ -43,10 +47,31 @@ it('measures a shared disk with one command for all the nodes of two services', 
 });
 
 it.each([
+  ['with one df', 'data', '/bin/df "$@"', 1],
+  ['if a name has a space', 'my /data', '/bin/df "$@"', 2],
+  ['if the shared df hangs', 'data', 'sleep 20', 3],
+])("measures each node's own file system %s", (_, name, shared, runs) =>
+  withHome(async (folder) => {
+    mkdirSync(join(folder, name), { recursive: true });
+    const df = `#!/bin/sh\necho >> ${folder}/runs\ncase $2 in *,file) exec ${shared} ;; esac\nexec /bin/df "$@"`;
+    writeFileSync(join(folder, 'df'), df, { mode: 0o755 });
+    const script = { node: { ...NODE, name: 'app' }, mounts: [], searches: false, run: '' };
+    const calls = buildResourceCalls(['/dev/shm', join(folder, name)].map((dir) => ({ ...script, dirs: [dir] })));
+    const host = createLocalHost({ name: 'here', path: `${folder}:/usr/bin:/bin` });
+    const { head } = await host.run({ command: buildResourceScript(calls), timeoutMs: 30_000 });
+    expect(head.split(/^end$/m, 2).map((section) => parseUsage(section).space)).toMatchObject([
+      [{ mount: '/dev/shm' }],
+      [{ mount: expect.not.stringContaining('/dev/shm') }],
+    ]);
+    expect(readFileSync(join(folder, 'runs'), 'utf8')).toHaveLength(runs);
+  }),
+);
+
+it.each([
   ['uses sudo once for all the reads that need root', '"$@"', 'sudo\na b 3\nc 3\n'],
   ['fails those reads at once if sudo refuses', 'false', 'sudo\n1\n1\n'],
 ])('%s', async (_, sudo, head) => {
-  const command = `${RESOURCE_FUNCTIONS}
+  const command = `${buildResourceScript(':')}
 exec 3>&1; use_sudo=1
 may_sudo() { :; }; sudo() { echo sudo >&3; shift; ${sudo}; }; say() { echo "$1"; return 3; }
 open_root_shell

@@ -7,7 +7,7 @@ import { createHostTransport } from '../../../../app/config/hosts.js';
 import { STATE_FOLDER } from '../../../../src/host/container/paths.js';
 import type { Host } from '../../../../src/host/host.js';
 import type { HostSettings } from '../../../../src/host/settings.js';
-import { buildResourceCalls, RESOURCE_FUNCTIONS } from '../../../../subjects/shared/basics/script.js';
+import { buildResourceCalls, buildResourceScript } from '../../../../subjects/shared/basics/script.js';
 import { parseUsage } from '../../../../subjects/shared/basics/usage.js';
 import { buildService } from '../../../../subjects/shared/processes/build-service.js';
 import { describeRunner } from '../../../../subjects/shared/processes/describe-runner.js';
@@ -124,7 +124,9 @@ describeContainers('Podman containers', () => {
         const host = createHostTransport(entry, { path: own.path, env: {} }) as Host;
         const runner = describeRunner(buildService(entry, { node: name, name }));
         const node = { name, role: null, isUp: true, addresses: [], ...runner };
-        const command = RESOURCE_FUNCTIONS + buildResourceCalls([{ node, dirs: [], mounts: [], searches: true }]);
+        const command = buildResourceScript(
+          buildResourceCalls([{ node, dirs: [], mounts: [], searches: true, run: '' }]),
+        );
         expect(parseUsage((await host.run({ command, timeoutMs: 60_000 })).head)).toMatchObject({
           space: [{ mount: expect.stringMatching(/^\/spool/), free: 1024 ** 2 }],
           isUnlisted: false,
