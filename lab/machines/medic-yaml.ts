@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { packageRoot } from '../../src/util/package-root.js';
 import { writeFileAtomically } from '../labd/files.js';
 import type { NodePlan } from '../labd/topology.js';
-import { getSharingSshConfigPath } from './access.js';
+import { getSshConfigPath } from './access.js';
 import { getClientsUrl, getDeployment } from './cluster.js';
 
 /**
@@ -29,7 +29,7 @@ export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: 
       name: node.name,
       address: node.address.slice(0, node.address.lastIndexOf(':')),
       transport: 'ssh',
-      ssh: { config: getSharingSshConfigPath(dir) },
+      ssh: { config: getSshConfigPath(dir) },
       services: [getDeployment(node).unit],
       sudo: true,
     })),
