@@ -72,3 +72,27 @@ export class ReplyDeadline {
     else this.#passed.abort();
   }
 }
+
+/** The most time that a reply gains by continuing to arrive. */
+export const MAX_TRANSFER_MS = 15_000;
+/** A reply that arrives at less than this rate (8 kbit/s) is a server that hangs, rather than a narrow link. */
+const MIN_BYTES_PER_MS = 1;
+
+/** Starts a timeout that received bytes extend. Silence never lasts longer than `timeoutMs`. */
+export function startTransferTimeout(onTimeout: () => void, timeoutMs: number) {
+  const sentAtMs = responsiveNow();
+  let [bytes, gainedMs] = [0, 0];
+  const check = () => {
+    const leftMs = sentAtMs + timeoutMs + gainedMs - responsiveNow();
+    if (leftMs >= 1) cancel = startTimeout(check, leftMs);
+    else onTimeout();
+  };
+  let cancel = startTimeout(check, timeoutMs);
+  return {
+    noteBytes(count: number): void {
+      bytes += count;
+      gainedMs = Math.min(responsiveNow() - sentAtMs, bytes / MIN_BYTES_PER_MS, MAX_TRANSFER_MS);
+    },
+    cancel: () => cancel(),
+  };
+}

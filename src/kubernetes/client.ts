@@ -3,7 +3,7 @@ import { request as requestHttps } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubernetesAccess } from '../config/kubernetes.js';
 import { toOneLine } from '../domain/text/plain-text.js';
-import { startTimeout } from '../host/responsive-clock.js';
+import { startTransferTimeout } from '../host/link.js';
 import type { HttpResult } from '../subject/observer.js';
 import type { Env } from '../util/env.js';
 import { joinUrl, REQUEST_TIMEOUT_MS, readBody, type WebRequest } from '../util/http-request.js';
@@ -81,7 +81,7 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
     async request({ signal, timeoutMs = REQUEST_TIMEOUT_MS, maxBytes = MAX_RESPONSE_BYTES, ...request }) {
       await loadClientLibrary();
       const timeout = new AbortController();
-      let cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
+      let deadline = startTransferTimeout(() => timeout.abort(), timeoutMs);
       const stop = signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal;
       let credentials: Credentials | undefined;
       let isQueued = false;
@@ -90,17 +90,21 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
         credentials = current;
         const waitForTurn = async () => {
           const queuedMs = performance.now();
-          cancelTimeout();
+          deadline.cancel();
           isQueued = true;
           await untilAborted(getThrottle(current.server)(stop), stop);
           isQueued = false;
-          cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
+          deadline = startTransferTimeout(() => timeout.abort(), timeoutMs);
           return performance.now() - queuedMs;
         };
         const sendOnce = async (): Promise<Answer> => {
           const response = await send(current, { ...request, signal: stop });
           if (response.statusCode === 401) source.reset();
-          const result = { status: response.statusCode ?? null, body: await readBody(response, maxBytes), node: null };
+          const result = {
+            status: response.statusCode ?? null,
+            body: await readBody(response, maxBytes, deadline.noteBytes),
+            node: null,
+          };
           return { result, retryAfter: response.headers['retry-after'] };
         };
         const isRead = (request.method ?? 'GET') === 'GET';
@@ -113,7 +117,7 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
         if (credentials) return { status: null, body: '', failure: why, node: null };
         return { status: null, body: '', failure: `no Kubernetes credentials: ${why}`, sent: false, node: null };
       } finally {
-        cancelTimeout();
+        deadline.cancel();
       }
     },
   };

@@ -3,7 +3,7 @@ import { readSecret } from '../config/secret-source.js';
 import { readTls } from '../config/tls-files.js';
 import type { WebTool } from '../config/tools.js';
 import { toOneLine } from '../domain/text/plain-text.js';
-import { startTimeout } from '../host/responsive-clock.js';
+import { startTransferTimeout } from '../host/link.js';
 import type { HttpResult } from '../subject/observer.js';
 import type { Env } from '../util/env.js';
 import { joinUrl, REQUEST_TIMEOUT_MS, readBody, USER_AGENT, type WebRequest } from '../util/http-request.js';
@@ -21,7 +21,7 @@ export async function requestWebTool(
   const { fetch } = await import('undici');
   const timeout = new AbortController();
   const late = timeout.signal;
-  const cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
+  const deadline = startTransferTimeout(() => timeout.abort(), timeoutMs);
   let agent: Dispatcher | undefined;
   try {
     agent = await createAgent(tool, env);
@@ -33,13 +33,13 @@ export async function requestWebTool(
       redirect: 'manual',
       signal: signal ? AbortSignal.any([signal, late]) : late,
     });
-    return { status: answer.status, body: await readBody(answer.body, maxBytes), node: null };
+    return { status: answer.status, body: await readBody(answer.body, maxBytes, deadline.noteBytes), node: null };
   } catch (error) {
     const why = late.aborted ? `no response within ${timeoutMs / 1000} s` : describeFetchError(error as Error);
     const code = late.aborted ? 'ETIMEDOUT' : ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code;
     return { status: null, body: '', failure: why, ...(code && { code }), node: null };
   } finally {
-    cancelTimeout();
+    deadline.cancel();
     await agent?.destroy();
   }
 }

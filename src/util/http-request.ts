@@ -18,12 +18,17 @@ export interface WebRequest {
 /** Appends a path to a base URL, which may have its own path prefix when the server is behind a proxy. */
 export const joinUrl = (url: string, path: string): string => `${url.replace(/\/+$/, '')}${path}`;
 
-export async function readBody(body: AsyncIterable<Uint8Array> | null, maxBytes: number): Promise<string> {
+export async function readBody(
+  body: AsyncIterable<Uint8Array> | null,
+  maxBytes: number,
+  onBytes: (count: number) => void,
+): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of body ?? []) {
     chunks.push(chunk);
     bytes += chunk.length;
+    onBytes(chunk.length);
     if (bytes > maxBytes) throw new Error(`the response is larger than ${maxBytes / 1024 ** 2} MiB: narrow the query`);
   }
   return Buffer.concat(chunks).toString();

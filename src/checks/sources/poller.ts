@@ -74,6 +74,9 @@ const RETRIES_PER_SECOND = 2;
 const RETRY_SAMPLES = 6;
 /** A scrape that times out may have filled a narrow link for nothing, so such scrapes get only this share of the time. */
 const FAILED_SCRAPE_SHARE = 0.1;
+/** A download that outlasts its timeout fills a narrow link, so it gets only this share of the time. */
+const LONG_DOWNLOAD_SHARE = 0.25;
+const HTTP_KINDS = ['http', 'prometheus', 'api'];
 /** The share of its interval after which a source is read again while a value is near its limit. */
 const URGENT_SHARE = 1 / 3;
 
@@ -176,15 +179,16 @@ async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, op
   if (read.signal.aborted) return;
   const { planned } = polled;
   const askedAtMs = options.now();
-  const result = await options.read({
-    needs: planned,
-    timeoutMs: planned.source.timeoutMs ?? DEFAULT_TIMEOUT_MS,
-    ...read,
-  });
+  const { timeoutMs = DEFAULT_TIMEOUT_MS } = planned.source;
+  const result = await options.read({ needs: planned, timeoutMs, ...read });
   const atMs = (result.kind === 'response' ? result.atMs : undefined) ?? askedAtMs;
   if (result.kind === 'response') slot.bytes = result.bytes ?? 0;
   const isUrgent = result.kind === 'response' && result.isUrgent === true;
-  const intervalMs = getIntervalMs(polled, { variant: read.variant, bytes: slot.bytes }, options);
+  const downloadMs = (result.kind === 'response' && HTTP_KINDS.includes(read.variant.kind) && result.latencyMs) || 0;
+  const intervalMs = Math.max(
+    getIntervalMs(polled, { variant: read.variant, bytes: slot.bytes }, options),
+    downloadMs > timeoutMs ? downloadMs / LONG_DOWNLOAD_SHARE : 0,
+  );
   // All nodes are first read at the same time. Stagger their second reads over the polling interval, which keeps later
   // reads staggered too.
   const usualMs = slot.reading === null ? intervalMs * read.phase : intervalMs;

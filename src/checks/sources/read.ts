@@ -8,6 +8,7 @@ import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import { explainMissingExitCode, runAndCollect } from '../../host/collect.js';
+import { MAX_TRANSFER_MS } from '../../host/link.js';
 import { createOwnHost, OWN_HOST } from '../../host/own-host.js';
 import { responsiveNow, withTimeout } from '../../host/responsive-clock.js';
 import type { SelfScope } from '../../policy/classifiers/self.js';
@@ -128,7 +129,9 @@ const readApi: Reader = async (text, request, deps) => {
   const objection = findObjection(call, getRules(deps, 'http'), false);
   if (objection) return unavailable(objection.reason);
   const { subject, observer } = deps.open;
-  const result = await withTimeout(request.timeoutMs, (timeout) =>
+  // Metrics are large. The service's own request timeout still ends a scrape that gets no reply.
+  const transferMs = getFormat(request.variant) === 'prometheus' ? MAX_TRANSFER_MS : 0;
+  const result = await withTimeout(request.timeoutMs + transferMs, (timeout) =>
     observer.http(call, AbortSignal.any([request.signal, timeout])),
   );
   return toResult({ ...result, body: subject.maskResponse?.(call, result.body) ?? result.body }, request);

@@ -12,7 +12,8 @@ import { urlToHttpOptions } from 'node:url';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import { responsiveNow, startTimeout } from '../../../src/host/responsive-clock.js';
+import { startTransferTimeout } from '../../../src/host/link.js';
+import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { USER_AGENT } from '../../../src/util/http-request.js';
 
 /** Certificates and keys are PEM text. By default, the system CAs are trusted and no credentials are sent. */
@@ -35,7 +36,7 @@ export interface HttpRequest {
   readonly method: HttpCall['method'];
   readonly path: string;
   readonly body?: string;
-  /** Timeout for the whole exchange, from connecting to the last byte of the response. */
+  /** Timeout for the whole exchange, including connecting. A response that keeps arriving extends it. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
 }
@@ -115,7 +116,7 @@ function exchange(httpRequest: HttpRequest, wire: ConnectionState): Promise<RawR
       ? requestSecurely({ agent: false, ...options, ...access?.tls })
       : requestPlainly({ createConnection, defaultPort: 80, ...options });
     const abort = () => request.destroy(new Error('the request was cancelled'));
-    const cancelTimeout = startTimeout(() => {
+    const timeout = startTransferTimeout(() => {
       wire.timedOut = true;
       abort();
     }, deadlineMs);
@@ -123,7 +124,7 @@ function exchange(httpRequest: HttpRequest, wire: ConnectionState): Promise<RawR
     const settled =
       <T>(settle: (value: T) => void) =>
       (value: T) => {
-        cancelTimeout();
+        timeout.cancel();
         signal?.removeEventListener('abort', abort);
         settle(value);
       };
@@ -135,7 +136,10 @@ function exchange(httpRequest: HttpRequest, wire: ConnectionState): Promise<RawR
     );
     // A request can emit several errors. Only the first counts.
     request.on('error', failed);
-    request.once('response', (response) => readAll(response, answered, failed));
+    request.once('response', (response) => {
+      response.on('data', (chunk: Buffer) => timeout.noteBytes(chunk.length));
+      readAll(response, answered, failed);
+    });
     request.end(body);
   });
 }

@@ -2,8 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from '@jest/globals';
+import { requestWebTool } from '../../../../src/tools/web.js';
 import { sendHttpRequest } from '../../../../subjects/tikv/observe/http.js';
 
 async function requestFrom(respond: RequestListener, deadlineMs = 20_000) {
@@ -46,4 +48,21 @@ it('rejects a response that is too large', async () => {
     kind: 'broken',
     why: expect.stringContaining('64 MiB'),
   });
+});
+
+it.each([
+  ['reads a response that keeps arriving after the timeout', 1_250, 'answered', 200],
+  ['gives up on a response that only drips', 1, 'silent', null],
+])('%s', async (_, size, kind, status) => {
+  const server = createServer(async (_, response) => {
+    for (let sent = 0; sent < 20; sent++) await sleep(100, response.write('x'.repeat(size)));
+    response.end();
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const outcomes = await Promise.all([
+    sendHttpRequest({ origin, method: 'GET', path: '/', deadlineMs: 600 }),
+    requestWebTool({ url: origin }, {}, { path: '/', timeoutMs: 600 }),
+  ]).finally(() => server.close());
+  expect(outcomes).toMatchObject([{ kind }, { status }]);
 });
