@@ -13,6 +13,7 @@ import {
 import { listOtherServices, listServiceFacts } from '../src/domain/approval/services.js';
 import { getActionSubject, type TicketId } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
+import { removesBlock } from '../src/policy/changes/disruption.js';
 import type { Refusal } from '../src/policy/changes/refusal.js';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { combineStepEvaluations, evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';
@@ -74,9 +75,21 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
         steps: await addDisruptions(deps, owners.own, judgement),
         ...(drafts.length !== evaluationInput.drafts.length && { drafts }),
         ...listManualSteps(judgement, drafts, owners),
+        ...listExpectedChecks(owners.own, judgement.proposal.steps),
       };
     },
   };
+}
+
+/** The symptoms of blocked traffic appear one by one, as each of the service's timeouts runs out. */
+function listExpectedChecks(
+  { subject }: SubjectContext,
+  steps: readonly Step[],
+): Pick<PolicyEvaluation, 'expectedChecks'> {
+  const unblocks = ({ service, action, change }: Step) =>
+    !service && (change ? removesBlock(change.change) : findAction(subject, action)?.removesBlock);
+  if (steps.length === 0 || !steps.every(unblocks)) return {};
+  return { expectedChecks: subject.checks.flatMap(({ name, needsNetwork }) => (needsNetwork ? name : [])) };
 }
 
 /** A plan that is wrong as written, or that is aimed at Medic itself, is not worth handing over. */

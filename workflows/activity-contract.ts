@@ -382,6 +382,8 @@ export interface PolicyEvaluation extends RestartAnswer {
   readonly broken: readonly string[];
   /** Like `broken`, for the other services that the plan touches. Omitted if it touches none. */
   readonly problemsElsewhere?: readonly string[];
+  /** The checks whose failure on the plan's node is to be expected until the plan has run. */
+  readonly expectedChecks?: readonly string[];
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
   /**
    * Underlying causes that could also explain the symptoms, and that must be refuted before a plan adds, moves or

@@ -20,6 +20,8 @@ export interface HealthCheck<P> {
   readonly configOnly?: true;
   /** Set if the check reads a score that trails its cause, so that it can begin to fail after a successful repair. */
   readonly lags?: true;
+  /** Set if blocked traffic between nodes makes this check fail. A plan to unblock the node then outlasts its failure. */
+  readonly needsNetwork?: true;
   /**
    * Set if Medic can work without this check. If its data source has never worked, Medic lists the source as
    * unavailable and opens no ticket. A check without this flag is a core check, which opens a ticket whenever it stays

@@ -103,6 +103,7 @@ function findMissingReplica(state: RedisState, name: Target | null): Target | un
 /** If the set has no primary, a broken link counts as unknown, because `hasPrimaryCheck` reports that. */
 export const replicationCheck: RedisCheck = {
   name: 'replicates',
+  needsNetwork: true,
   title: 'every replica is replicating from its primary',
   failsWhen:
     "A replica's link to its primary is down, or has been silent for three times `repl-ping-replica-period` " +

@@ -48,6 +48,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
     pending: {
       ...pending,
       ...evaluation,
+      expectedChecks: evaluation.expectedChecks,
       proposal: getProposalForRun(pending, evaluation),
       expiresAt: null,
       approvedBy: null,

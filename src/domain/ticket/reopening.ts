@@ -44,7 +44,8 @@ export function isPlanStillCurrent(ticket: Ticket): boolean {
 
 /**
  * Checks whether the new symptoms are only the diagnosed fault getting worse: a known check has crossed a second
- * threshold, or one more check of the same symptom fails in the same place, or a known failure has a further effect.
+ * threshold, or one more check of the same symptom fails in the same place, or a known failure has a further effect,
+ * or the cause that the pending plan removes explains them.
  */
 export function isSameFaultWorse(ticket: Ticket): boolean {
   const { handled, unhandled } = getLog(ticket);
@@ -52,7 +53,19 @@ export function isSameFaultWorse(ticket: Ticket): boolean {
   const isNew = (one: Violation) =>
     !hasRisen(one) && unhandled.some(({ fingerprint }) => fingerprint === one.fingerprint);
   const diagnosed = ticket.violations.filter((one) => !isNew(one));
-  return unhandled.every((symptom) => hasRisen(symptom) || diagnosed.some((one) => followsFrom(one, symptom)));
+  const expected = ticket.violations.filter((one) => isExpected(ticket, one));
+  const isExplained = (symptom: Violation) =>
+    isExpected(ticket, symptom) ||
+    expected.some((one) => symptom.causedBy === one.fingerprint && followsFrom(one, symptom));
+  return unhandled.every(
+    (symptom) => hasRisen(symptom) || isExplained(symptom) || diagnosed.some((one) => followsFrom(one, symptom)),
+  );
+}
+
+/** A stopped process is a cause in itself, and so is a failure that lists its own effects, such as a node's removal. */
+function isExpected({ pending }: Ticket, { invariant, target, isStopped, explains }: Violation): boolean {
+  if (!pending?.expectedChecks?.includes(invariant) || isStopped || explains) return false;
+  return target === formatTarget(pending.proposal.cause);
 }
 
 function followsFrom(known: Violation, { fingerprint, target, priority, causedBy, measure }: Violation): boolean {

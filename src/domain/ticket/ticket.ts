@@ -187,6 +187,8 @@ export interface PendingProposal {
   readonly proposal: Proposal;
   /** The steps as originally requested, kept so that the policy can evaluate them again if the cluster changes. */
   readonly drafts: readonly StepDraft[];
+  /** The checks whose failure on the plan's node is to be expected until the plan has run. */
+  readonly expectedChecks?: readonly string[];
   /** `null` until policy has evaluated the proposal. */
   readonly ruling: PolicyDecision | null;
   readonly approvalFacts: ApprovalFacts;

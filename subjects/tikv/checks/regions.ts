@@ -47,6 +47,7 @@ const PENDING_HEARTBEATS = 2;
  */
 export const noPendingPeerCheck: TikvCheck = {
   name: 'regions-no-pending-peer',
+  needsNetwork: true,
   title: `at most ${MANY_REGIONS} regions, and at most ${MANY_RATIO * 100}% of all regions, have a peer that stays pending for ${PENDING_HEARTBEATS} region heartbeats; no pending peer is on an unavailable store`,
   use: 'files',
   optional: true,
@@ -71,6 +72,7 @@ function ignoreBriefPendingPeers(state: TikvState, result: CheckResult): CheckRe
 /** Region leaders report a peer as down only after it has been silent for minutes. */
 export const noDownPeerCheck: TikvCheck = {
   name: 'regions-no-down-peer',
+  needsNetwork: true,
   title: 'no region has a down peer',
   use: 'files',
   optional: true,

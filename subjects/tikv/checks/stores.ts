@@ -76,6 +76,7 @@ export const storeServesCheck = defineStoreCheck(
 export const storeUpCheck = defineStoreCheck(
   {
     name: 'store-up',
+    needsNetwork: true,
     explains: LOST_STORE_EFFECTS,
     title: 'PD reports every store as Up',
     use: 'files',

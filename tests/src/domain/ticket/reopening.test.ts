@@ -146,3 +146,16 @@ it.each([
   const worse = addViolation(diagnosed, { ...symptom('second', 2, 30), ...part, severity: 'critical' });
   expect([hasNewSymptoms(worse), isSameFaultWorse(worse)]).toEqual([true, expected]);
 });
+
+it.each([
+  ['a check that the block explains', {}, true],
+  ['that check on another node', { target: 'tikv-3' }, false],
+  ['that check on a stopped process', { isStopped: true }, false],
+  ["that check for the node's removal", { explains: ['leaders-spread'] }, false],
+  ['another check', { invariant: 'store-reachable' }, false],
+])('tells whether a plan to unblock a node outlasts %s', (_, part, expected) => {
+  const pending = { proposal: { cause: { class: 'packet-filter', target: 'tikv-2' } }, expectedChecks: ['store-up'] };
+  const waiting = { ...TICKET, pending, violations: [{ ...violation('probe-ok', null), priority: 7 }] };
+  const worse = addViolation(waiting, { ...symptom('store-up', 0, 30), ...part });
+  expect([hasNewSymptoms(worse), isSameFaultWorse(worse)]).toEqual([true, expected]);
+});
