@@ -92,6 +92,8 @@ export const THRESHOLDS = {
   leaderLoss: 3,
   /** A store whose median latency is below this value never counts as slow, however fast the other stores are. */
   storeP50Ms: 100,
+  /** The least rise in a status port's response time that counts. A request takes two round trips, so 50 ms on each exceeds it. */
+  responseRiseMs: 75,
   /**
    * A store counts as slow if its median latency is this many times that of the other stores. General load cannot
    * explain such a difference.

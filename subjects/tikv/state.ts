@@ -328,6 +328,8 @@ export type ClientStatsByStore = Readonly<Record<string, StoreClientStats>>;
 export interface StoreClientStats {
   readonly now: RequestStats;
   readonly usual: RequestStats | null;
+  /** The requests served in the current series of slow reports. Omitted if this report is not slow. */
+  readonly servedWhileSlow?: number;
 }
 
 /** Covers a few seconds. Latencies count only successful requests, and are `null` if there were none. */

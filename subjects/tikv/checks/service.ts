@@ -1,6 +1,6 @@
 import { broken, buildCheck, checkEach, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { THRESHOLDS } from '../profiles.js';
-import { describeClientProblem, isFailing } from '../state/clients.js';
+import { describeClientProblem, describeSlowness, isFailing } from '../state/clients.js';
 import { defineCheck, gapToFinding, type TikvCheck } from './define.js';
 
 /** Writing and reading a key in every region shows what a client experiences, which PD's status cannot. */
@@ -33,6 +33,7 @@ export const probeLatencyCheck = defineCheck(
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
 export const clientsServedCheck: TikvCheck = {
   name: 'clients-served',
+  needsNetwork: true,
   explains: ['store-rejects-writes', 'store-refuses-writes'],
   title: 'every store serves client requests normally',
   use: 'files',
@@ -50,7 +51,9 @@ export const clientsServedCheck: TikvCheck = {
         broken('high', `clients of ${failing.length} stores are getting errors`),
       );
     // If most stores are slow at once, the cause may be on the client side.
-    const slowEverywhere = isMajority(stores.filter(({ served }) => describeClientProblem(served)));
+    const slowEverywhere = isMajority(
+      stores.filter(({ served }) => describeClientProblem(served) ?? describeSlowness(served)),
+    );
     return checkEach('clients-served', stores, ({ name, served }) => {
       if (slowEverywhere && !isFailing(served.now)) return PASSED;
       const problemText = describeClientProblem(served);

@@ -23,6 +23,7 @@ import { defineStoreCheck, LAGGING_STORE_EFFECTS, type TikvCheck } from './defin
 
 export const peerNetworkCheck: TikvCheck = {
   name: 'peers-fast',
+  needsNetwork: true,
   lags: true,
   explains: LAGGING_STORE_EFFECTS,
   title: 'no store reports a slow network link to another store',
@@ -52,11 +53,12 @@ export const peerNetworkCheck: TikvCheck = {
 export const responseLatencyCheck = defineStoreCheck(
   {
     name: 'answers-quick',
+    needsNetwork: true,
     explains: LAGGING_STORE_EFFECTS,
     title: 'no store responds much more slowly than usual',
     failsWhen:
       "A store's status port is slow, while most other stores respond normally. The port counts as slow if even " +
-      'the fastest of six responses takes five times as long as usual, and the extra delay reaches 100 ms.',
+      'the fastest of six responses takes five times as long as usual, and the extra delay reaches 75 ms.',
     use: 'evidence',
   },
   (state, { name }) => {

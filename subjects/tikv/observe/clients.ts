@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
+import { createSlownessCounter } from '../state/clients.js';
 import type { ClientStatsByStore, Probe } from '../state.js';
 import { sendHttpRequest } from './http.js';
 
@@ -43,13 +44,16 @@ const SPEED_UP_WHILE_FAILING = 5;
 export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOptions): ClientsWatch {
   const source = `clients at ${url}`;
   let last: Reading<Report> = gap('client metrics have not been fetched yet', { at: instant(clock()), source });
+  const countSlowness = createSlownessCounter();
   const fetchReport = async () => {
     const answer = await sendHttpRequest({ origin: url, method: 'GET', path: '/', deadlineMs: requestMs });
     const seen = { at: instant(clock()), source };
     if (answer.kind !== 'answered') last = gap(`client metrics are unavailable: ${answer.why}`, seen);
     else {
       const report = Report.safeParse(parseJsonOrUndefined(answer.body)).data;
-      last = report ? known(report, seen) : gap('the client metrics could not be parsed', seen);
+      last = report
+        ? known({ ...report, stores: countSlowness(report.stores, clock()) }, seen)
+        : gap('the client metrics could not be parsed', seen);
     }
   };
   let isClosed = false;

@@ -1,5 +1,6 @@
-import { type Instant, instant } from '../../../src/domain/ids.js';
+import { type Instant, instant, msBetween } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
+import { THRESHOLDS } from '../profiles.js';
 import type { PdStore, ScoreRise, Store, Trends } from '../state.js';
 
 /**
@@ -10,6 +11,8 @@ import type { PdStore, ScoreRise, Store, Trends } from '../state.js';
 interface ScoreMemory {
   /** Lowest score since the last rise began, or since the first observation. */
   readonly floor: number;
+  /** The score at which the last rise began, once that rise has ended. */
+  readonly pausedFrom?: number;
   readonly now: number;
   readonly rise: { readonly peak: number; readonly since: Instant; readonly fellAt: Instant | null } | null;
 }
@@ -19,6 +22,8 @@ interface ScoreSample {
   readonly at: Instant;
   /** True if there was no earlier observation, so a high score may be stale. */
   readonly isFirstLook: boolean;
+  /** A rise that resumes within this time keeps its starting score, because loss raises a score in bursts. */
+  readonly maxPauseMs: number;
 }
 
 /** Largest increase in a slow score that counts as noise. */
@@ -26,17 +31,22 @@ const SCORE_NOISE = 2;
 /** A score that falls this far from its peak is decaying, which means that the problem has ended. */
 const MIN_DROP_FROM_PEAK = 3;
 
-function trackScore(before: ScoreMemory | null, { score, at, isFirstLook }: ScoreSample): ScoreMemory {
+function trackScore(before: ScoreMemory | null, { score, at, isFirstLook, maxPauseMs }: ScoreSample): ScoreMemory {
   if (before === null && isFirstLook) return { floor: score, now: score, rise: null };
   // PD does not report a network slow score while it is 1 (healthy), so use 1 as the baseline of a newly seen score.
-  const { floor, rise } = before ?? { floor: 1, rise: null };
+  const { floor, rise, pausedFrom = floor } = before ?? { floor: 1, rise: null };
   const isOngoing = rise !== null && rise.fellAt === null;
   if (isOngoing && score > rise.peak - MIN_DROP_FROM_PEAK)
     return { floor, now: score, rise: { ...rise, peak: Math.max(score, rise.peak) } };
+  const isPaused = rise?.fellAt && rise.peak < THRESHOLDS.filedScore && msBetween(rise.fellAt, at) < maxPauseMs;
   if (!isOngoing && score > floor + SCORE_NOISE)
-    return { floor, now: score, rise: { peak: score, since: at, fellAt: null } };
-  if (isOngoing) return { floor: score, now: score, rise: { ...rise, fellAt: at } };
-  return { floor: Math.min(score, floor), now: score, rise };
+    return {
+      floor: isPaused ? Math.min(floor, pausedFrom) : floor,
+      now: score,
+      rise: { peak: score, since: at, fellAt: null },
+    };
+  if (isOngoing) return { floor: score, pausedFrom: floor, now: score, rise: { ...rise, fellAt: at } };
+  return { floor: Math.min(score, floor), pausedFrom, now: score, rise };
 }
 
 type ScoreName = Pick<ScoreRise, 'kind' | 'reporter' | 'about'>;
@@ -81,7 +91,12 @@ export function createScoreWatch(
       const memories = new Map(followed.map(({ name, memory }) => [getScoreKey(name), memory]));
       followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
         name,
-        memory: trackScore(memories.get(getScoreKey(name)) ?? null, { score, at, isFirstLook: isFirstObservation }),
+        memory: trackScore(memories.get(getScoreKey(name)) ?? null, {
+          score,
+          at,
+          isFirstLook: isFirstObservation,
+          maxPauseMs: name.kind === 'network' ? windowMs : 0,
+        }),
       }));
     }
     previous = listed;

@@ -1,21 +1,49 @@
-import type { RequestStats, StoreClientStats, TikvState } from '../state.js';
+import type { ClientStatsByStore, RequestStats, StoreClientStats, TikvState } from '../state.js';
 
 const MIN_REQUESTS = 20;
 /** The failures that a normal leader transfer causes stay below this fraction of requests. */
 const FAILING_RATIO = 0.1;
 /** Median latency below which a store never counts as slow, because clients would not be affected. */
 const SLOW_P50_MS = 30;
-const SLOW_P99_MS = 250;
+/** One lost packet delays a request by TCP's least retransmission timeout, which is 200 ms on Linux. */
+const SLOW_P99_MS = 200;
 const SLOW_FACTOR = 5;
 
 /** Compares a store's client metrics with their usual values. Returns `null` if they are normal, or too few to judge. */
-export function describeClientProblem({ now, usual }: StoreClientStats): string | null {
+export function describeClientProblem({ now, usual, servedWhileSlow = 0 }: StoreClientStats): string | null {
   const totalRequests = now.served + now.failed;
-  if (totalRequests < MIN_REQUESTS || usual === null) return null;
+  if (Math.max(totalRequests, servedWhileSlow) < MIN_REQUESTS || usual === null) return null;
   if (isFailing(now)) return `${now.failed} of ${totalRequests} requests failed`;
+  return describeSlowness({ now, usual });
+}
+
+/** Judges one report, however few requests it has. */
+export function describeSlowness({ now, usual }: StoreClientStats): string | null {
+  if (usual === null) return null;
   if (isSlow(now.p50Ms, usual.p50Ms, SLOW_P50_MS)) return `median latency is ${now.p50Ms} ms`;
   if (isSlow(now.p99Ms, usual.p99Ms, SLOW_P99_MS)) return `p99 latency is ${now.p99Ms} ms`;
   return null;
+}
+
+/** Reports that are closer together than this cover mostly the same requests. */
+const MIN_REPORT_GAP_MS = 4_500;
+/** Allows one normal report between slow ones, because packet loss can spare all of a few requests. */
+const MAX_REPORT_GAP_MS = 12_500;
+
+/** A quiet store never has enough requests in one report, so those of a series of slow reports are added up. */
+export function createSlownessCounter(): (stores: ClientStatsByStore, nowMs: number) => ClientStatsByStore {
+  const series = new Map<string, { readonly served: number; readonly atMs: number }>();
+  return (stores, nowMs) => {
+    for (const [name, { atMs }] of series) if (nowMs - atMs > MAX_REPORT_GAP_MS) series.delete(name);
+    const counted = { ...stores };
+    for (const [name, stats] of Object.entries(stores)) {
+      if (!describeSlowness(stats)) continue;
+      const { served = 0, atMs = Number.NEGATIVE_INFINITY } = series.get(name) ?? {};
+      if (nowMs - atMs >= MIN_REPORT_GAP_MS) series.set(name, { served: served + stats.now.served, atMs: nowMs });
+      counted[name] = { ...stats, servedWhileSlow: series.get(name)?.served };
+    }
+    return counted;
+  };
 }
 
 export const isFailing = ({ served, failed }: RequestStats): boolean =>

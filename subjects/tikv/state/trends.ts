@@ -159,12 +159,12 @@ export function getClientPortClosedMs(state: TikvState, name: Target): number {
  * exceed that of most other stores, because a shared slowdown points to Medic's own network or to general load.
  */
 export function getSlowResponseTimes({ health: { trends } }: TikvState, name: Target): ResponseTimes | null {
-  const { storeP50Ms, slowerThanOthers } = THRESHOLDS;
+  const { responseRiseMs, slowerThanOthers } = THRESHOLDS;
   const { answers = {} } = trends;
   const own = answers[name];
   if (!own) return null;
   const ownIncreaseMs = own.quickestMs - own.usualMs;
-  if (ownIncreaseMs < storeP50Ms || own.quickestMs < slowerThanOthers * own.usualMs) return null;
+  if (ownIncreaseMs < responseRiseMs || own.quickestMs < slowerThanOthers * own.usualMs) return null;
   const otherIncreasesMs = Object.entries(answers).flatMap(([other, { quickestMs, usualMs }]) =>
     other === name ? [] : quickestMs - usualMs,
   );

@@ -379,6 +379,8 @@ describe('trend signals', () => {
     expect(answering([2, 3], [2, 204], [3, 2])).toEqual([
       'answers-quick tikv-1: tikv-1 takes at least 204 ms to respond, up from 2 ms',
     ]);
+    expect(answering([2, 3], [11, 101], [3, 2])).toHaveLength(1);
+    expect(answering([2, 3], [2, 60], [3, 2])).toEqual([]);
     expect(answering([2, 3], [200, 204], [3, 2])).toEqual([]);
     expect(answering([2, 203], [2, 204], [3, 202])).toEqual([]);
   });

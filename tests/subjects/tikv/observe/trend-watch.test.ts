@@ -64,6 +64,15 @@ describe('score rises', () => {
     expect(listActiveRises(look(withNetworkScore(80)))).toMatchObject([{ from: 60, to: 80 }]);
   });
 
+  it.each([
+    [10, 1],
+    [70, 60],
+  ])('that pause for %i s on the way up count from %i', (seconds, from) => {
+    const { look } = startTrendWatch();
+    for (const score of [1, 64, ...Array(seconds).fill(60)]) look(withNetworkScore(score));
+    expect(listActiveRises(look(withNetworkScore(99)))).toMatchObject([{ from, to: 99 }]);
+  });
+
   it('are still reported for one window after they fell', () => {
     const { look, at } = startTrendWatch();
     look();
