@@ -5,7 +5,7 @@ import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import { CUT_OFF_MARK, MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
 import { type Call, ESTATE_API, type HttpCall, QUERIES_API, type ShellCall } from '../src/domain/diagnosis/query.js';
 import { isKnowledgeQuery } from '../src/domain/diagnosis/runbook.js';
-import { getTicketSubject, instant } from '../src/domain/ids.js';
+import { getTicketSubject, instant, type Target } from '../src/domain/ids.js';
 import { limitAlike, linkConsequences } from '../src/domain/monitor/consequences.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { redact } from '../src/domain/text/redact.js';
@@ -94,7 +94,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         );
       };
       const findState = async () =>
-        (await deps.readAhead?.takeState(ticket, isFirstTurn ? showsFault : null)) ?? readState(deps, context);
+        (await deps.readAhead?.takeState(ticket, isFirstTurn ? showsFault : null)) ?? readState(deps, context, about);
       const [{ value: clusterState, beganMs: began, endedMs }, neighbours] = await Promise.all([
         findState(),
         hasNeighbours(context) && context.reasoner.name !== 'rules' && listNeighbours(deps, context),
@@ -144,9 +144,14 @@ const listSecrets = async (deps: QueryDeps, route: Route, call: Call | null) => 
   ...(await readSecrets(route, call?.kind === 'shell' ? call.host : undefined)),
 ];
 
-async function readState({ now }: QueryDeps, { observer }: SubjectContext): Promise<Timed<unknown>> {
+async function readState(
+  { now }: QueryDeps,
+  { observer }: SubjectContext,
+  suspects: readonly Target[],
+): Promise<Timed<unknown>> {
   const beganMs = now();
-  return { value: await observer.observe('placement', getCancellationSignal()), beganMs, endedMs: now() };
+  const value = await observer.observe('placement', getCancellationSignal(), undefined, undefined, suspects);
+  return { value, beganMs, endedMs: now() };
 }
 
 async function ask(deps: QueryDeps, route: TicketRoute, call: Call): Promise<Timed<QueryResponse>> {
@@ -173,7 +178,12 @@ export function startFirstReads(
     keepMs: Math.min(MAX_READ_AHEAD_AGE_MS, 2 * watch.sampleMs),
     signal: getCancellationSignal(),
     sampled,
-    readState: () => readState(deps, own),
+    readState: () =>
+      readState(
+        deps,
+        own,
+        suspects.flatMap(({ target }) => target ?? []),
+      ),
     listQueries: (state) =>
       subject
         .initialQueries(linkConsequences(suspects, subject.checks), state)

@@ -122,8 +122,8 @@ export async function attachPlaybooks(
   return attach(open, {
     contribution: { ...contributePlaybooks(ready, open.subject), disabledPlaybooks },
     hosts: new Map(ansible ? [[OWN_HOST, createAnsibleHost(ansible, deps.env)]] : []),
-    async observe(tier, signal, cause, scope) {
-      const state = await open.observer.observe(tier, signal, cause, scope);
+    async observe(...[tier, signal, cause, scope, suspects]) {
+      const state = await open.observer.observe(tier, signal, cause, scope, suspects);
       return playbooks.length > 0 && tier === 'placement' && !cause ? { ...(state as object), playbooks } : state;
     },
   });

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import pLimit from 'p-limit';
 import pTimeout from 'p-timeout';
 import { listVisibleServices } from '../../activities/estate.js';
@@ -6,6 +7,7 @@ import { getSubjectContext, type SubjectContext, type SubjectContexts } from '..
 import type { Neighbour, NextDoor } from '../../src/domain/drift/comparison.js';
 import type { Instant } from '../../src/domain/ids.js';
 import type { DependencyGraph } from '../../src/drift/connections/graph.js';
+import { keepUpWith } from '../../src/util/stragglers.js';
 
 const LIMITS = { services: 8, nodesEach: 3, atOnce: 4, waitMs: 6_000 };
 
@@ -17,20 +19,31 @@ export interface NextDoorRequest {
   readonly since: Instant;
 }
 
-/** Looks for restarts and changes in the visible services around a node. Each is read with its own login. */
+/**
+ * Looks for restarts and changes in the visible services around a node. Each is read with its own login. One that takes
+ * much longer than `ownRead`, the comparison of the node itself, is listed as unread.
+ */
 export async function lookNextDoor(
   contexts: SubjectContexts,
   graph: DependencyGraph,
   { service, host, since }: NextDoorRequest,
+  ownRead: Promise<unknown>,
 ): Promise<NextDoor | undefined> {
+  const beganMs = performance.now();
+  const ownMs = Promise.allSettled([ownRead]).then(() => performance.now() - beganMs);
   const own = getSubjectContext(contexts, service);
   const related = await listRelated(contexts, graph, { service, host, since });
   if (related.length === 0) return undefined;
   const { isOpen } = surveyHosts(contexts, service);
   const limit = pLimit(LIMITS.atOnce);
   const signal = AbortSignal.timeout(LIMITS.waitMs);
-  const inTime = async <T>(read: () => Promise<T> | undefined) =>
-    signal.aborted ? null : pTimeout(Promise.resolve(read()), { milliseconds: Infinity, signal }).catch(() => null);
+  const inTime = async <T>(read: () => Promise<T> | undefined) => {
+    if (signal.aborted) return null;
+    // A read that had to queue still gets as long as the node's own took.
+    const startedMs = performance.now();
+    const pace = ownMs.then((ms) => sleep(Math.max(0, startedMs + ms - performance.now())));
+    return keepUpWith(pace, pTimeout(Promise.resolve(read()), { milliseconds: Infinity, signal }));
+  };
   const unread = related.slice(LIMITS.services).map(({ context }) => context.subject.name);
   const [changed, unchanged]: [Neighbour[], string[]] = [[], []];
 

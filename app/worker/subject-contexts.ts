@@ -131,7 +131,9 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       interval,
       objects: openHomeStore(snapshotDir),
       limit: limitSnapshots,
-      lookNextDoor: graph && ((host, since) => lookNextDoor(subjectContexts, graph, { service: name, host, since })),
+      lookNextDoor:
+        graph &&
+        ((host, since, ownRead) => lookNextDoor(subjectContexts, graph, { service: name, host, since }, ownRead)),
       memory: openMemory(`subjects/${name}.warnings`),
       restartMemory: openMemory(`subjects/${name}.restarts`),
       onWarnings: async (warnings, before) => deps.onWarnings?.({ subject: name, warnings, before }),

@@ -105,7 +105,9 @@ class CheckMonitor {
   }
 
   /** Routine monitoring never waits for a check's data sources, but a sample for a ticket waits briefly. */
-  async observe(...[tier, signal, cause, scope]: Parameters<SubjectObserver<unknown>['observe']>): Promise<unknown> {
+  async observe(
+    ...[tier, signal, cause, scope, suspects]: Parameters<SubjectObserver<unknown>['observe']>
+  ): Promise<unknown> {
     const { now, watch, isOnDemand } = this.deps;
     const startedAtMs = now();
     const ticketWaitMs = tier === 'placement' ? watch.requestMs : 0;
@@ -114,7 +116,7 @@ class CheckMonitor {
     const verified = cause && this.startVerification(cause);
     const freshness = waitMs === 0 ? undefined : this.requireFreshReadings(startedAtMs, verified);
     const [observed] = await Promise.all([
-      this.open.observer.observe(tier, signal, cause, scope),
+      this.open.observer.observe(tier, signal, cause, scope, suspects),
       this.sampler.read({ waitMs, freshness }),
       this.redactor.refresh(),
     ]);

@@ -41,7 +41,7 @@ export interface DriftDeps
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
   /** The time between two snapshots of a node, or `off` for none. If omitted, it depends on the number of nodes. */
   readonly interval?: number | 'off';
-  readonly lookNextDoor?: (host: string, since: Instant) => Promise<NextDoor | undefined>;
+  readonly lookNextDoor?: (host: string, since: Instant, ownRead: Promise<unknown>) => Promise<NextDoor | undefined>;
 }
 
 type ComparedNode = NodeInCluster & { readonly canReload: boolean };
@@ -130,10 +130,10 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   };
 
   /** The node has worked with whatever happened before the first snapshot of its latest healthy run. */
-  const lookNextDoor = async (node: NodeDescription) => {
+  const lookNextDoor = async (node: NodeDescription, ownRead: Promise<unknown>) => {
     const healthyAt = (await store.read(node))?.atStart.at;
     const earliest = instant(now() - NEXT_DOOR_MS);
-    return deps.lookNextDoor?.(node.host, healthyAt && healthyAt > earliest ? healthyAt : earliest);
+    return deps.lookNextDoor?.(node.host, healthyAt && healthyAt > earliest ? healthyAt : earliest, ownRead);
   };
 
   const readChanges = async (name: string) => {
@@ -146,10 +146,8 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
       const node = target.nodes.find(({ name }) => name === one.node);
       return node ? addOwners(node, one, { hosts, now, secrets: [...secrets, ...nodeSecrets.list()], signal }) : one;
     };
-    const [result, nextDoor] = await Promise.all([
-      comparer.compare(target, signal, { isAlone, annotate }),
-      isAlone ? undefined : lookNextDoor(target.node),
-    ]);
+    const ownRead = comparer.compare(target, signal, { isAlone, annotate });
+    const [result, nextDoor] = await Promise.all([ownRead, isAlone ? undefined : lookNextDoor(target.node, ownRead)]);
     if ('failure' in result) return toFailure(result.failure);
     const known = [result, ...(result.related ?? [])].flatMap(({ host }) => nodeSecrets.list(host ?? target.node.host));
     const body = serializeComparison({ ...result, nextDoor, ...(target.canReload && { canReload: true }) }, [

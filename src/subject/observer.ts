@@ -35,12 +35,14 @@ export interface SubjectObserver<P> {
    * @param proving - The cause whose repair this sample verifies, if any. Hosts that are irrelevant to that cause can
    *   be skipped.
    * @param scope - An observer may ignore it, and read everything.
+   * @param suspects - Set for a turn of an investigation: its nodes. Slow reads that add little can be left as unknown.
    */
   observe(
     tier: ObservationTier,
     signal?: AbortSignal,
     proving?: CauseUnderVerification,
     scope?: DecisionScope,
+    suspects?: readonly Target[],
   ): Promise<P>;
   /** Sends an HTTP call that is read-only or that policy has allowed. The endpoint comes from the inventory. */
   http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal): Promise<HttpResult>;

@@ -9,6 +9,7 @@ import {
 } from '../../domain/drift/comparison.js';
 import type { Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/members.js';
+import { keepUpWith } from '../../util/stragglers.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
 import { type ErrorOptions, listErrors } from '../snapshot/errors.js';
 import { parseSpaceUsers } from '../snapshot/host-facts.js';
@@ -38,7 +39,6 @@ import { translatePeers } from './peers.js';
 import { findRelated, type NodeInCluster, readOutlinesAhead } from './related.js';
 import { planRestoration } from './restoration.js';
 import { limitComparison } from './serialize.js';
-import { keepUpWith } from './stragglers.js';
 
 /** A start script normally replaces itself with the service's program well within this time. */
 const SCRIPT_MS = 10_000;

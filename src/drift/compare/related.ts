@@ -1,9 +1,9 @@
 import { type Comparison, FURTHER_NODES, getInterruption, NETWORK_KINDS } from '../../domain/drift/comparison.js';
 import { isStrongClue } from '../../domain/drift/recorded.js';
 import type { NodeDescription } from '../../subject/members.js';
+import { keepUpWith } from '../../util/stragglers.js';
 import { rankDifferences } from '../rank/rank.js';
 import { isSameChange } from '../rules/same-change.js';
-import { keepUpWith } from './stragglers.js';
 
 export interface NodeInCluster {
   readonly node: NodeDescription;

@@ -2,12 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
 import type { OpenDeps } from '../../../src/subject/type.js';
-import { isReachable } from '../node-view.js';
+import { isDown, isReachable } from '../node-view.js';
 import type { Service } from '../processes/manager.js';
-import { HOST_QUERY_TIMEOUT_MS } from '../processes/observe.js';
+import { getRecentFailure, HOST_QUERY_TIMEOUT_MS } from '../processes/observe.js';
 import { observeHostStates } from './observe.js';
 import type { Member } from './traffic.js';
-import { getMinFreeRatio, type HostsState, type HostView, listOnePerHost } from './view.js';
+import { findUnit, getMinFreeRatio, type HostsState, type HostView, listOnePerHost } from './view.js';
 
 type Observe<P> = SubjectObserver<P>['observe'];
 
@@ -36,9 +36,9 @@ export function inspectHosts<P extends HostsState>(
   const refused = new Set<string>();
   let last: P | null = null;
   let neededUntilMs = Number.NEGATIVE_INFINITY;
-  return async (tier, signal, proving, scope) => {
+  return async (...[tier, signal, proving, scope, suspects]) => {
     const read = async () => {
-      last = await observe(tier, signal, proving, scope);
+      last = await observe(tier, signal, proving, scope, suspects);
       return { state: last, endedMs: now() };
     };
     if (tier !== 'placement' || scope) return (await read()).state;
@@ -46,6 +46,17 @@ export function inspectHosts<P extends HostsState>(
       const forTicket = isNeeded(state) || now() < neededUntilMs ? (state.units ?? []) : [];
       const services = proving ? selectForVerification(view, state, proving) : forTicket;
       return { services, members: services.length > 0 ? listMembers(state) : [] };
+    };
+    const startedMs = now();
+    const early = last && plan(last);
+    const reading = read();
+    // A slow host may be the cause of another node's symptoms, unless that node's own process is down.
+    const isAwaited = async (host: string) => {
+      if (!suspects?.length) return true;
+      const { state } = await reading;
+      if (suspects.some((node) => findUnit(state, node)?.host === host)) return true;
+      const areDown = suspects.map((node) => view.find(state, node)).every((status) => status && isDown(status));
+      return !areDown && !getRecentFailure(hosts.get(host), now());
     };
     const inspect = async (planned: ReturnType<typeof plan>) =>
       observeHostStates({
@@ -57,11 +68,10 @@ export function inspectHosts<P extends HostsState>(
         clock: now,
         timeoutMs: Math.max(sampleMs, HOST_QUERY_TIMEOUT_MS),
         signal,
+        isAwaited,
       });
     // An inspection can take several rounds of commands, so it starts at once, from the previous sample's members.
-    const startedMs = now();
-    const early = last && plan(last);
-    const [first, foundEarly] = await Promise.all([read(), early && inspect(early)]);
+    const [first, foundEarly] = await Promise.all([reading, early && inspect(early)]);
     if (isNeeded(first.state)) neededUntilMs = now() + STAYS_NEEDED_MS;
     const planned = plan(first.state);
     if (planned.services.length === 0) return first.state;

@@ -2,7 +2,9 @@ import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
+import { dropStragglers } from '../../../src/util/stragglers.js';
 import type { Service } from '../processes/manager.js';
+import { LATE_HOST } from '../processes/observe.js';
 import { NFT } from './firewall/nftables.js';
 import { measureTraffic } from './measure-traffic.js';
 import { END_OF_READING, hasNft, isComplete, NFT_FOLLOWS, parseNetworkReading } from './network-reading.js';
@@ -36,6 +38,8 @@ export interface HostStateQuery {
   readonly clock: () => number;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
+  /** A host that is not awaited is unknown if it falls behind the others. By default, all are awaited. */
+  readonly isAwaited?: (host: string) => Promise<boolean>;
 }
 
 /** A node of a large Kubernetes cluster has tens of thousands of rules, which both firewall tools list. */
@@ -51,8 +55,10 @@ export async function observeHostStates(
   hostQuery: HostStateQuery,
 ): Promise<Readonly<Record<string, Reading<HostState>>>> {
   const services = new Map(hostQuery.services.map((service) => [service.host, service]));
-  const read = await Promise.all(
-    [...services].map(async ([host, service]) => [host, await readHost(hostQuery, service)] as const),
+  const { isAwaited = () => true, clock } = hostQuery;
+  const reads = new Map([...services].map(([host, service]) => [host, readHost(hostQuery, service)]));
+  const read = (await dropStragglers(reads, isAwaited)).map(
+    ([host, reading]) => [host, reading ?? gap(LATE_HOST, { at: instant(clock()), source: host })] as const,
   );
   const traffic = await measureTraffic({
     members: hostQuery.members,

@@ -5,6 +5,7 @@ import { type Result, success } from '../../../src/domain/result.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { pollStatus } from '../../../src/host/polls.js';
+import { dropStragglers } from '../../../src/util/stragglers.js';
 import type { ProcessManager, ProcessQueryResult } from './manager.js';
 import { checkStoppedAlone } from './observe-stops.js';
 import type { ProcessStatus } from './status.js';
@@ -26,22 +27,36 @@ export interface ProcessQuery {
 /** The least time to allow for a host query, which includes an SSH login. */
 export const HOST_QUERY_TIMEOUT_MS = 8_000;
 
+export const LATE_HOST = 'the host had not answered by the time that the others had';
+
 const MAX_BYTES = 512 * 1024;
 /** The units or containers in a status query. */
 const NAMES = /(?<= show ).+(?= -p )|(?<=}' ).+$/;
 
+/** Why each host's latest status query got no answer. */
+const failures = new WeakMap<Host, { readonly why: string; readonly atMs: number }>();
+const FAILURE_MEMORY_MS = 30_000;
+
+export function getRecentFailure(host: Host | undefined, nowMs: number): string | null {
+  const failure = host && failures.get(host);
+  return failure && nowMs - failure.atMs < FAILURE_MEMORY_MS ? failure.why : null;
+}
+
+/** A host that has just failed to answer is asked again, but does not hold up a ticket's read of the others. */
 export async function observeProcesses(processQuery: ProcessQuery): Promise<ProcessStatusLookup> {
-  const { manager, otherwise, clock } = processQuery;
-  const resultsByHost = new Map(
-    await Promise.all(
-      manager
-        .listStatusQueries()
-        .map(async (question) => [question.host, await queryHost(processQuery, question)] as const),
-    ),
+  const { manager, hosts, otherwise, clock, intervalMs } = processQuery;
+  const reads = new Map(
+    manager.listStatusQueries().map((question) => [question.host, queryHost(processQuery, question)]),
   );
+  const getFailure = (host: string) => getRecentFailure(hosts.get(host), clock());
+  const resultsByHost = new Map(await dropStragglers(reads, (host) => intervalMs !== undefined || !getFailure(host)));
   const seen = { at: instant(clock()), source: 'hosts' };
-  return (node) =>
-    resultsByHost.get(manager.commands(node)?.status.host ?? '')?.(node) ?? unavailableGap(otherwise, seen);
+  return (node) => {
+    const host = manager.commands(node)?.status.host ?? '';
+    const lookUp = resultsByHost.get(host);
+    if (lookUp === null) return gap(getFailure(host) ?? LATE_HOST, { ...seen, source: host });
+    return lookUp?.(node) ?? unavailableGap(otherwise, seen);
+  };
 }
 
 /**
@@ -63,6 +78,8 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
   });
   const seen = { at: instant(intervalMs === undefined ? clock() : atMs), source: question.host };
   const failure = explainMissingExitCode(outcome);
+  if (failure === null) failures.delete(host);
+  else if (!outcome.canceled) failures.set(host, { why: failure, atMs: clock() });
   if (failure !== null) return () => gap(failure, seen);
   const statuses = extractStatuses(manager.parseOutput(question, output));
   for (const [node, status] of statuses) {

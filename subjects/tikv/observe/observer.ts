@@ -1,9 +1,8 @@
-import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap, getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { countStallsDuring, totalStallMs } from '../../../src/host/responsive-clock.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { DecisionScope, ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
+import type { ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { TikvInventory } from '../inventory.js';
@@ -101,10 +100,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   let answering: ReadonlySet<string> = new Set();
 
   async function observe(
-    tier: ObservationTier,
-    signal?: AbortSignal,
-    proving?: Cause,
-    scope?: DecisionScope,
+    ...[tier, signal, proving, scope, suspects]: Parameters<SubjectObserver<TikvState>['observe']>
   ): Promise<TikvState> {
     const processes =
       proving && units
@@ -113,7 +109,15 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const at = instant(clock());
     const stalledBeforeMs = totalStallMs();
     const goodForMs = tier === 'vitals' ? pollingBudget?.portsMs : 0;
-    const portOptions = { inventory, requestMs, clock, access, ports, goodForMs };
+    const portOptions = {
+      inventory,
+      requestMs,
+      clock,
+      access,
+      ports,
+      goodForMs,
+      retryWaitMs: suspects && requestMs / 6,
+    };
     const [lookupStatus, members, pdView, rotated] = await Promise.all([
       fetchProcessStatus(tier, signal, processes),
       observeMembers(tier, signal),

@@ -1,3 +1,4 @@
+import pTimeout from 'p-timeout';
 import { type Gap, type Reading, unavailableGap } from '../../../src/domain/monitor/reading.js';
 
 export interface PortQuery<T> {
@@ -7,7 +8,12 @@ export interface PortQuery<T> {
   readonly isOpen: (value: T) => boolean;
   /** Time for which an earlier successful response may be reused. If omitted, the port is checked again. */
   readonly goodForMs?: number;
+  /** How long to wait for a port that has just failed. After that, the failure is returned with its original time. */
+  readonly retryWaitMs?: number;
 }
+
+/** The monitor checks a failing port in every sample, so its latest failure is normally younger than this. */
+const RECENT_FAILURE_MS = 6_000;
 
 const STAGGER_SLOTS = 10;
 
@@ -39,6 +45,7 @@ export function createPortMemory(clock: () => number): PortMemory {
   const opened = new Set<string>();
   const good = new Map<string, CachedReading>();
   const troubledAt = new Map<string, number>();
+  const failed = new Map<string, Reading<unknown>>();
   let turn = 0;
   const closed = new Map<string, { readonly at: number; readonly gap: Gap }>();
 
@@ -50,12 +57,16 @@ export function createPortMemory(clock: () => number): PortMemory {
     if (reading.known && isOpen(reading.value)) {
       opened.add(port);
       closed.delete(port);
+      failed.delete(port);
       // Stagger the expiry so that the ports of a large cluster are not all checked in the same sample.
       turn = (turn + 1) % STAGGER_SLOTS;
       const isWary = clock() - (troubledAt.get(port) ?? Number.NEGATIVE_INFINITY) < CACHE_BYPASS_MS;
       if (!isWary)
         good.set(port, { reading, atMs: clock(), lifetimeFactor: (turn + STAGGER_SLOTS / 2) / STAGGER_SLOTS });
-    } else troubledAt.set(port, clock());
+    } else {
+      troubledAt.set(port, clock());
+      if (opened.has(port)) failed.set(port, reading);
+    }
     if (!reading.known || opened.has(port)) return reading;
     const never = { at: reading.observedAt, source: reading.source };
     const shut = unavailableGap('the port has never been reachable from where Medic runs', never);
@@ -65,10 +76,13 @@ export function createPortMemory(clock: () => number): PortMemory {
 
   return {
     query<T>(request: PortQuery<T>) {
-      const { port, goodForMs = 0 } = request;
+      const { port, goodForMs = 0, retryWaitMs } = request;
       const cached = good.get(port);
       const isFresh = cached && goodForMs > 0 && clock() < cached.atMs + goodForMs * cached.lifetimeFactor;
-      return isFresh ? (cached.reading as Reading<T>) : check(request);
+      if (isFresh) return cached.reading as Reading<T>;
+      const failure = failed.get(port) as Reading<T> | undefined;
+      if (!retryWaitMs || !failure || clock() - (troubledAt.get(port) ?? 0) > RECENT_FAILURE_MS) return check(request);
+      return pTimeout(check(request), { milliseconds: retryWaitMs, fallback: () => failure });
     },
   };
 }

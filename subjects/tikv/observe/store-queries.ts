@@ -20,6 +20,8 @@ export interface StorePortOptions {
   readonly ports: PortMemory;
   /** Cache lifetime of a port's successful response. If omitted, nothing is cached. */
   readonly goodForMs?: number;
+  /** See `PortQuery`. */
+  readonly retryWaitMs?: number;
 }
 
 export interface StorePorts {
@@ -75,7 +77,7 @@ export async function recheckOverdueStores(
 }
 
 function queryStatusPort(
-  { requestMs, clock, access, ports, goodForMs }: StorePortOptions,
+  { requestMs, clock, access, ports, goodForMs, retryWaitMs }: StorePortOptions,
   { name, statusAddress }: InventoryStore,
   signal?: AbortSignal,
 ): Reading<Reachability> | Promise<Reading<Reachability>> {
@@ -85,11 +87,11 @@ function queryStatusPort(
     const outcome = await sendHttpRequest({ method: 'GET', ...request });
     return known(toReachability(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };
-  return ports.query({ port: `status ${statusAddress}`, query, isOpen: isResponding, goodForMs });
+  return ports.query({ port: `status ${statusAddress}`, query, isOpen: isResponding, goodForMs, retryWaitMs });
 }
 
 function queryClientPort(
-  { requestMs, clock, ports, goodForMs }: StorePortOptions,
+  { requestMs, clock, ports, goodForMs, retryWaitMs }: StorePortOptions,
   { name, address, statusAddress }: InventoryStore,
   signal?: AbortSignal,
 ): Reading<ClientPort> | Promise<Reading<ClientPort>> {
@@ -98,7 +100,13 @@ function queryClientPort(
     const endpoint = await probePort(target, { timeoutMs: requestMs, signal });
     return known(endpoint, { at: instant(clock()), source: `${name} client port` });
   };
-  return ports.query({ port: `client ${address}`, query, isOpen: ({ kind }) => kind === 'open', goodForMs });
+  return ports.query({
+    port: `client ${address}`,
+    query,
+    isOpen: ({ kind }) => kind === 'open',
+    goodForMs,
+    retryWaitMs,
+  });
 }
 
 export interface StoreFacts {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../../activities/subject-context.js';
 import { lookNextDoor } from '../../../app/worker/next-door.js';
@@ -39,7 +40,10 @@ async function look(service: string, host: string, services = SERVICES) {
     SERVICES.map(({ name, dependsOn = [] }) => ({ name, dependsOn, memory })),
     () => 0,
   );
-  return { nextDoor: await lookNextDoor(new Map(contexts), graph, { service, host, since: minutesAgo(60) }), read };
+  return {
+    nextDoor: await lookNextDoor(new Map(contexts), graph, { service, host, since: minutesAgo(60) }, Promise.resolve()),
+    read,
+  };
 }
 
 it("reads only the visible services on a node's host, its dependencies and their other clients", async () => {
@@ -50,6 +54,16 @@ it("reads only the visible services on a node's host, its dependencies and their
     unread: ['cache/web-1'],
   });
   expect(read.sort()).toEqual(['cache', 'db', 'links']);
+});
+
+it('lists a slow neighbour as unread instead of waiting for it', async () => {
+  const found = sleep(4_000, deployed(1), { ref: false });
+  const { nextDoor } = await look(
+    'shop',
+    'web-1',
+    SERVICES.map((one) => (one.name === 'cache' ? { ...one, found } : one)),
+  );
+  expect(nextDoor).toMatchObject({ changed: [{ service: 'links' }], unread: ['cache/web-1'] });
 });
 
 it('does not read a visible service on a host that also runs a hidden one', async () => {

@@ -1,7 +1,8 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { EMPTY_OUTCOME } from '../../../../src/host/host.js';
 import { inspectHosts } from '../../../../subjects/shared/host-diagnostics/observe-for-tickets.js';
+import { observeProcesses } from '../../../../subjects/shared/processes/observe.js';
 
 const NODES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
@@ -78,4 +79,26 @@ describe('the inspection of hosts', () => {
     await observe('placement', undefined, { class: cause, target: 'f' });
     expect(world.queried).toEqual(hosts);
   });
+});
+
+it.concurrent.each([
+  ['leaves out a slow host when another node is down', 'a', 'exited', false, false],
+  ['leaves out a host that has just failed to answer', 'a', 'running', true, false],
+  ['waits for a slow host that may be the cause', 'a', 'running', false, true],
+  ["waits for the suspect's own host", 'b', 'exited', true, true],
+])('%s', async (...[_, suspect, state, hasFailed, known]) => {
+  const answer = { ...EMPTY_OUTCOME, exitCode: 0 };
+  const slow = { run: async () => (hasFailed ? { ...EMPTY_OUTCOME, timedOut: true } : answer) };
+  const hosts = new Map([
+    ['a', { run: async () => answer }],
+    ['b', slow],
+  ]);
+  const manager = { listStatusQueries: () => [{ host: 'b', command: 'true' }], parseOutput: () => null };
+  await observeProcesses({ manager, hosts, clock: () => 0, timeoutMs: 1_000 });
+  slow.run = () => sleep(2_500, answer);
+  const read = async () => ({ units: ['a', 'b'].map((node) => ({ node, host: node, name: 'db' })) });
+  const view = { find: () => ({ process: { known: true, value: { state } } }), disk: {} };
+  const observe = inspectHosts(read, view, { hosts, now: () => 0, sampleMs: 5_000, listMembers: () => [] });
+  const found = await observe('placement', undefined, undefined, undefined, [suspect]);
+  expect(found.hosts).toMatchObject({ a: { known: true }, b: { known } });
 });

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { known } from '../../../../src/domain/monitor/reading.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';
@@ -82,4 +83,21 @@ describe('port reachability tracking', () => {
     becomes(false);
     expect(await ask()).toMatchObject({ known: true, value: false });
   });
+});
+
+it.each([
+  ['repeats a recent failure instead of waiting again', 1_000, 1, false],
+  ['waits if the failure is old', 7_000, 1, true],
+  ['waits unless told otherwise', 1_000, undefined, true],
+])('%s', async (_, laterMs, retryWaitMs, value) => {
+  let now = 0;
+  const memory = createPortMemory(() => now);
+  const ask = (isOpen: boolean) => {
+    const query = () => sleep(20, known(isOpen, { at: '2026-11-30T14:00:00.000Z', source: 'test' }));
+    return memory.query({ port: 'status', query, isOpen: Boolean, retryWaitMs });
+  };
+  await ask(true);
+  await ask(false);
+  now = laterMs;
+  expect(await ask(true)).toMatchObject({ value });
 });

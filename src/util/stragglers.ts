@@ -17,3 +17,17 @@ export function keepUpWith<T>(pace: Promise<unknown>, read: Promise<T>): Promise
   };
   return Promise.race([result, pace.then(finish, finish)]);
 }
+
+/** Waits for the reads that are needed, and gives up on the rest soon after. If none is needed, it waits for all. */
+export async function dropStragglers<T>(
+  reads: ReadonlyMap<string, Promise<T>>,
+  isNeeded: (name: string) => boolean | Promise<boolean>,
+): Promise<(readonly [string, T | null])[]> {
+  const all = [...reads.values()];
+  const pace = Promise.all([...reads.keys()].map(isNeeded)).then((needs) =>
+    Promise.all(needs.includes(true) ? all.filter((_, at) => needs[at]) : all),
+  );
+  const kept = [...reads].map(async ([name, read]) => [name, await keepUpWith(pace, read)] as const);
+  await pace;
+  return Promise.all(kept);
+}
