@@ -6,9 +6,9 @@ PD lags: a dead store is Up at first, Disconnected after two missed heartbeats, 
 - Responding, but Disconnected: its link to PD is down, or PD is failing or has a stale address for it.
 - Stopped on request: leave it, and say who would know why.
 
-Restore all dead or frozen PD members, one step each, but escalate if a member's data is gone. A start needs no spare quorum. Pending peers after a loss, and leaders that return slowly, are normal. Never remove a store, move replicas or change PD's timeouts to clear an alert.
+The target of pd-quorum-lost and pd-stale is pd. Restore all dead or frozen PD members, one step each, but escalate if a member's data is gone. A start needs no spare quorum. Pending peers after a loss, and leaders that return slowly, are normal. Never remove a store, move replicas or change PD's timeouts to clear an alert.
 
-Before you undo a scheduling change, refute that a store is dead, frozen or cut off, and say in risk whose work this may undo. Use one step per change. Targets:
+Before you undo a scheduling change, refute that a store is dead, frozen or cut off, and say in risk whose work this may undo. The cause's target is cluster. Use one step per change, with these targets:
 - remove-scheduler: name and store id (evict-leader-scheduler-4). resume-scheduler: a scheduler, or all. restore-limit: a limit that is 0.
 - restore-add-peer-limit, restore-remove-peer-limit, restore-leader-weight, cancel-removal: a store. For a Tombstone store, escalate.
 
