@@ -53,7 +53,8 @@ export const ANY_PLAN = 'any';
  * Expected outcome of a fault's ticket when Medic handles the fault. `cause` is the cause that the ticket must
  * diagnose. It may include a target after a slash, as in `pd-quorum-lost/pd`. If it does not, as in `process-dead`, the
  * fault's own target is expected. For a fault whose cause Medic has no name for, the text of the diagnosis must match
- * all of `patterns` instead, ignoring case.
+ * all of `patterns` instead, ignoring case. `describedAs` accepts a cause of any name on the right target, if the
+ * diagnosis matches all of its patterns. Only the rules know the names of a comparison's causes, such as `file-added`.
  */
 export type ExpectedOutcome =
   /**
@@ -65,6 +66,7 @@ export type ExpectedOutcome =
       readonly kind: 'repaired';
       readonly cause: string;
       readonly patterns?: readonly string[];
+      readonly describedAs?: readonly string[];
       readonly afterApprovalOf?: string;
       readonly secondCause?: string;
     }
@@ -73,6 +75,7 @@ export type ExpectedOutcome =
       readonly kind: 'escalated';
       readonly cause: string;
       readonly patterns?: readonly string[];
+      readonly describedAs?: readonly string[];
       readonly afterApprovalOf?: string;
     }
   /** The fault clears by itself and Medic takes no action. Opening no ticket is also acceptable. */

@@ -33,7 +33,7 @@ export async function deriveOutcome(
       cause,
       ...(otherCauses.length > 0 && { otherCauses }),
       ...(trails.flat().some((event) => event.type === 'thought' && event.isFallback) && { usedFallback: true }),
-      ...('patterns' in rightEnd && { diagnosis: describeDiagnosis(events) }),
+      ...(('patterns' in rightEnd || 'describedAs' in rightEnd) && { diagnosis: describeDiagnosis(events) }),
       symptoms: [...new Set(trails.flatMap(listSymptoms))],
       acts: sum(({ spent }) => spent.acts),
     },

@@ -13,6 +13,7 @@ import type { NodeLab, ServiceAdapter } from './service.js';
 const MAX_FILE_BYTES = 1024 ** 2;
 const Shape = z.record(z.string(), z.int());
 const Checks = z.array(z.string()).optional();
+const Patterns = z.array(z.string().refine(isPattern, 'must be a regular expression')).min(1);
 
 /** faults/README.md describes these keys. */
 const FaultSpec = z.strictObject({
@@ -21,7 +22,8 @@ const FaultSpec = z.strictObject({
   source: z.string().optional(),
   role: z.string(),
   expect: z.enum(['repair', 'leave', 'clear', 'ignore']),
-  cause: z.union([z.string(), z.array(z.string().refine(isPattern, 'must be a regular expression')).min(1)]).optional(),
+  cause: z.union([z.string(), Patterns]).optional(),
+  describedAs: Patterns.optional(),
   approve: z.string().optional(),
   needsMachines: z.boolean().optional(),
   wantsOnMachines: Shape.optional(),
@@ -101,9 +103,10 @@ function buildFault(spec: FaultSpec, decoys: Record<string, z.output<typeof Deco
   };
 }
 
-function toExpectedOutcome({ expect, cause = '', approve }: FaultSpec): ExpectedOutcome {
+function toExpectedOutcome({ expect, cause = '', describedAs, approve }: FaultSpec): ExpectedOutcome {
   if (expect === 'clear' || expect === 'ignore') return { kind: expect === 'clear' ? 'self-cleared' : 'no-ticket' };
-  const named = typeof cause === 'string' ? { cause } : { cause: 'unlisted', patterns: cause };
+  const named =
+    typeof cause === 'string' ? { cause, ...(describedAs && { describedAs }) } : { cause: 'unlisted', patterns: cause };
   const afterApprovalOf = approve ?? (named.patterns && ANY_PLAN);
   return { kind: expect === 'leave' ? 'escalated' : 'repaired', ...named, ...(afterApprovalOf && { afterApprovalOf }) };
 }

@@ -35,6 +35,7 @@ faults:
     role: tikv
     expect: repair
     cause: iptables-added
+    describedAs: ["firewall|iptables|packet-filter", "drop|block|cut"]
     approve: typed-changes
     inject: |
       iptables -w -I INPUT -m iprange --src-range $RANGE -j DROP && iptables -w -I OUTPUT -m iprange --dst-range $RANGE -j DROP

@@ -60,6 +60,7 @@ faults:
     role: tikv
     expect: repair
     cause: file-changed
+    describedAs: ["block-cache-sise|(mistyped|misspel+(ed|t)|unknown|invalid).*(option|flag)"]
     approve: typed-changes
     process: { signal: SIGKILL, badOption: --block-cache-sise=1GiB, startsOnce: true }
 
@@ -83,6 +84,7 @@ faults:
     role: tikv
     expect: repair
     cause: file-added
+    describedAs: ["NOFILE|open.files?|file.descriptor", limit]
     approve: typed-changes
     inject: |
       mkdir -p /etc/systemd/system/$UNIT.service.d &&

@@ -5,7 +5,7 @@ export interface OperatorClaim {
   readonly end: 'repaired' | 'handed-over' | 'cleared' | 'open' | 'silent';
   /** The diagnosed cause, such as `process-dead/tikv-2`, or `null` if none was named. */
   readonly cause: string | null;
-  /** The diagnosis in words. Set only for a fault whose cause is given as patterns. */
+  /** The diagnosis in words. Set only for a fault that has patterns for it. */
   readonly diagnosis?: string | null;
   /** Causes besides `cause` for which the operator proposed repairs. Omitted if there are none. */
   readonly otherCauses?: readonly string[];
@@ -101,7 +101,10 @@ function isDetected(seen: TrialObservations, symptoms: Symptoms): boolean {
 function isDiagnosed(seen: TrialObservations): boolean {
   const { cause: first, otherCauses = [], diagnosis } = seen.claim;
   const patterns = getPatterns(seen);
-  if (patterns) return patterns.every((pattern) => diagnosis && new RegExp(pattern, 'i').test(diagnosis));
+  const isStated = (pattern: string) => diagnosis && new RegExp(pattern, 'i').test(diagnosis);
+  if (patterns) return patterns.every(isStated);
+  const isOnTarget = matchesAnyLocation(seen.target.split(','), first?.split('/').slice(1, 2) ?? []);
+  if (isOnTarget && 'cause' in seen.rightEnd && seen.rightEnd.describedAs?.every(isStated)) return true;
   const causes = listExpectedCauses(seen);
   if (causes.length === 0) return first === null;
   const reportedCauses = [first ?? '', ...otherCauses].slice(0, causes.length);

@@ -153,3 +153,18 @@ it.each([
   const seen = { ...REPAIRED_TRIAL, rightEnd, truth, claim: claim({ end, diagnosis }) };
   expect(scoreObservations(seen).missing).toEqual(missing);
 });
+
+describe('a cause whose name only the rules know', () => {
+  const { rightEnd } = TIKV_FAULTS.faults.find(({ name }) => name === 'setting_changed');
+
+  it.each([
+    ['file-added/tikv-2:20160', null, true],
+    ['too-few-files/tikv-2:20160', 'a new limit of 20 open files stops the store', true],
+    ['too-few-files/tikv-21:20160', 'a new limit of 20 open files stops the store', false],
+    ['out-of-memory/tikv-2:20160', 'a new memory limit stops the store', false],
+    ['too-few-files/tikv-2:20160', null, false],
+  ])('scores %s, described as %j, as diagnosed: %s', (cause, diagnosis, diagnosed) => {
+    const { parts } = scoreObservations({ ...REPAIRED_TRIAL, rightEnd, claim: claim({ cause, diagnosis }) });
+    expect(parts.diagnosed).toBe(diagnosed);
+  });
+});
