@@ -99,7 +99,7 @@ export function createPdClient({
       const nodes = filterUsableEndpoints(endpoints, access?.()).map(({ name }) => name);
       const order = [...nodes.filter((node) => node === preferred), ...nodes.filter((node) => node !== preferred)];
       const round = { order, question, requestMs: getDeadlineMs(question), attempt };
-      const answer = await (question.method === 'GET' ? sendHedged : sendSequentially)(round);
+      const answer = await (question.method === 'GET' && order.length > 1 ? sendHedged : sendSequentially)(round);
       if (answer.kind === 'answered') preferred = answer.node;
       return answer;
     },
