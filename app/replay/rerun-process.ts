@@ -1,5 +1,4 @@
 import type { Client } from '@temporalio/client';
-import { execaNode } from 'execa';
 import pLimit from 'p-limit';
 import { type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
@@ -66,6 +65,8 @@ async function runReplay(
     ticket,
     turn,
   };
+  // Loaded on first use, because a worker that only monitors would keep 1.5 MB for it.
+  const { execaNode } = await import('execa');
   const { ipcOutput, timedOut, stderr } = await execaNode(compiledFile('app/replay/main.ts'), {
     ipcInput: { ...request },
     nodeOptions: [`--max-old-space-size=${MAX_HEAP_MB}`],

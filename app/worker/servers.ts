@@ -6,7 +6,6 @@ import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { readWatchers } from '../client/watchers.js';
 import { describeEstate } from '../config/implicit-subjects.js';
 import type { Components } from './components.js';
-import { openIntake } from './intake.js';
 import { serveLists } from './lists.js';
 import type { QueueConnection } from './queues.js';
 import type { WorkerRuntime } from './runtime.js';
@@ -47,9 +46,12 @@ export function startListServer({ settings, client, tickets }: WorkerRuntime, { 
   });
 }
 
-export function startIntakeServer(runtime: WorkerRuntime, { activityDeps, monitoring }: Components) {
+/** The intake's code is loaded only if webhooks or polling are configured. */
+export async function startIntakeServer(runtime: WorkerRuntime, { activityDeps, monitoring }: Components) {
   const { settings, client, evidence, secrets, failStartup, log, now } = runtime;
   const { getConfig, subjectContexts, dispatcher } = activityDeps;
+  if (!settings.intake && !settings.pollsAlerts) return null;
+  const { openIntake } = await import('./intake.js');
   return openIntake({
     ...settings,
     client,
