@@ -21,7 +21,7 @@ import { listActionsInScope } from '../../src/subject/agent-scope.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { type ContentFiles, contentFiles } from '../config/content.js';
 
-export interface LiveClaudeDeps {
+export interface LiveClaudeDeps extends Pick<ClaudeDeps, 'listTargets'> {
   /** Overrides the model named in the models file. `null` uses the file's model. */
   readonly model: string | null;
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
@@ -78,6 +78,7 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
           reserve: deps.budget.reserve,
           evidence: deps.evidence,
           redact: mask,
+          listTargets: deps.listTargets,
           condense: (call, body) => mask(deps.subject.condenseResponse?.(call, body) ?? ''),
           now: deps.now,
         });

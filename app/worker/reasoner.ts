@@ -1,4 +1,5 @@
 import { type Archive, createArchive } from '../../src/evidence/archive.js';
+import { listKnownTargets } from '../../src/reasoner/claude/check-targets.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createRecordedReasoner } from '../../src/reasoner/recorded.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
@@ -26,6 +27,7 @@ export async function chooseReasoner(
       return createLiveClaude({
         ...deps,
         model: reasonerSetting.model ?? null,
+        listTargets: (stateText, input) => listKnownTargets(deps.subject, stateText, input),
         rules: createRulesReasoner(deps.subject),
       });
     }

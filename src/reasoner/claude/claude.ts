@@ -8,9 +8,10 @@ import type { EvidenceStore } from '../../evidence/store.js';
 import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
 import { dropMisquotedFacts, dropUnreadRunbook } from './check-quotes.js';
+import { checkTargets, type KnownTargets } from './check-targets.js';
 import { fitConversationContext } from './context.js';
 import { type ExcerptSources, widenExcerpts } from './excerpts.js';
-import { type ExchangeResult, runExchange } from './exchange.js';
+import { type ExchangeResult, runExchange, tryReadBody } from './exchange.js';
 import { callModel, type ModelCallDeps } from './model-call.js';
 import type { Prompt } from './prompt.js';
 import { toSystemBlocks } from './prompt.js';
@@ -61,6 +62,8 @@ export interface ClaudeDeps extends ModelCallDeps, Pick<ExcerptSources, 'condens
   readonly evidence: EvidenceStore;
   /** For text from people or reports. Evidence does not need this, because it is masked when it is collected. */
   readonly redact: (text: string) => string;
+  /** If omitted, the model's targets are taken as written. */
+  readonly listTargets?: (stateText: string, input: ReasonerInput) => KnownTargets;
 }
 
 /**
@@ -167,15 +170,17 @@ async function decide(deps: ClaudeDeps, turn: Turn): Promise<TurnResult> {
   }
 }
 
-function runTurnExchange(
+async function runTurnExchange(
   deps: ClaudeDeps,
   { reasonerInput, tools, prompt, turns, opening, notes }: Turn,
 ): Promise<ExchangeResult> {
   const { body, signal, attempt } = tools;
   const before = turns.flatMap(({ messages }) => messages);
+  const state = deps.listTargets && (await tryReadBody(reasonerInput.picture.evidence, body));
+  const targets = state?.kind === 'body' && deps.listTargets?.(state.body, reasonerInput);
   return runExchange({
     opening,
-    toolbox: prompt.toolbox,
+    toolbox: targets ? checkTargets(prompt.toolbox, targets) : prompt.toolbox,
     body,
     requestResponse: (messages, tokenMultiplier) =>
       callModel(deps, {
