@@ -46,7 +46,7 @@ import { runWaitStep } from './wait.js';
  */
 export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   updateSpentWallTime(run);
-  const end = describeReachedLimit(run.ticket.limits, run.ticket.spent) ?? getStuckReason(run.ticket.progress);
+  const end = getEndReason(run);
   if (end) return giveUp(run, end);
   const { number, openedBy, others } = await startTurn(run);
   const observed = await observeState(run, { number, openedBy });
@@ -78,6 +78,10 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.ticket.retryRequest) return;
   await runNextStep(run, inbox, reasonerResult.value, seen);
 }
+
+/** Says why there can be no further turn, or returns `null`. */
+const getEndReason = ({ ticket }: TicketRun): string | null =>
+  describeReachedLimit(ticket.limits, ticket.spent) ?? getStuckReason(ticket.progress);
 
 async function giveUp(run: TicketRun, reason: string): Promise<void> {
   if (run.queries.length > 0) {
@@ -260,7 +264,8 @@ async function runNextStep(
   { nextStep: step, model }: ReasonerResult,
   seen: TurnObservation,
 ): Promise<void> {
-  if (run.queries.length > 0 && step.kind !== 'look' && step.kind !== 'propose') return postponeStep(run, step);
+  if (run.queries.length > 0 && step.kind !== 'look' && step.kind !== 'propose' && (await postponeStep(run, step)))
+    return;
   switch (step.kind) {
     case 'look':
       return runQueries(
@@ -282,15 +287,24 @@ async function runNextStep(
   }
 }
 
-/** A ticket is not handed over or closed until its reasoner has seen every result. */
-function postponeStep(run: TicketRun, step: NextStep): Promise<void> {
+/**
+ * A ticket is not handed over or closed until its reasoner has seen every result.
+ *
+ * @returns `false` for a handover that must be taken after all, because no turn is left in which to repeat its advice.
+ */
+async function postponeStep(run: TicketRun, step: NextStep): Promise<boolean> {
   const ids = run.queries.map(({ id }) => id).join(', ');
   const words = `your last step was not taken, because ${ids} had not arrived. Decide again with the results`;
   // This is no refusal, so it does not count as one. An objection about a hypothesis lasts for one turn.
   const objections = [...(run.ticket.objections ?? []), { about: 'hypothesis', words, quotesOutput: false } as const];
   if (step.kind !== 'wait') run.updateState({ objections });
   run.publishStatus(`waiting for the results of ${ids}`);
-  return finishQueries(run);
+  await finishQueries(run);
+  if ((step.kind !== 'escalate' && step.kind !== 'ask') || run.stopRequest || run.ticket.retryRequest) return true;
+  updateSpentWallTime(run);
+  if (getEndReason(run) === null) return true;
+  run.updateState({ objections: run.ticket.objections?.filter((one) => one.words !== words) });
+  return false;
 }
 
 /** The cluster state and the service's other open tickets, collected before each call to the model or the rules. */

@@ -12,8 +12,9 @@ import {
   createMockActivities,
   evidence,
   PROPOSE_STEP,
+  ticketInput,
 } from '../ticket-double.js';
-import { withTicket } from '../ticket-run.js';
+import { queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 
 const temporal = withVirtualTemporal();
 
@@ -113,6 +114,22 @@ describe('a slow query', () => {
       await ticket.signal(MESSAGES.retry, { by: 'ana' });
       await reachTurn(2);
       expect(counts.notices).not.toContain('escalated');
+    });
+  });
+
+  it.each([{ turns: 1 }, { looks: 2 }])('keeps the advice of a handover at the limit %j', async (limit) => {
+    const { activities, release, reachTurn } = setUp(
+      [QUICK, SLOW],
+      [{ kind: 'escalate', why: 'disk', advice: 'swap it' }],
+    );
+    const { admission, ...rest } = ticketInput();
+    const input = { ...rest, admission: { ...admission, limits: { ...admission.limits, ...limit } } };
+    await withTicket(temporal, { activities, input }, async (ticket) => {
+      await reachTurn(1);
+      release();
+      await waitForPhase(ticket, 'escalated');
+      const events = (await queryTimeline(ticket)).filter(({ type }) => type === 'looked' || type === 'escalated');
+      expect(events.slice(-2)).toMatchObject([{ evidence: [{ id: 'e3' }] }, { advice: 'swap it' }]);
     });
   });
 
