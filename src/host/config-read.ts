@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { UNREAD_INCLUDE_MARK } from '../domain/diagnosis/probe-verdict.js';
 import { CONFIG_READ, type ShellCall } from '../domain/diagnosis/query.js';
 import { formatFirst } from '../domain/render/format-values.js';
 
@@ -36,9 +37,17 @@ export async function readWithIncludes<Response extends { readonly exit: number 
   const chosen = all.slice(0, MAX_INCLUDES).filter((path) => isAllowed(buildRead(path)));
   const unread = all.filter((path) => !chosen.includes(path));
   const paths = chosen.join(' ');
-  if (paths === '') return main;
+  if (all.length === 0) return main;
+  if (paths === '') return { ...main, body: `${main.body}[not read: ${formatFirst(unread)}]\n${UNREAD_INCLUDE_MARK}` };
   const included = await run(buildRead(paths));
   const header = `[included: ${paths}${unread.length > 0 ? `; not read: ${formatFirst(unread)}` : ''}]`;
-  // If the second query got no answer, a probe must not conclude that a setting is gone.
-  return { ...(included.exit === null ? included : main), body: `${main.body}${header}\n${included.body}` };
+  // A probe must not conclude that a setting is gone from a file that was not read.
+  const mark = unread.length === 0 && hasReadAll(included.exit, included.body) ? '' : UNREAD_INCLUDE_MARK;
+  return { ...(included.exit === null ? included : main), body: `${main.body}${header}\n${included.body}${mark}` };
+}
+
+/** `grep` exits with 2 after any error, but a file that does not exist holds no setting. */
+function hasReadAll(exit: number | null, body: string): boolean {
+  if (exit !== 2) return exit === 0 || exit === 1;
+  return body.match(/^grep: .*/gm)?.every((error) => error.endsWith('No such file or directory')) ?? false;
 }

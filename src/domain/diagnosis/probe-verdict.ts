@@ -12,6 +12,8 @@ export interface ProbeResponse {
 export const MAX_QUERY_OUTPUT_BYTES = 256 * 1024;
 /** Follows an output that reached that size, which no longer shows once secrets or lines have been removed. */
 export const CUT_OFF_MARK = '\n[the rest was cut off]\n';
+/** Follows a configuration file if a file that it includes was not read. */
+export const UNREAD_INCLUDE_MARK = '[not every included file was read]\n';
 
 /** The exit codes with which `timeout` and a shell report that a command did not finish. */
 const NOT_RUN_EXIT_CODES: readonly number[] = [124, 126, 127];
@@ -81,6 +83,7 @@ function isCompleteText(response: ProbeResponse): boolean {
   const { evidence, body } = response;
   if (evidence.call?.kind === 'shell' && (evidence.bytes >= MAX_QUERY_OUTPUT_BYTES || body.includes(CUT_OFF_MARK)))
     return false;
+  if (body.includes(UNREAD_INCLUDE_MARK)) return false;
   if (isSuccess(response)) return evidence.call?.kind !== 'shell' || !CURL_FAILURE.test(body);
   // With no output, exit code 1 is what `grep` returns if nothing matches. Any other failure without output, such as
   // that of `curl -s`, means that the command could not read anything.
