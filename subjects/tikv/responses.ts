@@ -16,6 +16,9 @@ interface PdBody {
 
 type Fields = Readonly<Record<string, string | number | undefined>>;
 
+/** Names the store that has exactly this address. */
+export type FindNode = (address: string) => string | undefined;
+
 function parsePdBody(body: string): PdBody {
   const { stores, members, ...rest } = (parseJsonOrUndefined(body) ?? {}) as PdBody;
   return { ...rest, ...(Array.isArray(stores) && { stores }), ...(Array.isArray(members) && { members }) };
@@ -77,7 +80,7 @@ function describeMembers({ members, leader }: PdBody): string | null {
  * - A log is cut to its tail.
  * - A process status loses its command-line arguments.
  */
-export function condenseResponse(call: Call, body: string): string | null {
+export function condenseResponse(call: Call, body: string, findNodeAt?: FindNode): string | null {
   if (call.kind === 'shell') {
     if (LOG_COMMAND.test(call.command)) return getLastLines(body);
     return /^\s*labctl (inspect|ps)\b/.test(call.command) ? omitStartDetails(body) : null;
@@ -85,7 +88,7 @@ export function condenseResponse(call: Call, body: string): string | null {
   if (call.api !== 'pd') return null;
   const [path] = call.path.split('?');
   if (path === '/pd/api/v1/members') return formatMembers(parsePdBody(body));
-  return path === '/pd/api/v1/stores' ? formatStores(parsePdBody(body)) : null;
+  return path === '/pd/api/v1/stores' ? formatStores(parsePdBody(body), findNodeAt) : null;
 }
 
 function omitStartDetails(body: string): string | null {
@@ -114,19 +117,19 @@ function formatMembers({ members, leader, etcd_leader }: PdBody): string | null 
     : null;
 }
 
-function formatStores({ stores }: PdBody): string | null {
+function formatStores({ stores }: PdBody, findNodeAt?: FindNode): string | null {
   const entries = stores?.flatMap((entry) =>
     entry?.store && entry.status ? [[entry.store, entry.status] as const] : [],
   );
   if (!entries || entries.length !== stores?.length) return null;
   const upLast = entries.toSorted(([a], [b]) => Number(a.state_name === 'Up') - Number(b.state_name === 'Up'));
-  return upLast.map(([store, status]) => formatStore(store, status)).join('\n');
+  return upLast.map(([store, status]) => formatStore(store, status, findNodeAt?.(String(store.address)))).join('\n');
 }
 
-function formatStore(store: Fields, status: Fields): string {
+function formatStore(store: Fields, status: Fields, node?: string): string {
   const lastHeartbeat = status.last_heartbeat_ts;
   return [
-    `store ${store.id} ${store.address} ${store.state_name}`,
+    `store ${store.id} ${store.address}${node && node !== store.address ? ` (${node})` : ''} ${store.state_name}`,
     typeof lastHeartbeat === 'string' ? `last heartbeat ${lastHeartbeat.slice(0, 19)}` : 'no heartbeat received',
     `${status.leader_count ?? 0} leaders (weight ${status.leader_weight ?? 0})`,
     describeRegions(status),

@@ -28,7 +28,7 @@ import { schedulingStopped } from './modes/scheduling-stopped.js';
 import { storeOffline } from './modes/store-offline.js';
 import { createServicesManager, getPlaybookParameters } from './processes.js';
 import { describeHostAccess, PROMPT_CONTEXT } from './prompt-context.js';
-import { condenseResponse, createResponseDescriber } from './responses.js';
+import { condenseResponse, createResponseDescriber, type FindNode } from './responses.js';
 import { buildPdMembersQuery, buildSchedulersQuery } from './services.js';
 import { summarizeClients } from './state/clients.js';
 import { DEFAULT_SETTINGS_CHECK } from './state/default-settings.js';
@@ -41,7 +41,7 @@ import { summarizeTikvState } from './state/summary.js';
 import type { TikvState } from './state.js';
 import { SYMPTOMS } from './symptoms.js';
 
-export interface FleetOptions {
+export interface FleetOptions extends Pick<TikvDeployment, 'findNodeAt'> {
   readonly name: string;
   /** Returns the known systemd units or containers that run the nodes, on hosts that Medic can access. */
   readonly units: () => readonly Service[];
@@ -60,10 +60,18 @@ export function createFleetTikv({
   units,
   hosts,
   hasClients,
+  findNodeAt,
   hasContainers = units().some(({ engine }) => engine),
 }: FleetOptions): ServiceDefinition<TikvState> {
   const [manager, hostPrompt] = [createServicesManager(units), describeHostAccess(hosts)];
-  const service = createTikvSubject({ name, manager, clientData: hasClients ? 'metrics' : 'none', units, hostPrompt });
+  const service = createTikvSubject({
+    name,
+    manager,
+    clientData: hasClients ? 'metrics' : 'none',
+    units,
+    hostPrompt,
+    findNodeAt,
+  });
   return hasContainers ? extendService(service, contributeContainers(HOST_VIEW, units)) : service;
 }
 
@@ -75,6 +83,7 @@ export interface TikvDeployment {
   readonly units?: () => readonly Service[];
   /** Tells the model how the hosts can be queried. */
   readonly hostPrompt?: string;
+  readonly findNodeAt?: FindNode;
 }
 
 export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition<TikvState> {
@@ -110,7 +119,7 @@ export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition
       commandClassifiers: [...manager.rows, ...TOOL_CLASSIFIERS],
       httpClassifiers: HTTP_CLASSIFIERS,
       describeResponse: createResponseDescriber(manager),
-      condenseResponse,
+      condenseResponse: (call, body) => condenseResponse(call, body, deployment.findNodeAt),
       exampleHostCommands: manager.listExampleQueries,
       checkAliases: (state, target) =>
         findPdMember(state, target)

@@ -7,6 +7,7 @@ export const splitLines = (text: string): string[] =>
 
 const ERROR =
   /(error|exception)\b|\b(err|fatal|panic\w*|emerg|crit\w*|fail\w*|denied|refused|cannot|can't|could not|unable|invalid|corrupt\w*|killed|oom\w*|out of memory|no space|timed out)\b|" 5\d\d /i;
+const ROUTINE = /^.{0,60}\b(INFO|DEBUG|TRACE)\b(?!=)|\blevel"?[=:] ?"?(info|debug|trace)\b/;
 /** Each kept line may be followed by a note about a gap. */
 const GAP_BYTES = 30;
 
@@ -20,24 +21,27 @@ export interface Selection {
 
 /**
  * Shortens a text to its ends, its errors with the lines around them, the lines that name what is broken, and its rarest
- * lines. They stay exact and in order, and each gap is marked.
+ * lines. They stay exact and in order, an indented line comes with the line that it continues, and each gap is marked.
  */
 export function selectLines(text: string, { maxBytes, names, isNumbered }: Selection): string {
   const lines = splitLines(text.trimEnd());
   const rarest = rankByRarity(lines);
   const errors = rarest.filter((at) => ERROR.test(lines[at] ?? ''));
   const newest = [...lines.keys()].reverse();
+  const parents = findParents(lines);
   const kept = new Set<number>();
   let leftBytes = maxBytes - GAP_BYTES;
+  const getCost = (at: number) =>
+    Buffer.byteLength(lines[at] ?? '') + 1 + (kept.has(at - 1) || kept.has(at + 1) ? 0 : GAP_BYTES);
   /** Each kind of line gets only a share of the space that is left, so that it cannot crowd out the others. */
   const keep = (candidates: readonly number[], share: number) => {
     const reservedBytes = leftBytes * (1 - share);
     for (const at of candidates) {
-      const line = lines[at];
-      if (line === undefined || kept.has(at)) continue;
-      const bytes = Buffer.byteLength(line) + 1 + (kept.has(at - 1) || kept.has(at + 1) ? 0 : GAP_BYTES);
+      const parent = parents[at];
+      if (parent === undefined || kept.has(at)) continue;
+      const bytes = getCost(at) + (parent === at || kept.has(parent) ? 0 : getCost(parent));
       if (leftBytes - bytes < reservedBytes) continue;
-      kept.add(at);
+      kept.add(at).add(parent);
       leftBytes -= bytes;
     }
   };
@@ -47,15 +51,33 @@ export function selectLines(text: string, { maxBytes, names, isNumbered }: Selec
   keep([0, ...newest.slice(0, 3)], 0.4);
   keep(around, 0.25);
   keep(named, 0.3);
-  keep([...rarest, ...newest], 1);
+  const isRoutine = lines.map((line) => ROUTINE.test(line) && !ERROR.test(line));
+  keep(
+    rarest.filter((at) => isRoutine[at]),
+    0.25,
+  );
+  keep(
+    [...rarest, ...newest].filter((at) => !isRoutine[at]),
+    1,
+  );
 
   return [...[...kept].sort((a, b) => a - b), lines.length]
     .flatMap((at, index, all) => {
       const from = (all[index - 1] ?? -1) + 1;
       const gap = isNumbered ? `[... lines ${from + 1}-${at}]` : `[... ${at - from} more]`;
-      return [...(at > from ? [gap] : []), ...lines.slice(at, at + 1)];
+      const skipped = lines.slice(from, at);
+      return [...(Buffer.byteLength(skipped.join('\n')) > gap.length ? [gap] : skipped), ...lines.slice(at, at + 1)];
     })
     .join('\n');
+}
+
+/** Returns, for each line, the index of the nearest line at or above it that is not indented. */
+function findParents(lines: readonly string[]): number[] {
+  let parent = 0;
+  return lines.map((line, at) => {
+    if (!/^[ \t]/.test(line)) parent = at;
+    return parent;
+  });
 }
 
 /** Ignores IDs and the digits of a number, but not its length, so that a much larger value stands out. */

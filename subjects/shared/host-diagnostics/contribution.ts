@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
+import { formatCountWithNoun, formatFirst } from '../../../src/domain/render/format-values.js';
 import type { Contribution } from '../../../src/subject/contribution.js';
 import type { FailureMode } from '../../../src/subject/failure-mode.js';
 import { isDown } from '../node-view.js';
@@ -15,6 +15,7 @@ import { linkFlapping } from './modes/link-flapping.js';
 import { listAffecting, type Obstacle, searchHost } from './modes/obstacle.js';
 import { FIREWALL_RULE, packetFilter } from './modes/packet-filter.js';
 import { slowQueue, TRAFFIC_SHAPER } from './modes/slow-queue.js';
+import { listShaperNames } from './queue.js';
 import { buildHostStateQuery } from './state.js';
 import {
   findUnit,
@@ -42,10 +43,15 @@ export function contributeHosts<P extends HostsState>(
     commandClassifiers: listUnits ? buildHostFaultClassifiers(listUnits) : [],
     summary: summarizeObstacles,
     ownsCall: (call) => call.kind === 'shell' && (call.command.includes('iptables-save') || isNftListing(call)),
-    describeResponse: (call, body) =>
-      call.kind === 'shell' && isNftListing(call)
-        ? describeDropRules('nftables', parseNftables(body))
-        : describeDropRules('iptables', parseIptables(body)),
+    describeResponse: (call, body) => {
+      const firewall =
+        call.kind === 'shell' && isNftListing(call)
+          ? describeDropRules('nftables', parseNftables(body))
+          : describeDropRules('iptables', parseIptables(body));
+      const shapers = listShaperNames(body);
+      if (shapers.length === 0) return firewall;
+      return `tc has ${formatCountWithNoun(shapers.length, 'traffic shaper')}: ${formatFirst(shapers)}${firewall ? `; ${firewall}` : ''}`;
+    },
   };
 }
 

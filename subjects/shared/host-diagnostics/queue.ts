@@ -50,6 +50,12 @@ export function parseShapers(output: string): readonly Shaper[] | null {
   });
 }
 
+/** Names the shapers in a listing, with or without counters. `ingress` and `clsact` only hold filters. */
+export const listShaperNames = (output: string): readonly string[] =>
+  [
+    ...output.matchAll(/^qdisc (?!ingress|clsact)(\S+) \S+ dev (\S+) (?:root|parent \S+)(?: refcnt \d+)?(.*)/gm),
+  ].flatMap(([, kind = '', device, options]) => (NOT_SHAPING.test(kind) ? [] : `${device} ${kind}${options}`.trim()));
+
 const NOTICEABLE_DELAY_MS = 10;
 
 /** Describes what a traffic shaper did to packets between two readings, or returns `null` if it let them pass. */

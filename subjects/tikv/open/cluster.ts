@@ -78,6 +78,7 @@ export async function openCluster(
       units: () => mapNodesToUnits(observer.inventory(), settings.hosts),
       hosts: [...hosts.keys()],
       hasContainers: settings.hosts.some(({ containers }) => containers),
+      findNodeAt: (address) => observer.inventory().stores.find((store) => store.address === address)?.name,
       hasClients: settings.clients !== undefined,
     }),
     observer: {

@@ -26,7 +26,7 @@ function listColdStartExpectations(state: TikvState): Expectation[] {
   const ageMs = getAgeMs(state, startedAt.value);
   const { coldStartMs } = getTimings(state);
   if (ageMs > coldStartMs) return [];
-  const reason = `PD leader ${leader} started ${formatPreciseAge(ageMs)} ago; PD does not schedule for up to ${formatPreciseAge(coldStartMs)} after a start`;
+  const reason = `PD leader ${leader} started ${formatPreciseAge(ageMs)} ago; PD may delay scheduling for up to ${formatPreciseAge(coldStartMs)} after a start`;
   return [{ kind: 'cold-start', target: null, reason }];
 }
 

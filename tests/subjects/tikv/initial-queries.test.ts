@@ -3,6 +3,7 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
+import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import { healthy, justKilled } from './states.js';
 
 const violation = (checkName: string, target: string | null): Violation => ({
@@ -48,6 +49,24 @@ describe('a long response', () => {
   const entry = (id: number, state_name: string) => ({
     store: { id, address: `127.0.0.1:2016${id}`, state_name, version: '8.5.0', start_timestamp: 1 },
     status: { leader_count: 6, leader_weight: 1, region_count: 18, last_heartbeat_ts: '2026-01-01T00:00:00.123Z' },
+  });
+
+  const fleet = createFleetTikv({ name: 'kv', units: () => [], hosts: [], findNodeAt: () => 'kv-1:20161' });
+
+  it("names each store's node", () => {
+    const body = JSON.stringify({ stores: [entry(1, 'Up')] });
+    expect(fleet.condenseResponse?.({ ...PD, path: '/pd/api/v1/stores' }, body)).toContain(
+      '127.0.0.1:20161 (kv-1:20161)',
+    );
+  });
+
+  it.each([
+    ['tbf 1: dev eth0 root refcnt 2 rate 1Kbit ', 'tc has 1 traffic shaper: eth0 tbf rate 1Kbit; '],
+    ['netem 2: dev eth0 parent 1:1 loss 9%', 'tc has 1 traffic shaper: eth0 netem loss 9%; '],
+    ['fq_codel 0: dev eth0 root refcnt 2 limit 10240p', ''],
+  ])('is summarised with any shaper first: %s', (qdisc, shapers) => {
+    const call: Call = { kind: 'shell', host: 'kv-1', command: 'iptables-save -c && echo COMMIT; tc qdisc show' };
+    expect(fleet.describeResponse?.(call, `COMMIT\nqdisc ${qdisc}\n`)).toBe(`${shapers}iptables has no drop rules`);
   });
 
   it('is condensed to one line per store, with stores that are not Up first', () => {

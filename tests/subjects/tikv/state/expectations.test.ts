@@ -44,7 +44,7 @@ describe('expected conditions', () => {
       {
         kind: 'cold-start',
         target: null,
-        reason: 'PD leader pd-1 started 40 s ago; PD does not schedule for up to 60 s after a start',
+        reason: 'PD leader pd-1 started 40 s ago; PD may delay scheduling for up to 60 s after a start',
       },
     ]);
     expect(kinds(pdStartedAgo(61))).toEqual([]);

@@ -1,0 +1,25 @@
+import { expect, it } from '@jest/globals';
+import { selectLines } from '../../../../src/reasoner/claude/select-lines.js';
+
+const select = (count: number, build: (n: number) => string) =>
+  selectLines(Array.from({ length: count }, (_, n) => build(n)).join('\n'), {
+    maxBytes: 4_096,
+    names: [],
+    isNumbered: true,
+  });
+
+it('keeps an indented line only with the line that it continues', () => {
+  const text = select(60, (n) => `ESTAB 0 0 10.0.0.1:20160 10.0.0.2:${n}\n\t${n} ${'x'.repeat(300 + n)}`);
+  expect(text.match(/:(\d+)\n\t\1 /g)).toHaveLength(text.split('\t').length - 1);
+  expect(text.length).toBeLessThanOrEqual(4_096);
+});
+
+it('does not fill the space with routine log lines', () => {
+  const text = select(200, (n) => (n === 70 ? '[INFO] write failed' : `[INFO] ${'x'.repeat(60 + (n % 40))}`));
+  expect(text).toContain('write failed');
+  expect(text.length).toBeLessThan(2_000);
+});
+
+it('keeps lines that are no longer than their marker', () => {
+  expect(select(400, (n) => `${'y'.repeat(40 + (n % 9))}\nINFO`)).not.toMatch(/lines (\d*[02468])-\1]/);
+});
