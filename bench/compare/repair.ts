@@ -2,10 +2,6 @@ import { type Checkouts, type Figures, pairFigures } from './figures.js';
 import { serveScriptedModel } from './scripted-model.js';
 import { flattenResults, type Programs, roundToHundredths, runTrials, type Trial, type TrialResult } from './trials.js';
 
-/**
- * No fault may count as a recurrence. So each hits another store, and the partition comes first, because its ticket can
- * open for the client errors that all three cause.
- */
 export const REPAIR_TRIALS: readonly Trial[] = [
   { name: 'partition', fault: 'network_partition', store: 'tikv-2' },
   { name: 'badOption', fault: 'bad_option', store: 'tikv-0' },

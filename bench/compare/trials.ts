@@ -8,7 +8,6 @@ import { openSite, removeSite, type TrialSite } from '../../app/eval/site.js';
 import { type LabTickets, openLabTickets } from '../../app/eval/tickets.js';
 import { readInstance } from '../../app/instance/process/instance.js';
 import { openChaosJournal } from '../../chaos/journal.js';
-import { requireHealthy } from '../../chaos/lab.js';
 import { getLabType } from '../../chaos/labs.js';
 import { pollUntil } from '../../chaos/poll-until.js';
 import { injectFault } from '../../chaos/run.js';
@@ -21,7 +20,7 @@ import { openHomeStore } from '../../src/evidence/home.js';
 
 const SHAPE = { pds: 1, stores: 3 };
 const POLLING = { withinMs: 240_000, everyMs: 1_000 };
-/** Lets the work that follows the first snapshots, or the previous repair, end before the fault. */
+/** Lets the work that follows the first snapshots end before the fault. */
 const SETTLE_MS = 15_000;
 
 /** The paths of `pd-server` and `tikv-server`, by those names. Without them, the nodes are simulated. */
@@ -51,20 +50,15 @@ interface Cluster {
 export type TrialResult = Awaited<ReturnType<typeof runTrial>>;
 
 /**
- * Runs each trial once, on a cluster with one SSH host for each node. The cluster and Medic are replaced after a trial
- * that fails or opens other tickets. Each timeline goes to standard error.
+ * Runs each trial once, with one SSH host for each node. Each gets a new cluster and Medic, because client errors that
+ * return count as a recurrence, which is verified for longer. Each timeline goes to standard error.
  */
 export async function runTrials(setup: Setup, trials: readonly Trial[]): Promise<TrialResult[]> {
   const results: TrialResult[] = [];
-  while (results.length < trials.length)
+  for (const trial of trials)
     await withCluster(setup, async (cluster) => {
-      for (const trial of trials.slice(results.length)) {
-        await requireHealthy(cluster.site.lab, POLLING.withinMs, 'anywhere');
-        const restore = await trial.impair?.(cluster.site.lab.dir);
-        const result = await runTrial(cluster, trial).finally(restore);
-        results.push(result);
-        if (!result.figures.resolved || result.figures.otherOpenTickets > 0) return;
-      }
+      const restore = await trial.impair?.(cluster.site.lab.dir);
+      results.push(await runTrial(cluster, trial).finally(restore));
     });
   return results;
 }
@@ -98,17 +92,16 @@ async function withCluster({ checkout, programs, modelUrl }: Setup, use: (cluste
 }
 
 async function runTrial({ site, folder, tickets }: Cluster, { name, fault, store }: Trial) {
-  const from = (await tickets.readDispatcher()).nextNumber;
   await sleep(SETTLE_MS);
   await waitForMidInterval(tickets);
   const journal = openChaosJournal(join(folder, 'chaos'));
   const target = { pick: 'named', name: store } as const;
   const { injection } = await injectFault({ fault, labDir: site.lab.dir, journal, target });
   const faultMs = Date.parse(injection.at);
-  const { ticket, timeline } = await followTicket(tickets, { from, store });
+  const { ticket, timeline } = await followTicket(tickets, store);
   for (const { at, seq, ...event } of timeline)
     process.stderr.write(`${name} +${Date.parse(at) - faultMs} ms ${JSON.stringify(event).slice(0, 300)}\n`);
-  const others = ((await tickets.list(from)) ?? []).filter((one) => one.ticket !== ticket && isOpen(one.phase));
+  const others = ((await tickets.list()) ?? []).filter((one) => one.ticket !== ticket && isOpen(one.phase));
   const figures = { ...splitPhases(timeline, faultMs), otherOpenTickets: others.length };
   return { name, ticket, openedMs: toMs(timeline[0]), endedMs: Date.now(), figures };
 }
@@ -123,12 +116,12 @@ async function waitForMidInterval(tickets: LabTickets): Promise<void> {
 const isOpen = (phase: string): boolean => !isClosed(phase as Phase);
 
 /** Approves the plans of the store's ticket until it is closed, is handed to a person or runs out of time. */
-async function followTicket(tickets: LabTickets, { from, store }: { readonly from: number; readonly store: string }) {
+async function followTicket(tickets: LabTickets, store: string) {
   const approved = new Set<string>();
   let ticket: TicketId | undefined;
   const hasEnded = async () => {
     // A ticket may open for the clients' errors, before any check names the store.
-    const status = (await tickets.list(from))?.find(
+    const status = (await tickets.list())?.find(
       ({ symptom, belief, phase }) => `${symptom} ${belief?.cause}`.includes(store) && phase !== 'duplicate',
     );
     if (!status) return false;
