@@ -8,7 +8,7 @@ import { flattenResults, type Programs, roundToHundredths, runTrials, type Trial
 
 const FAULT = 'bad_option';
 
-export const LINK_TRIALS: readonly Trial[] = [
+const LINK_TRIALS: readonly Trial[] = [
   { name: 'usual', fault: FAULT, store: 'tikv-0' },
   { name: 'delayed', fault: FAULT, store: 'tikv-1', impair: (dir) => slowLinks(dir, { roundTripMs: 350 }) },
   { name: 'narrow', fault: FAULT, store: 'tikv-2', impair: (dir) => slowLinks(dir, { bitsPerSecond: 100_000 }) },

@@ -2,7 +2,7 @@ import { type Checkouts, type Figures, pairFigures } from './figures.js';
 import { serveScriptedModel } from './scripted-model.js';
 import { flattenResults, type Programs, roundToHundredths, runTrials, type Trial, type TrialResult } from './trials.js';
 
-export const REPAIR_TRIALS: readonly Trial[] = [
+const REPAIR_TRIALS: readonly Trial[] = [
   { name: 'partition', fault: 'network_partition', store: 'tikv-2' },
   { name: 'badOption', fault: 'bad_option', store: 'tikv-0' },
   { name: 'killed', fault: 'node_kill', store: 'tikv-1' },
