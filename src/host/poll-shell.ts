@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Readable, Writable } from 'node:stream';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
 import { DESCRIBE_LOGIN, type OwnLogin, parseOwnLogin } from './own-traces.js';
-import { startTimeout } from './responsive-clock.js';
+import { responsiveNow, startTimeout } from './responsive-clock.js';
 
 const GREETING_CHARS = 4_096;
 /** The shell is given up if a command that nobody waits for goes on to print this much. */
@@ -42,16 +42,16 @@ export class PollShell implements Host {
     return this.#receive === null && this.#output.readable;
   }
 
-  /** The time since the latest script started. */
+  /** The time since the latest script started. Stalls do not count, or a busy worker would start yet more processes. */
   get busyMs(): number {
-    return performance.now() - this.#busySinceMs;
+    return responsiveNow() - this.#busySinceMs;
   }
 
   /** Runs the request's `input` as a script. Call it only while the shell is idle. */
   run({ input = '', timeoutMs, sink }: ShellRequest, signal?: AbortSignal): Promise<CommandOutcome> {
     if (signal?.aborted) return Promise.resolve({ ...EMPTY_OUTCOME, canceled: true });
     const mark = randomUUID();
-    this.#busySinceMs = performance.now();
+    this.#busySinceMs = responsiveNow();
     return new Promise((resolve) => {
       let [isWanted, unwantedBytes] = [true, 0];
       const finish = (outcome: Partial<CommandOutcome> = {}) => {
