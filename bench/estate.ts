@@ -14,7 +14,7 @@ import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
 
 /*
  * Measures one worker that monitors healthy hosts with five services each. The worker, Temporal, the port probes and
- * the process started for each command are real. `ssh` and the hosts are simulated, so the figures leave out OpenSSH's
+ * the processes that the worker starts are real. `ssh` and the hosts are simulated, so the figures leave out OpenSSH's
  * own CPU and memory.
  *
  *     node dist/bench/estate.js  # 20 hosts, then 200

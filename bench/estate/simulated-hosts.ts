@@ -23,9 +23,12 @@ done
 if [ $kind = master ]; then : > "$socket"; elif [ -e "$socket" ]; then kind=session; fi
 exec 3<> /dev/tcp/127.0.0.1/${port}
 echo "$kind $2" >&3
-[ $kind != master ] || exec cat
+if [ $kind = master ]; then cat <&3 & cat >&3; exec kill $!; fi
 cat >&3; printf '\0' >&3; exec cat <&3
 `;
+
+const GREETING = 'medic-login medic 127.0.0.1 50000 127.0.0.1 22 1, 1\n';
+const POLL_SHELL_REQUEST = /read -r -N (\d+) script [^\n]* echo (\S+)\n(.*)/s;
 
 /** Writes an `ssh` into `folder`, and answers for healthy hosts on which each unit uses its twin on the next host. */
 export async function startSimulatedHosts(count: number, folder: string) {
@@ -38,11 +41,12 @@ export async function startSimulatedHosts(count: number, folder: string) {
     let [text, at] = ['', -1];
     socket.on('error', () => undefined);
     socket.on('data', (chunk) => {
-      if (text === '') {
+      if (at < 0) {
         const [kind, address = ''] = String(chunk).split(/\s/, 2);
         at = numbers.get(address) ?? -1;
         const host = hosts[at] as SimulatedHost;
-        if (kind !== 'master') host.commands += 1;
+        if (kind === 'master') socket.write(GREETING);
+        else host.commands += 1;
         if (kind !== 'session') {
           host.logins += 1;
           host.open += 1;
@@ -51,6 +55,11 @@ export async function startSimulatedHosts(count: number, folder: string) {
       }
       text += chunk;
       if (text.endsWith('\0')) socket.end(answerScript(text, at));
+      const [, bytes, mark, script = ''] = POLL_SHELL_REQUEST.exec(text) ?? [];
+      if (Buffer.byteLength(script) !== Number(bytes)) return;
+      text = '';
+      (hosts[at] as SimulatedHost).commands += 1;
+      socket.write(`${answerScript(script, at)}${mark}\n`);
     });
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
