@@ -54,6 +54,14 @@ it("does not wait for a read that hangs, or take its late output for another's",
     await waitForShell(poll);
   }));
 
+it("does not take a stall of Medic's own process for a read that hangs", () =>
+  withShell(async (poll) => {
+    const first = poll('true');
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_000);
+    expect(await poll('echo $WAY')).toMatchObject({ head: 'shell\n' });
+    await first;
+  }));
+
 it('connects again after the connection is lost', () =>
   withShell(async (poll) => {
     await poll('kill $(cat pid)');
