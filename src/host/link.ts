@@ -41,13 +41,14 @@ export class ReplyDeadline {
   readonly #sentAtMs = responsiveNow();
   #dueAtMs: number;
   #hasStarted = false;
-  #cancel: () => void;
+  readonly #cancel: () => void;
 
   constructor(link: Link, timeoutMs: number) {
     this.#link = link;
     this.#timeoutMs = timeoutMs;
     this.#dueAtMs = this.#sentAtMs + timeoutMs;
-    this.#cancel = startTimeout(() => this.#check(), timeoutMs);
+    const getExtraMs = () => this.#dueAtMs - (this.#sentAtMs + timeoutMs) + CONNECTION_GRACE_MS * link.patience;
+    this.#cancel = startTimeout(() => this.#passed.abort(), timeoutMs, getExtraMs);
   }
 
   get signal(): AbortSignal {
@@ -65,12 +66,6 @@ export class ReplyDeadline {
   close(): void {
     this.#cancel();
   }
-
-  #check(): void {
-    const leftMs = this.#dueAtMs + CONNECTION_GRACE_MS * this.#link.patience - responsiveNow();
-    if (leftMs > 0) this.#cancel = startTimeout(() => this.#check(), leftMs);
-    else this.#passed.abort();
-  }
 }
 
 /** The most time that a reply gains by continuing to arrive. */
@@ -82,17 +77,11 @@ const MIN_BYTES_PER_MS = 1;
 export function startTransferTimeout(onTimeout: () => void, timeoutMs: number) {
   const sentAtMs = responsiveNow();
   let [bytes, gainedMs] = [0, 0];
-  const check = () => {
-    const leftMs = sentAtMs + timeoutMs + gainedMs - responsiveNow();
-    if (leftMs >= 1) cancel = startTimeout(check, leftMs);
-    else onTimeout();
-  };
-  let cancel = startTimeout(check, timeoutMs);
   return {
     noteBytes(count: number): void {
       bytes += count;
       gainedMs = Math.min(responsiveNow() - sentAtMs, bytes / MIN_BYTES_PER_MS, MAX_TRANSFER_MS);
     },
-    cancel: () => cancel(),
+    cancel: startTimeout(onTimeout, timeoutMs, () => gainedMs),
   };
 }

@@ -52,8 +52,12 @@ export function countStallsDuring<T>(work: Promise<T>): Promise<T> {
   });
 }
 
-/** Like `setTimeout`, but stalls of this process do not count. Returns a function that cancels the timeout. */
-export function startTimeout(onTimeout: () => void, timeoutMs: number): () => void {
+/**
+ * Like `setTimeout`, but stalls of this process do not count. Returns a function that cancels the timeout.
+ *
+ * @param getExtraMs - Returns the time gained so far. It is asked whenever the timeout is about to expire.
+ */
+export function startTimeout(onTimeout: () => void, timeoutMs: number, getExtraMs?: () => number): () => void {
   const dueAt = responsiveNow() + timeoutMs;
   let timer: NodeJS.Timeout | null = setTimeout(expire, timeoutMs);
   pendingWork += 1;
@@ -64,7 +68,7 @@ export function startTimeout(onTimeout: () => void, timeoutMs: number): () => vo
     pendingWork -= 1;
   }
   function expire(): void {
-    const leftMs = dueAt - responsiveNow();
+    const leftMs = dueAt + (getExtraMs?.() ?? 0) - responsiveNow();
     if (leftMs >= 1) timer = setTimeout(expire, leftMs);
     else {
       cancel();
