@@ -77,7 +77,8 @@ function buildStepSchema(catalogue: Catalogue) {
       catalogue,
       actions.map(({ name }) => name),
     ).meta({ title: 'a listed name', description: '' }),
-    target: Target,
+    // After the node, it may have a whole firewall rule or a path.
+    target: Text,
   });
   const Patch = z
     .strictObject({

@@ -10,7 +10,8 @@ import type { Catalogue } from './catalogue.js';
 
 export const Text = z.string().trim().min(1).max(2_000);
 export const Line = z.string().trim().min(1).max(400);
-export const Target = z.string().trim().min(1).max(100);
+/** Has room for a host name or a Kubernetes name, which can have 253 characters, with a port or a kind. */
+export const Target = z.string().trim().min(1).max(400);
 export const Confidence = z.number().min(0).max(1);
 export const EvidenceIdText = z
   .string()

@@ -38,6 +38,22 @@ it.each(['a', '10.0.0.0:1', 'a:1'])('takes %s as the only node there', (target) 
 });
 
 it.each([
+  'a:1 INPUT -p tcp -m multiport --ports 20160,20180 -m statistic --mode random --probability 0.29999999981 -j DROP',
+  `a:1 ${'/directory'.repeat(100)}/big.log`,
+])('accepts an action on a long rule or path (%#)', (target) => {
+  expect(propose('a:1', target)).toMatchObject({ step: { proposal: { steps: [{ target }] } } });
+});
+
+it('accepts the longest Kubernetes name as a target', () => {
+  const target = `configmap/${'n'.repeat(253)}`;
+  expect(propose(target, target, { class: 'new-cause' })).toMatchObject({ step: { proposal: { cause: { target } } } });
+});
+
+it("sends back an action's target beyond the limit, and names the limit", () => {
+  expect(propose('a:1', `a:1 ${'x'.repeat(2_000)}`)).toEqual({ kind: 'wrong', words: expect.stringContaining('2000') });
+});
+
+it.each([
   ['b', 'b:1', 'b:1, b:2'],
   ['b:1', 'b', 'b:1, b:2'],
   ['nowhere', 'a:1', 'a:1'],
