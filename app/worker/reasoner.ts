@@ -1,5 +1,6 @@
 import { type Archive, createArchive } from '../../src/evidence/archive.js';
 import { listKnownTargets } from '../../src/reasoner/claude/check-targets.js';
+import { markIntermittentCauses } from '../../src/reasoner/intermittent.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createRecordedReasoner } from '../../src/reasoner/recorded.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
@@ -24,12 +25,14 @@ export async function chooseReasoner(
     case 'claude': {
       // Loading Anthropic's SDK takes 0.5 s of CPU time, so a worker that uses only the rules starts without it.
       const { createLiveClaude } = await import('./claude.js');
-      return createLiveClaude({
+      const rules = createRulesReasoner(deps.subject);
+      const claude = createLiveClaude({
         ...deps,
         model: reasonerSetting.model ?? null,
         listTargets: (stateText, input) => listKnownTargets(deps.subject, stateText, input),
-        rules: createRulesReasoner(deps.subject),
+        rules,
       });
+      return markIntermittentCauses(claude, rules);
     }
     case 'recorded':
       return createRecordedReasoner(await loadArchivedTurns(deps.archive, reasonerSetting.ticket));
