@@ -1,5 +1,5 @@
 # Nine TiKV faults, three times each, with Claude on the PD and TiKV binaries that TiUP installed.
-# It needs root and ANTHROPIC_API_KEY, and takes over two hours. To see the cost first, add --dry-run.
+# It needs root and ANTHROPIC_API_KEY, and takes about two hours. To see the cost first, add --dry-run.
 version: 1
 name: reference
 subject: tikv
