@@ -79,6 +79,7 @@ export function loadSharedHosts({ inventory, hosts: entries = [] }: EstateSettin
   const overrides = new Map(entries.map((entry) => [entry.name, entry]));
   const hosts: KnownHost[] = [];
   const unusable: UnusableHost[] = [];
+  const fallbacks: string[] = [];
   for (const [name, host] of nameHosts(listed.hosts)) {
     const ofGroups = Object.entries(groups).flatMap(([group, layer]) => (host.groups.includes(group) ? [layer] : []));
     const own = [common, ...ofGroups, overrides.get(name) ?? {}].reduce<Layer>(overlay, {});
@@ -88,9 +89,12 @@ export function loadSharedHosts({ inventory, hosts: entries = [] }: EstateSettin
       ...(name !== host.name && { alias: host.name }),
       groups: [...host.groups, ...(own.groups ?? [])],
     };
+    const parse = (variant: InventoryHost) => {
+      const login = (own.transport ?? 'ssh') === 'ssh' && readLogin(variant, own);
+      return parseHost({ address: host.name, ...own, ...login, ...names }, ['inventory'], context);
+    };
     try {
-      const login = (own.transport ?? 'ssh') === 'ssh' && readLogin(host, own);
-      hosts.push(parseHost({ address: host.name, ...own, ...login, ...names }, ['inventory'], context));
+      hosts.push(parseWithFallback(host, parse, fallbacks));
     } catch (error) {
       const problem = `Medic cannot use the inventory host ${toOneLine(host.name, 80)}: ${keepError(error).message}`;
       unusable.push({ ...names, problem });
@@ -102,10 +106,28 @@ export function loadSharedHosts({ inventory, hosts: entries = [] }: EstateSettin
     } catch (error) {
       context.report(['hosts', index], `The host ${entry.name} is invalid: ${keepError(error).message}.`);
     }
-  const warnings = [...unusable.map(({ problem }) => problem), ...listed.warnings];
+  const warnings = [...unusable.map(({ problem }) => problem), ...fallbacks, ...listed.warnings];
   const more = warnings.splice(MAX_WARNINGS).length;
   if (more > 0) warnings.push(`the inventory has ${more} more such problems`);
   return { hosts: resolveFilePaths(hosts, context.configFile).value, unusable, warnings };
+}
+
+/** A host that works with the inventory alone is not lost because its project has a login that Medic cannot use. */
+function parseWithFallback(
+  host: InventoryHost,
+  parse: (host: InventoryHost) => KnownHost,
+  warnings: string[],
+): KnownHost {
+  try {
+    return parse(host);
+  } catch (error) {
+    if (!host.withoutProject) throw error;
+    const parsed = parse(host.withoutProject);
+    warnings.push(
+      `Medic ignores ansible.cfg and the playbooks' variables for the host ${parsed.name}: ${keepError(error).message}`,
+    );
+    return parsed;
+  }
 }
 
 function readListed(file: string | undefined, { configFile, report }: HostContext) {

@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { listLoginPaths } from '../config/inventory/project.js';
 import { loadMedicConfig } from '../config/medic.js';
 import type { WorkerSettings } from './settings.js';
 
@@ -12,7 +12,6 @@ export async function protectConfiguredFiles<S extends Pick<WorkerSettings, 'con
   // Ignore an invalid medic.yaml here. The code that uses the configuration reports the error.
   const { slack, inventoryPath } = (await loadMedicConfig(settings.configFile).catch(() => null)) ?? {};
   const files = [slack?.identity, slack?.botToken.file, slack?.appToken.file].filter((path) => path !== undefined);
-  if (inventoryPath)
-    files.push(inventoryPath, ...['group_vars', 'host_vars'].map((name) => join(dirname(inventoryPath), name)));
+  if (inventoryPath) files.push(...listLoginPaths(inventoryPath));
   return { ...settings, ownPaths: [...settings.ownPaths, ...files] };
 }

@@ -20,6 +20,18 @@ export interface InventoryHost {
   /** Includes the groups of its groups, except `all`. */
   readonly groups: readonly string[];
   getVariable(name: string): string | null | undefined;
+  /** The folder that Ansible would run in. */
+  readonly projectRoot?: string;
+  /** The same host without ansible.cfg and the variables beside the playbooks. */
+  readonly withoutProject?: InventoryHost;
+}
+
+export type VariableReader = (folder: 'group_vars' | 'host_vars', name: string) => Variables;
+
+interface VariableSources {
+  readonly defaults: Variables;
+  readonly besideInventory: VariableReader;
+  readonly besidePlaybooks: VariableReader;
 }
 
 export function reject(message: string): never {
@@ -33,13 +45,16 @@ export function addEntry(entries: Map<string, Entry>, name: string, parent = 'al
   return entry;
 }
 
-/** Drops passwords, so that no other variable can refer to one. */
+/** Drops the values of passwords, so that no other variable can refer to one. */
 export function setVariables(variables: Variables, values: Iterable<readonly [string, unknown]>): void {
   for (const [name, given] of values) {
-    if (/pass(word|wd|phrase)?(_|$)|secret|token/i.test(name)) continue;
+    const isSecret = /pass(word|wd|phrase)?(_|$)|secret|token/i.test(name);
     // Ansible's JSON wraps the values that a plug-in supplied.
     const value = (given as { __ansible_unsafe?: unknown } | null)?.__ansible_unsafe ?? given ?? '';
-    variables.set(name, typeof value === 'object' || String(value).includes('$ANSIBLE_VAULT') ? null : String(value));
+    variables.set(
+      name,
+      isSecret || typeof value === 'object' || String(value).includes('$ANSIBLE_VAULT') ? null : String(value),
+    );
   }
 }
 
@@ -81,10 +96,11 @@ function expandRanges(pattern: string): string[] {
 /**
  * Gives each host its variables in Ansible's order of precedence: groups in the inventory, `group_vars`, the host in
  * the inventory, then `host_vars`. Among groups, the deeper one wins, then the higher priority, then the later name.
+ * Files beside the playbooks win over those beside the inventory, except that `all` loses to every other group.
  */
 export function flattenGraph(
   { hosts, groups }: Graph,
-  readVariables: (folder: 'group_vars' | 'host_vars', name: string) => Variables,
+  { defaults, besideInventory, besidePlaybooks }: VariableSources,
 ): InventoryHost[] {
   const depths = new Map([['all', 0]]);
   const getDepth = (name: string, level = 0): number => {
@@ -95,19 +111,22 @@ export function flattenGraph(
     return depth;
   };
   const getPriority = (name: string) => Number(groups.get(name)?.variables.get('ansible_group_priority') ?? 1);
-  const fromFiles = new Map(
-    ['all', 'ungrouped', ...groups.keys()].map((one) => [one, readVariables('group_vars', one)]),
+  const readers = [besideInventory, besidePlaybooks];
+  const fromFiles = readers.map(
+    (read) => new Map(['all', 'ungrouped', ...groups.keys()].map((one) => [one, read('group_vars', one)])),
   );
   return [...hosts].map(([name, { parents, variables }]) => {
     const found = new Set(['all', ...(parents.size > 0 ? parents : ['ungrouped'])]);
     for (const group of found) for (const parent of groups.get(group)?.parents ?? []) found.add(parent);
     const ordered = [...found].sort().sort((a, b) => getDepth(a) - getDepth(b) || getPriority(a) - getPriority(b));
     const layers = [
+      defaults,
       new Map(Object.entries({ inventory_hostname: name, inventory_hostname_short: name.replace(/\..*/, '') })),
       ...ordered.map((group) => groups.get(group)?.variables),
-      ...ordered.map((group) => fromFiles.get(group)),
+      ...fromFiles.map((files) => files.get('all')),
+      ...fromFiles.flatMap((files) => ordered.slice(1).map((group) => files.get(group))),
       variables,
-      readVariables('host_vars', name),
+      ...readers.map((read) => read('host_vars', name)),
     ];
     return { name, groups: ordered.slice(1), getVariable: (key) => layers.findLast((one) => one?.has(key))?.get(key) };
   });

@@ -1,8 +1,9 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { SshSettings } from '../../../src/host/settings.js';
 import { splitQuoted } from './formats.js';
 import { type InventoryHost, reject } from './graph.js';
-
-const MAX_REFERENCES = 20;
+import { resolveVariable } from './jinja.js';
 
 export interface Login {
   readonly address?: string;
@@ -30,10 +31,10 @@ export function readLogin(host: InventoryHost, own: Login): Login {
   const found = {
     port: port && Number(port),
     user: ssh.user ?? read('ssh_user', 'user') ?? given.l,
-    identity: ssh.identity ?? read('ssh_private_key_file', 'private_key_file') ?? given.i,
-    config: given.F,
+    identity: ssh.identity ?? locate(host, read('ssh_private_key_file', 'private_key_file') ?? given.i),
+    config: locate(host, given.F),
     jump: given.J === 'none' ? undefined : given.J,
-    jumpIdentity: given.jumpIdentity,
+    jumpIdentity: locate(host, given.jumpIdentity),
     ...ssh,
   };
   return {
@@ -42,18 +43,10 @@ export function readLogin(host: InventoryHost, own: Login): Login {
   };
 }
 
-/** Fills in plain references such as `{{ deploy_user }}`, and evaluates no other Jinja. */
-function resolveVariable({ getVariable }: InventoryHost, name: string): string | undefined {
-  let text = getVariable(name);
-  if (text === null) reject(`its \`${name}\` is encrypted or is not text`);
-  for (let count = 0; text && /\{[{%]/.test(text); count++) {
-    const [reference = '', other = '']: readonly string[] = /\{\{\s*(\w+)\s*\}\}/.exec(text) ?? [];
-    const value = getVariable(other);
-    if (typeof value !== 'string' || count === MAX_REFERENCES)
-      reject(`its \`${name}\` needs Jinja or a vault, which Medic does not evaluate`);
-    text = text.replace(reference, () => value);
-  }
-  return text || undefined;
+/** A relative path that is not in the Ansible project is left to be resolved from medic.yaml. */
+function locate({ projectRoot }: InventoryHost, path: string | undefined): string | undefined {
+  const inProject = projectRoot && path && resolve(projectRoot, path);
+  return inProject && existsSync(inProject) ? inProject : path;
 }
 
 /** The values of `ssh` flags by their letter, and of other options by their lower-case name. */

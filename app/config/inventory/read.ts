@@ -1,20 +1,26 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { delimiter, dirname, extname, join, relative, sep } from 'node:path';
-import { decodeSavedText } from '../../../src/config/decode-text.js';
+import { existsSync, statSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { toOneLine } from '../../../src/domain/text/plain-text.js';
 import { redact } from '../../../src/domain/text/redact.js';
 import { getPrivateAnsibleFolder } from '../ansible-paths.js';
-import { addDocument, addIni, listEntries, parseAnsibleYaml } from './formats.js';
-import { flattenGraph, type Graph, type InventoryHost, reject, setVariables, type Variables } from './graph.js';
+import {
+  createVariableReader,
+  getFolder,
+  listFiles,
+  listVariableFiles,
+  MAX_BYTES,
+  VAULT_HEADER,
+  withText,
+  YAML_FILE,
+} from './files.js';
+import { addDocument, addIni, parseAnsibleYaml } from './formats.js';
+import { flattenGraph, type Graph, type InventoryHost, reject, type VariableReader } from './graph.js';
+import { findProject, type Project, parseDefaultLogin } from './project.js';
 
-const MAX_BYTES = 32 * 1024 ** 2;
-const MAX_FOLDER_DEPTH = 8;
 const ANSIBLE_TIMEOUT_MS = 60_000;
 const RETRY_AFTER_MS = 60_000;
-const YAML_FILE = /\.(ya?ml|json)$/;
 const NOT_A_SOURCE = /^\.|^(group_vars|host_vars|vars_plugins)$|(~|\.(py[co]|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
-const VAULT_HEADER = '$ANSIBLE_VAULT';
 
 export interface Inventory {
   readonly hosts: readonly InventoryHost[];
@@ -32,14 +38,15 @@ const cache = new Map<string, { version: string; expiresAtMs: number; result: In
 export function readInventory(path: string): Inventory {
   if (!existsSync(path)) reject(`The inventory ${path} does not exist.`);
   try {
-    const folder = statSync(path).isDirectory() ? path : dirname(path);
     const sources = listFiles(path, NOT_A_SOURCE);
-    const varsFiles = ['group_vars', 'host_vars'].flatMap((name) => listFiles(join(folder, name), /^\.|~$/));
-    const version = [...sources, ...varsFiles].map(getVersion).join();
+    const project = findProject(path);
+    const version = [...sources, ...listVariableFiles(getFolder(path)), ...listProjectFiles(project)]
+      .map(getVersion)
+      .join();
     let entry = cache.get(path);
     if (entry?.version !== version || entry.expiresAtMs < Date.now()) {
       try {
-        entry = { version, expiresAtMs: Infinity, result: parseFiles(folder, sources, varsFiles) ?? runAnsible(path) };
+        entry = { version, expiresAtMs: Infinity, result: loadInventory(path, sources, project) };
       } catch (error) {
         entry = { version, expiresAtMs: Date.now() + RETRY_AFTER_MS, result: error as Error };
       }
@@ -57,57 +64,67 @@ function getVersion(file: string): string {
   return `${file} ${size} ${ctimeMs}`;
 }
 
-function listFiles(path: string, ignored: RegExp, depth = 0): string[] {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (!stats?.isDirectory()) return stats?.isFile() ? [path] : [];
-  if (depth > MAX_FOLDER_DEPTH) reject(`${path} is more than ${MAX_FOLDER_DEPTH} folders deep`);
-  const names = readdirSync(path).filter((name) => !ignored.test(name));
-  return names.sort().flatMap((name) => listFiles(join(path, name), ignored, depth + 1));
+function listProjectFiles({ configFile, playbookFolders }: Project): string[] {
+  try {
+    return playbookFolders.flatMap(listVariableFiles).concat(configFile ?? []);
+  } catch {
+    // `loadInventory` warns about the folder.
+    return [];
+  }
+}
+
+const NO_VARIABLES: VariableReader = () => new Map();
+
+/** Medic only infers the project, so a file in it that cannot be read is a warning rather than an error. */
+function loadInventory(path: string, sources: readonly string[], project: Project): Inventory {
+  const folder = getFolder(path);
+  const { root, configFile } = project;
+  const [playbookFolder, ...others] = project.playbookFolders;
+  const warnings = new Set(
+    others.map((other) => `Medic reads the Ansible variables in ${playbookFolder}, and ignores those in ${other}`),
+  );
+  const parsed = parseFiles(folder, sources);
+  const graph = parsed ?? runAnsible(path);
+  const besideInventory = parsed ? createVariableReader(folder, warnings) : NO_VARIABLES;
+  const folders = new Map(Object.entries({ inventory_dir: folder, playbook_dir: playbookFolder ?? root }));
+  let hosts = flattenGraph(graph, { defaults: folders, besideInventory, besidePlaybooks: NO_VARIABLES });
+  try {
+    const login = configFile ? withText(root, configFile, parseDefaultLogin) : parseDefaultLogin('');
+    if (configFile || playbookFolder || login.size > 0) {
+      const besidePlaybooks = playbookFolder ? createVariableReader(playbookFolder, warnings) : NO_VARIABLES;
+      const inProject = flattenGraph(graph, {
+        defaults: new Map([...folders, ...login]),
+        besideInventory,
+        besidePlaybooks,
+      });
+      hosts = inProject.map((host, index) => ({ ...host, projectRoot: root, withoutProject: hosts[index] }));
+    }
+  } catch (error) {
+    warnings.add(
+      `Medic ignores the logins of the Ansible project ${root}: ${toOneLine((error as Error).message, 500)}`,
+    );
+  }
+  return { hosts, warnings: [...warnings] };
 }
 
 /** Returns `null` if only Ansible can read one of the sources. */
-function parseFiles(folder: string, sources: readonly string[], varsFiles: readonly string[]): Inventory | null {
-  function withText<T>(file: string, use: (text: string) => T): T {
-    try {
-      if (statSync(file).size > MAX_BYTES) reject(`the limit is ${MAX_BYTES / 1024 ** 2} MiB`);
-      return use(decodeSavedText(readFileSync(file)));
-    } catch (error) {
-      return reject(`${relative(folder, file)}: ${(error as Error).message}`);
-    }
-  }
-  if (sources.some((file) => withText(file, (text) => needsAnsible(file, text)))) return null;
+function parseFiles(folder: string, sources: readonly string[]): Graph | null {
+  if (sources.some((file) => withText(folder, file, (text) => needsAnsible(file, text)))) return null;
   const graph: Graph = { hosts: new Map(), groups: new Map() };
   for (const file of sources)
-    withText(file, (text) => {
+    withText(folder, file, (text) => {
       if (text.startsWith(VAULT_HEADER)) reject('Medic does not decrypt vaults');
       const isYaml = YAML_FILE.test(file) || /^(---|\{|\S*[^\s:]:(\s|$))/.test(/^ *([^\s#;].*)/m.exec(text)?.[1] ?? '');
       if (isYaml) addDocument(graph, parseAnsibleYaml(text));
       else addIni(graph, text);
     });
-  const byOwner = new Map<string, string[]>();
-  for (const file of varsFiles) {
-    const [kind, owner, inner] = relative(folder, file).split(sep);
-    const key = `${kind}/${owner}`;
-    if (!inner || YAML_FILE.test(file) || !extname(file)) byOwner.set(key, [...(byOwner.get(key) ?? []), file]);
-  }
-  const warnings = new Set<string>();
-  const hosts = flattenGraph(graph, (kind, name) => {
-    const variables: Variables = new Map();
-    const files = ['', '.yml', '.yaml', '.json'].map((suffix) => byOwner.get(`${kind}/${name}${suffix}`)).find(Boolean);
-    for (const file of files ?? [])
-      withText(file, (text) => {
-        if (text.startsWith(VAULT_HEADER)) warnings.add(`${file} is encrypted, so Medic ignores its variables`);
-        else setVariables(variables, listEntries(parseAnsibleYaml(text), 'the file'));
-      });
-    return variables;
-  });
-  return { hosts, warnings: [...warnings] };
+  return graph;
 }
 
 const needsAnsible = (file: string, text: string): boolean =>
   text.startsWith('#!') || text.startsWith('\x7fELF') || file.endsWith('.toml') || /^plugin: +[^\s#]/m.test(text);
 
-function runAnsible(path: string): Inventory {
+function runAnsible(path: string): Graph {
   const { PATH = '' } = process.env;
   const folders = [...PATH.split(delimiter).filter(Boolean), join(getPrivateAnsibleFolder(process.env), 'bin')];
   const program =
@@ -124,5 +141,5 @@ function runAnsible(path: string): Inventory {
     reject(`\`ansible-inventory --list\` failed: ${error?.message ?? redact(stderr, { known: [] }).text}`);
   const graph: Graph = { hosts: new Map(), groups: new Map() };
   addDocument(graph, parseAnsibleYaml(stdout));
-  return { hosts: flattenGraph(graph, () => new Map()), warnings: [] };
+  return graph;
 }

@@ -137,7 +137,8 @@ hosts: [{ name: c, sudo: false, ssh: { port: 23 } }]${service('hosts: { group: q
     withHome(async (folder) => {
       writeFiles(folder, { hosts: 'a', 'medic.yaml': `version: 1\n${INVENTORY}` });
       const { ownPaths } = await protectConfiguredFiles({ configFile: join(folder, 'medic.yaml'), ownPaths: [] });
-      expect(ownPaths).toEqual(['hosts', 'group_vars', 'host_vars'].map((name) => join(folder, name)));
+      const names = ['hosts', 'group_vars', 'host_vars', 'playbooks/group_vars', 'playbooks/host_vars', 'ansible.cfg'];
+      expect(ownPaths.filter((path) => path.startsWith(folder))).toEqual(names.map((name) => join(folder, name)));
     }));
 
   it('gives every host its own name', async () => {
