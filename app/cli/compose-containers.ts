@@ -42,8 +42,9 @@ export async function listComposeContainers(source: string, machine: Host): Prom
     );
   const lines = await runDocker(machine, `inspect --type container --format '${INSPECT_FORMAT}' ${ids.join(' ')}`);
   const inspected = lines.flatMap((line) => Inspected.safeParse(parseJsonOrUndefined(line)).data ?? []);
+  const listening = await readListeningPorts(machine, inspected);
   return inspected
-    .map((one) => describeContainer(one, inspected))
+    .map((one) => describeContainer(one, inspected, listening.get(one.id) ?? []))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
 }
 
@@ -80,7 +81,7 @@ async function runDocker(machine: Host, args: string): Promise<readonly string[]
 
 /** The container fields to inspect. The full output would include the environment, which may contain secrets. */
 const INSPECT_FORMAT =
-  '{"id":{{json .Id}},"name":{{json .Name}},"labels":{{json .Config.Labels}},"image":{{json .Config.Image}},"path":{{json .Path}},"args":{{json .Args}},"ports":{{json .NetworkSettings.Ports}},"status":{{json .State.Status}},"exitCode":{{json .State.ExitCode}},"restart":{{json .HostConfig.RestartPolicy.Name}},"network":{{json .HostConfig.NetworkMode}}}';
+  '{"id":{{json .Id}},"name":{{json .Name}},"labels":{{json .Config.Labels}},"image":{{json .Config.Image}},"path":{{json .Path}},"args":{{json .Args}},"ports":{{json .NetworkSettings.Ports}},"status":{{json .State.Status}},"pid":{{json .State.Pid}},"exitCode":{{json .State.ExitCode}},"restart":{{json .HostConfig.RestartPolicy.Name}},"network":{{json .HostConfig.NetworkMode}}}';
 
 const Inspected = z.object({
   id: z.string(),
@@ -89,14 +90,39 @@ const Inspected = z.object({
   image: z.string(),
   path: z.string(),
   args: z.array(z.string()).nullable(),
-  ports: z.record(z.string(), z.unknown()).nullable(),
+  ports: z.record(z.string(), z.array(z.unknown()).nullable()).nullable(),
   status: z.string(),
+  pid: z.int().default(0),
   exitCode: z.number(),
   restart: z.string(),
   network: z.string(),
 });
 
 type Inspected = z.infer<typeof Inspected>;
+
+/** 127.0.0.0/8, its IPv6 mapping, and ::1, as /proc/net/tcp writes them on a little-endian machine. */
+const LOOPBACK = /^((0{16}FFFF0000)?.{6}7F|0{24}01000000)$/;
+
+/** Returns the ports that accept connections from outside each container. This needs no root and no program in the image. */
+async function readListeningPorts(machine: Host, containers: readonly Inspected[]): Promise<Map<string, number[]>> {
+  const commands = containers.map(
+    // If the engine runs in a virtual machine, the same PID is another process here.
+    ({ id, pid }) =>
+      `grep -qsF ${quote(id)} /proc/${pid}/cgroup && grep -s ':0000 0A ' /proc/${pid}/net/tcp /proc/${pid}/net/tcp6`,
+  );
+  const { output } = await runAndCollect(machine, {
+    command: commands.join('\n'),
+    timeoutMs: TIMEOUT_MS,
+    maxBytes: MAX_BYTES,
+  });
+  const sockets = [...output.matchAll(/^\/proc\/(\d+)\/\S+?: *\d+: (\w+):(\w+)/gm)].flatMap(
+    ([, pid, address = '', port = '']) =>
+      LOOPBACK.test(address) ? [] : { pid: Number(pid), port: Number.parseInt(port, 16) },
+  );
+  return new Map(
+    containers.map(({ id, pid }) => [id, sockets.filter((one) => one.pid === pid).map(({ port }) => port)]),
+  );
+}
 
 function listNeeded({ labels, network }: Inspected, all: readonly Inspected[]): readonly string[] {
   // Each entry is `SERVICE:CONDITION:RESTART`.
@@ -108,7 +134,11 @@ function listNeeded({ labels, network }: Inspected, all: readonly Inspected[]): 
   });
 }
 
-function describeContainer(found: Inspected, all: readonly Inspected[]): ComposeContainer {
+function describeContainer(
+  found: Inspected,
+  all: readonly Inspected[],
+  listening: readonly number[],
+): ComposeContainer {
   const { name, labels, image, path, args, ports, status, exitCode, restart, network } = found;
   const tcpPorts = Object.keys(ports ?? {}).flatMap((port) => (port.endsWith('/tcp') ? Number.parseInt(port, 10) : []));
   return {
@@ -118,6 +148,8 @@ function describeContainer(found: Inspected, all: readonly Inspected[]): Compose
     image,
     command: [path, ...(args ?? [])].join(' '),
     ports: tcpPorts.sort((a, b) => a - b),
+    publishedPorts: tcpPorts.filter((port) => ports?.[`${port}/tcp`]?.length),
+    listeningPorts: tcpPorts.filter((port) => listening.includes(port)),
     isFinished: status === 'exited' && exitCode === 0 && !/always|unless-stopped/.test(restart),
     hasOwnNetwork: !/^(host$|none$|container:)/.test(network),
     needs: listNeeded(found, all),

@@ -1,5 +1,6 @@
 import { Document, isCollection, isPair, isScalar, stringify, visit } from 'yaml';
 import type { SubjectDraft } from '../subject/onboarding.js';
+import { NAME } from './name.js';
 
 export interface DraftedSubject {
   readonly name: string;
@@ -87,13 +88,26 @@ function formatHostLines({ hosts }: SubjectDraft, isExplained: boolean): string[
 
 const MAX_NAME_LENGTH = 32;
 
+const splitWords = (text: string): string[] => text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+
 /** For example, `Prod_East.v2` becomes `prod-east-v2`. */
 export function toShortName(word: string, prefix: string): string {
-  const plain = word
-    .toLowerCase()
-    .replaceAll(/[^a-z0-9]+/g, '-')
-    .replaceAll(/^-+|-+$/g, '');
+  const plain = splitWords(word).join('-');
   return (/^[a-z]/.test(plain) ? plain : `${prefix}-${plain}`).slice(0, MAX_NAME_LENGTH).replace(/-$/, '');
+}
+
+/**
+ * Makes a valid name like `PROJECT-SERVICE`. If that is too long, it drops the project's words from the end, and then
+ * abbreviates the service's from the start, because similar services tend to differ in their last words.
+ */
+export function toReadableName(service: string, project = ''): string {
+  const words = splitWords(service);
+  const prefix = splitWords(project);
+  const getName = () => [...prefix, ...words].join('-').replace(/^(?=\d)/, 'c-');
+  while (prefix.length > 0 && !NAME.test(getName())) prefix.pop();
+  for (const [index, word] of words.slice(0, -1).entries()) if (!NAME.test(getName())) words[index] = word.slice(0, 5);
+  while (words.length > 2 && !NAME.test(getName())) words.splice(1, 1);
+  return NAME.test(getName()) ? getName() : toShortName(getName(), 'c');
 }
 
 /** Returns a function that hands out each name once, adding a number to one that is taken. */

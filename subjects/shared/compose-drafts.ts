@@ -1,4 +1,4 @@
-import { type DraftedSubject, formatSettings, toShortName } from '../../src/config/render-config.js';
+import { createNamer, type DraftedSubject, formatSettings, toReadableName } from '../../src/config/render-config.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { HostDraft } from '../../src/subject/onboarding.js';
 
@@ -11,6 +11,10 @@ export interface ComposeContainer {
   readonly command: string;
   /** The TCP ports that the image or the Compose file exposes, in ascending order. */
   readonly ports: readonly number[];
+  /** Those of `ports` that the Compose file publishes on the machine. */
+  readonly publishedPorts: readonly number[];
+  /** Those of `ports` on which a process was seen to listen. */
+  readonly listeningPorts: readonly number[];
   /** True if the container ran a one-off job, such as a migration, that has completed. */
   readonly isFinished: boolean;
   /** False if the container shares the network of its host or of another container, or has no network. */
@@ -68,10 +72,10 @@ export function draftFromCompose(containers: readonly ComposeContainer[], option
     ...(withRole('redis', 'sentinel').length > 0 ? [draftRedis(withRole('redis', 'sentinel'))] : []),
     ...services.map((service) => draftService(withRole('other').filter((node) => node.service === service))),
   ];
-  const names = drafts.map(({ suffix }) => toShortName(`${options.name}-${suffix}`, 'c'));
+  const claimName = createNamer([]);
   return {
-    subjects: drafts.map(({ type, lines, summary, members }, index) => ({
-      name: drafts.length === 1 ? options.name : makeUnique(names, index),
+    subjects: drafts.map(({ type, suffix, lines, summary, members }) => ({
+      name: drafts.length === 1 ? options.name : claimName(toReadableName(suffix, options.name)),
       type,
       containers: members.map(({ name }) => name),
       needs: members.flatMap(({ needs }) => needs),
@@ -103,15 +107,9 @@ function explainSkip({ role, isFinished, hasOwnNetwork }: ComposeNode): string |
     : 'the container has no network of its own, so list it under `services` in the `hosts` entry for its machine';
 }
 
-/** Adds a numeric suffix to a name that duplicates an earlier one, which can happen after names are truncated. */
-function makeUnique(names: readonly string[], index: number): string {
-  const name = names[index] ?? '';
-  return names.indexOf(name) === index ? name : `${name.slice(0, -4)}-${index + 1}`;
-}
-
 function listHosts(members: readonly ComposeNode[]): readonly HostDraft[] {
-  const names = members.map(({ host }) => host.name);
-  return members.map(({ host }, index) => ({ ...host, name: makeUnique(names, index) }));
+  const claimName = createNamer([]);
+  return members.map(({ host }) => ({ ...host, name: claimName(host.name) }));
 }
 
 function describeNode(
@@ -129,7 +127,7 @@ function describeNode(
   const hasPeers = role === 'redis' ? all.filter(isRedis).length > 1 : role !== 'other';
   const address = advertised ?? (hasPeers && !isScaled ? service : name);
   const shortName = isScaled && name.startsWith(project) ? name.slice(project.length) : service;
-  const host = { name: toShortName(shortName, 'c'), address, transport: 'local', container: name } as const;
+  const host = { name: toReadableName(shortName), address, transport: 'local', container: name } as const;
   return {
     ...container,
     role: container.hasOwnNetwork || hasPeers ? role : 'other',
@@ -206,18 +204,28 @@ const draftRedis = (members: readonly ComposeNode[]): Draft => ({
   ],
 });
 
+/**
+ * Workers often share a server's image, and so expose a port that they never open. Monitoring it would open a ticket, so
+ * the line is commented out unless exactly one port is in use.
+ */
+function draftPort(members: readonly ComposeNode[]): string[] {
+  const list = (kind: 'ports' | 'publishedPorts' | 'listeningPorts') => [
+    ...new Set(members.flatMap((member) => member[kind])),
+  ];
+  const inUse = [list('listeningPorts'), list('publishedPorts')].find((ports) => ports.length > 0);
+  const [port, ...others] = inUse ?? list('ports');
+  if (port === undefined) return [];
+  if (others.length > 0) return [`# port: ${port}   # or ${others.slice(0, 8).join(', ')}`];
+  return [inUse ? `port: ${port}` : `# port: ${port}   # exposed, but Medic saw nothing listening on it`];
+}
+
 function draftService(members: readonly ComposeNode[]): Draft {
-  const [port, ...others] = members[0]?.ports ?? [];
-  // If there are several ports, comment the line out so that the user chooses one. An image may expose ports that this
-  // deployment does not use, and monitoring a closed port would open a ticket.
-  const portLine = others.length === 0 ? `port: ${port}` : `# port: ${port}   # or ${others.slice(0, 8).join(', ')}`;
-  const portLines = port === undefined ? [] : [portLine];
   const nodes = listHosts(members).map(({ name, container }) => ({ name, host: MACHINE.name, container }));
   return {
     type: 'service',
     suffix: members[0]?.service ?? '',
     members,
     summary: countRole(members, 'other', 'node'),
-    lines: canEnter(members) ? portLines : formatSettings({ nodes }),
+    lines: canEnter(members) ? draftPort(members) : formatSettings({ nodes }),
   };
 }

@@ -8,7 +8,7 @@ import { type ComposeContainer, draftFromCompose } from '../../../subjects/share
 
 const container = (service: string, command: string, more: Partial<ComposeContainer> = {}): ComposeContainer => ({
   ...{ name: `shop-${service}-1`, project: 'shop', service, image: 'shop/app:1', command },
-  ...{ ports: [], isFinished: false, hasOwnNetwork: true, needs: [], ...more },
+  ...{ ports: [], publishedPorts: [], listeningPorts: [], isFinished: false, hasOwnNetwork: true, needs: [], ...more },
 });
 
 function draft(containers: readonly ComposeContainer[], sudo = false) {
@@ -63,7 +63,7 @@ describe('the draft medic.yaml for a Compose project', () => {
     const { subjects, text } = draft([
       container('cache', 'docker-entrypoint.sh --port 7000 --requirepass hunter2', { image: 'redis:7' }),
       container('watch', 'redis-server /s.conf --sentinel'),
-      container('web', 'nginx', { ports: [80] }),
+      container('web', 'nginx', { ports: [80], listeningPorts: [80] }),
       container('web', 'nginx', { ports: [80], name: 'shop-web-2' }),
       container('queue', 'rabbitmq-server', { ports: [4369, 5672] }),
     ]);
@@ -118,6 +118,17 @@ describe('the draft medic.yaml for a Compose project', () => {
     expect(subjects.slice(2).map(({ dependsOn }) => dependsOn)).toEqual([['shop-web-2'], ['shop-db']]);
   });
 
+  it.each([
+    ['web', 'tracker-self-hosted-web'],
+    ['stream_consumer_replays', 'tracker-self-stream-consumer-replays'],
+    ['stream-subscription-consumer-events', 'stream-subscription-consumer-events'],
+    ['query-subscription-consumer-generic-metrics-gauges', 'query-subsc-consu-generic-metrics-gauges'],
+  ])('keeps the service %s recognisable in a long name', (service, name) => {
+    const containers = [container(service, 'app'), container('db', 'app')];
+    const text = renderMedicConfig(draftFromCompose(containers, { name: 'tracker-self-hosted', sudo: false }));
+    expect(parseMedicConfig({ path: '/etc/medic.yaml', text }).subjects[0]?.name).toBe(name);
+  });
+
   it('keeps long names unique', () => {
     const names = ['a', 'b'].map((end) => `${'long'.repeat(10)}-${end}`);
     expect(draft(names.map((name) => container(name, 'app'))).subjects).toHaveLength(2);
@@ -131,6 +142,27 @@ describe('listing the containers of a Compose project', () => {
       sink?.(Buffer.from(output));
       return { ...EMPTY_OUTCOME, exitCode, head: output, bytes: output.length };
     },
+  });
+
+  it.each([
+    ['only exposed', { '80/tcp': null }, [], undefined],
+    ['published', { '80/tcp': [{ HostPort: '8080' }], '443/tcp': null }, [], 80],
+    ['open', { '80/tcp': null, '443/tcp': null }, ['00000000:01BB', `${'0'.repeat(32)}:01BB`], 443],
+    ['open only on loopback', { '80/tcp': null }, ['0100007F:0050', `${'0'.repeat(24)}01000000:0050`], undefined],
+    ['one of two that are open', { '80/tcp': null, '443/tcp': null }, ['00000000:0050', '00000000:01BB'], undefined],
+  ])('decides whether to monitor a port that is %s', async (_what, ports, sockets, expected) => {
+    const inspected = {
+      ...{ id: 'ab12', name: '/shop-web-1', labels: {}, image: 'app', path: 'app', args: null, ports },
+      ...{ status: 'running', pid: 7, exitCode: 0, restart: 'no', network: 'shop_default' },
+    };
+    const replies = [
+      'ab12\tshop\t/srv/compose.yaml',
+      JSON.stringify(inspected),
+      sockets.map((socket) => `/proc/7/net/tcp:   0: ${socket} 00000000:0000 0A`).join('\n'),
+    ];
+    const machine: Host = { name: 'here', run: (request) => engine(0, replies.shift() ?? '').run(request) };
+    const { text } = draft(await listComposeContainers('shop', machine));
+    expect(/^ +port: (\d+)/m.exec(text)?.[1]).toBe(expected?.toString());
   });
 
   it.each([
