@@ -50,12 +50,15 @@ export function validateWithCoercion<T>(
 
 type Issue = z.core.$ZodIssue;
 
-/** A union reports one issue for all its branches, but a fixed word is known only to its own branch. */
+/** A union reports one issue for all its branches, but a fixed word or a type is known only to its own branch. */
 function withUnionBranches(issue: Issue): Issue[] {
   if (issue.code !== 'invalid_union') return [issue];
   const inner = issue.errors.flat().map((one) => ({ ...one, path: [...issue.path, ...one.path] }));
-  return [...inner.flatMap(withUnionBranches).filter((one) => matchWord(one) !== null), issue];
+  return [...inner.flatMap(withUnionBranches).filter((one) => matchWord(one) !== null || isQuoted(one)), issue];
 }
+
+const isQuoted = (issue: Issue): boolean =>
+  typeof issue.input === 'string' && coerceFromString(issue.input.trim(), getExpectedTypes(issue)) !== null;
 
 /** Returns the fixed words that a setting accepts, and the text that the user typed instead. */
 function getWordChoice(issue: Issue): { readonly typed: string; readonly words: readonly string[] } | null {

@@ -1,15 +1,15 @@
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
-import { isBaseUrl } from './address.js';
+import { baseUrlSchema } from './address.js';
 import { SecretSource } from './secret-source.js';
 
 /** `user` is needed for Confluence Cloud, but not with a Data Center token. */
 const Confluence = z
   .strictObject({
-    url: z
-      .string()
-      .refine(isBaseUrl, { error: 'must be a URL like `https://team.atlassian.net/wiki`' })
-      .describe('The address of the wiki.'),
+    url: baseUrlSchema(
+      'must be a URL like `https://team.atlassian.net/wiki`',
+      'set `user` and `token` instead',
+    ).describe('The address of the wiki.'),
     space: z.string().min(1).describe('The key of the space to publish in.'),
     runbookSpaces: z
       .array(z.string().min(1))

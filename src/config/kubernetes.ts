@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isBaseUrl } from './address.js';
+import { baseUrlSchema } from './address.js';
 import { ProxySetting } from './proxy.js';
 import { addIssue } from './schema-issues.js';
 import { SecretSource } from './secret-source.js';
@@ -18,17 +18,13 @@ const ACCESS_FIELDS = {
     .describe('a kubeconfig')
     .optional()
     .describe("A kubeconfig `file` and its `context`. Without this or `url`, Medic uses its pod's service account."),
-  url: z
-    .string()
-    .refine(isBaseUrl, { error: 'must be a URL like `https://10.0.1.2:6443`' })
+  url: baseUrlSchema('must be a URL like `https://10.0.1.2:6443`', 'set `token` or `kubeconfig` instead')
     .optional()
     .describe('The API server.'),
   token: SecretSource.optional().describe('A bearer token for `url`.'),
   tls: tlsSettingsSchema('a Kubernetes').optional(),
   proxy: ProxySetting.optional().describe('An HTTP proxy.'),
-  see: z
-    .string()
-    .refine(isBaseUrl, { error: 'must be a URL like `https://dashboard.example.com`' })
+  see: baseUrlSchema('must be a URL like `https://dashboard.example.com`')
     .optional()
     .describe('A dashboard that tickets link to.'),
 };

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isBaseUrl, isSecureUrl } from './address.js';
+import { baseUrlSchema, isSecureUrl } from './address.js';
 import { checkUniqueNames, shortNameSchema } from './name.js';
 import { SecretSource } from './secret-source.js';
 
@@ -17,15 +17,11 @@ const McpServer = z
       .record(z.string().regex(/^\w+$/), SecretSource)
       .default({})
       .describe("Variables for that command. Of Medic's own, it gets only basic ones such as `PATH`."),
-    url: z
-      .string()
-      .refine(isBaseUrl, { error: 'must be a URL like `https://mcp.example.com/mcp`' })
+    url: baseUrlSchema('must be a URL like `https://mcp.example.com/mcp`', 'set `token` instead')
       .optional()
       .describe('A server that is already running, over streamable HTTP.'),
     token: SecretSource.optional().describe('A bearer token for `url`.'),
-    see: z
-      .string()
-      .refine(isBaseUrl, { error: 'must be a URL like `https://grafana.example.com`' })
+    see: baseUrlSchema('must be a URL like `https://grafana.example.com`')
       .optional()
       .describe('The address that tickets link to.'),
     reads: z

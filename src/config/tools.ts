@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isBaseUrl, isSecureUrl } from './address.js';
+import { baseUrlSchema, isSecureUrl } from './address.js';
 import { Kubernetes } from './kubernetes.js';
 import { McpServers } from './mcp-server.js';
 import { ProxySetting } from './proxy.js';
@@ -8,11 +8,13 @@ import { SecretSource } from './secret-source.js';
 import { tlsSettingsSchema } from './tls-settings.js';
 
 const ADDRESS_ERROR = 'must be a URL like `http://10.0.1.9:9090`';
-const Address = z.string().refine(isBaseUrl, { error: ADDRESS_ERROR });
+const CREDENTIALS_ADVICE = 'set `user: NAME` and `password: { env: VARIABLE }` beside it';
 
 const buildWebToolFields = (what: string) => ({
-  url: Address.describe('The address that Medic queries, with any path prefix.'),
-  see: Address.optional().describe('The address that tickets link to. The default is `url`.'),
+  url: baseUrlSchema(ADDRESS_ERROR, CREDENTIALS_ADVICE).describe(
+    'The address that Medic queries, with any path prefix.',
+  ),
+  see: baseUrlSchema(ADDRESS_ERROR).optional().describe('The address that tickets link to. The default is `url`.'),
   token: SecretSource.optional().describe('A bearer token. Secrets are sent only over HTTPS or to loopback.'),
   user: z.string().min(1).optional().describe('The user name that goes with `password`.'),
   password: SecretSource.optional(),

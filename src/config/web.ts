@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
-import { isBaseUrl, isSecureUrl } from './address.js';
+import { baseUrlSchema, isBaseUrl, isSecureUrl } from './address.js';
 import { crossCheck } from './cross-check.js';
 import { Listen } from './intake.js';
 import { checkUniqueNames, shortNameSchema } from './name.js';
@@ -83,9 +83,7 @@ const WebSection = z.strictObject({
     .array(z.string().refine(isAddressRange, { error: 'must be an address or a range like `10.0.0.0/24`' }))
     .default([])
     .describe('Addresses or ranges whose `X-Forwarded-For` is trusted, for rate limits only.'),
-  temporalUi: z
-    .string()
-    .refine(isBaseUrl, { error: 'must be an http:// or https:// URL' })
+  temporalUi: baseUrlSchema('must be an http:// or https:// URL')
     .optional()
     .describe('The Temporal UI that tickets link to. The default is the one that Medic started.'),
   tokens: z

@@ -5,6 +5,7 @@ import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { isSecretName } from '../evidence/own-secrets.js';
 import { findClosestMatch } from '../util/closest.js';
+import { hideUrlCredentials } from './address.js';
 import { validateWithCoercion } from './coerce.js';
 import type { ConfigIssue } from './config-issue.js';
 import { buildConfigError } from './config-issue.js';
@@ -127,5 +128,5 @@ function describeReceived({ input, path, code }: z.core.$ZodIssue): string {
     if (code !== 'invalid_type') return '';
     return `, not ${Array.isArray(input) ? 'a list' : 'a mapping'}`;
   }
-  return input === null ? ', but is empty' : `, not \`${toOneLine(String(input), 60)}\``;
+  return input === null ? ', but is empty' : `, not \`${toOneLine(hideUrlCredentials(String(input)), 60)}\``;
 }

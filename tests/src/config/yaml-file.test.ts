@@ -248,3 +248,13 @@ describe('a YAML file', () => {
     );
   });
 });
+
+it.each([
+  ['"1"', 1],
+  ["' 0 '", 0],
+  ['"false"', false],
+  ['Majority', 'majority'],
+])('reads %s in a setting that has several types', (written, value) => {
+  const schema = z.object({ value: z.union([z.int(), z.boolean(), z.literal('majority')]) });
+  expect(parseYaml({ path: 'a.yaml', text: `value: ${written}` }, schema)).toEqual({ value });
+});
