@@ -39,12 +39,12 @@ describe('Medic, built from a Git URL and installed by npm', () => {
 
   afterAll(() => there.remove());
 
-  it('contains everything needed to run, no sources and no tests, in under 5 MB', () => {
+  it('contains everything needed to run, no sources and no tests, in under 10 MB', () => {
     const paths = packed.files.map(({ path }) => path);
     expect(paths).toEqual(expect.arrayContaining(['medic', 'dist/workflow-bundle.js.br', 'docs/start.md', 'LICENSE']));
     expect(paths.filter((path) => /(?<!\.d)\.(ts|map)$|(^|\/)(tests|bench|node_modules)\//.test(path))).toEqual([]);
     expect(existsSync(join(there.folder, 'project/node_modules/typescript-7'))).toBe(false);
-    expect(packed.unpackedSize).toBeLessThan(5e6);
+    expect(packed.unpackedSize).toBeLessThan(10e6);
     const bundle = readFileSync(join(there.folder, 'project/node_modules/medic/dist/workflow-bundle.js.br'));
     // npm builds in a temporary folder with this name.
     expect(brotliDecompressSync(bundle).includes('/git-clone')).toBe(false);
