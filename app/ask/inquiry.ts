@@ -171,10 +171,10 @@ function createInquiry(
 async function loadSettings({ home, configFile, config }: InquiryOptions): Promise<WorkerSettings> {
   const running = !config && (await readRunningSettings(home));
   if (running) return running;
-  const { subjects, hosts, tools, environment, claude } = config ?? (await loadMedicConfig(configFile));
+  const { subjects, hosts, tools, environment, severities, claude } = config ?? (await loadMedicConfig(configFile));
   if (watchesEstate({ subjects, hosts, tools }))
     return buildWorkerSettings(
-      { profile: 'real', reasoner: { kind: 'rules' }, claude, configFile, hosts, tools, environment },
+      { profile: 'real', reasoner: { kind: 'rules' }, claude, configFile, hosts, tools, environment, severities },
       {
         home: resolve(home),
         stage: resolve(home),

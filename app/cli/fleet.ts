@@ -32,6 +32,7 @@ export interface FleetUpOptions
     | 'tools'
     | 'environment'
     | 'pollsAlerts'
+    | 'severities'
     | 'intake'
   > {
   readonly temporalPort?: number;

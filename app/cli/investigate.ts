@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import pTimeout from 'p-timeout';
+import { describeUnknownSeverities } from '../../src/domain/dispatch/alert-severity.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { type Inquiry, withInquiry } from '../ask/inquiry.js';
@@ -105,6 +106,11 @@ async function findIncidents(selector: Selector, isWatched: boolean, { inquiry, 
     screen.err(`reading the alerts at ${tool.url}${kind === 'prometheus' ? ' (no Alertmanager, so no silences)' : ''}`);
   const found = await survey(inquiry, sources, selector);
   for (const why of found.unreadable) screen.err(`warning: ${why}`);
+  const unrated = describeUnknownSeverities(
+    found.incidents.flatMap(({ alerts }) => alerts),
+    inquiry.settings.severities,
+  );
+  if (unrated) screen.err(`warning: ${unrated}`);
   // An open ticket has not been asked the person's question.
   if (!isWatched || found.question) return found;
   return { ...found, incidents: await markOpenTickets(found.incidents, session.repository) };

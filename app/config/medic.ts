@@ -10,7 +10,7 @@ import { Deploys } from '../../src/config/deploys.js';
 import { Duration } from '../../src/config/duration.js';
 import { type ResolvedConfig, resolveFilePaths } from '../../src/config/file-paths.js';
 import { checkDependencies, Repairs } from '../../src/config/fleet.js';
-import { Intake, type IntakeConfig } from '../../src/config/intake.js';
+import { Intake, type IntakeConfig, Severities } from '../../src/config/intake.js';
 import { guardInvalid, unlessInvalid } from '../../src/config/invalid-values.js';
 import { type KnowledgeConfig, KnowledgeConfigSchema } from '../../src/config/knowledge.js';
 import { listMeasurableDeploys } from '../../src/config/measured-deploys.js';
@@ -24,6 +24,7 @@ import { DEFAULT_WEB_CONFIG, Web, type WebConfig } from '../../src/config/web.js
 import { readConfigText, validateYaml } from '../../src/config/yaml-file.js';
 import { parseYamlSource, type YamlText } from '../../src/config/yaml-source.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
+import type { SeverityWords } from '../../src/domain/dispatch/alert-severity.js';
 import type { FleetLimits } from '../../src/domain/fleet/state.js';
 import { NOTIFICATION_KINDS, type NotificationKind } from '../../src/domain/ticket/notification.js';
 import type { KnownHost } from '../../src/host/settings.js';
@@ -48,9 +49,13 @@ const HeartbeatInterval = Duration.refine((ms) => ms >= 3_000 && ms <= 600_000, 
 const Alerts = z.strictObject({
   poll: z
     .boolean()
+    .optional()
     .describe(
       'Investigates every alert in `tools.alertmanager`, or else in `tools.prometheus`. The default is `true` if there are no `subjects`.',
     ),
+  severities: Severities.optional().describe(
+    'Maps your own values of the `severity` label, such as `{ red: critical }`. An `info` alert opens no ticket.',
+  ),
 });
 
 const RetentionPeriod = Duration.refine((ms) => ms >= 86_400_000, { error: 'must be at least `1d`' });
@@ -124,6 +129,7 @@ export interface MedicConfig {
   /** Settings of the HTTP endpoint that receives alerts. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
   readonly pollsAlerts?: boolean;
+  readonly severities?: SeverityWords;
   /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of services. */
   readonly heartbeatIntervalMs?: number;
   /** How long each kind of data is kept. If omitted, nothing is deleted. */
@@ -182,6 +188,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     ...((value.alerts?.poll ?? (subjects.length === 0 && (tools?.alertmanager ?? tools?.prometheus))) && {
       pollsAlerts: true,
     }),
+    severities: value.alerts?.severities,
     ...(intake ? { intake } : {}),
     ...(value.heartbeatInterval && { heartbeatIntervalMs: value.heartbeatInterval }),
     ...(value.retention && { retention: value.retention }),

@@ -31,6 +31,7 @@ export interface InstanceOptions {
   readonly tools?: WorkerSettings['tools'];
   readonly environment?: string;
   readonly pollsAlerts?: boolean;
+  readonly severities?: WorkerSettings['severities'];
   /** Configuration of the HTTP endpoint that receives alerts. If omitted, no alerts are received. */
   readonly intake?: IntakeConfig;
   /** Configuration of the web page. If omitted, there is no page. */

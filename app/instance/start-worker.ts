@@ -58,6 +58,7 @@ export function buildWorkerSettings(
     | 'tools'
     | 'environment'
     | 'pollsAlerts'
+    | 'severities'
     | 'intake'
     | 'waits'
     | 'knowledgeDir'
@@ -84,6 +85,7 @@ export function buildWorkerSettings(
     tools: options.tools,
     environment: options.environment,
     pollsAlerts: options.pollsAlerts,
+    severities: options.severities,
     profile: options.profile,
     reasoner: options.reasoner,
     claude: options.claude,

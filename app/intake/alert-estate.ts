@@ -21,5 +21,11 @@ export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new
     ),
     placement: placeHost(host),
   }));
-  return { services, findHost: indexHosts(hosts), placeWorkload, catchAll: placeOther().subject };
+  return {
+    services,
+    findHost: indexHosts(hosts),
+    placeWorkload,
+    catchAll: placeOther().subject,
+    severities: estate.severities,
+  };
 }

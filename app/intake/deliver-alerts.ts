@@ -1,4 +1,5 @@
-import { type Alert, type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
+import { type Alert, type AlertReport, groupAlertsBySubject, rateAlert } from '../../src/domain/dispatch/alert.js';
+import { describeUnknownSeverities } from '../../src/domain/dispatch/alert-severity.js';
 import type { AlertEstate } from '../../src/domain/dispatch/resolve-alert.js';
 import type { AlertExpiry } from './alert-expiry.js';
 import type { IntakeMessage } from './intake-message.js';
@@ -27,7 +28,10 @@ export async function receiveAlerts(alerts: readonly Alert[], receivers: AlertRe
     });
   // An alert can expire only while it is recorded as firing. So record firing alerts before delivery, and remove
   // resolved ones only after delivery. If this fails partway, no alert is left firing forever in a ticket.
-  const records = await record(alerts.filter(({ status }) => status === 'firing'));
+  const firing = alerts.filter(({ status }) => status === 'firing');
+  const records = await record(firing.map((alert) => rateAlert(alert, receivers.estate)));
+  const warning = describeUnknownSeverities(firing, receivers.estate.severities);
+  if (warning) receivers.log(warning, {});
   const summary = await deliverAlerts(
     alerts.map((alert) => ({ ...alert, tracked: records?.get(alert.key)?.tracked })),
     receivers,

@@ -11,6 +11,7 @@ import {
   type AlertReport,
   getReasonToIgnore,
   groupAlertsBySubject,
+  rateAlert,
 } from '../../src/domain/dispatch/alert.js';
 import type { AlertListing } from '../../src/domain/dispatch/alert-expiry.js';
 import type { AlertUpdate } from '../../src/domain/dispatch/alert-tracker.js';
@@ -94,7 +95,10 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Pick<Liste
   const sweep = (listing?: AlertListing) => expiry.sweep((alerts) => deliverAlerts(alerts, receivers), listing);
   // Another agent would run again at each repeat, so its alerts are left to webhooks.
   const receive = async (alerts: readonly Alert[]) =>
-    receiveAlerts(await receivers.filterServiceAlerts(alerts.filter((one) => !getReasonToIgnore(one))), receivers);
+    receiveAlerts(
+      await receivers.filterServiceAlerts(alerts.filter((one) => !getReasonToIgnore(rateAlert(one, receivers.estate)))),
+      receivers,
+    );
   const poll = createAlertPoller({ list, receive, sweep, setProblem: polling.setProblem, known, now });
   const stopped = new AbortController();
   const warn = (error: unknown) =>

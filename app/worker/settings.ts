@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { ClaudeSection } from '../../src/config/claude.js';
-import { IntakeConfigSchema } from '../../src/config/intake.js';
+import { IntakeConfigSchema, Severities } from '../../src/config/intake.js';
 import { Tools } from '../../src/config/tools.js';
 import { WebSettingsSchema } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -35,6 +35,7 @@ const buildSettingsSchema = () =>
     /** The top-level `tools` and `environment`, for alerts that belong to no service. */
     tools: Tools.optional(),
     environment: z.string().optional(),
+    severities: Severities.optional(),
     pollsAlerts: z.boolean().optional(),
     /** `null` disables intake. Read at startup, so that a later error in medic.yaml does not stop a worker. */
     intake: IntakeConfigSchema.nullable(),

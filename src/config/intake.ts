@@ -45,3 +45,5 @@ export const IntakeConfigSchema = z.strictObject({
 });
 
 export type IntakeConfig = z.infer<typeof IntakeConfigSchema>;
+
+export const Severities = z.record(z.string(), z.enum(['critical', 'high', 'medium', 'info']));

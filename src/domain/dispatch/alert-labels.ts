@@ -1,4 +1,4 @@
-type Labels = Readonly<Record<string, string>>;
+export type Labels = Readonly<Record<string, string>>;
 
 /** Without a `name`, the alert is about the whole namespace. */
 export interface Workload {

@@ -1,6 +1,7 @@
 import { type Instant, isImplicitSubject } from '../ids.js';
 import { ALERT_PREFIX, type AlertOrigin, type Severity, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { getAlertName } from './alert-labels.js';
+import { readSeverity } from './alert-severity.js';
 import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
 import { placeAlert, placeAlerts, type TrackedAlert } from './place-alerts.js';
 import type { AlertEstate } from './resolve-alert.js';
@@ -16,6 +17,8 @@ export interface Alert {
   readonly details?: string;
   readonly origin?: AlertOrigin;
   readonly since: Instant;
+  /** Set by `rateAlert`. Until then, only the usual words are understood. */
+  readonly severity?: Severity;
   /** Set if the status is `resolved` only because the sender has not repeated the alert for too long. */
   readonly expired?: true;
   readonly tracked?: TrackedAlert;
@@ -39,20 +42,15 @@ export interface GroupedAlerts {
 
 /** These always fire, to show that alerting works. */
 const HEARTBEAT = /^(Watchdog|InfoInhibitor)$|Dead_?Man'?s?_?S(w|n)itch/i;
-/** Maps values of the `severity` and `level` labels. Unlisted values are `medium`. */
-const SEVERITIES: Readonly<Record<string, Severity>> = {
-  emergency: 'critical',
-  critical: 'critical',
-  page: 'critical',
-  error: 'high',
-  high: 'high',
-  major: 'high',
-  info: 'info',
-  none: 'info',
-  debug: 'info',
-};
 
-export function groupAlertsBySubject(alerts: readonly Alert[], estate: AlertEstate): GroupedAlerts {
+/** Gives an alert the severity that its labels have for this team. */
+export const rateAlert = (alert: Alert, { severities }: AlertEstate): Alert => ({
+  ...alert,
+  severity: readSeverity(alert.labels, severities),
+});
+
+export function groupAlertsBySubject(given: readonly Alert[], estate: AlertEstate): GroupedAlerts {
+  const alerts = given.map((alert) => rateAlert(alert, estate));
   const ignored: { alert: string; why: string }[] = [];
   const places = placeAlerts(
     alerts.filter((one) => !one.tracked && !getReasonToIgnore(one)),
@@ -79,8 +77,7 @@ export function groupAlertsBySubject(alerts: readonly Alert[], estate: AlertEsta
   return { reports, ignored };
 }
 
-const getAlertSeverity = ({ labels: { severity, level } }: Alert): Severity =>
-  SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
+const getAlertSeverity = ({ severity, labels }: Alert): Severity => severity ?? readSeverity(labels);
 
 export function getReasonToIgnore(alert: Alert): string | null {
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;

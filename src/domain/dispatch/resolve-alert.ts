@@ -1,5 +1,6 @@
 import type { Target } from '../ids.js';
 import {
+  type Labels,
   listHostLabels,
   listUnitLabels,
   parseHost,
@@ -7,8 +8,7 @@ import {
   readWorkload,
   type Workload,
 } from './alert-labels.js';
-
-type Labels = Readonly<Record<string, string>>;
+import type { SeverityWords } from './alert-severity.js';
 
 interface Placement {
   readonly subject: string;
@@ -42,6 +42,7 @@ export interface AlertEstate {
   readonly findHost: (label: string) => AlertHost | null;
   readonly placeWorkload: (workload: Workload) => Placement;
   readonly catchAll: string;
+  readonly severities?: SeverityWords;
 }
 
 export const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster', 'service', 'job'] as const;

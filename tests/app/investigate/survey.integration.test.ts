@@ -37,7 +37,15 @@ beforeAll(async () => {
   const hosts = ['db-1', 'web-1'].map((name, at) => ({ name, address: `127.0.0.${at + 2}`, transport: 'none' }));
   const alertmanager = { url: server.origin, token: { file: 'token' } };
   writeFileSync(join(folder, 'token'), 'a-secret-token', { mode: 0o600 });
-  writeFileSync(config, JSON.stringify({ version: 1, hosts, tools: { alertmanager } }));
+  writeFileSync(
+    config,
+    JSON.stringify({
+      version: 1,
+      hosts,
+      alerts: { severities: { red: 'critical', debug: 'high', p5: 'info' } },
+      tools: { alertmanager },
+    }),
+  );
 });
 
 afterAll(() => server.close().then(() => rmSync(folder, { recursive: true })));
@@ -97,6 +105,11 @@ describe('what `medic investigate` selects', () => {
     const alerts = [alert('Errors', { service: 'shop', severity: 'critical' }), alert('Locks', { service: 'orders' })];
     expect((await list(flags, alerts)).incidents).toMatchObject([{ subject: 'orders', severity: 'critical' }]);
     expect((await list([...flags, 'why is shop slow?'], [])).incidents).toMatchObject([{ subject: 'shop' }]);
+  });
+
+  it("ranks by the team's own severities", async () => {
+    const alerts = ['P5', 's4', 'debug', 'RED'].map((severity) => alert(severity, { severity }));
+    expect((await list([], alerts)).names).toEqual([['RED'], ['debug'], ['s4']]);
   });
 
   it('makes one incident of 2,000 alerts from one host', async () => {
