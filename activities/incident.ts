@@ -1,4 +1,5 @@
-import { getTicketSubject, instant, msBetween, type TicketId } from '../src/domain/ids.js';
+import { getTargetScope } from '../src/domain/dispatch/alert-scope.js';
+import { getTicketSubject, instant, isImplicitSubject, msBetween, type TicketId } from '../src/domain/ids.js';
 import { cacheBriefly } from '../src/util/cache-briefly.js';
 import type { IncidentActivities } from '../workflows/activity-contract.js';
 import type { DispatcherPort, GatePort } from '../workflows/contract.js';
@@ -48,8 +49,11 @@ export function createIncidentActivities({ subjectContexts, dispatcher, gate, no
       const service = getTicketSubject(presence.ticket);
       const context = getSubjectContext(subjectContexts, service);
       const upstream = await listUpstream(subjectContexts, service);
+      const scope = isImplicitSubject(service) && presence.nodes.map(getTargetScope).find(Boolean);
       const place = await gate.join({
         ...presence,
+        // One implicit subject takes the alerts of every cluster, and an incident stays within one.
+        environment: scope ? `${presence.environment}@${scope}` : presence.environment,
         // The lead's model reads the symptoms of its effects.
         ...(context.isPrivate && { symptom: 'the symptoms of this service are private' }),
         machines: listMachines(context, hosts),

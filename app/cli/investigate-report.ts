@@ -1,4 +1,5 @@
 import { formatUsd, usdToMicros } from '../../src/domain/budget/money.js';
+import { describeAlert } from '../../src/domain/dispatch/alert-identity.js';
 import { getAlertName } from '../../src/domain/dispatch/alert-labels.js';
 import { instant } from '../../src/domain/ids.js';
 import { formatNames } from '../../src/domain/monitor/self-monitor.js';
@@ -68,7 +69,12 @@ function describeFinding({ incident: { subject, severity, since, alerts, violati
     hasCause,
     conclusion: (hasAnswer && (findHandoverReason(ticket) ?? summary?.outcome?.text)) || null,
     warnings: [...new Set(thoughts.flatMap(({ isFallback, notes = [] }) => (isFallback ? notes : [])))],
-    alerts: alerts.map((alert) => ({ name: getAlertName(alert), labels: alert.labels, since: alert.since })),
+    alerts: alerts.map((alert) => ({
+      name: getAlertName(alert),
+      message: describeAlert(alert).replace(/^alert /, ''),
+      labels: alert.labels,
+      since: alert.since,
+    })),
     structuredSummary: summary,
   };
 }
@@ -90,7 +96,7 @@ export function printReport(
     const names = formatNames([...new Set(alerts.map(({ name }) => name))]);
     const firing = `${formatCountWithNoun(alerts.length, 'alert')}, ${severity}, for ${formatAge(Date.now() - Date.parse(since))}: ${names}`;
     const sections: Section[] = [
-      ['Firing', alerts.length > 0 ? [firing] : []],
+      ['Firing', alerts.length > 0 ? [firing, ...listOtherAlerts(incident)] : []],
       ...(structuredSummary ? listSections(structuredSummary) : []),
       ['Note', [...(conclusion ? [conclusion] : []), ...warnings]],
       ['Ticket', ticket ? [isInquiry(ticket) ? ticket : `${ticket} (already open: ${status})`] : []],
@@ -110,6 +116,15 @@ export function printReport(
   screen.out(
     `${formatCountWithNoun(investigations, 'investigation')}, ${formatUsd(usdToMicros(usd))}. Nothing was changed.${details}`,
   );
+}
+
+const MAX_OTHER_ALERTS = 5;
+
+/** Lists the alerts that the headline does not already give. */
+function listOtherAlerts({ alerts, headline }: InvestigationReport['incidents'][number]): string[] {
+  const lines = [...new Set(alerts.map(({ message }) => message))].filter((line) => !headline.endsWith(line));
+  const more = lines.length - MAX_OTHER_ALERTS;
+  return more > 0 ? [...lines.slice(0, MAX_OTHER_ALERTS), `and ${more} more, which --json lists`] : lines;
 }
 
 function listSections({

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { ToolsConfig } from '../../src/config/tools.js';
+import { formatWorkloadTarget, type Workload } from '../../src/domain/dispatch/alert-labels.js';
 import type { Target } from '../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { KnownHost } from '../../src/host/settings.js';
@@ -75,14 +76,15 @@ export function planImplicitSubjects(estate: Estate) {
       subject: byHost.get(identify(host))?.name ?? OTHER,
       target: host.name,
     }),
-    placeWorkload({ namespace, kind = 'pod', name }: { namespace: string; kind?: string; name?: string }): Placement {
+    placeWorkload(workload: Workload): Placement {
+      const { namespace } = workload;
       const inNamespace = clusters.filter((one) => one.tools.kubernetes?.namespace === namespace);
       const choices = inNamespace.length > 0 || kubernetes ? inNamespace : clusters;
       const isPrivate = subjects.some((one) => one.private && one.kubernetes?.namespace === namespace);
       const cluster = !isPrivate && new Set(choices.map(identifyCluster)).size === 1 ? choices[0] : undefined;
       return {
         subject: isPrivate ? OTHER : (cluster?.name ?? WORKLOADS),
-        target: name ? `${namespace}/${kind.toLowerCase()}/${name}` : namespace,
+        target: formatWorkloadTarget(workload),
       };
     },
     placeOther: (): Placement => ({ subject: OTHER, target: null }),

@@ -6,11 +6,13 @@ export interface Workload {
   readonly kind?: string;
   readonly name?: string;
   readonly pod?: string;
+  /** The name that a workload shares with its pods, jobs, autoscaler and budget. Omitted for other objects. */
+  readonly owner?: string;
 }
 
 /** These report on other things than themselves, so their own address and pod say nothing about the alert. */
 const PROXY_EXPORTER = /kube-state-metrics|pushgateway/;
-const EXPORTER_POD = /kube-state-metrics|pushgateway|(node|blackbox)-exporter/;
+export const EXPORTER_POD = /kube-state-metrics|pushgateway|(node|blackbox)-exporter/;
 const EXPORTER_LABELS = ['job', 'service', 'app', 'app_kubernetes_io_name', 'container', 'instance'];
 export const HOST_LABELS = [
   'host',
@@ -22,16 +24,35 @@ export const HOST_LABELS = [
   'kubernetes_node',
   'fqdn',
 ];
+/** Maps each label that names an object in a namespace to its kind. The first that an alert has counts. */
 const KINDS = {
+  persistentvolumeclaim: 'persistentvolumeclaim',
   deployment: 'deployment',
   statefulset: 'statefulset',
   daemonset: 'daemonset',
   cronjob: 'cronjob',
   job_name: 'job',
+  replicaset: 'replicaset',
+  horizontalpodautoscaler: 'horizontalpodautoscaler',
+  hpa: 'horizontalpodautoscaler',
+  poddisruptionbudget: 'poddisruptionbudget',
+  resourcequota: 'resourcequota',
+  ingress: 'ingress',
 };
+const STANDALONE_KINDS = ['persistentvolumeclaim', 'resourcequota', 'ingress'];
+const NAMESPACE_LABELS = ['namespace', 'kubernetes_namespace', 'k8s_namespace_name'];
+export const POD_LABELS = ['pod', 'pod_name', 'kubernetes_pod_name', 'k8s_pod_name'];
 const KUBERNETES_NAME = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 /** Kubernetes generates both suffixes without vowels, 0, 1 or 3. */
-const DEPLOYMENT_POD = /^(.+)-[b-df4-9]{6,10}-[b-df-hj-np-tv-xz24-9]{5}$/;
+const DEPLOYMENT_POD = /^(.+)-(?!\d{8}-)[b-df4-9]{6,10}-[b-df-hj-np-tv-xz24-9]{5}$/;
+/** What is added to a workload's name. A CronJob adds the time, and a long name is cut before its last five letters. */
+const AFFIXES: Readonly<Record<string, RegExp>> = {
+  pod: /(-\d{8,10}|-[b-df4-9]{6,10})?-[b-df-hj-np-tv-xz24-9]{5}$|-\d+$|(-[b-df\d]{1,10})?(?<=^.{58})[b-df-hj-np-tv-xz24-9]{5}$/,
+  job: /-\d{8,10}$/,
+  replicaset: /-[b-df4-9]{6,10}$/,
+  horizontalpodautoscaler: /^keda-hpa-|-hpa$/,
+  poddisruptionbudget: /-pdb$/,
+};
 
 /** Prometheus adds `exported_` to a metric's own label if the scrape target has one of the same name. */
 const readLabels = (labels: Labels, names: readonly string[]): string[] =>
@@ -65,19 +86,54 @@ export function parseHost(text: string): string | null {
   return URL.canParse(url) ? new URL(url).hostname.slice(1, -1) : null;
 }
 
+/** Returns `KIND/NAME` for an object outside any namespace. The alert's `namespace` is then its exporter's. */
+export function readClusterObject({
+  persistentvolume,
+  persistentvolumeclaim,
+  alertname,
+  name,
+}: Labels): string | undefined {
+  if (persistentvolume && !persistentvolumeclaim) return `persistentvolume/${persistentvolume}`;
+  return name && alertname?.includes('AggregatedAPI') ? `apiservice/${name}` : undefined;
+}
+
+export const getOwnerName = (kind: string, name: string): string => name.replace(AFFIXES[kind] ?? '', '');
+
 export function readWorkload(labels: Labels): Workload | null {
   const read = (...names: string[]) => readLabels(labels, names).find((value) => KUBERNETES_NAME.test(value));
-  const namespace = read('namespace', 'kubernetes_namespace', 'k8s_namespace_name');
-  if (!namespace) return null;
-  const named = read('pod', 'pod_name', 'kubernetes_pod_name', 'k8s_pod_name');
-  const isExporter = EXPORTER_POD.test(named ?? '') && !/pod|container/i.test(labels.alertname ?? '');
-  const pod = isExporter ? undefined : named;
-  for (const [label, kind] of Object.entries(KINDS))
-    if (read(label)) return { namespace, kind, name: read(label), pod };
-  if (!pod) return { namespace };
+  const namespace = read(...NAMESPACE_LABELS);
+  if (!namespace || readClusterObject(labels)) return null;
+  const named = read(...POD_LABELS);
+  const ownPod = EXPORTER_POD.test(named ?? '') ? undefined : named;
+  for (const [label, kind] of Object.entries(KINDS)) {
+    const name = read(label);
+    if (name)
+      return {
+        namespace,
+        kind,
+        name,
+        pod: ownPod,
+        owner: STANDALONE_KINDS.includes(kind) ? undefined : getOwnerName(kind, name),
+      };
+  }
+  // An exporter's own pod can fail too.
+  const pod = /^(?!Kubelet|KubeNode).*([pP]od(?!s)|[cC]ontainer|Throttling)/.test(labels.alertname ?? '')
+    ? named
+    : ownPod;
+  if (!pod) return { namespace, owner: readServiceLabel(labels) };
   const [, deployment] = DEPLOYMENT_POD.exec(pod) ?? [];
-  return { namespace, kind: deployment ? 'deployment' : 'pod', name: deployment ?? pod, pod };
+  return {
+    namespace,
+    kind: deployment ? 'deployment' : 'pod',
+    name: deployment ?? pod,
+    pod,
+    owner: getOwnerName('pod', pod),
+  };
 }
+
+/** Leaves out a workload's kind, because a pod's name does not say what kind of object owns it. */
+export const formatWorkloadTarget = ({ namespace, kind, name, owner }: Workload): string =>
+  [namespace, ...(owner ? [owner] : [kind, name])].filter(Boolean).join('/');
 
 /** Lists the values that may name a systemd unit or a container. */
 export const listUnitLabels = (labels: Labels): string[] =>
@@ -86,7 +142,7 @@ export const listUnitLabels = (labels: Labels): string[] =>
 /** Lists what tells two faults of one kind on one host or workload apart, such as two full volumes. */
 export const listPartLabels = (labels: Labels): string[] => [
   ...listUnitLabels(labels),
-  ...readLabels(labels, ['mountpoint', 'device', 'persistentvolumeclaim']),
+  ...readLabels(labels, ['mountpoint', 'device', 'persistentvolumeclaim', 'rulename']),
 ];
 
 /** Returns the team's name for the service, which need not be one that Medic knows. */

@@ -1,5 +1,6 @@
 import { type Instant, isImplicitSubject } from '../ids.js';
 import { ALERT_PREFIX, type AlertOrigin, type Severity, sortBySeverity, type Violation } from '../monitor/violation.js';
+import { describeAlert } from './alert-identity.js';
 import { getAlertName } from './alert-labels.js';
 import { readSeverity } from './alert-severity.js';
 import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
@@ -99,12 +100,12 @@ function limitLabels(labels: Alert['labels']): Alert['labels'] {
   );
 }
 
-function toViolation(alert: Alert, { fingerprint, target = null, on = '' }: TrackedAlert): Violation {
+function toViolation(alert: Alert, { fingerprint, target = null }: TrackedAlert): Violation {
   return {
     invariant: ALERT_PREFIX + getAlertName(alert),
     target,
     severity: getAlertSeverity(alert),
-    message: alert.text.includes(on) ? alert.text : `${alert.text} (${on})`,
+    message: describeAlert(alert),
     ...(alert.details && { details: alert.details }),
     alert: { ...alert.origin, labels: limitLabels(alert.labels) },
     fingerprint,

@@ -1,6 +1,7 @@
 import { isImplicitSubject, type Target } from '../ids.js';
 import { ALERT_PREFIX, fingerprint } from '../monitor/violation.js';
 import { getAlertName, listHostLabels, listPartLabels, readServiceLabel, readWorkload } from './alert-labels.js';
+import { addScope } from './alert-scope.js';
 import { type AlertEstate, resolveAlert } from './resolve-alert.js';
 
 /** Where an alert was reported. Its end must be reported there too, even if its labels now resolve to something else. */
@@ -8,8 +9,6 @@ export interface TrackedAlert {
   readonly subject: string;
   readonly fingerprint: string;
   readonly target?: Target | null;
-  /** The alert's own host or workload, if it was grouped with many others. */
-  readonly on?: string;
 }
 
 interface LabelledAlert {
@@ -48,10 +47,12 @@ function groupByHost(alerts: readonly Placed[], estate: AlertEstate): readonly P
 
 /** Moves a host or workload that has nothing but widespread alerts under the most widespread of them. */
 function groupByName(alerts: readonly Placed[], { catchAll: subject }: AlertEstate): readonly Placed[] {
-  const placesByName = collect(alerts.map((alert) => [getAlertName(alert), getId(alert.place)]));
+  const getName = (alert: Placed) =>
+    alert.labels.alertname ? addScope(alert.labels.alertname, alert.labels) : 'unnamed';
+  const placesByName = collect(alerts.map((alert) => [getName(alert), getId(alert.place)]));
   const count = (name: string) => (name === 'unnamed' ? 0 : (placesByName.get(name)?.size ?? 0));
   const targets = new Map(
-    [...collect(alerts.map((alert) => [getId(alert.place), getAlertName(alert)]))]
+    [...collect(alerts.map((alert) => [getId(alert.place), getName(alert)]))]
       .filter(([, names]) => [...names].every((name) => count(name) >= MIN_WIDESPREAD))
       .map(([id, names]) => [id, [...names].sort().sort((a, b) => count(b) - count(a))[0]]),
   );
@@ -64,7 +65,7 @@ function groupByName(alerts: readonly Placed[], { catchAll: subject }: AlertEsta
 function move(alert: Placed, { subject, target }: Omit<TrackedAlert, 'fingerprint'>): Placed {
   const on = `${alert.place.target}`;
   const print = fingerprint(subject, ALERT_PREFIX + getAlertName(alert), `${target} ${on}`);
-  return on === target ? alert : { ...alert, place: { subject, target, on, fingerprint: print } };
+  return on === target ? alert : { ...alert, place: { subject, target, fingerprint: print } };
 }
 
 function collect(pairs: readonly (readonly [string, string])[]): ReadonlyMap<string, ReadonlySet<string>> {
@@ -84,9 +85,11 @@ export function placeAlert(alert: LabelledAlert, estate: AlertEstate): TrackedAl
   });
   if (kind === 'service')
     return place(resolved, resolved ?? labels.medic_target ?? labels.instance ?? labels.address ?? labels.store);
-  const target = resolved ?? readServiceLabel(labels);
+  // Grafana gives one name to the alerts of all rules that have no data.
+  const name = readServiceLabel(labels) ?? labels.rulename;
+  const target = resolved ?? (name && addScope(name, labels));
   // An alert without a target would join any recent ticket.
   return target
     ? place(target, [target, ...listPartLabels(labels)].join(' '))
-    : place(labels.alertname || `unnamed-${key}`, key);
+    : place(addScope(labels.alertname || `unnamed-${key}`, labels), key);
 }

@@ -1,13 +1,16 @@
 import type { Target } from '../ids.js';
 import {
+  getOwnerName,
   type Labels,
   listHostLabels,
   listUnitLabels,
   parseHost,
+  readClusterObject,
   readInstance,
   readWorkload,
   type Workload,
 } from './alert-labels.js';
+import { addScope } from './alert-scope.js';
 import type { SeverityWords } from './alert-severity.js';
 
 interface Placement {
@@ -61,12 +64,21 @@ export function resolveAlert({ labels }: { readonly labels: Labels }, estate: Al
 
   const service = findService({ labels, workload, findNode }, estate.services);
   if (service) return { kind: 'service', subject: service, target: findNode(estate.services.get(service)) };
-  const isOfNamespace = hostLabels.length === 0 || labels.persistentvolumeclaim;
-  if (workload && (workload.name || isOfNamespace)) return { kind: 'workload', ...estate.placeWorkload(workload) };
+  const unknown = (name?: string | null): ResolvedAlert => ({
+    kind: 'nothing',
+    subject: estate.catchAll,
+    target: name ? addScope(name, labels) : null,
+  });
+  if (workload && (workload.name || hostLabels.length === 0)) {
+    const { subject, target } = estate.placeWorkload(workload);
+    return { kind: 'workload', subject, target: target && addScope(target, labels) };
+  }
+  const object = readClusterObject(labels);
+  if (object) return unknown(object);
   if (host) return { kind: 'host', ...host.placement };
-  // Nearly every alert of a host has `instance`, so that label keeps the alerts of an unknown host together.
-  const unknownHost = [...readInstance(labels), ...hostLabels].map(parseHost).find(Boolean);
-  return { kind: 'nothing', subject: estate.catchAll, target: unknownHost ?? null };
+  // Nearly every alert of a host has `instance`, and nearly every alert of a Kubernetes node has `node`.
+  const node = labels.alertname?.startsWith('Kube') && labels.node ? [labels.node] : [];
+  return unknown([...node, ...readInstance(labels), ...hostLabels].map(parseHost).find(Boolean));
 }
 
 interface Clues {
@@ -98,13 +110,14 @@ function findService({ labels, workload, findNode }: Clues, services: AlertEstat
   );
 }
 
-function ownsWorkload({ kubernetes }: AlertMatcher, { namespace, kind, name = '' }: Workload): boolean {
-  const owner = kind === 'pod' ? `statefulset/${name.replace(/-\d+$/, '')}` : `${kind}/${name}`;
-  const cluster = owner.replace(/^statefulset(.+)-(pd|tikv)$/, 'tidbcluster$1');
-  const daemonSet = kind === 'pod' && `daemonset/${name.replace(/-[^aeiou-]{5}$/, '')}`;
-  return (
-    kubernetes?.namespace === namespace && kubernetes.workloads.some((one) => [owner, cluster, daemonSet].includes(one))
-  );
+function ownsWorkload({ kubernetes }: AlertMatcher, { namespace, kind, pod, owner }: Workload): boolean {
+  const name = owner ?? (pod && getOwnerName('pod', pod));
+  if (!kind || !name || kubernetes?.namespace !== namespace) return false;
+  const controllers = ['deployment', 'statefulset', 'daemonset'];
+  const kinds = [...controllers, 'job', 'cronjob'].includes(kind) ? [kind] : controllers;
+  const owners = kinds.map((one) => `${one}/${name}`);
+  const clusters = owners.map((one) => one.replace(/^statefulset(.+)-(pd|tikv)$/, 'tidbcluster$1'));
+  return kubernetes.workloads.some((one) => owners.includes(one) || clusters.includes(one));
 }
 
 /** Compares whole words. For example, `PostgreSQLDown` matches `postgresql`. */

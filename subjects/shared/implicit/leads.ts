@@ -1,7 +1,9 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { pickQuote } from '../../../src/domain/diagnosis/quote.js';
+import { type Labels, readWorkload } from '../../../src/domain/dispatch/alert-labels.js';
+import { getTargetScope } from '../../../src/domain/dispatch/alert-scope.js';
 import { buildDiffCall, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
-import { msBetween, type Target } from '../../../src/domain/ids.js';
+import { msBetween } from '../../../src/domain/ids.js';
 import { sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
 import { formatFirst } from '../../../src/domain/render/format-values.js';
 import type { CandidateCause, QueryResponse } from '../../../src/subject/candidate.js';
@@ -64,16 +66,18 @@ function listHostLeads(state: ImplicitState, violations: readonly Violation[]): 
 }
 
 const NAME = '[a-z0-9][a-z0-9.-]{0,252}';
-const WORKLOAD = new RegExp(`^(${NAME})(?:/([a-z]+)/(${NAME}))?$`);
-const API_ROOTS = new Map([
-  ...['pod', 'persistentvolumeclaim', 'service'].map((kind) => [kind, '/api/v1'] as const),
+const API_ROOTS = new Map<string, string>([
+  ...['pod', 'persistentvolumeclaim', 'resourcequota'].map((kind) => [kind, '/api/v1'] as const),
   ...['deployment', 'statefulset', 'daemonset', 'replicaset'].map((kind) => [kind, '/apis/apps/v1'] as const),
   ...['job', 'cronjob'].map((kind) => [kind, '/apis/batch/v1'] as const),
+  ['horizontalpodautoscaler', '/apis/autoscaling/v2'],
+  ['poddisruptionbudget', '/apis/policy/v1'],
 ]);
 
 /** A label that is not a valid Kubernetes name is never put into a path. */
-function listWorkloadLeads(target: Target, { pod: labelled, container }: Readonly<Record<string, string>>): Lead[] {
-  const [, namespace, kind = '', name = ''] = WORKLOAD.exec(target) ?? [];
+function listWorkloadLeads(labels: Labels): Lead[] {
+  const { namespace, kind = '', name = '', pod } = readWorkload(labels) ?? {};
+  const container = labels.exported_container ?? labels.container;
   if (!namespace) return [];
   const isName = (text = '') => new RegExp(`^${NAME}$`).test(text);
   const get = (path: string, root = '/api/v1'): Call => ({
@@ -89,8 +93,6 @@ function listWorkloadLeads(target: Target, { pod: labelled, container }: Readonl
       return row ? { text, quote: pickQuote(row) } : null;
     },
   });
-  // In kube-state-metrics' series about other objects, `pod` is the exporter's own.
-  const pod = kind === 'pod' ? name : name && isName(labelled) && labelled?.startsWith(name) && labelled;
   const log = `pods/${pod}/log?tailLines=50${isName(container) ? `&container=${container}` : ''}`;
   const root = API_ROOTS.get(kind);
   return [
@@ -105,9 +107,7 @@ function listWorkloadLeads(target: Target, { pod: labelled, container }: Readonl
 
 export function listLeads(state: ImplicitState, violations: readonly Violation[]): Lead[] {
   const [first] = sortBySeverity(violations);
-  return state.hasKubernetes
-    ? listWorkloadLeads(first?.target ?? '', first?.alert?.labels ?? {})
-    : listHostLeads(state, violations);
+  return state.hasKubernetes ? listWorkloadLeads(first?.alert?.labels ?? {}) : listHostLeads(state, violations);
 }
 
 /** Lists what stands out on the host. None of it need be related to the alert. */
@@ -132,6 +132,11 @@ function advise(state: ImplicitState): string {
   return `${findings && `Also on ${host?.name}, and perhaps unrelated: ${findings}. `}Not checked: ${unchecked}.`;
 }
 
+function warnOfOtherCluster({ hasKubernetes }: ImplicitState, target: string): string[] {
+  const scope = hasKubernetes && getTargetScope(target);
+  return scope ? [`Medic read the cluster in medic.yaml, and cannot tell whether that is ${scope}.`] : [];
+}
+
 /** Restates the alert with what was seen around it. Any cause that the evidence supports comes before it. */
 export function restateAlert({ state, target, violations }: Inquiry<ImplicitState>): CandidateCause<ImplicitState> {
   const leads = listLeads(state, violations);
@@ -140,7 +145,7 @@ export function restateAlert({ state, target, violations }: Inquiry<ImplicitStat
     cause: { class: 'alert', target },
     claim,
     isSymptom: true,
-    advice: advise(state),
+    advice: [advise(state), ...warnOfOtherCluster(state, violations[0]?.target ?? '')].join(' '),
     queries: leads.map(({ call }) => call),
     assess({ getResponse, stateId }) {
       const read = leads.flatMap(({ call, read }): Clue | [] => {

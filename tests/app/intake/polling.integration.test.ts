@@ -190,7 +190,7 @@ describe('grouping', () => {
       alert(`Pod${i % 3}`, { namespace: 'shop', pod: `app${i}`, node: i ? 'db-1' : 'db-2' }),
     );
     await poll([...pods, DOWN]);
-    expect(targets()).toEqual(['shop/pod/app0', 'db-1']);
+    expect(targets()).toEqual(['shop/app0', 'db-1']);
   });
 
   it('bounds the tickets of unrelated alerts, and leaves room for a more severe one', async () => {

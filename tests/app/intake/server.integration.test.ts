@@ -107,7 +107,7 @@ describe('the alert intake', () => {
               invariant: 'alert:TiKV_server_is_down',
               target: 'kv-1:20160',
               severity: 'critical',
-              message: 'alert TiKV_server_is_down: TiKV server is down',
+              message: 'alert TiKV_server_is_down: TiKV server is down (10.0.1.4:20180)',
               details: expect.stringMatching(/^summary: TiKV server is down\n.*labels: .*instance=/s),
               alert: { labels: WEBHOOK.alerts[0].labels, source: 'prometheus', expression: 'x' },
               fingerprint: 'tikv:alert:TiKV_server_is_down:kv-1:20160',

@@ -112,6 +112,16 @@ describe('what `medic investigate` selects', () => {
     expect((await list([], alerts)).names).toEqual([['RED'], ['debug'], ['s4']]);
   });
 
+  it.each(['cluster', 'env'])('keeps a widespread alert apart by %s, and names each', async (label) => {
+    const alerts = ['east', 'west'].flatMap((scope) =>
+      [...'abcde'].map((deployment) => alert('Stuck', { namespace: 'shop', deployment, [label]: scope })),
+    );
+    expect((await list([], alerts)).incidents?.map(({ headline }) => /\w+=\w+/.exec(headline)?.[0]).sort()).toEqual([
+      `${label}=east`,
+      `${label}=west`,
+    ]);
+  });
+
   it('makes one incident of 2,000 alerts from one host', async () => {
     const storm = Array.from({ length: 2_000 }, (_, at) => alert(`Rule${at}`, { instance: 'db-1:9100' }));
     expect((await list([], storm)).names?.map(({ length }) => length)).toEqual([2_000]);

@@ -171,10 +171,12 @@ it('reads a workload by valid names only, or says that no cluster is configured'
   expect(advice).toContain('tools.kubernetes');
   const state = { name: 'alerts.k8s', hasKubernetes: true };
   const { subject } = await inferSubjectType(state.name).openRecorded(state);
-  const listQueries = (target: string) => subject.initialQueries(toAlerts({ container: 'a&follow=1' }, target), state);
+  const listQueries = (namespace: string, pod: string) =>
+    subject.initialQueries(toAlerts({ namespace, pod, container: 'a&follow=1' }, 'shop/web'), state);
   const path = '/api/v1/namespaces/shop/pods/web-0/log?tailLines=50';
-  expect(listQueries('shop/pod/web-0')).toContainEqual({ kind: 'http', api: 'kubernetes', method: 'GET', path });
-  expect(listQueries('shop/pod/../secrets')).toEqual([]);
+  expect(listQueries('shop', 'web-0')).toContainEqual({ kind: 'http', api: 'kubernetes', method: 'GET', path });
+  expect(listQueries('../secrets', 'web-0')).toEqual([]);
+  expect(JSON.stringify(listQueries('shop', '../secrets'))).not.toContain('secrets');
 });
 
 it('only observes, except for the group that asks, and for as long as it does', () => {

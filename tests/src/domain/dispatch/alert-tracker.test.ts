@@ -46,7 +46,9 @@ describe('alert tracking', () => {
   it('distinguishes alerts by all their labels, and clears a violation only when its last alert resolves', () => {
     const disk = (device: string, status?: Alert['status']) => alert({ instance: '10.0.1.4:9100', device }, status);
     const both = applyAlertBatch(NO_ALERTS, [disk('sda'), disk('sdb')]);
-    expect(both.news.active).toMatchObject([{ target: 'kv-1:20160', message: 'alert Disk' }]);
+    expect(both.news.active).toMatchObject([
+      { target: 'kv-1:20160', message: 'alert Disk (10.0.1.4:9100, device=sda)' },
+    ]);
     const one = applyAlertBatch(both.told, [disk('sda', 'resolved')]);
     expect(one.news).toEqual({ active: [], cleared: [] });
     expect(applyAlertBatch(one.told, [disk('sdb', 'resolved')]).news.cleared).toEqual(['tikv:alert:Disk:kv-1:20160']);

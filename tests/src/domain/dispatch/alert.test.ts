@@ -30,7 +30,7 @@ const violation = {
   invariant: 'alert:TiKV_down',
   target: 'kv-1:20160',
   severity: 'critical',
-  message: 'alert TiKV_down: it is down',
+  message: 'alert TiKV_down: it is down (cluster=prod-east, 10.0.1.4:20180)',
   fingerprint: 'prod-east:alert:TiKV_down:kv-1:20160',
   since: AT,
 };
