@@ -4,6 +4,7 @@ import * as z from 'zod';
 import type { NotesTarget } from '../config/notify.js';
 import { maskSecrets, sanitizeForDisplay } from '../domain/text/clean.js';
 import { parseJsonOrUndefined } from '../domain/text/json.js';
+import { shortenLabel } from '../domain/text/series-name.js';
 import type { AlertReference, Findings, Notification } from '../domain/ticket/notification.js';
 import { withCommandName } from '../util/command-name.js';
 import { joinUrl } from '../util/http-request.js';
@@ -24,7 +25,9 @@ const RETRY_MS = 30_000;
 const NEWEST = 'limit=100&sort_by=created_at:desc';
 
 const Incidents = z.object({ incidents: z.array(z.object({ id: z.string().regex(/^\w+$/) })) });
-const AlertBody = z.object({ body: z.object({ details: z.object({ firing: z.unknown() }) }) });
+const Event = z.object({ details: z.object({ firing: z.unknown() }) });
+const Log = z.object({ log_entries: z.array(z.object({ channel: Event }).nullable().catch(null)).catch([]) });
+const AlertBody = z.object({ body: Event });
 const Alerts = z.object({ alerts: z.array(AlertBody.nullable().catch(null)) });
 const Firing = z.array(z.object({ labels: z.record(z.string(), z.string()) }));
 const Notes = z.object({ notes: z.array(z.object({ content: z.string() })) });
@@ -105,23 +108,45 @@ async function findIncidents(api: Api, alerts: readonly AlertReference[], closed
     ? `since=${since}&until=${closedAt}`
     : 'date_range=all&statuses[]=triggered&statuses[]=acknowledged';
   const incidents = since ? (await api(`/incidents?${NEWEST}&${filter}`, Incidents)).incidents : [];
-  const readLabels = async (id: string) => {
-    const listed = await api(`/incidents/${id}/alerts?limit=100`, Alerts);
-    return { id, labelSets: listed.alerts.flatMap((alert) => parseFiring(alert?.body.details.firing)) };
+  const search = async (read: typeof readFirstEvents) => {
+    const known = await fewAtOnce.map(incidents, async ({ id }) => ({ id, labelSets: await read(api, id) }));
+    return alerts.map((alert) =>
+      'incident' in alert
+        ? [alert.incident]
+        : known.flatMap(({ id, labelSets }) => (labelSets.some((one) => isSameAlert(one, alert.labels)) ? id : [])),
+    );
   };
-  const known = await Promise.all(incidents.map(({ id }) => fewAtOnce(readLabels, id)));
-  return alerts.map((alert) =>
-    'incident' in alert
-      ? [alert.incident]
-      : known.flatMap(({ id, labelSets }) => (labelSets.some((one) => isSameAlert(one, alert.labels)) ? id : [])),
-  );
+  const first = await search(readFirstEvents);
+  if (first.every((ids) => ids.length > 0)) return first;
+  const later = await search(readLaterEvents);
+  return first.map((ids, at) => (ids.length > 0 ? ids : (later[at] ?? [])));
 }
 
 type Labels = Readonly<Record<string, string | undefined>>;
 
-/** A ticket's labels were masked on arrival. */
-const isSameAlert = (theirs: Labels, ours: Labels): boolean =>
-  theirs.alertname === ours.alertname && isDeepStrictEqual({ ...maskSecrets(theirs, { known: [] }) }, { ...ours });
+async function readFirstEvents(api: Api, incident: string): Promise<Labels[]> {
+  const { alerts } = await api(`/incidents/${incident}/alerts?limit=100`, Alerts);
+  return alerts.flatMap((alert) => parseFiring(alert?.body.details.firing));
+}
+
+/** PagerDuty keeps the details of a group's first event, so an alert that joined later can be only in the log. */
+async function readLaterEvents(api: Api, incident: string): Promise<Labels[]> {
+  try {
+    const log = await api(`/incidents/${incident}/log_entries?limit=100&include[]=channels`, Log);
+    return log.log_entries.flatMap((entry) => parseFiring(entry?.channel.details.firing));
+  } catch (error) {
+    // The alerts that were found without the log still get their note.
+    if (error instanceof RequestFailure && error.delivery.outcome === 'refused') return [];
+    throw error;
+  }
+}
+
+/** A ticket's labels were masked and then shortened on arrival. */
+function isSameAlert(theirs: Labels, ours: Labels): boolean {
+  if (shortenLabel(theirs.alertname) !== shortenLabel(ours.alertname)) return false;
+  const labels = Object.entries(maskSecrets(theirs, { known: [] })).map(([name, value]) => [name, shortenLabel(value)]);
+  return isDeepStrictEqual(Object.fromEntries(labels), { ...ours });
+}
 
 /** Reads the detail `firing`, which is a text list from older Alertmanagers and Grafana, and JSON from newer ones. */
 function parseFiring(firing: unknown): readonly Labels[] {

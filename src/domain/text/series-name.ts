@@ -1,3 +1,5 @@
+import { toOneLine } from './plain-text.js';
+
 type Labels = Readonly<Record<string, string>>;
 
 /** Formats labels as Prometheus and Loki write them, such as `{service="shop",code="500"}`. */
@@ -10,3 +12,8 @@ export const formatSeriesLabels = (labels: Labels): string =>
 export function formatSeriesName({ __name__: name = '', ...labels }: Labels, nameless: string): string {
   return Object.keys(labels).length > 0 ? `${name}${formatSeriesLabels(labels)}` : name || nameless;
 }
+
+const MAX_LABEL = 100;
+
+/** Cuts a label's value as the intake does, so that it can be compared with a ticket's. */
+export const shortenLabel = (value = ''): string => toOneLine(value, MAX_LABEL);

@@ -1,6 +1,6 @@
 import { listHostLabels, parseHost, readInstance, readWorkload } from '../../domain/dispatch/alert-labels.js';
 import type { AlertFacts } from '../../domain/monitor/violation.js';
-import { toOneLine } from '../../domain/text/plain-text.js';
+import { shortenLabel } from '../../domain/text/series-name.js';
 import type { Labels, Rule } from './client.js';
 
 export interface AlertExpression {
@@ -38,15 +38,12 @@ export function findExpression(rules: readonly Rule[], alert: AlertFacts): Alert
 export const getFixedLabels = ({ labels }: Rule): Labels =>
   Object.fromEntries(Object.entries(labels).filter(([, value]) => !value.includes('{{')));
 
-/** The length to which the intake cuts a label. */
-const MAX_LABEL = 100;
-
 /** Relabelling may have added labels to the alert, dropped some, or removed the port from `instance`. */
 const agrees = (series: Labels, alert: Labels): boolean =>
   Object.entries(series).every(
     ([name, value]) =>
       !Object.hasOwn(alert, name) ||
-      alert[name] === toOneLine(value, MAX_LABEL) ||
+      alert[name] === shortenLabel(value) ||
       (name === 'instance' && alert[name] === parseHost(value)),
   );
 

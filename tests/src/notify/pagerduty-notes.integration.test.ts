@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { isListening } from '../../../app/client/outbox.js';
+import { readAlerts } from '../../../src/agents/events/alertmanager.js';
 import { instant } from '../../../src/domain/ids.js';
 import { addNotes, checkNotesAccess } from '../../../src/notify/pagerduty-notes.js';
 import { buildWebhookBody } from '../../../src/notify/request.js';
@@ -19,10 +20,11 @@ const NOTICE = {
 
 let server: Receiver;
 let firing: Record<string, unknown>;
+let logged: Record<string, unknown>;
 let notes: { id: string; content: string }[];
 let statuses: Record<string, number>;
 beforeEach(async () => {
-  [firing, notes, statuses] = [{}, [], {}];
+  [firing, logged, notes, statuses] = [{}, {}, [], {}];
   server = await startReceiver((response, nth) => {
     const { path, body } = server.received[nth - 1];
     const id = path.split('/')[2];
@@ -31,6 +33,7 @@ beforeEach(async () => {
       JSON.stringify({
         incidents: Object.keys(firing).map((key) => ({ id: key })),
         alerts: [{ body: null }, { body: { details: { firing: firing[id] } } }],
+        log_entries: [{ channel: { type: 'auto' } }, { channel: { details: { firing: logged[id] } } }],
         notes: notes.filter((note) => note.id === id),
         users: [{ email: 'ana@example.com' }],
       }),
@@ -60,6 +63,19 @@ it.each([[TEXT], [JSON.stringify([{ labels }])], [[{ labels }]]])(
     });
   },
 );
+
+it('finds an alert that joined its group after the first event', async () => {
+  firing = { P1: TEXT.replace('db-1', 'db-2'), P2: TEXT.replace('db-1', 'db-3') };
+  logged = { P2: TEXT };
+  expect([await add(), notes]).toMatchObject(['delivered', [{ id: 'P2' }]]);
+});
+
+it('finds an alert whose label was shortened on arrival', async () => {
+  const sent = { labels: { ...labels, id: '/kubepods/burstable'.repeat(9) }, annotations: {}, generatorURL: '' };
+  const alerts = await readAlerts([{ ...sent, status: 'firing', startsAt: instant(0) }], { known: [] });
+  firing = { P1: [sent] };
+  expect((await addNotes({ ...NOTICE, findings: { ...findings, alerts } }, getAccess(), 0)).outcome).toBe('delivered');
+});
 
 it('does not choose between two incidents', async () => {
   firing = { P1: TEXT, P2: TEXT };
