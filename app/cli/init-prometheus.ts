@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { dirname, relative, resolve } from 'node:path';
 import pLimit from 'p-limit';
 import { stringify } from 'yaml';
@@ -18,6 +19,7 @@ import { createPrometheus } from '../../src/tools/prometheus.js';
 import { editConfig } from '../config/edit-config.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { buildAlertEstate } from '../intake/alert-estate.js';
+import { type AlertSource, describeGaps, fetchAlerts, listAlertSources } from '../intake/list-alerts.js';
 import type { DiscoveryCliOptions } from './discovery-options.js';
 import { writeDraft } from './init-files.js';
 import type { HostOptions } from './init-host/targets.js';
@@ -50,6 +52,24 @@ export async function initFromPrometheus(address: string, options: Options, scre
   if (options.inventory) screen.err(`Inventory: ${formatCountWithNoun(config.hosts.length, 'host')}`);
   for (const line of [...(config.warnings ?? []), ...(await describeRules(prometheus, buildAlertEstate(config)))])
     screen.err(line);
+  const warnings = await Promise.all(listAlertSources(config).map(checkSource));
+  if (found && found.url === config.tools?.alertmanager?.url) warnings.push(checkAddress(found.url, prometheus.url));
+  for (const warning of warnings.flat()) screen.err(`warning: ${warning}`);
+}
+
+async function checkSource(source: AlertSource): Promise<string[]> {
+  const list = await fetchAlerts(source, process.env);
+  if (!list.ok) return [`cannot read the alerts at ${source.tool.url}: ${list.why}`];
+  return [...describeGaps(source.tool.url, list.value.gaps), ...list.value.notes];
+}
+
+/** The Prometheus Operator points Prometheus at the addresses of Alertmanager's pods. */
+export function checkAddress(alertmanager: string, prometheus: string): string[] {
+  const { hostname } = new URL(alertmanager);
+  if (!isIP(hostname.replace(/^\[|\]$/g, '')) || hostname === new URL(prometheus).hostname) return [];
+  return [
+    `${alertmanager} is an IP address. If it is a pod's, polling fails once the pod is replaced. Set \`tools.alertmanager.url\` to a stable name, such as its Kubernetes Service.`,
+  ];
 }
 
 function buildSettings(address: string, { ca, cert, key, serverName }: Options): WebTool {

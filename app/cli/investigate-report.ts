@@ -33,18 +33,20 @@ export function describeSurvey(
   const some = `${count === 1 ? '1 alert is' : `${count} alerts are`} firing, in ${formatCountWithNoun(incidents.length, 'incident')}.`;
   return [
     count > 0 ? some : isComplete ? none : 'It is not known which alerts are firing.',
+    ...(count > 0 && !isComplete ? ['There may be more.'] : []),
     ...(more.length > 0 ? [`Left out: ${more.join(', ')}.`] : []),
     ...(otherAlerts.length > 0 ? [`Other alerts: ${formatNames(otherAlerts)}.`] : []),
   ].join(' ');
 }
 
 /** Builds what `--json` prints. The cost leaves out the tickets that were already open. */
-export function buildReport({ skipped, unreadable }: Survey, findings: readonly Finding[]) {
+export function buildReport({ skipped, unreadable, incomplete }: Survey, findings: readonly Finding[]) {
   const own = findings.flatMap(({ ticket }) => (ticket && isInquiry(ticket.id) ? ticket : []));
   return {
     incidents: findings.map(describeFinding),
     skipped,
     unreadable,
+    incomplete,
     investigations: own.length,
     usd: own.reduce((sum, { spent }) => sum + spent.usd, 0),
   };

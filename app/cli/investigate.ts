@@ -88,9 +88,10 @@ async function explain(args: readonly string[], options: InvestigateOptions, scr
   });
 }
 
-function chooseExitCode({ unreadable, incidents }: InvestigationReport): number {
+function chooseExitCode({ unreadable, incomplete, incidents }: InvestigationReport): number {
   if (unreadable.length > 0) return EXIT.connection;
-  return incidents.some(({ alerts, hasCause }) => alerts.length > 0 || hasCause) ? EXIT.findings : EXIT.ok;
+  if (incidents.some(({ alerts, hasCause }) => alerts.length > 0 || hasCause)) return EXIT.findings;
+  return incomplete.length > 0 ? EXIT.connection : EXIT.ok;
 }
 
 /** Another Prometheus can have alerts and hosts of the same names, so their tickets must not be mixed up. */
@@ -105,7 +106,7 @@ async function findIncidents(selector: Selector, isWatched: boolean, { inquiry, 
   for (const { kind, tool } of sources)
     screen.err(`reading the alerts at ${tool.url}${kind === 'prometheus' ? ' (no Alertmanager, so no silences)' : ''}`);
   const found = await survey(inquiry, sources, selector);
-  for (const why of found.unreadable) screen.err(`warning: ${why}`);
+  for (const why of [...found.unreadable, ...found.incomplete, ...found.sourceNotes]) screen.err(`warning: ${why}`);
   const unrated = describeUnknownSeverities(
     found.incidents.flatMap(({ alerts }) => alerts),
     inquiry.settings.severities,

@@ -76,10 +76,10 @@ export function createAlertExpiry({
     const firing = await read();
     const places = placeNew(alerts, firing);
     for (const { key, status, labels, since } of alerts) {
-      const { wasListed, tracked = places.get(key), placedAtMs = now() } = firing.get(key) ?? {};
+      const { wasListed, source, tracked = places.get(key), placedAtMs = now() } = firing.get(key) ?? {};
       if (status === 'resolved') firing.delete(key);
       else if (firing.has(key) || firing.size < MAX_RECORDED)
-        firing.set(key, { labels, since, seenAtMs: now(), wasListed, tracked, placedAtMs });
+        firing.set(key, { labels, since, seenAtMs: now(), wasListed, source, tracked, placedAtMs });
     }
     if (alerts.length > 0) await store.write([...firing]);
     return firing;
@@ -103,17 +103,18 @@ export function createAlertExpiry({
       const listing = polled ?? (await list());
       if (!polled && listing.state === 'failed')
         log('stale alerts are not being cleared, because an Alertmanager is not responding', {});
+      if (!polled && listing.gaps.length > 0)
+        log('some stale alerts are not being cleared, because a list of alerts is incomplete', {});
       // Make incoming webhooks wait, so that an alert that fires again during this step is not wrongly cleared.
       await oneByOne(async () => {
         const before = await read();
         const firing = new Map([...before].map(([key, one]) => [key, applyListing(key, one, listing, now())]));
-        const hasEnded = (one: FiringAlert) =>
-          isGone(one, listing, now()) || (endsByAge(one, listing) && isExpired(one));
+        const hasEnded = (one: FiringAlert) => isGone(one, now()) || (endsByAge(one, listing) && isExpired(one));
         const ended = [...firing]
           .filter(([, one]) => hasEnded(one))
           .map(([key, one]) => ({
             ...toResolvedAlert(key, one),
-            ...(!isGone(one, listing, now()) && { expired: true as const }),
+            ...(!isGone(one, now()) && { expired: true as const }),
           }));
         if (ended.length > 0) {
           await resolve(ended);
@@ -131,6 +132,7 @@ export function createAlertExpiry({
 const isSameState = (before: FiringAlert, after: FiringAlert | undefined): boolean =>
   after !== undefined &&
   after.wasListed === before.wasListed &&
+  after.source === before.source &&
   after.listedBy === before.listedBy &&
   after.missingSinceMs === before.missingSinceMs;
 

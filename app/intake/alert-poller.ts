@@ -4,24 +4,47 @@ import type { AlertListing } from '../../src/domain/dispatch/alert-expiry.js';
 import { buildProblem, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
 import type { Env } from '../../src/util/env.js';
-import { type AlertSource, fetchAlerts, fetchStartTime, type ListedAlert } from './list-alerts.js';
+import { type AlertSource, describeGaps, fetchAlerts } from './list-alerts.js';
+import type { Gap, ListedAlert } from './sources/alert-list.js';
 
 export interface PollResult extends AlertListing {
   readonly alerts: readonly ListedAlert[];
   readonly failures: readonly { readonly source: string; readonly why: string }[];
+  readonly gaps: readonly (Gap & { readonly source: string })[];
 }
 
 export async function listAlerts(sources: readonly AlertSource[], env: Env): Promise<PollResult> {
-  const lists = await Promise.all(
-    sources.map(async (source) => ({ source: new URL(source.tool.url).host, ...(await fetchAlerts(source, env)) })),
+  const answers = await Promise.all(
+    sources.map(async (source) => ({ tool: source.tool, ...(await fetchAlerts(source, env)) })),
   );
-  const alerts = lists.flatMap((list) => (list.ok ? list.value : []));
-  const failures = lists.flatMap((list) => (list.ok ? [] : list));
+  const lists = answers.flatMap((one) => (one.ok ? { ...one.value, source: nameSource(one.tool) } : []));
+  const failures = answers.flatMap((one) => (one.ok ? [] : { source: new URL(one.tool.url).host, why: one.why }));
   const state = sources.length === 0 ? 'none' : failures.length > 0 ? 'failed' : 'complete';
-  // Read after the lists, so that a list from a restarted server is never taken for one from before the restart.
-  const starts = state === 'complete' ? await Promise.all(sources.map((one) => fetchStartTime(one, env))) : null;
-  const listedBy = starts?.every(Boolean) ? starts.join() : undefined;
-  return { alerts, failures, state, listedBy, keys: new Set(alerts.map(({ key }) => key)) };
+  const starts = lists.map(({ startedAt }) => startedAt);
+  return {
+    alerts: lists.flatMap(({ alerts }) => alerts),
+    failures,
+    gaps: lists.flatMap(({ source, gaps }) => gaps.map((gap) => ({ ...gap, source }))),
+    state,
+    listedBy: state === 'complete' && starts.every(Boolean) ? starts.join() : undefined,
+    sources: lists.map(({ source }) => source),
+    keys: new Map(lists.flatMap(({ source, alerts }) => alerts.map(({ key }) => [key, source]))),
+  };
+}
+
+const nameSource = ({ url, tenant }: AlertSource['tool']): string => (tenant ? `${url} for ${tenant}` : url);
+
+function findProblem({ failures, gaps }: PollResult, secrets: KnownSecrets): SelfProblem | null {
+  if (failures.length > 0) {
+    const means = `New alerts get no ticket, and none counts as resolved. Check \`tools\` with \`medic doctor\`.\n${failures[0]?.why}`;
+    const sources = failures.map(({ source }) => source);
+    return maskSecrets(buildProblem('alerts', sources, { title: 'the alerts cannot be polled', means }), secrets);
+  }
+  // A rule can stay broken for months. It gets its own name, so that a later failure of its source is news.
+  const places = new Set(gaps.map(({ source, names }) => (names ? `some rules of ${source}` : source)));
+  const reasons = new Set(gaps.flatMap((gap) => describeGaps(gap.source, [gap], secrets)));
+  const means = ['A missing alert gets no ticket, and does not count as resolved.', ...reasons].join('\n');
+  return buildProblem('alerts', [...places], { title: 'the list of alerts is incomplete', means });
 }
 
 export interface AlertPollerOptions extends KnownSecrets {
@@ -48,17 +71,21 @@ export function createAlertPoller({
 }: AlertPollerOptions): () => Promise<void> {
   const identify = ({ key, startsAt }: ListedAlert) => `${key} ${startsAt}`;
   let delivered = new Set<string>();
+  let firstSeenMs = new Map<string, number>();
   let repeatedAtMs = now();
   return async () => {
+    const askedAtMs = now();
     const result = await list();
-    const { alerts, failures } = result;
-    const means = `New alerts get no ticket, and none counts as resolved. Check \`tools\` with \`medic doctor\`.\n${failures[0]?.why}`;
-    const sources = failures.map(({ source }) => source);
-    setProblem(
-      maskSecrets(buildProblem('alerts', sources, { title: 'the alerts cannot be polled', means }), { known }),
-    );
+    setProblem(findProblem(result, { known }));
     if (now() - repeatedAtMs >= REPEAT_MS) [delivered, repeatedAtMs] = [new Set(), now()];
-    const active = alerts.filter(({ state }) => state === 'active');
+    const seen = result.alerts.map(({ key }) => [key, firstSeenMs.get(key) ?? now()] as const);
+    firstSeenMs = new Map(seen);
+    // The alert's age also ends the wait, because a replica that lacks it would restart the wait again and again.
+    const mayYetBeMuted = ({ key, startsAt, muteDelayMs = 0 }: ListedAlert) =>
+      muteDelayMs > 0 &&
+      askedAtMs - (firstSeenMs.get(key) ?? 0) <= muteDelayMs &&
+      askedAtMs - Date.parse(startsAt) <= 2 * muteDelayMs;
+    const active = result.alerts.filter((alert) => alert.state === 'active' && !mayYetBeMuted(alert));
     const fresh = active.filter((alert) => !delivered.has(identify(alert)));
     try {
       if (fresh.length > 0) await receive(await readAlerts(fresh, { known }));

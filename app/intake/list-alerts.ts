@@ -1,20 +1,17 @@
-import * as z from 'zod';
-import { getAlertKey, SentAlert } from '../../src/agents/events/alertmanager.js';
 import type { ToolsConfig, WebTool } from '../../src/config/tools.js';
-import { failure, type Result, success } from '../../src/domain/result.js';
-import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
-import { describeUnexpectedResponse, requestWebTool } from '../../src/tools/web.js';
+import type { Result } from '../../src/domain/result.js';
+import { type KnownSecrets, sanitizeForDisplay } from '../../src/domain/text/clean.js';
+import { toOneLine } from '../../src/domain/text/plain-text.js';
 import type { Env } from '../../src/util/env.js';
+import type { AlertList, Gap } from './sources/alert-list.js';
+import { fetchAlertmanagerAlerts } from './sources/alertmanager.js';
+import { fetchPrometheusAlerts } from './sources/prometheus.js';
 
 export interface AlertSource {
   readonly kind: 'alertmanager' | 'prometheus';
   readonly tool: WebTool;
-}
-
-/** Its texts are not masked yet. `readAlerts` does that. */
-export interface ListedAlert extends SentAlert {
-  readonly key: string;
-  readonly state: 'active' | 'silenced' | 'inhibited' | 'pending';
+  /** The Prometheus that is configured beside an Alertmanager. */
+  readonly prometheus?: WebTool;
 }
 
 /** Returns each Alertmanager once. Prometheus knows nothing of silences, so it is used only if there is none. */
@@ -24,59 +21,22 @@ export function listAlertSources(estate: {
 }): readonly AlertSource[] {
   const all = [estate, ...estate.subjects];
   const kind = all.some(({ tools }) => tools?.alertmanager) ? 'alertmanager' : 'prometheus';
-  const tools = all.flatMap((one) => one.tools?.[kind] ?? []);
-  return [...new Map(tools.map((tool) => [JSON.stringify(tool), { kind, tool } as const])).values()];
+  const sources = new Map<string, AlertSource>();
+  for (const { tools } of all) {
+    const tool = tools?.[kind];
+    const key = JSON.stringify(tool);
+    if (tool) sources.set(key, { kind, tool, prometheus: sources.get(key)?.prometheus ?? tools.prometheus });
+  }
+  return [...sources.values()];
 }
 
-const Ids = z.array(z.string()).catch([]);
+export const fetchAlerts = ({ kind, tool, prometheus }: AlertSource, env: Env): Promise<Result<AlertList>> =>
+  kind === 'alertmanager' ? fetchAlertmanagerAlerts(tool, env, prometheus) : fetchPrometheusAlerts(tool, env);
 
-const OfAlertmanager = SentAlert.extend({
-  status: z.object({ state: z.string().optional(), silencedBy: Ids, inhibitedBy: Ids }),
-}).transform(({ status: { state, silencedBy, inhibitedBy }, ...alert }) => {
-  // An alert is also `suppressed` during a mute time interval.
-  const isSilenced = silencedBy.length > 0 || (state === 'suppressed' && inhibitedBy.length === 0);
-  return { ...alert, state: isSilenced ? 'silenced' : inhibitedBy.length > 0 ? 'inhibited' : 'active' } as const;
-});
+const MAX_GAP_CHARACTERS = 400;
 
-const OfPrometheus = SentAlert.omit({ status: true, startsAt: true })
-  .extend({ state: z.string(), activeAt: SentAlert.shape.startsAt })
-  .transform(
-    ({ state, activeAt, ...alert }) =>
-      ({ ...alert, startsAt: activeAt, state: state === 'firing' ? 'active' : 'pending' }) as const,
+/** Returns one line for each distinct gap. A gap quotes the server, so it is masked and shortened. */
+export const describeGaps = (url: string, gaps: readonly Gap[], secrets: KnownSecrets = { known: [] }): string[] =>
+  [...new Set(gaps.map(({ why }) => why))].map(
+    (why) => `alerts may be missing from ${url}: ${toOneLine(sanitizeForDisplay(why, secrets), MAX_GAP_CHARACTERS)}`,
   );
-
-const APIS = {
-  alertmanager: {
-    name: 'an Alertmanager',
-    path: '/api/v2/alerts',
-    statusPath: '/api/v2/status',
-    schema: z.array(OfAlertmanager),
-  },
-  prometheus: {
-    name: 'a Prometheus',
-    path: '/api/v1/alerts',
-    statusPath: '/api/v1/status/runtimeinfo',
-    schema: z.object({ data: z.object({ alerts: z.array(OfPrometheus) }) }).transform(({ data }) => data.alerts),
-  },
-};
-
-const LIST_LIMITS = { maxBytes: 64 * 1024 ** 2, timeoutMs: 30_000 };
-
-export async function fetchAlerts({ kind, tool }: AlertSource, env: Env): Promise<Result<readonly ListedAlert[]>> {
-  const { name, path, schema } = APIS[kind];
-  const answer = await requestWebTool(tool, env, { path, ...LIST_LIMITS });
-  const alerts = answer.status === 200 && schema.safeParse(parseJsonOrUndefined(answer.body)).data;
-  if (!alerts) return failure(answer.failure ?? describeUnexpectedResponse(name, answer));
-  return success(alerts.map((alert) => ({ ...alert, status: 'firing', key: getAlertKey(alert.labels) })));
-}
-
-const StartTime = z.union([
-  z.object({ uptime: z.string() }).transform(({ uptime }) => uptime),
-  z.object({ data: z.object({ startTime: z.string() }) }).transform(({ data }) => data.startTime),
-]);
-
-/** Returns when the server's process started, if it says so. */
-export async function fetchStartTime({ kind, tool }: AlertSource, env: Env): Promise<string | undefined> {
-  const { body } = await requestWebTool(tool, env, { path: APIS[kind].statusPath });
-  return StartTime.safeParse(parseJsonOrUndefined(body)).data;
-}

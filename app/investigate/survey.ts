@@ -1,18 +1,20 @@
 import { listViolations } from '../../activities/health.js';
 import { getSubjectContext } from '../../activities/subject-context.js';
 import { readAlerts } from '../../src/agents/events/alertmanager.js';
-import type { Alert } from '../../src/domain/dispatch/alert.js';
+import { type Alert, getReasonToIgnore } from '../../src/domain/dispatch/alert.js';
 import { getAlertName, listHostLabels } from '../../src/domain/dispatch/alert-labels.js';
 import { type AlertEstate, resolveAlert } from '../../src/domain/dispatch/resolve-alert.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant, isImplicitSubject } from '../../src/domain/ids.js';
+import { formatNames } from '../../src/domain/monitor/self-monitor.js';
 import { ALERT_PREFIX, fingerprint } from '../../src/domain/monitor/violation.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { parseState } from '../../src/subject/definition.js';
 import { buildAssumedViolations, findNamedTarget } from '../ask/assumed-violations.js';
 import type { Inquiry } from '../ask/inquiry.js';
 import { buildAlertEstate } from '../intake/alert-estate.js';
-import { type AlertSource, fetchAlerts, type ListedAlert } from '../intake/list-alerts.js';
+import { type AlertSource, describeGaps, fetchAlerts } from '../intake/list-alerts.js';
+import type { ListedAlert } from '../intake/sources/alert-list.js';
 import { groupIntoIncidents, type Incident } from './incidents.js';
 import { type Selector, selectAlerts } from './selector.js';
 
@@ -24,17 +26,20 @@ export interface Survey {
   readonly skipped: Readonly<Record<'silenced' | 'inhibited' | 'pending' | 'informational', number>>;
   /** The names of the firing alerts that do not match. */
   readonly otherAlerts: readonly string[];
-  /** False if there is no source of alerts, or one could not be read. */
+  /** False if there is no source of alerts, or one could not be read in full. */
   readonly isComplete: boolean;
   /** One message for each source that could not be read. */
   readonly unreadable: readonly string[];
+  /** The reasons why a source that answered may have left alerts out. */
+  readonly incomplete: readonly string[];
+  readonly sourceNotes: readonly string[];
 }
 
 /** Finds what there is to investigate. Throws `MEDIC_ALERTS_UNREADABLE` if that cannot be known. */
 export async function survey(inquiry: Inquiry, sources: readonly AlertSource[], selector: Selector): Promise<Survey> {
   const { settings, subjectContexts, secrets } = inquiry;
   const estate = buildAlertEstate(settings, subjectContexts);
-  const { listed, unreadable } = await fetchAll(sources);
+  const { listed, unreadable, incomplete, sourceNotes } = await fetchAll(sources, secrets);
   const all = await readAlerts(listed, { known: secrets });
   const states = new Map(all.map(({ key }, at) => [key, listed[at]?.state]));
   const known = findKnownNames(selector.words, estate);
@@ -58,22 +63,38 @@ export async function survey(inquiry: Inquiry, sources: readonly AlertSource[], 
       silenced: inState('silenced').length,
       inhibited: inState('inhibited').length,
       pending: inState('pending').length,
-      informational: inState('active').length - firing.flatMap((one) => one.alerts).length,
+      informational:
+        inState('heartbeat').length + inState('active').length - firing.flatMap((one) => one.alerts).length,
     },
     otherAlerts: [...new Set(inState('active', all).flatMap((one) => (selected.has(one) ? [] : getAlertName(one))))],
-    isComplete: sources.length > 0 && unreadable.length === 0,
+    isComplete: sources.length > 0 && unreadable.length === 0 && incomplete.length === 0,
     unreadable,
+    incomplete,
+    sourceNotes: [...sourceNotes, ...noteHeartbeats(inState('heartbeat'))],
   };
 }
 
-async function fetchAll(sources: readonly AlertSource[]) {
-  const answers = await Promise.all(sources.map((source) => fetchAlerts(source, process.env)));
-  const alerts = answers.flatMap((answer) => (answer.ok ? answer.value : []));
+/** People also write such a rule to try their alerting, and would wonder where its alert went. */
+function noteHeartbeats(alerts: readonly Alert[]): string[] {
+  const names = new Set(alerts.flatMap((alert) => (getReasonToIgnore(alert) ? [] : getAlertName(alert))));
+  return names.size > 0 ? [`left out as a heartbeat, because its rule is always true: ${formatNames([...names])}`] : [];
+}
+
+async function fetchAll(sources: readonly AlertSource[], known: readonly string[]) {
+  const answers = await Promise.all(
+    sources.map(async (source) => ({ url: source.tool.url, ...(await fetchAlerts(source, process.env)) })),
+  );
+  const lists = answers.flatMap((answer) => (answer.ok ? { url: answer.url, ...answer.value } : []));
+  const alerts = lists.flatMap((list) => list.alerts);
+  // An alert that fires at one source may be only pending or silenced at another.
+  const activeLast = [...alerts, ...alerts.filter(({ state }) => state === 'active')];
   return {
-    listed: [...new Map(alerts.map((alert) => [alert.key, alert])).values()],
-    unreadable: answers.flatMap((answer, at) =>
-      answer.ok ? [] : `cannot read the alerts at ${sources[at]?.tool.url}: ${answer.why}`,
+    listed: [...new Map(activeLast.map((alert) => [alert.key, alert])).values()],
+    unreadable: answers.flatMap((answer) =>
+      answer.ok ? [] : `cannot read the alerts at ${answer.url}: ${answer.why}`,
     ),
+    incomplete: lists.flatMap(({ url, gaps }) => describeGaps(url, gaps, { known })),
+    sourceNotes: lists.flatMap(({ notes }) => notes),
   };
 }
 

@@ -16,7 +16,7 @@ import { groupBy } from '../../src/util/group-by.js';
 import type { NamedDispatcher } from '../client/dispatcher-states.js';
 import { type Estate, planImplicitSubjects } from '../config/implicit-subjects.js';
 import { buildAlertEstate } from '../intake/alert-estate.js';
-import { fetchAlerts, type ListedAlert } from '../intake/list-alerts.js';
+import { fetchAlerts } from '../intake/list-alerts.js';
 import {
   findSilenceScope,
   type Matcher,
@@ -24,6 +24,7 @@ import {
   type SilencedService,
   toMatcher,
 } from '../intake/silence-scope.js';
+import type { ListedAlert } from '../intake/sources/alert-list.js';
 
 export interface SilenceDeps {
   readonly settings: Estate;
@@ -91,7 +92,7 @@ export function createSilenceSync(deps: SilenceDeps): () => Promise<void> {
     const version = JSON.stringify([active, Math.floor(now() / REMATCH_MS)]);
     if (matched.get(key) === version) return;
     const listed = tool && active.length > 0 ? await fetchAlerts({ kind: 'alertmanager', tool }, process.env) : null;
-    const alerts = listed?.ok ? listed.value.filter(({ state }) => state === 'silenced') : [];
+    const alerts = listed?.ok ? listed.value.alerts.filter(({ state }) => state === 'silenced') : [];
     const found = await matchSilences(active, { services, alerts, estate, earlier }, deps);
     for (const [subject, silences] of found) {
       if ((told.get(subject) ?? '[]') === JSON.stringify(silences)) continue;

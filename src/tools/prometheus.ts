@@ -45,8 +45,13 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
     const { path } = buildPromQuery('count(up)');
     const answer = await requestWebTool(settings, env, { path });
     if (answer.failure) throw new Error(answer.failure);
-    if (parseResponseData(answer.body) === null) throw new Error(describeUnexpectedResponse('a Prometheus', answer));
-    return `${settings.url}, ${formatCountWithNoun(parsePromValues(answer.body)?.[0] ?? 0, 'target')}`;
+    if (parseResponseData(answer.body) !== null)
+      return `${settings.url}, ${formatCountWithNoun(parsePromValues(answer.body)?.[0] ?? 0, 'target')}`;
+    // Grafana, vmalert and Thanos Ruler have no query API. vmalert answers an unknown path with 400.
+    const lacksQueries = answer.status === 404 || answer.status === 400;
+    if (lacksQueries && (await connectPrometheus(settings, env)('alerts').catch(() => null)))
+      return `${settings.url}, which lists alerts but runs no queries`;
+    throw new Error(describeUnexpectedResponse('a Prometheus', answer));
   },
   usage: () =>
     `\`${PROMETHEUS}\` runs PromQL: GET /api/v1/query?query=EXPRESSION. For values over time, use a subquery such as \`EXPRESSION[30m:2m]\`. No data does not mean 0.`,

@@ -68,7 +68,7 @@ export async function startPrometheus(folder: string): Promise<ListeningServer> 
   ];
   async function isUp(): Promise<boolean> {
     const alerts = await fetchAlerts({ kind: 'prometheus', tool: { url: `http://127.0.0.1:${port}` } }, {});
-    return alerts.ok && alerts.value.length === ALERTS.length;
+    return alerts.ok && alerts.value.gaps.length === 0 && alerts.value.alerts.length === ALERTS.length;
   }
   try {
     await writeFile(join(folder, 'rules.yaml'), JSON.stringify({ groups: [{ name: 'demo', rules }] }));

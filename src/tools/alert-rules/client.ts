@@ -65,10 +65,12 @@ const Rule = z.object({
   alerts: z.array(z.object({ labels: LabelSet, state: z.string() })).nullish(),
 });
 export type Rule = z.infer<typeof Rule>;
-const Rules = z.object({ data: z.object({ groups: z.array(z.object({ rules: z.array(Rule) })) }) });
+const Rules = z.object({
+  data: z.object({ groups: z.array(z.object({ rules: z.array(Rule).nullish() })).nullable() }),
+});
 
 export async function listAlertRules(ask: AskPrometheus): Promise<Rule[]> {
   const groups = Rules.safeParse(JSON.parse(await ask('rules', { type: 'alert' }))).data?.data.groups;
-  if (!groups) throw new Error('the response is not a list of rules');
-  return groups.flatMap(({ rules }) => rules).filter(({ type }) => type === 'alerting');
+  if (groups === undefined) throw new Error('the response is not a list of rules');
+  return (groups ?? []).flatMap(({ rules }) => rules ?? []).filter(({ type }) => type === 'alerting');
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createAlertExpiry } from '../../../app/intake/alert-expiry.js';
 import { listTrackedAlerts } from '../../../app/intake/alert-tracker.js';
 import type { Alert } from '../../../src/domain/dispatch/alert.js';
+import type { AlertListing } from '../../../src/domain/dispatch/alert-expiry.js';
 import { instant } from '../../../src/domain/ids.js';
 
 const MINUTE = 60_000;
@@ -18,7 +19,7 @@ type Listed = string[] | 'failed' | 'none';
 
 function setUp() {
   let stored = 'null';
-  const world = { now: 0, listed: 'none' as Listed, writes: 0 };
+  const world = { now: 0, listed: 'none' as Listed, writes: 0, gaps: [] as AlertListing['gaps'] };
   const start = () =>
     createAlertExpiry({
       store: {
@@ -31,8 +32,13 @@ function setUp() {
       expireAfterMs: 25 * HOUR,
       list: async () =>
         typeof world.listed === 'string'
-          ? { keys: new Set(), state: world.listed }
-          : { keys: new Set(world.listed), state: 'complete' },
+          ? { keys: new Map(), sources: [], gaps: [], state: world.listed }
+          : {
+              keys: new Map(world.listed.map((key) => [key, 'own'])),
+              sources: ['own', 'other'],
+              gaps: world.gaps,
+              state: 'complete',
+            },
       place: () => new Map(),
       hasSubject: () => true,
       now: () => world.now,
@@ -67,6 +73,20 @@ describe('an alert whose resolution is never sent', () => {
     await expiry.record([DOWN]);
     for (const listed of [['k'], ['k'], ['k'], [], 'failed', 'failed', [], ['k'], []] as Listed[])
       expect(await sweepAfter(listed.length > 0 ? 20 * HOUR : HOUR, listed)).toEqual([]);
+  });
+
+  it.each([
+    [{ source: 'own' }, []],
+    [{ source: 'own', names: ['NodeDown'] }, []],
+    [{ source: 'own', names: ['DiskFull'] }, ENDED],
+    [{ source: 'other' }, ENDED],
+  ])('keeps firing only if the gap %j could hide it', async (gap, ended) => {
+    const { world, start, expiry, sweepAfter } = setUp();
+    await expiry.record([DOWN]);
+    await sweepAfter(MINUTE, ['k']);
+    world.gaps = [gap];
+    await sweepAfter(MINUTE, []);
+    expect(await sweepAfter(48 * HOUR, [], start())).toEqual(ended);
   });
 
   it('expires based on when it was last received if no Alertmanager ever listed it', async () => {

@@ -83,9 +83,18 @@ function setUp(kind: AlertSource['kind'] = 'alertmanager') {
       setProblem: (problem) => Object.assign(world, { problem }),
     });
     return {
-      poll(alerts: object[] | null, uptime = 'monday') {
-        answers = { '/api/v2/alerts': alerts, '/api/v2/status': { uptime }, '/api/v1/alerts': { data: { alerts } } };
+      poll(alerts: object[] | null, uptime = 'monday', original = '') {
+        answers = {
+          '/api/v2/alerts': alerts,
+          '/api/v2/status': { uptime, config: { original } },
+          '/api/v1/alerts': { data: { alerts } },
+        };
         return pollOnce();
+      },
+      async pollUntilQuiet() {
+        await this.poll([]);
+        world.now += 45_000;
+        await this.poll([]);
       },
       post(alerts: object[], status = 'firing', version = '4') {
         const read = parseAlertmanagerWebhook(
@@ -112,7 +121,7 @@ describe('polling', () => {
     world.now += 9 * 86_400_000;
     await poll([DOWN]);
     expect([targets(), firing().length]).toEqual([['db-1'], 1]);
-    await start().poll([]);
+    await start().pollUntilQuiet();
     expect(firing()).toEqual([]);
   });
 
@@ -144,6 +153,39 @@ describe('polling', () => {
     expect(firing()).toEqual([]);
   });
 
+  it('ends nothing after a few empty lists, or soon after another replica has answered', async () => {
+    const { world, poll, firing } = setUp();
+    await poll([DOWN]);
+    for (const uptime of ['monday', 'monday', 'monday', 'friday', ...times(8, () => 'monday')]) {
+      world.now += 15_000;
+      await poll([], uptime);
+    }
+    expect(firing()).toHaveLength(1);
+  });
+
+  it('reports an alert whose state becomes unknown, and does not end it', async () => {
+    const { world, poll, firing } = setUp('prometheus');
+    for (const state of ['Alerting', 'Error', 'Error']) {
+      await poll([{ ...DOWN, state, activeAt: instant(0) }]);
+      world.now += 86_400_000;
+    }
+    expect([firing().length, world.problem?.text]).toEqual([1, expect.stringContaining('Down (Error)')]);
+  });
+
+  it('waits for `group_wait` only if a mute interval could apply', async () => {
+    const { world, poll, targets } = setUp();
+    const config =
+      'route: { receiver: pager, group_wait: 1m30s, routes: [{ receiver: db, mute_time_intervals: [night] }] }';
+    const alerts = ['pager', 'db'].map((name) => alert(name, {}, { receivers: [{ name }] }));
+    const counts = [];
+    for (const seconds of [0, 75, 105]) {
+      world.now = seconds * 1_000;
+      await poll(alerts, 'monday', config);
+      counts.push(targets().length);
+    }
+    expect(counts).toEqual([1, 1, 2]);
+  });
+
   it("takes Prometheus's firing alerts, and not its pending ones", async () => {
     const { poll, targets } = setUp('prometheus');
     await poll(['firing', 'pending'].map((state) => ({ labels: { alertname: state }, state, activeAt: instant(0) })));
@@ -163,24 +205,24 @@ describe('grouping', () => {
   it.each(['db-1', 'not-in-inventory'])(
     'makes one ticket of 2,000 alerts from %s, and keeps others apart',
     async (host) => {
-      const { poll, targets, firing } = setUp();
+      const { start, poll, targets, firing } = setUp();
       const storm = times(2_000, (i) => alert(`Check${i}`, { instance: `${host}:${9_000 + (i % 7)}` }));
       await poll([...storm, alert('QueueLong'), alert('PaymentsFail', { severity: 'critical' })]);
       expect(targets()[0]).toBe('PaymentsFail');
       expect([targets().sort(), firing().length]).toEqual([['PaymentsFail', 'QueueLong', host], 13]);
-      await poll([]);
+      await start().pollUntilQuiet();
       expect(firing()).toEqual([]);
     },
   );
 
   it('makes one ticket of the same alerts on many hosts, except for a host with another alert', async () => {
-    const { poll, post, targets, firing } = setUp();
+    const { start, poll, post, targets, firing } = setUp();
     const rack = times(400, (i) => alert(i % 2 ? 'Down' : 'ProbeFailed', { instance: `db-${i >> 1}:9100` }));
     await poll([...rack, alert('DiskFull', { host: 'db-1' })]);
     await poll([...rack, alert('Down', { host: 'late' })]);
     expect(targets()).toEqual(['Down', 'db-1']);
     await post(rack.slice(0, 1), 'resolved');
-    await poll([]);
+    await start().pollUntilQuiet();
     expect(firing()).toEqual([]);
   });
 
@@ -223,7 +265,7 @@ describe('grouping', () => {
     for (const minutes of [0, 0, 10, 20, 600]) {
       await start().poll([{ ...DOWN, startsAt: instant(minutes * 60_000) }]);
       marks.push(firing()[0].isFlapping ?? false);
-      await start().poll([]);
+      await start().pollUntilQuiet();
     }
     expect(marks).toEqual([false, false, false, true, false]);
   });

@@ -173,7 +173,7 @@ receivers:
 
       await post('alerts', [{ ...down, endsAt: inHours(-0.01) }]);
       await until('the alert has ended', async () => (await list()).keys.size === 1_500 || undefined, pollOptions);
-      expect([await sweepLater(), await sweepLater()]).toEqual([1_500, 1_500]);
+      expect([await sweepLater(), await sweepLater()]).toEqual([1_501, 1_500]);
     }).finally(() => intake.close());
   }, 180_000);
 
