@@ -3,6 +3,7 @@ import { findInEscapedStrings } from './secrets/escaped.js';
 import { findNamedSecrets } from './secrets/named.js';
 import { isOrdinaryWord, isSecretValue } from './secrets/names.js';
 import { findSecretPatterns } from './secrets/patterns.js';
+import { findTableSecrets } from './secrets/tables.js';
 import { findTokens } from './secrets/tokens.js';
 import type { Span } from './secrets/values.js';
 
@@ -75,6 +76,7 @@ const MAX_NESTING = 3;
 const findSecrets = (text: string, nesting = 0): readonly Span[] =>
   findNamedSecrets(text).concat(
     findSecretPatterns(text),
+    findTableSecrets(text),
     findTokens(text),
     nesting < MAX_NESTING ? findInEscapedStrings(text, (decoded) => findSecrets(decoded, nesting + 1)) : [],
   );

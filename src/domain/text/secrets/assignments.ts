@@ -1,5 +1,6 @@
-import { accept, isSentence, type Mention, peek, readGenerated } from './mention.js';
-import { SUBSTITUTION } from './names.js';
+import { accept, type Mention, peek, readGenerated } from './mention.js';
+import { isObjectName, SUBSTITUTION } from './names.js';
+import { findLikelyPasswords, isCommand, isEnglishName, isPointer, isProse, isSentence, peekPhrase } from './prose.js';
 import { findLineEnd, matchAt, measure, readIndented, readPhrase, readQuoted, readWord, type Span } from './values.js';
 
 /** Reads the value in `NAME=VALUE` or `NAME: VALUE`. */
@@ -21,12 +22,38 @@ export function readAssigned(mention: Mention, at: number): readonly Span[] {
   if (/^\[\s*(?:["'\]{\\]|$)/.test(peek(text, at))) return readList(mention, at + 1);
   const isColon = /:\s*$/.test(text.slice(end, at));
   if (SUBSTITUTION.test(peek(text, at)) || /^\{(?:[\s"'}\\]|\w+: |$)/.test(peek(text, at))) return [];
-  if (isColon && isSentence(text, at) && place !== 'entry') return [];
+  const inProse = isColon ? readProse(mention, at) : null;
+  if (inProse) return inProse;
   // In `password= host=db`, the password is empty.
   if (/\S= +$/.test(text.slice(end - 1, at)) && /^[\w.-]+=[^=\s]/.test(peek(text, at))) return [];
   if (place === 'inline') return accept(mention, readWord(text, at));
   return isColon && place === 'entry' ? readYamlValue(mention, at) : accept(mention, readRestOfLine(mention, at));
 }
+
+/** Reads what follows a colon in a sentence. Returns `null` if that may be the value itself. */
+function readProse({ text, name, kind, place, before }: Mention, at: number): readonly Span[] | null {
+  const phrase = peekPhrase(text, at);
+  const findPasswords = () => findLikelyPasswords(text, [at, at + phrase.length]);
+  if (place !== 'entry' && isSentence(phrase)) return [];
+  if (text[at - 1] === ':') return null;
+  // In YAML, a password can be any phrase. A document starts its labels with a capital letter.
+  if (place !== 'inline') {
+    const isLabel = /^(?:Password|Secret|Token|[Cc]redentials?)$/.test(name);
+    return isLabel && isPointer(phrase) && findPasswords().length === 0 ? [] : null;
+  }
+  if (isCommand(phrase)) return [];
+  if (isProse(phrase)) return findPasswords();
+  const [, word = '', next] = /^(\S*?)[.,;]?(?: (\S)|$)/.exec(phrase) ?? [];
+  // The name is that of an object, as in "Secret db-password: key not found".
+  if (/\b(?:secret|volume|configmap|pod|job) "?$/i.test(before) && name.includes('-'))
+    return next && isObjectName(word) ? findPasswords() : null;
+  if (kind === 'password' || !isEnglishName(name) || !isObjectName(word) || /^\w+\d$/.test(word)) return null;
+  const isAboutObject = /^secret$/i.test(name) && ABOUT_OBJECT.test(before);
+  return isAboutObject || (/^credentials$/i.test(name) && /^[a-z-]+ [a-z]+ /.test(phrase)) ? findPasswords() : null;
+}
+
+const ABOUT_OBJECT =
+  /\b(?:missing|deleted?|(?:re)?created?|find|get|read|mounts?|pull|tls|kubernetes|k8s|such) (?:the |a |this )?$/i;
 
 const LIST_GAP = /[\s,]{0,200}/y;
 

@@ -1,4 +1,4 @@
-import { isSecretValue, type NameKind, PROSE } from './names.js';
+import { isSecretValue, type NameKind } from './names.js';
 import { LINE_LABEL, measure, readLinePrefix, readQuoted, type Span } from './values.js';
 
 /** An occurrence of a name that suggests a secret. */
@@ -32,14 +32,21 @@ export function describeMention(text: string, [start, end]: Span, name: string, 
   const before = text.slice(Math.max(0, start - 16), start);
   const startsString = /["']$/.test(before) && !/^\\*["']/.test(text.slice(end, end + 8));
   const isEntry = linePrefix !== null && ENTRY_PREFIX.test(linePrefix);
-  const kind = /^(?:key|token)$/i.test(name) && FIRST_WORD.test(before) && text[end] === ':' ? 'secret' : nameKind;
+  const kind =
+    /^(?:key|token)$/i.test(name) && FIRST_WORD.test(before) && /^(?:[*_]{0,3}|<\/\w+>):/.test(peek(text, end))
+      ? 'secret'
+      : nameKind;
   return { text, name, kind, end, linePrefix, before, place: startsString ? 'string' : isEntry ? 'entry' : 'inline' };
 }
 
 export const peek = (text: string, at: number): string => text.slice(at, at + 24);
 
+/** Matches a placeholder that has spaces in it, or that the rest of a command or sentence follows. */
+const LEADING_PLACEHOLDER =
+  /(?:<[A-Za-z][\w '/.,-]{0,200}>|\$\{\w{1,100}\}|\$[A-Z][A-Z_]{1,100})[.,;:)]{0,2}(?![^\s"'`\\])/y;
+
 export const accept = ({ text, name, kind }: Mention, span: Span): readonly Span[] =>
-  isSecretValue(name, text.slice(...span), kind) ? [span] : [];
+  measure(LEADING_PLACEHOLDER, text, span[0]) === 0 && isSecretValue(name, text.slice(...span), kind) ? [span] : [];
 
 /** Excludes `=` and `:`, so that text which is passed over is not read again for each name in it. */
 const GENERATED_WORD = /[^\s\0"'`,;&=:()<>[\]{}\\]+={0,2}(?![^\s\0"'`,;&)<\]}\\])/y;
@@ -50,6 +57,3 @@ export function readGenerated(mention: Mention, at: number): readonly Span[] {
   const span = readQuoted(text, at) ?? [at, at + measure(GENERATED_WORD, text, at)];
   return accept({ ...mention, kind: 'possible' }, span);
 }
-
-export const isSentence = (text: string, at: number): boolean =>
-  PROSE.test(peek(text, at)) && /^\w+:? \S/.test(peek(text, at));

@@ -11,7 +11,7 @@ export type NameKind = 'password' | 'secret' | 'ambiguous' | 'possible';
 /** Matches part of every name that `classifyName` accepts. */
 export const SECRET_WORD = /pass|pw|secret|token|key|auth|cred|salt|psk|cookie|bearer|jwt|encrypt|dockerconfig/gi;
 
-const anyOf = (words: string): string => `(?:${words.trim().split(/\s+/).join('|')})`;
+export const anyOf = (words: string): string => `(?:${words.trim().split(/\s+/).join('|')})`;
 
 /** Endings that do not change what a name means, as in `SECRET_KEY_BASE` and `client-key-data`. */
 const QUALIFIERS = new RegExp(
@@ -34,7 +34,7 @@ const NOT_SECRET = new RegExp(
 );
 
 const PASSWORD = new RegExp(
-  `(?:pass_?(?:words?|wd|phrase|code)|pwd|(?:^|_)${anyOf('require db key store root admin bind user ssh smtp')}pass|_pass|` +
+  `(?:pass_?(?:words?|wort|wd|phrase|code)|pwd|(?:^|_)${anyOf('require db key store root admin bind user ssh smtp')}pass|_pass|` +
     `(?:_|bind|root|db)pw|authtok|(?:master|primary|rediscli_)auth)$`,
 );
 
@@ -45,6 +45,14 @@ const SECRET = new RegExp(
 
 const POSSIBLE =
   /password|passwd|secret|^(?:encrypt|jwt)$|(?:^|_)(?:keys?$|(?:api|access)_key_|(?:token|auth|creds|salt|cookie|pw)(?:_|$))/;
+
+/** Fields that refer to a Kubernetes Secret by its name. */
+const SECRET_REFERENCE =
+  /(?:existing\w{0,30}|pull|tls|cert|certificate|credentials|password|external|sealed|k8s|kubernetes|io\W?auth)[ _.-]?secrets?$/i;
+
+/** Checks whether a value has the form of a name such as `db-tls-7f9c8d5b6` or `shop/db`. */
+export const isObjectName = (value: string): boolean =>
+  /^(?![a-f]{8}-)[a-z]{1,20}\d?(?:[./_-][a-z\d]{1,14}){0,12}$/.test(value);
 
 /** Classifies a name in any style, such as `dbPassword`, `DB_PASS` or `ssl.keystore.password`. */
 export function classifyName(name: string): NameKind | null {
@@ -68,7 +76,7 @@ const MAX_HARMLESS_LENGTH = 300;
 
 /** Matches a variable, or what documentation and other programs print instead of a secret. */
 export const PLACEHOLDER =
-  /^(?:PASSWORD|\.{3}|\$\{[\w.]+(?::?-|:?\?[^}]*)?\}|\$(?:[A-Z_][A-Z\d_]*|[a-z]+_[a-z_]+|\d)|%\w|%\(\w+\)s|<[\w -]+>|\*+|…)$/;
+  /^(?:(?:(?:YOUR|NEW|OLD|THE)_(?:[A-Z]{1,12}_){0,2})?(?:PASSWORD|TOKEN|API_KEY)(?:_HERE)?|[[{](?:password|token|secret|hidden|REDACTED|FILTERED)[\]}]|x{3,40}|X{3,40}|•+|&lt;[\w -]+&gt;|\.{3}|\$\{[\w.]+(?::?-|:?\?[^}]*)?\}|\$(?:[A-Z_][A-Z\d_]*|[a-z]+_[a-z_]+|\d)|%\w|%\(\w+\)s|["']?<[\w -]+>["']?|\*+|…)$/;
 const SWITCH = new RegExp(
   `^${anyOf('null nil none true false undefined yes no on off unset enabled disabled required optional ~ - 0 1')}$|^(?:''|[|>][+-]?)$`,
   'i',
@@ -90,6 +98,10 @@ export function isSecretValue(name: string, value: string, kind = classifyName(n
 function isHarmless(name: string, kind: NameKind, value: string): boolean {
   if (value.length > MAX_HARMLESS_LENGTH) return false;
   if (PLACEHOLDER.test(value) || SWITCH.test(value) || value.toLowerCase() === `$${name.toLowerCase()}`) return true;
+  if (isObjectName(value) && SECRET_REFERENCE.test(name)) return true;
+  if (isObjectName(value) && /^secret$/i.test(name) && /-(?:tls|certs?|creds|credentials)$/.test(value)) return true;
+  // `kubectl describe secret` prints the size of each value.
+  if (/^\d+ bytes$/.test(value)) return true;
   // The shell's working directory, and the user database in nsswitch.conf.
   if (name === 'PWD') return value.startsWith('/');
   if (name === 'passwd') return /^(?:files|compat|sss|systemd|db|nis|ldap)\b/.test(value);
@@ -111,7 +123,7 @@ export const PROSE = new RegExp(
 const WORD = /^(?:[a-z]{0,20}|[A-Z]{1,20}|(?:[a-z]{2,20}|[A-Z]{2,5})?(?:[A-Z][a-z]{2,20}){1,8}(?:[A-Z]{2,5})?)$/;
 const NUMBERED_WORD = /^(?:\d+[a-z]{0,3}|(?:[a-z]{1,20}|[A-Z]{1,20}[a-z]?|[A-Z][a-z]{1,20})\d{1,4})$/;
 
-const looksGenerated = (value: string): boolean =>
+export const looksGenerated = (value: string): boolean =>
   value.length >= 8 &&
   !/[\s:]/.test(value) &&
   !LOCATION.test(value) &&

@@ -152,6 +152,18 @@ describe('redaction in the syntax of real software', () => {
     });
   });
 
+  it('masks the secrets of a document and keeps the text between them', () => {
+    const formatted = ['PHP', 'Markdown and wiki markup', 'HTML', 'tables'].flatMap((name) => SPELLINGS[name] ?? []);
+    const paragraph = fc.oneof(fc.constantFrom(...formatted), fc.constantFrom(...NEEDED_TEXT));
+    fc.assert(
+      fc.property(fc.array(paragraph, { minLength: 2, maxLength: 8 }), (paragraphs) => {
+        const document = paragraphs.join('\n\n');
+        expect(clean(fill(document, generated))).toBe(mask(document));
+      }),
+      { seed: 7, numRuns: 500 },
+    );
+  });
+
   it.each(GENERATED_SPELLINGS)('masks a generated value, but not a word, in %j', (spelling) => {
     expect(clean(fill(spelling, generated))).toBe(mask(spelling));
     expect(clean(fill(spelling, 'standard'))).toBe(fill(spelling, 'standard'));
