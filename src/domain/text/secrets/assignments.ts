@@ -3,6 +3,9 @@ import { isObjectName, SUBSTITUTION } from './names.js';
 import { findLikelyPasswords, isCommand, isEnglishName, isPointer, isProse, isSentence, peekPhrase } from './prose.js';
 import { findLineEnd, matchAt, measure, readIndented, readPhrase, readQuoted, readWord, type Span } from './values.js';
 
+/** Matches the first half of the value in `user/password: admin / VALUE`. */
+const USER_NAME = /(?<=(?:\/ ?password|credentials): )[\w.@-]{1,64} \/ /iy;
+
 /** Reads the value in `NAME=VALUE` or `NAME: VALUE`. */
 export function readAssigned(mention: Mention, at: number): readonly Span[] {
   const { text, name, kind, end, place, before } = mention;
@@ -18,6 +21,8 @@ export function readAssigned(mention: Mention, at: number): readonly Span[] {
   // In `grep "password:" file`, the quote closes the string that holds the name. `|` and `.*` continue a pattern.
   if (!isField && /^(?:\\?["'](?:[\s,;)\]}|]|$)|\\?\||\.\*)/.test(peek(text, at))) return [];
   const quoted = readQuoted(text, at);
+  if (quoted && /[a-z] $/.test(before) && text.startsWith(': ', end) && isCommand(peekPhrase(text, quoted[0])))
+    return [];
   if (quoted) return accept(mention, quoted);
   if (/^\[\s*(?:["'\]{\\]|$)/.test(peek(text, at))) return readList(mention, at + 1);
   const isColon = /:\s*$/.test(text.slice(end, at));
@@ -26,7 +31,7 @@ export function readAssigned(mention: Mention, at: number): readonly Span[] {
   if (inProse) return inProse;
   // In `password= host=db`, the password is empty.
   if (/\S= +$/.test(text.slice(end - 1, at)) && /^[\w.-]+=[^=\s]/.test(peek(text, at))) return [];
-  if (place === 'inline') return accept(mention, readWord(text, at));
+  if (place === 'inline') return accept(mention, readWord(text, at + measure(USER_NAME, text, at)));
   return isColon && place === 'entry' ? readYamlValue(mention, at) : accept(mention, readRestOfLine(mention, at));
 }
 
@@ -53,7 +58,7 @@ function readProse({ text, name, kind, place, before }: Mention, at: number): re
 }
 
 const ABOUT_OBJECT =
-  /\b(?:missing|deleted?|(?:re)?created?|find|get|read|mounts?|pull|tls|kubernetes|k8s|such) (?:the |a |this )?$/i;
+  /\b(?:missing|deleted?|(?:re)?created?|find|get|read|mounts?|references|pull|tls|kubernetes|k8s|such) (?:the |a |this )?$/i;
 
 const LIST_GAP = /[\s,]{0,200}/y;
 

@@ -19,6 +19,9 @@ export function trimMarkup(text: string, [start, end]: Span): Span {
   let from = content.length - content.trimStart().length;
   from += measure(PADDING, content, from);
   let to = Math.max(from, content.length - (matchAt(LAST_PADDING, content, content.length)?.[1]?.length ?? 0));
+  // Confluence's wiki markup writes code as a template writes a variable.
+  const code: Span = [from + 2, to - 2];
+  if (/^\{\{\S+\}\}$/.test(content.slice(from, to)) && findLikelyPasswords(content, code).length > 0) [from, to] = code;
   // Twice, for code in bold.
   for (let depth = 0; depth < 2; depth++) {
     const wrapped = matchAt(WRAPPED, content.slice(0, to), from);
@@ -29,12 +32,12 @@ export function trimMarkup(text: string, [start, end]: Span): Span {
 
 /** Matches the rest of a label after its name, as in `**Password (staging):**` and `<b>Password</b> -`. */
 const LABEL_END = new RegExp(
-  r`(?<scope> \([\w ,.-]{1,40}\)| (?:for|of|on)(?: [\w@.\x60-]{1,40}){1,3}(?=[*_]{0,3}[:<]))?` +
+  r`(?<scope> \([\w ,.-]{1,40}\)| (?:for|of|on)(?: [\w@.\x60-]{1,40}){1,3}(?=[*_]{0,3}[:<]| is ))?` +
     r`(?<closed>(?:[*_\x60]|</${ELEMENT}>){0,6})` +
     r`(?:(?<separator>${SPACE}?(?::: |[:：=])| [-–—→] |\r?\n: |(?<=</dt>)\s{0,80}<dd>)(?<after>(?:\*\*|[*_](?=[_\s])|</${ELEMENT}>){0,6})|(?<verb> (?:is|was|to):?(?= )))?`,
   'iy',
 );
-const CODE_FENCE = /(?:`{3,9}|~{3,9})\w{0,20}\r?\n[ \t]{0,40}|\{(?:code|noformat)\}\s{0,4}/y;
+const BLOCK_START = /(?:`{3,9}|~{3,9})\w{0,20}\r?\n[ \t]{0,40}|\{(?:code|noformat)\}\s{0,4}|(?<=\*\r?\n {0,8})- /y;
 const VALUE_END = new RegExp(
   r`[\r\n\0]|\\n|"[,}\]]|</\w|\]\]>|${TAG}|\*\*(?!\S)|[.,;] | (?:[(|–—]|- |\*\*|(?:and|for|on|then) )|$`,
   'gi',
@@ -48,13 +51,13 @@ const MAX_VALUE_LENGTH = 8_192;
  */
 export function readFormatted(mention: Mention): readonly Span[] | null {
   const { text, name, kind, end, before, linePrefix } = mention;
-  if (/(?:[/<$]|<\w+:)$/.test(before) || name.startsWith('-') || (kind === 'possible' && /^keys?$/i.test(name)))
+  if (/(?:[<$]|<\w+:)$/.test(before) || name.startsWith('-') || (kind === 'possible' && /^keys?$/i.test(name)))
     return null;
   const label = matchAt(LABEL_END, text, end);
   const { scope, closed, separator, after, verb } = label?.groups ?? {};
   const labelEnd = end + (label?.[0].length ?? 0);
   const padded = labelEnd + measure(PADDING, text, labelEnd);
-  const at = padded + measure(CODE_FENCE, text, padded);
+  const at = padded + measure(BLOCK_START, text, padded);
   const gap = text.slice(labelEnd, at);
   const isMarked = Boolean(closed || after) || /::|[：\n]/.test(separator ?? '');
   // The value is in the next cell of a table.
@@ -77,7 +80,10 @@ export function readFormatted(mention: Mention): readonly Span[] | null {
 
 function readValue(text: string, at: number): Span {
   const rest = text.slice(at, at + MAX_VALUE_LENGTH);
-  const length = measure(WRAPPED, rest, 0) || (matchAt(VALUE_END, rest, 0)?.index ?? 0);
+  const wrapped = measure(WRAPPED, rest, 0);
+  // The password may follow a user name, or an old password that is struck out.
+  const isWhole = !rest.startsWith(' / ', wrapped) && !rest.startsWith('~~');
+  const length = (isWhole && wrapped) || (matchAt(VALUE_END, rest, 0)?.index ?? 0);
   return trimMarkup(text, [at, at + length]);
 }
 
@@ -86,16 +92,18 @@ function readOnlyWord(text: string, at: number): readonly Span[] {
   const phrase = peekPhrase(text, at);
   const [start, end] = readValue(phrase, 0);
   const isWord = !/\s|=[^=]|:(?:\/|$)/.test(phrase.slice(start, end)) && !isCommand(phrase);
-  return isWord && findLikelyPasswords(phrase, [start, end]).length > 0 ? [readValue(text, at)] : [];
+  if (!isWord || findLikelyPasswords(phrase, [start, end]).length === 0) return [];
+  const [from, to] = readValue(text, at);
+  return [[from, text[to - 1] === '.' ? to - 1 : to]];
 }
 
 /** Reads the paragraph or code block below a label or a heading. */
 function readNextLine(
-  { text, name, kind, linePrefix }: Mention,
+  { text, name, kind, end, linePrefix }: Mention,
   at: number,
   isMarked: boolean,
 ): readonly Span[] | null {
-  const isHeading = /^(?:#{1,6} |h\d\. )?[A-Z][A-Za-z ]*[a-z]$/.test(`${linePrefix}${name}`) && text[at - 1] === '\n';
+  const isHeading = /^(?:#{1,6} |h\d\. )?[A-Z][A-Za-z ]*[a-z]$/.test(`${linePrefix}${name}`);
   const found = (isMarked || isHeading) && kind !== 'possible' ? readOnlyWord(text, at) : [];
-  return isMarked || found.length > 0 ? found : null;
+  return isMarked || (found.length > 0 && /\n\r?\n|\n$/.test(text.slice(end, at))) ? found : null;
 }

@@ -26,6 +26,7 @@ const ENTRY_PREFIX = new RegExp(
 );
 /** Matches the first word of a name such as `API key`. */
 const FIRST_WORD = /\b(?:api|secret|access|private|auth|root|unseal) $/i;
+const SECRET_OWNER = /\b(?:client|shared|signing|webhook|api|jwt) $/i;
 
 export function describeMention(text: string, [start, end]: Span, name: string, nameKind: NameKind): Mention {
   const linePrefix = readLinePrefix(text, start);
@@ -36,7 +37,17 @@ export function describeMention(text: string, [start, end]: Span, name: string, 
     /^(?:key|token)$/i.test(name) && FIRST_WORD.test(before) && /^(?:[*_]{0,3}|<\/\w+>):/.test(peek(text, end))
       ? 'secret'
       : nameKind;
-  return { text, name, kind, end, linePrefix, before, place: startsString ? 'string' : isEntry ? 'entry' : 'inline' };
+  // Unlike a bare `secret`, this is never the name of an object.
+  const fullName = /^secret$/i.test(name) && SECRET_OWNER.test(before) ? 'shared_secret' : name;
+  return {
+    text,
+    name: /^[*_:<]/.test(peek(text, end)) ? fullName : name,
+    kind,
+    end,
+    linePrefix,
+    before,
+    place: startsString ? 'string' : isEntry ? 'entry' : 'inline',
+  };
 }
 
 export const peek = (text: string, at: number): string => text.slice(at, at + 24);

@@ -34,7 +34,7 @@ export function findNamedSecrets(text: string): readonly Span[] {
 /** Matches the way from a name to a separate `value` field, as in a Kubernetes `env` list or an XML property. */
 const VALUE_FIELD = new RegExp(
   String.raw`\\?["']?(?:<\/(?:name|key)>|,|: ?\{?)?(?:\r?\n${LINE_LABEL}?)?\s{0,80}` +
-    String.raw`(?:(?<=[\s,{])\\?["']?value\\?["']? {0,8}[:=][ \t]{0,80}|(?<element><(?:value|string))(?=>))`,
+    String.raw`(?:(?<=[\s,{])\\?["']?(?:value|(?<=")(?:setting|variable_value))\\?["']? {0,8}[:=][ \t]{0,80}|(?<element><(?:value|string))(?=>))`,
   'iy',
 );
 /** Allows for the colour codes that a logger may put around the separator. */
@@ -59,9 +59,12 @@ function readSecret(mention: Mention): readonly Span[] {
   if (earlier.length > 0) return earlier;
   if (skip(SECOND_ARGUMENT) > end) return readSecondArgument(mention, skip(SECOND_ARGUMENT));
   // The last part of a path, as in "/etc/passwd: Permission denied", and the result of a test.
-  if ((/[^/]\/$/.test(before) || name === 'PASS') && text[end] !== '=') return [];
+  if ((/[^/]\/$(?<!(?:^|[\s*>])(?:user(?:name)?|login)\/)/i.test(before) || name === 'PASS') && text[end] !== '=')
+    return [];
   // A shell script reads the variable.
   if (before.endsWith('"$')) return [];
+  // kubectl reads the value from the file that follows.
+  if (before.endsWith('--from-file=')) return [];
   const formatted = readFormatted(mention);
   if (formatted) return formatted;
   if (skip(ASSIGNMENT) > end) return readAssigned(mention, skip(ASSIGNMENT));
@@ -83,8 +86,9 @@ function readElement(mention: Mention, at: number): readonly Span[] {
 /** Reads the content of a `value` field as if it stood under the secret's name. */
 function readValueField(mention: Mention, at: number): readonly Span[] {
   const { text, name, kind, end } = mention;
-  const start = end + text.slice(end, at).search(/value/i);
-  return readAssigned(describeMention(text, [start, start + 'value'.length], name, kind), at);
+  const { 0: field = '', index = 0 } = /(?:variable_)?value|setting/i.exec(text.slice(end, at)) ?? {};
+  const start = end + index;
+  return readAssigned(describeMention(text, [start, start + field.length], name, kind), at);
 }
 
 const EARLIER_VALUE =
@@ -140,7 +144,9 @@ function readDirective(mention: Mention, at: number): readonly Span[] {
   if (text.startsWith('$$', at)) return [];
   const word = isSetting && !PROSE.test(peek(text, at)) ? matchAt(ONLY_WORD, text, at) : null;
   // A heading such as "Password rotation", or an object such as "Secret web-token".
-  const isTitle = /^(?:Secret|Credentials|Token)$/.test(name) || (name === 'Password' && /# $/.test(before));
+  const isTitle =
+    /^(?:Secret|Credentials|Token)$/.test(name) ||
+    (name === 'Password' && (/# $/.test(before) || /^\w+\r?\n[-=]{4}/.test(peek(text, at))));
   if (word && isTitle && /^[A-Za-z][a-z/-]*$/.test(word[0])) return [];
   if (word) return accept(mention, [at, at + word[0].length]);
   // A password with a space and no quotes is a syntax error, and the file is then read to find that error.

@@ -99,7 +99,8 @@ function isHarmless(name: string, kind: NameKind, value: string): boolean {
   if (value.length > MAX_HARMLESS_LENGTH) return false;
   if (PLACEHOLDER.test(value) || SWITCH.test(value) || value.toLowerCase() === `$${name.toLowerCase()}`) return true;
   if (isObjectName(value) && SECRET_REFERENCE.test(name)) return true;
-  if (isObjectName(value) && /^secret$/i.test(name) && /-(?:tls|certs?|creds|credentials)$/.test(value)) return true;
+  if (isObjectName(value) && /^secret$/i.test(name) && /-(?:tls|certs?|creds|credentials|token|auth)$/.test(value))
+    return true;
   // `kubectl describe secret` prints the size of each value.
   if (/^\d+ bytes$/.test(value)) return true;
   // The shell's working directory, and the user database in nsswitch.conf.
@@ -114,7 +115,7 @@ export const SUBSTITUTION = /^(?:\{\{|\$\{\{|\$\(|<%)/;
 /** Matches a word that continues a sentence, as in "password expired" or "cannot read secret: permission denied". */
 export const PROSE = new RegExp(
   `^${anyOf(`a an the is was are has must may can cannot could does did not no and or to for of in on at if with from
-    authentication required requisite expired incorrect invalid wrong bad mismatch missing empty changed differs updated accepted
+    authentication required requisite expired incorrect invalid wrong bad mismatch missing empty created deleted configured changed differs updated accepted
     rejected denied failed failure error unable unexpected unknown permission context connection timeout timed open read
     file reset set secrets?`)}(?:[ .,:]|$)`,
   'i',

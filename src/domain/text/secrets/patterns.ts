@@ -102,7 +102,7 @@ const RULES: readonly Rule[] = [
     kind: 'authorization header',
     hint: /authorization/i,
     pattern: compile(
-      r`${AUTHORIZATION}(?:digest [^\n]{0,500}?response=\\?"(\w+)|(?:basic|bearer|token|negotiate|ntlm|api-?key|aws4-hmac-sha256)(?:\\? ){1,8}${NOT_VARIABLE}([^\s"'\\;]+)|((?=[^\s"'\\]{0,80}\d)[^\s"'\\;]{8}[^\s"'\\;]*))`,
+      r`${AUTHORIZATION}(?:digest [^\n]{0,500}?response=\\?"(\w+)|(?:basic|bearer|token|negotiate|ntlm|api-?key|aws4-hmac-sha256)(?:\\? ){1,8}(?!<[\w -]{1,40}>)${NOT_VARIABLE}([^\s"'\\;]+)|((?=[^\s"'\\]{0,80}\d)[^\s"'\\;]{8}[^\s"'\\;]*))`,
       'i',
     ),
   },

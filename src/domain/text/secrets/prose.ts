@@ -28,7 +28,7 @@ const COMMAND = new RegExp(
 
 const POINTER = new RegExp(
   `^(?:${anyOf('see ask in from stored kept managed provided contact refer get fetch run same not')} \\S|` +
-    `${anyOf('n/a tbd todo 1password bitwarden lastpass keepass')}(?:[ .,]|$)|\\[[^\\]]+\\]\\(|https?://)`,
+    `${anyOf('n/a tbd todo 1password bitwarden lastpass keepass')}(?:[ .,]|$)|\\[[^\\]]+\\][([]|https?://|\\{ ?(?:env|file)\\b)`,
   'i',
 );
 
@@ -40,7 +40,7 @@ const OPENING_WORD = new RegExp(
 );
 /** The second word shows that the first is a verb or its subject, as in "revoke the old one" and "pods cannot start". */
 const SECOND_WORD = new RegExp(
-  `^[A-Za-z][a-z]+ ${anyOf('the a an it them your its their this that all every each by are were have cannot still keeps? fails?')}(?:[ .,]|$)`,
+  `^[A-Za-z][a-z]+ ${anyOf('the a an it them your its their this that all every each by are were have cannot still keeps? fails? needs? uses reads')}(?:[ .,]|$)`,
 );
 
 export const isCommand = (phrase: string): boolean => COMMAND.test(phrase);
@@ -53,7 +53,9 @@ export const isSentence = (phrase: string): boolean => PROSE.test(phrase) && /^\
 export const isProse = (phrase: string): boolean =>
   isPointer(phrase) || isSentence(phrase) || OPENING_WORD.test(phrase) || SECOND_WORD.test(phrase);
 
-const WORD = /[^\s`"'*<>()[\]{},;]+/g;
+const WORD = /[^\s`"'*<>()[\]{},;](?:[^\s`"'<>]{0,4096}[^\s`"'*<>()[\]{},;])?/g;
+/** Letters, digits and symbols together. A variable, a path or an assignment can have those too. */
+const MIXED_PASSWORD = /^(?=[^/=]{8,100}$)(?!\$[{(]|\$\w+$)(?=.*[a-z])(?=.*\d).*[!#$%^&*?]/i;
 const CHOSEN_PASSWORD = /^(?:[A-Za-z]{5,20}[!@#$%]?\d{1,6}[!@#$%?]{0,3}|[A-Za-z]+\d[A-Za-z]{3,}[!@#$%?]?)$/;
 
 /** Finds the words that look like passwords in text that may have none, such as "the default is hunter2". */
@@ -61,7 +63,10 @@ export function findLikelyPasswords(text: string, [start, end]: Span): readonly 
   return Array.from(text.slice(start, end).matchAll(WORD)).flatMap(({ 0: found, index }): Span[] => {
     const word = found.replace(/^\w{1,40}:(?!\/)|[.:]$/g, '');
     const at = start + index + found.lastIndexOf(word);
-    const isLikely = CHOSEN_PASSWORD.test(word) || (looksGenerated(word) && !isObjectName(word) && !isPointer(word));
+    const isLikely =
+      CHOSEN_PASSWORD.test(word) ||
+      MIXED_PASSWORD.test(word) ||
+      (looksGenerated(word) && !isObjectName(word) && !isPointer(word));
     return isLikely ? [[at, at + word.length]] : [];
   });
 }
@@ -77,10 +82,12 @@ export function readLabelled(text: string, span: Span, { name, kind }: Label): r
   const value = text.slice(...span);
   const phrase = peekPhrase(value, 0);
   if (!isSecretValue(name, value, kind) || isCommand(phrase) || !/[\p{L}\d]/u.test(value)) return [];
-  const isText = /phrase$/i.test(name) ? isPointer(phrase) : isProse(phrase);
+  const isText = /phrase$/i.test(name)
+    ? isPointer(phrase)
+    : isProse(phrase) || /^[A-Z][a-z]+(?: \S+){2,}\.$/.test(phrase);
   // A bare `Secret` or `Credentials` more often names one than holds one, unless it has the form `USER / PASSWORD`.
   const isVague =
-    kind === 'ambiguous' || (/^(?:secret|credentials?)$/i.test(name) && !/^\w+(?::| \/ )\S+$/.test(phrase));
-  if (kind === 'possible' && isObjectName(value)) return [];
+    kind === 'ambiguous' || (/^(?:secret|credentials?)$/i.test(name) && !/^[\w`]+(?::| \/ )\S+$/.test(phrase));
+  if (kind === 'possible' && (isObjectName(value) || !/\d/.test(value))) return [];
   return isText || isVague ? findLikelyPasswords(text, span) : [span];
 }

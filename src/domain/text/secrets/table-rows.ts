@@ -63,8 +63,10 @@ function listPipeTables(lines: readonly Line[]): Table[] {
   for (const [at, line] of lines.entries()) {
     if (isRule(line)) {
       if (isRule(lines[at - 1]) && !line.text.includes('|')) rows = [];
-    } else if (line.text.search(PIPE) < 0) rows = [];
-    else {
+    } else if (line.text.search(PIPE) < 0) {
+      // AsciiDoc marks its headings with an empty line after them.
+      if (line.text !== '' || lines[at - 2]?.text !== '|===') rows = [];
+    } else {
       // A table can follow the command that printed it, which may have a pipe too.
       if (tables.at(-1)?.isDrawn === false && (LEFT_BORDER.test(line.text) || isRule(lines[at + 1]))) rows = [];
       if (rows.length === 0)

@@ -55,7 +55,7 @@ function readLabel(text: string, cell: Span | undefined): Label | null {
   const name = written.replace(/ \(.*| for .*|[:*`]/g, '');
   // A bare `key` is that of a row, an index or a setting.
   if (!/^[\w.-]+(?:(?: ?\/ ?| )[\w.-]+){0,3}$/.test(name) || /^keys?$/i.test(name) || TOPIC.test(name)) return null;
-  const kind = classifyName(name);
+  const kind = /^(?:pw|authentication_string)$/i.test(name) ? 'password' : classifyName(name);
   return kind && { name, kind };
 }
 

@@ -356,6 +356,9 @@ describe('redaction of any text', () => {
       '<password>',
       'user a on >',
       'xoxb-',
+      '**password:** a ',
+      '|password',
+      '<td>password',
       '"\\n"',
       'kind: Secret\ndata:\n',
     ]) {
