@@ -48,12 +48,24 @@ function parseReference(reference: string) {
   const [address = '', fragment] = reference.replace(/#!?\//, '/').split('#');
   const [location = '', search] = address.replace(/^\w+:\/\/[^/?]*/, '').split('?');
   const query = new URLSearchParams(search);
+  const shortCode = query.get('urlIdentifier') ?? /\/x\/([\w-]{1,11})\/?$/.exec(location)?.[1];
   const path = query.get('title') ?? query.get('pagePath') ?? query.get('path') ?? decodePercents(location);
   return {
     path,
-    pageId: query.get('pageId') ?? /\/pages\/(\d+)(?:\/|$)/.exec(path)?.[1] ?? /[\da-f]{32}$/.exec(path)?.[0],
+    pageId:
+      query.get('pageId') ??
+      /\/pages\/(\d+)(?:\/|$)/.exec(path)?.[1] ??
+      /[\da-f]{32}$/.exec(path)?.[0] ??
+      (shortCode && decodeShortLink(shortCode)),
     fragment: decodePercents(fragment ?? query.get('id') ?? ''),
   };
+}
+
+/** Confluence writes the page ID in little-endian base64 without trailing zeros. Unlike in base64url, `-` stands for `/`. */
+function decodeShortLink(code: string): string {
+  const bytes = Buffer.alloc(8);
+  bytes.write(code.replaceAll('-', '/').replaceAll('_', '+').padEnd(12, 'A'), 'base64');
+  return String(bytes.readBigUInt64LE());
 }
 
 /** Returns the parts of a path from last to first, without case, punctuation or extension. */

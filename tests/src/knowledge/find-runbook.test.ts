@@ -13,6 +13,7 @@ const documents = Object.entries({
   'kafka-lag/SKILL.md': '---\nname: consumer-lag\n---\nWait.',
   [`Queue stuck ${NOTION_ID}.md`]: 'Wait.',
   'OPS/Replica-lag_65604.html': '<p>Wait.</p>',
+  'OPS/Failover_21474902011.html': '<p>Wait.</p>',
   'outage.md': '---\nticket: web/1\n---\nIt ended.',
 }).map(([path, text]) => parseKnowledgeDocument(path, text));
 
@@ -30,6 +31,10 @@ describe('finding the runbook that an alert names', () => {
     ['https://wiki.example/pages/viewpage.action?pageId=65604', 'OPS/Replica-lag_65604'],
     ['https://wiki.example/display/OPS/Replica+lag', 'OPS/Replica-lag_65604'],
     [`https://notion.example/Renamed-${NOTION_ID}?pvs=4`, `Queue stuck ${NOTION_ID}`],
+    ['https://wiki.example/x/RAAB', 'OPS/Replica-lag_65604'],
+    ['https://wiki.example/pages/tinyurl.action?urlIdentifier=RAAB', 'OPS/Replica-lag_65604'],
+    ['https://wiki.example/wiki/x/_-8AAAU/?from=share', 'OPS/Failover_21474902011'],
+    ['https://docs.example/x/disk-full', 'disk-full'],
     ['QueueStuck', `Queue stuck ${NOTION_ID}`],
     ['KafkaLag', 'kafka-lag/SKILL'],
     ['consumer-lag', 'kafka-lag/SKILL'],
