@@ -38,7 +38,7 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
     return state?.tickets.find(({ id }) => id === effect)?.active ?? [];
   };
   return {
-    async recall({ ticket, violations, effects = [] }) {
+    async recall({ ticket, openedAt, violations, effects = [] }) {
       const subject = getTicketSubject(ticket);
       const context = getSubjectContext(subjectContexts, subject);
       const causes = context.subject.modes.map(({ id, title }) => ({ class: id, title }));
@@ -46,6 +46,7 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
       const question = {
         subject,
         ticket,
+        openedAt,
         violations,
         ofEffects: (await Promise.all(visible.slice(0, MAX_EFFECTS).map(readSymptoms))).flat(),
         causes,

@@ -147,6 +147,7 @@ export interface IncidentActivities {
 export interface MemoryActivities {
   recall(input: {
     readonly ticket: TicketId;
+    readonly openedAt?: Instant;
     readonly violations: readonly Violation[];
     readonly effects?: readonly TicketId[];
   }): Promise<RecalledKnowledge>;

@@ -1,4 +1,5 @@
 import { type Cause, isCauseClassName } from '../domain/diagnosis/cause.js';
+import type { Instant } from '../domain/ids.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 
 export interface KnownCause extends Cause {
@@ -25,6 +26,16 @@ export function getDocumentCause(document: KnowledgeDocument, classes: readonly 
   const isOther = drafted !== undefined && drafted !== written;
   const isSure = drafted === undefined || isOther || isYes(getMetadataText(document, 'confirmed'));
   return { class: name, target, isSure, corrected: isOther ? drafted : null };
+}
+
+/**
+ * Checks whether a post-mortem can be about a ticket that was opened at this time. A knowledge folder can outlive a home,
+ * whose ticket numbers are then used again. If a person has rewritten the exact time, only the day is compared.
+ */
+export function isOpenedAt(document: KnowledgeDocument, openedAt: Instant): boolean {
+  const written = getMetadataText(document, 'date');
+  if (/^[\d-]{10}T[\d:]{8}\.\d{3}Z$/.test(written)) return Date.parse(written) === Date.parse(openedAt);
+  return document.at === null || document.at.slice(0, 10) === openedAt.slice(0, 10);
 }
 
 const isYes = (text: string): boolean => text !== '' && !/^(no|false|nein|non)$/i.test(text);

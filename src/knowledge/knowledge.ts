@@ -8,7 +8,7 @@ import { type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 import { type FoundRunbook, findRunbook } from './find-runbook.js';
 import { createFolderReader, type KnowledgeFolder, listSkillFiles, readFolders } from './folder.js';
 import { readForgotten } from './forgotten.js';
-import { parseDraftMarker } from './incident.js';
+import { isOpenedAt, parseDraftMarker } from './incident.js';
 import { draftPostMortem, hashDraft } from './post-mortem.js';
 import { type KnowledgeIndex, type RecallQuery, recallKnowledge } from './recall.js';
 import { buildSearchIndex, type KnowledgeSearch } from './search.js';
@@ -90,14 +90,24 @@ export function createKnowledgeBase(
     },
     async draftPostMortem(ticket, error) {
       const { name, text } = draftPostMortem(ticket, error);
-      const file = join(await folder(), `${name}.md`);
-      const before = await readFile(file, 'utf8').catch(() => null);
+      const { file, before } = await findDraftFile(await folder(), name, ticket);
       if (before !== null && isEdited(name, before))
         return { file, note: 'the file already exists and has been edited, so it was left unchanged' };
       await writeUserFile(file, text);
       return { file, note: 'draft post-mortem, ready for you to edit' };
     },
   };
+}
+
+/** An earlier home may have had a ticket with the same number on the same day. The later one's name then gets its time. */
+async function findDraftFile(folder: string, name: string, { openedAt }: Ticket) {
+  const read = async (suffix: string) => {
+    const file = join(folder, `${name}${suffix}.md`);
+    return { file, before: await readFile(file, 'utf8').catch(() => null) };
+  };
+  const [plain, timed] = await Promise.all([read(''), read(`-at-${openedAt.slice(11, 19).replaceAll(':', '')}`)]);
+  const isTaken = plain.before !== null && !isOpenedAt(parseKnowledgeDocument(name, plain.before), openedAt);
+  return isTaken || timed.before !== null ? timed : plain;
 }
 
 export function isEdited(name: string, text: string): boolean {

@@ -64,7 +64,7 @@ export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft
   return { name: getDraftName(ticket), text: `---\n${head}---\n\n${body}` };
 }
 
-/** Returns the draft's file name. There is one post-mortem per date and ticket. */
+/** Returns the draft's file name. The knowledge base adds a time if another incident has this name. */
 export const getDraftName = ({ id, openedAt }: Pick<Ticket, 'id' | 'openedAt'>): string =>
   `post-mortems/${openedAt.slice(0, 10)}-${id.replace('/', '-')}`;
 

@@ -1,6 +1,7 @@
 import type { TicketId } from '../domain/ids.js';
 import { formatVerdict, type Rating } from '../domain/ticket/rating.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
+import { isOpenedAt } from './incident.js';
 
 export interface DocumentRating {
   /** True if the document still names the cause that was rated wrong. */
@@ -15,8 +16,7 @@ export function findDocumentRating(
   ratings: ReadonlyMap<TicketId, Rating> | undefined,
 ): DocumentRating | undefined {
   const rating = ratings?.get(getMetadataText(document, 'ticket') as TicketId);
-  // A knowledge folder can outlive an installation, whose ticket numbers are then used again.
-  if (!rating || (document.at && document.at.slice(0, 10) !== rating.openedAt.slice(0, 10))) return undefined;
+  if (!rating || !isOpenedAt(document, rating.openedAt)) return undefined;
   const { diagnosis, verdict, correction } = rating;
   const written = getMetadataText(document, 'cause').trim();
   const isSame = written === '' || written === diagnosis.cause;

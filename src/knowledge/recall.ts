@@ -18,7 +18,8 @@ import { groupBy } from '../util/group-by.js';
 import { DAY_MS, formatDaysAgo } from './dates.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { type FoundRunbook, findRunbook } from './find-runbook.js';
-import { getDocumentCause, type KnownCause } from './incident.js';
+import { getDocumentCause, isOpenedAt, type KnownCause } from './incident.js';
+import { createLabeller, type Labeller } from './labels.js';
 import { type DocumentRating, findDocumentRating } from './rated.js';
 import type { KnowledgeSearch } from './search.js';
 import { listWords, MAX_OPENED_BYTES } from './select-sections.js';
@@ -27,6 +28,8 @@ export interface RecallQuery {
   readonly subject: string;
   /** The ticket that asks. If it was reopened, its own post-mortem is no earlier incident. */
   readonly ticket?: string;
+  /** Distinguishes the ticket from one that had its number in an earlier home. */
+  readonly openedAt?: Instant;
   readonly violations: readonly Violation[];
   /** The symptoms of the incident's other tickets, which count only for the runbooks that they name. */
   readonly ofEffects?: readonly Violation[];
@@ -73,7 +76,8 @@ export function recallKnowledge(index: KnowledgeIndex, question: RecallQuery): O
   const runbooks = findNamedRunbooks(index, question);
   const addRating = (match: Match): Match => ({ ...match, rating: findDocumentRating(match.document, index.ratings) });
   const similarDocuments = findMatches(index, question, runbooks).map(addRating);
-  const contradictions = indexContradictions(documents);
+  const getLabel = createLabeller(documents, question);
+  const contradictions = indexContradictions(documents, getLabel);
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
   const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match) && !match.rating?.isWrong));
@@ -91,6 +95,7 @@ export function recallKnowledge(index: KnowledgeIndex, question: RecallQuery): O
     recurring: findRecurringCauses(
       uncontradicted.filter(({ isSameNode }) => isSameNode),
       question.now,
+      getLabel,
     ),
   };
 }
@@ -180,10 +185,11 @@ function findMatchesByCause(
 /** Checks whether a document is about the asking ticket itself, or about a ticket of another cluster. */
 export const isLeftOut = (
   document: KnowledgeDocument,
-  { subject, ticket }: Pick<RecallQuery, 'subject' | 'ticket'>,
+  { subject, ticket, openedAt }: Pick<RecallQuery, 'subject' | 'ticket' | 'openedAt'>,
 ): boolean =>
   document.facts.ticket !== undefined &&
-  (getMetadataText(document, 'subject') !== subject || getMetadataText(document, 'ticket') === ticket);
+  (getMetadataText(document, 'subject') !== subject ||
+    (getMetadataText(document, 'ticket') === ticket && (openedAt === undefined || isOpenedAt(document, openedAt))));
 
 /** If the incident is not on any particular node, only documents that name no node match. */
 const isAboutNodes = (written: readonly Target[], nodes: ReadonlySet<Target>): boolean =>
@@ -213,7 +219,7 @@ function findLikelyCause(matches: readonly Match[]): string | null {
 }
 
 /** A cause that keeps returning on one target within a week needs a different fix from those used so far. */
-function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrence[] {
+function findRecurringCauses(matches: readonly Match[], now: Instant, getLabel: Labeller): Recurrence[] {
   const recentMatches = matches
     .filter(({ document, cause }) => cause?.isSure && isWithinWeek(document, now))
     .sort(byDate)
@@ -230,7 +236,7 @@ function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrenc
     return [
       {
         cause,
-        names: group.map(({ document }) => getDocumentLabel(document)),
+        names: group.map(({ document }) => getLabel(document)),
         cures: [...repairs],
         ...(ratedWrong > 0 && { ratedWrong }),
       },
@@ -241,13 +247,11 @@ function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrenc
 const isWithinWeek = ({ at }: KnowledgeDocument, now: Instant): boolean =>
   at !== null && msBetween(at, now) >= 0 && msBetween(at, now) < RECURRENCE_DAYS * DAY_MS;
 
-const getDocumentLabel = (document: KnowledgeDocument): string => getMetadataText(document, 'ticket') || document.name;
-
 /** Maps the name of each contradicted document to the later post-mortem that contradicts it. */
-function indexContradictions(documents: readonly KnowledgeDocument[]): ReadonlyMap<string, string> {
+function indexContradictions(documents: readonly KnowledgeDocument[], getLabel: Labeller): ReadonlyMap<string, string> {
   return new Map(
     documents.flatMap((document) =>
-      (document.facts.contradicts ?? []).map((name) => [name, getDocumentLabel(document)] as const),
+      (document.facts.contradicts ?? []).map((name) => [name, getLabel(document)] as const),
     ),
   );
 }
@@ -292,6 +296,9 @@ function describeMatch({ isAlertRunbook, isSameSymptom, isSameNode, textSimilari
 }
 
 function getExcerpt({ body }: KnowledgeDocument): string {
-  const lines = body.split('\n').filter((line) => !/^\s*([#|>`=-]|$)/.test(line));
+  // Redact first, because a secret's label may be on a line that is left out.
+  const lines = redact(body.slice(0, MAX_OPENED_BYTES), { known: [] })
+    .text.split('\n')
+    .filter((line) => !/^\s*([#|>`=-]|$)/.test(line));
   return toOneLine(lines.join(' '), MAX_EXCERPT_LENGTH);
 }

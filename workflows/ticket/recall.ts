@@ -8,11 +8,11 @@ import type { TicketRun } from './run.js';
 /** Looks up relevant earlier incidents and runbooks. The ticket continues even if they cannot be read. */
 export async function recallPastIncidents(run: TicketRun): Promise<void> {
   if (!hasPatch('remembers')) return;
-  const { id: ticket, violations } = run.ticket;
+  const { id: ticket, openedAt, violations } = run.ticket;
   run.recalledFor = listNamingSymptoms(run);
   const recalled = await catchActivityFailure(
     memoryActivities.recall.executeWithOptions({ summary: 'search past incidents and runbooks' }, [
-      { ticket, violations },
+      { ticket, openedAt, violations },
     ]),
   );
   if (!recalled.ok) return run.recordEvent({ type: 'recalled', memory: EMPTY_KNOWLEDGE, failure: recalled.why });

@@ -59,6 +59,11 @@ it.each<[string, Partial<Rating>, boolean]>([
   ['is partly right', { verdict: 'partly' }, true],
   ['concerns another cause', { diagnosis: { cause: 'disk-full/tikv-0', claim: 'full' } }, true],
   ['concerns another ticket with the same ID', { openedAt: '2020-01-01T00:00:00.000Z' }, false],
+  [
+    'concerns another ticket with the same ID and day',
+    { openedAt: `${ticket.openedAt.slice(0, 10)}T23:59:59.000Z` },
+    false,
+  ],
 ])('keeps the cause if the rating %s', async (_what, part, isShown) => {
   const { hits, likely } = await recall(part);
   expect([likely, hits[0]?.cause, hits[0]?.rating !== undefined]).toEqual([

@@ -72,6 +72,23 @@ describe('knowledge recall for a ticket', () => {
     expect(hits.map(({ name }) => name)).toEqual(['a']);
   });
 
+  it("recalls an earlier home's tickets, and names them by their files", async () => {
+    const files = {
+      'a.md': buildPostMortemText(1),
+      'b.md': buildPostMortemText(2),
+      'c.md': buildPostMortemText(1, { date: '2026-12-24T08:00:00.000Z' }),
+      'own.md': buildPostMortemText(2, { date: question.now }),
+    };
+    const asking = { ...question, ticket: 'tikv/2', openedAt: question.now };
+    const { recurring } = await withKnowledge(files, (knowledge) => knowledge.recall(asking));
+    expect(recurring.map(({ names }) => names)).toEqual([['a', 'b', 'tikv/1']]);
+  });
+
+  it('masks a password in an excerpt that leaves out its heading', async () => {
+    const { hits } = await recall({ 'a.md': `${buildPostMortemText(1)}\n## Password\n\nhunter22\n` });
+    expect(hits[0]?.excerpt).toBe('It was started again. [redacted]');
+  });
+
   it('shows the error, claim and repair of an unlisted cause, and does not expect that cause again', async () => {
     const cause = 'mode-changed/tikv-2';
     const details = { claim: 'its program was not executable', error: 'exit status 203', cure: 'set the mode' };
