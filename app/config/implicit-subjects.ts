@@ -76,14 +76,17 @@ export function planImplicitSubjects(estate: Estate) {
       subject: byHost.get(identify(host))?.name ?? OTHER,
       target: host.name,
     }),
-    placeWorkload(workload: Workload): Placement {
+    placeWorkload(workload: Workload, fits: (environment?: string) => boolean = () => true): Placement {
       const { namespace } = workload;
-      const inNamespace = clusters.filter((one) => one.tools.kubernetes?.namespace === namespace);
-      const choices = inNamespace.length > 0 || kubernetes ? inNamespace : clusters;
+      const possible = clusters.filter((one) => fits(one.environment));
+      const inNamespace = possible.filter((one) => one.tools.kubernetes?.namespace === namespace);
+      const choices = inNamespace.length > 0 || kubernetes ? inNamespace : possible;
       const isPrivate = subjects.some((one) => one.private && one.kubernetes?.namespace === namespace);
       const cluster = !isPrivate && new Set(choices.map(identifyCluster)).size === 1 ? choices[0] : undefined;
+      // The configured cluster may have a workload of the same name, whose state would mislead.
+      const isElsewhere = !cluster && !fits(environment);
       return {
-        subject: isPrivate ? OTHER : (cluster?.name ?? WORKLOADS),
+        subject: isPrivate || isElsewhere ? OTHER : (cluster?.name ?? WORKLOADS),
         target: formatWorkloadTarget(workload),
       };
     },

@@ -10,7 +10,7 @@ export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new
     const declared = 'unit' in config ? [String(config.unit)] : [];
     const onHosts = config.hosts.flatMap((host) => host.container ?? host.services);
     const units = [config.name, ...declared, ...onHosts].map((unit) => unit.replace(/\.service$/, ''));
-    services.set(config.name, { units, kubernetes: config.kubernetes });
+    services.set(config.name, { units, environment: config.environment, kubernetes: config.kubernetes });
   }
   for (const [name, { findNodeAt, subject }] of contexts)
     services.set(name, { ...services.get(name), findNodeAt, alertNames: subject.alertNames });
@@ -19,10 +19,12 @@ export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new
     names: [host.name, host.alias, ...(host.container ? [] : [host.address, host.ssh?.address])].flatMap(
       (one) => one ?? [],
     ),
+    environment: host.environment,
     placement: placeHost(host),
   }));
   return {
     services,
+    environments: [...new Set([estate, ...estate.subjects, ...estate.hosts].flatMap((one) => one.environment ?? []))],
     findHost: indexHosts(hosts),
     placeWorkload,
     catchAll: placeOther().subject,

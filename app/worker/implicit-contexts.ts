@@ -130,7 +130,8 @@ function findLack({ host, hasWorkloads, tools }: ImplicitSubject, isClosed: bool
     return {
       name,
       reason: "the alert's labels name no host or workload that Medic may read",
-      advice: 'Add its host to `inventory` or `hosts` in medic.yaml, or name its service in the label `medic_subject`.',
+      advice:
+        'Add its host to `inventory` or `hosts` in medic.yaml, or name its service in the label `medic_subject`. Their `environment` must agree with its labels.',
     };
   if (isClosed)
     return {

@@ -10,7 +10,7 @@ import {
   readWorkload,
   type Workload,
 } from './alert-labels.js';
-import { addScope } from './alert-scope.js';
+import { addScope, buildEnvironmentTest } from './alert-scope.js';
 import type { SeverityWords } from './alert-severity.js';
 
 interface Placement {
@@ -23,6 +23,7 @@ export interface ResolvedAlert extends Placement {
 }
 
 export interface AlertMatcher {
+  readonly environment?: string;
   /** Returns the node at an address, or `null` if no node or several nodes match. */
   readonly findNodeAt?: (address: string) => Target | null;
   /** Matches the names of the usual alerts for this type of service. */
@@ -34,6 +35,7 @@ export interface AlertMatcher {
 }
 
 interface AlertHost {
+  readonly environment?: string;
   /** Every name and address that the configuration has for the host. */
   readonly names: readonly string[];
   readonly placement: Placement;
@@ -42,8 +44,10 @@ interface AlertHost {
 /** Everything that an alert can be about. */
 export interface AlertEstate {
   readonly services: ReadonlyMap<string, AlertMatcher>;
-  readonly findHost: (label: string) => AlertHost | null;
-  readonly placeWorkload: (workload: Workload) => Placement;
+  readonly findHost: (label: string, fits?: (environment?: string) => boolean) => AlertHost | null;
+  readonly placeWorkload: (workload: Workload, fits: (environment?: string) => boolean) => Placement;
+  /** The environments of all services and hosts. */
+  readonly environments?: readonly string[];
   readonly catchAll: string;
   readonly severities?: SeverityWords;
 }
@@ -54,7 +58,8 @@ export const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster', 'serv
 export function resolveAlert({ labels }: { readonly labels: Labels }, estate: AlertEstate): ResolvedAlert {
   const workload = readWorkload(labels);
   const hostLabels = listHostLabels(labels);
-  const host = hostLabels.map(estate.findHost).find(Boolean);
+  const fits = buildEnvironmentTest(labels, estate.environments ?? [], (name) => estate.services.has(name));
+  const host = hostLabels.map((label) => estate.findHost(label, fits)).find(Boolean);
   // The machine under a pod does not make the pod a part of the service that runs on that machine.
   const addresses = workload?.name
     ? [workload.pod, ...(/kubelet|cadvisor/.test(labels.job ?? '') ? [] : readInstance(labels))]
@@ -62,7 +67,8 @@ export function resolveAlert({ labels }: { readonly labels: Labels }, estate: Al
   const findNode = ({ findNodeAt }: AlertMatcher = {}) =>
     [labels.medic_target, ...addresses].map((address) => address && findNodeAt?.(address)).find(Boolean) ?? null;
 
-  const service = findService({ labels, workload, findNode }, estate.services);
+  const candidates = new Map([...estate.services].filter(([, { environment }]) => fits(environment)));
+  const service = findService({ labels, workload, findNode, host: workload?.name ? null : host }, candidates);
   if (service) return { kind: 'service', subject: service, target: findNode(estate.services.get(service)) };
   const unknown = (name?: string | null): ResolvedAlert => ({
     kind: 'nothing',
@@ -70,7 +76,7 @@ export function resolveAlert({ labels }: { readonly labels: Labels }, estate: Al
     target: name ? addScope(name, labels) : null,
   });
   if (workload && (workload.name || hostLabels.length === 0)) {
-    const { subject, target } = estate.placeWorkload(workload);
+    const { subject, target } = estate.placeWorkload(workload, fits);
     return { kind: 'workload', subject, target: target && addScope(target, labels) };
   }
   const object = readClusterObject(labels);
@@ -82,17 +88,18 @@ export function resolveAlert({ labels }: { readonly labels: Labels }, estate: Al
 }
 
 interface Clues {
+  readonly host?: AlertHost | null;
   readonly labels: Labels;
   readonly workload: Workload | null;
   readonly findNode: (service: AlertMatcher) => Target | null;
 }
 
-/** If the labels name no service, matches by workload, node or alert name, provided that exactly one service fits. */
-function findService({ labels, workload, findNode }: Clues, services: AlertEstate['services']): string | null {
-  const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && services.has(name));
-  if (named !== undefined) return named;
+/** The owner of the alert's workload or node wins over a name, because names such as `job` repeat across environments. */
+function findService({ labels, workload, findNode, host }: Clues, services: AlertEstate['services']): string | null {
+  if (labels.medic_subject && services.has(labels.medic_subject)) return labels.medic_subject;
+  const named = SUBJECT_LABELS.flatMap((label) => labels[label] ?? []).filter((name) => services.has(name));
   // A `medic_subject` label that matches none of the configured services refers to another cluster.
-  if (labels.medic_subject !== undefined) return null;
+  if (labels.medic_subject !== undefined && named.length === 0) return null;
   const { alertname = '' } = labels;
   const list = (fits: (service: AlertMatcher, name: string) => unknown) =>
     [...services].flatMap(([name, service]) => (fits(service, name) ? name : []));
@@ -101,12 +108,20 @@ function findService({ labels, workload, findNode }: Clues, services: AlertEstat
   const byNode = list((service) => !isElsewhere(service) && findNode(service));
   const byName = list(({ alertNames }, name) => startsWithName(alertname, name) || alertNames?.test(alertname));
   const units = listUnitLabels(labels);
+  const byWorkload = list((service) => workload && ownsWorkload(service, workload));
+  const owners = byWorkload.length > 0 ? byWorkload : byNode;
+  const getEnvironment = (name: string) => services.get(name)?.environment;
+  const environments = [...owners.map(getEnvironment), host?.environment].filter(Boolean);
+  const isNear = (name: string) =>
+    environments.length === 0 || [undefined, ...environments].includes(getEnvironment(name));
   return (
-    getOnly(list((service) => workload && ownsWorkload(service, workload))) ??
-    // If several services share the alert's host, its name or unit decides between them.
-    getOnly(byNode.filter((name) => byName.includes(name))) ??
-    getOnly(byNode.filter((name) => services.get(name)?.units?.some((unit) => units.includes(unit)))) ??
-    getOnly(byName.length > 0 ? byName : byNode)
+    getOnly(owners) ??
+    // If several services share the alert's host, its labels, name or unit decide between them.
+    named.find((name) => owners.includes(name)) ??
+    getOnly(owners.filter((name) => byName.includes(name))) ??
+    getOnly(owners.filter((name) => services.get(name)?.units?.some((unit) => units.includes(unit)))) ??
+    named.find(isNear) ??
+    getOnly(byName.filter(isNear))
   );
 }
 
@@ -139,10 +154,10 @@ export function indexHosts(hosts: readonly AlertHost[]): AlertEstate['findHost']
     const names = host.names.flatMap((name) => normalize(name) ?? []);
     for (const short of new Set(names.map(shorten))) index.set(short, [...(index.get(short) ?? []), { host, names }]);
   }
-  return (label) => {
+  return (label, fits = () => true) => {
     const name = normalize(label) ?? '';
     const isOtherDomain = (known: string) => isFullName(name) && known.startsWith(`${shorten(name)}.`);
-    const similar = index.get(shorten(name)) ?? [];
+    const similar = (index.get(shorten(name)) ?? []).filter(({ host }) => fits(host.environment));
     const exact = similar.filter(({ names }) => names.includes(name));
     return getOnly(exact.length > 0 ? exact : similar.filter(({ names }) => !names.some(isOtherDomain)))?.host ?? null;
   };

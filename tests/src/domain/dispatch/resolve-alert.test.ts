@@ -56,3 +56,35 @@ it.each<[Record<string, string>, string]>([
   const { subject, target } = resolveAlert({ labels }, ESTATE);
   expect(`${subject} ${target}`).toBe(expected);
 });
+
+const STAGED = {
+  ...estateOf(
+    [
+      ['pay', { ...on('pay-1'), environment: 'production' }],
+      ['pay-staging', { ...on('stg-1'), environment: 'staging' }],
+      ['mail', { environment: 'prod-eu' }],
+    ],
+    { 'pay-1': '10.0.0.1', spare: '10.0.0.2' },
+  ),
+  environments: ['production', 'staging', 'prod-eu', 'blue'],
+};
+
+it.each<[Record<string, string>, string]>([
+  [{ job: 'pay', instance: 'stg-1:9100' }, 'pay-staging'],
+  [{ alertname: 'PayDown', instance: 'stg-1:9100' }, 'pay-staging'],
+  [{ medic_subject: 'pay', instance: 'stg-1:9100' }, 'pay'],
+  [{ job: 'pay-staging', instance: 'spare' }, 'host.spare'],
+  [{ job: 'pay', env: 'PROD' }, 'pay'],
+  [{ job: 'pay', env: 'prod-us' }, 'pay'],
+  [{ job: 'pay', env: 'tidb-test' }, 'pay'],
+  [{ job: 'mail', cluster: 'prod-k8s' }, 'mail'],
+  [{ job: 'mail', env: 'prod-us' }, 'alerts.other'],
+  [{ job: 'pay', env: 'pre-prod' }, 'alerts.other'],
+  [{ job: 'pay', environment: 'Blue' }, 'alerts.other'],
+  [{ job: 'pay', cluster: 'eu-dev2' }, 'alerts.other'],
+  [{ medic_subject: 'pay', env: 'staging' }, 'alerts.other'],
+  [{ instance: 'pay-1', env: 'stg' }, 'alerts.other'],
+  [{ namespace: 'shop', pod: 'web-0', env: 'staging' }, 'alerts.other'],
+])('keeps %j within its environment, in %s', (labels, expected) => {
+  expect(resolveAlert({ labels }, STAGED).subject).toBe(expected);
+});
