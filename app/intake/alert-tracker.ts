@@ -6,6 +6,7 @@ import {
   applyAlertReport,
   buildAlertUpdate,
   isAlertSummary,
+  keepFingerprints,
   NO_ALERTS,
 } from '../../src/domain/dispatch/alert-tracker.js';
 import { isImplicitSubject } from '../../src/domain/ids.js';
@@ -46,9 +47,10 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
   let next: Promise<void> | null = null;
 
   async function takeAll(): Promise<void> {
-    const reports = waiting;
+    const received = waiting;
     [waiting, next] = [[], null];
     const before = (options.isShared ? null : trackerState) ?? restoreAlertState(await memory.read());
+    const reports = keepFingerprints(before, received);
     const after = reports.reduce(applyAlertReport, before);
     // Keep the new state even if notifying the dispatcher (the workflow that opens tickets) fails. The alert's sender
     // will then retry its request, and the unsent changes are forwarded at that point.

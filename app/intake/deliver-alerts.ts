@@ -59,7 +59,7 @@ const alertToMessage = ({ tracked: _, ...alert }: Alert): IntakeMessage => ({
   text: JSON.stringify(alert),
 });
 
-/** Counts the firing and resolved alerts in the reports. Alerts with the same name and node count as one. */
+/** Counts the firing and resolved alerts in the reports. Alerts with the same fingerprint count as one. */
 function countAlerts(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
   const active = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
   const over = new Set(reports.flatMap((report) => report.over.map(({ fingerprint }) => fingerprint)));

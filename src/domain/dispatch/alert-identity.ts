@@ -1,6 +1,8 @@
 import { toOneLine } from '../text/plain-text.js';
+import { shortHash } from '../text/short-hash.js';
 import {
   EXPORTER_POD,
+  getOwnerName,
   HOST_LABELS,
   type Labels,
   POD_LABELS,
@@ -49,6 +51,20 @@ function listOwnLabels(labels: Labels): [string, string][] {
   return Object.entries(labels)
     .filter(isOwn)
     .sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/**
+ * Hashes the labels that tell an alert from others of its name, or returns `undefined` if it has none. Generated names
+ * count as their workload, so that a replaced pod or the next run of a job is the same symptom.
+ */
+export function identifyAlert(labels: Labels): string | undefined {
+  const pod = readWorkload(labels)?.pod;
+  const pairs = [...listOwnLabels(labels), ...(pod ? [['pod', pod] as const] : [])].map(([name, value]) => {
+    const isGeneratedPod = POD_LABELS.includes(name) && !/-\d{1,4}$/.test(value);
+    const kind = isGeneratedPod ? 'pod' : name === 'job_name' ? 'job' : name === 'replicaset' && name;
+    return [name, kind ? getOwnerName(kind, value) : value];
+  });
+  return pairs.length > 0 ? shortHash(JSON.stringify(pairs)) : undefined;
 }
 
 function nameObject(labels: Labels): string | undefined {

@@ -139,12 +139,6 @@ export const formatWorkloadTarget = ({ namespace, kind, name, owner }: Workload)
 export const listUnitLabels = (labels: Labels): string[] =>
   readLabels(labels, ['name', 'unit', 'container', 'container_name']).map((name) => name.replace(/\.service$/, ''));
 
-/** Lists what tells two faults of one kind on one host or workload apart, such as two full volumes. */
-export const listPartLabels = (labels: Labels): string[] => [
-  ...listUnitLabels(labels),
-  ...readLabels(labels, ['mountpoint', 'device', 'persistentvolumeclaim', 'rulename']),
-];
-
 /** Returns the team's name for the service, which need not be one that Medic knows. */
 export const readServiceLabel = (labels: Labels): string | undefined =>
   readLabels(labels, ['service', 'service_name', 'app']).find((name) => !EXPORTER_POD.test(name));

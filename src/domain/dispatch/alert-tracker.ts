@@ -2,7 +2,7 @@ import { type Instant, isImplicitSubject, msBetween, type Target } from '../ids.
 import { ALERT_PREFIX, findWorst, fingerprint, isMoreSevere, type Violation } from '../monitor/violation.js';
 import type { AlertReport } from './alert.js';
 
-/** Alerts with the same name and node form one violation, which clears when the last of them resolves. */
+/** Alerts with the same fingerprint form one violation, which clears when the last of them resolves. */
 export interface FiringGroup {
   readonly violation: Violation;
   readonly keys: readonly string[];
@@ -34,7 +34,11 @@ export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set(), sta
 export const MAX_FIRING = 20_000;
 /** A group is a combination of severity and node. Alerts without a node are grouped by severity alone. */
 const MAX_REPORTED_PER_GROUP = 10;
+/** A full group still takes this many alerts that are unlike its others, so that standing ones hide no new fault. */
+const MAX_UNLIKE_PER_GROUP = 20;
+const LATER_MS = 5 * 60_000;
 const MAX_REPORTED = 100;
+const RESERVED_FOR_CRITICAL = 20;
 /** Further alerts keep only their one-line message and labels, so that a storm fits in a workflow's history. */
 const MAX_WITH_DETAILS = 20;
 const MAX_NAMES = 5;
@@ -43,6 +47,20 @@ const MAX_UNRELATED_TARGETS = 40;
 const MAX_ENDED = 1_000;
 /** An alert is flapping if it begins for the third time within this time. */
 const FLAPPING_MS = 3 * 3_600_000;
+
+/** Gives each firing alert the fingerprint that its ticket knows, which an earlier version may have built differently. */
+export function keepFingerprints(tracker: AlertTracker, reports: readonly AlertReport[]): AlertReport[] {
+  const known = new Map([...tracker.firing].flatMap(([print, { keys }]) => keys.map((key) => [key, print] as const)));
+  const keep = <T extends { readonly fingerprint: string }>(key: string, one: T): T => ({
+    ...one,
+    fingerprint: known.get(key) ?? one.fingerprint,
+  });
+  return reports.map(({ subject, firing, over }) => ({
+    subject,
+    firing: firing.map(({ key, violation }) => ({ key, violation: keep(key, violation) })),
+    over: over.map((end) => keep(end.key, end)),
+  }));
+}
 
 export function applyAlertReport(tracker: AlertTracker, { subject, firing, over }: AlertReport): AlertTracker {
   const starts = new Map(tracker.starts);
@@ -128,15 +146,19 @@ function selectReportedAlerts({ firing, told }: AlertTracker): Map<string, Viola
   const count = (key: string) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key) ?? 0;
   const shown = new Map<string, Violation>();
   const targets = new Set<Target | null>();
+  const groups = new Map<string, readonly Violation[]>();
   const others = new Map<Target | null, Violation[]>();
   for (const { violation } of firing.values()) {
     const { severity, target, fingerprint: print } = violation;
     const isImplicit = isImplicitSubject(getSubject(violation));
     const rank = count(`${severity} ${target}`);
-    const hasRoom = rank <= MAX_REPORTED_PER_GROUP && shown.size < MAX_REPORTED && (!isImplicit || targets.has(target));
+    const peers = groups.get(`${severity} ${target}`) ?? [];
+    const limit = MAX_REPORTED - (severity === 'critical' ? 0 : RESERVED_FOR_CRITICAL);
+    const hasRoom = shown.size < limit && fitsGroup(violation, peers) && (!isImplicit || targets.has(target));
     if ((isImplicit && rank === 1 && count(severity) <= MAX_UNRELATED_TARGETS) || hasRoom || told.has(print)) {
       shown.set(print, violation);
       targets.add(target);
+      groups.set(`${severity} ${target}`, [...peers, violation]);
       continue;
     }
     const group = isImplicit ? (targets.has(target) ? target : 'further-alerts') : null;
@@ -145,6 +167,14 @@ function selectReportedAlerts({ firing, told }: AlertTracker): Map<string, Viola
   for (const line of [...others].flatMap(([group, rest]) => buildSummaryViolation(rest, group) ?? []))
     shown.set(line.fingerprint, line);
   return shown;
+}
+
+function fitsGroup({ invariant, since }: Violation, peers: readonly Violation[]): boolean {
+  if (peers.length < MAX_REPORTED_PER_GROUP) return true;
+  if (peers.length >= MAX_REPORTED_PER_GROUP + MAX_UNLIKE_PER_GROUP) return false;
+  const names = new Set(peers.map((one) => one.invariant));
+  const hasNewName = !names.has(invariant) && names.size < MAX_REPORTED_PER_GROUP;
+  return hasNewName || peers.every((one) => msBetween(one.since, since) > LATER_MS);
 }
 
 /** A reported message cannot change, so a new violation is issued when the count reaches a power of ten. */

@@ -1,6 +1,7 @@
 import { isImplicitSubject, type Target } from '../ids.js';
 import { ALERT_PREFIX, fingerprint } from '../monitor/violation.js';
-import { getAlertName, listHostLabels, listPartLabels, readServiceLabel, readWorkload } from './alert-labels.js';
+import { identifyAlert } from './alert-identity.js';
+import { getAlertName, listHostLabels, readServiceLabel, readWorkload } from './alert-labels.js';
 import { addScope } from './alert-scope.js';
 import { type AlertEstate, resolveAlert } from './resolve-alert.js';
 
@@ -62,10 +63,14 @@ function groupByName(alerts: readonly Placed[], { catchAll: subject }: AlertEsta
   });
 }
 
-function move(alert: Placed, { subject, target }: Omit<TrackedAlert, 'fingerprint'>): Placed {
-  const on = `${alert.place.target}`;
-  const print = fingerprint(subject, ALERT_PREFIX + getAlertName(alert), `${target} ${on}`);
-  return on === target ? alert : { ...alert, place: { subject, target, fingerprint: print } };
+const move = (alert: Placed, place: Omit<TrackedAlert, 'fingerprint'>): Placed => ({
+  ...alert,
+  place: track(alert, place),
+});
+
+function track(alert: LabelledAlert, { subject, target }: Omit<TrackedAlert, 'fingerprint'>): TrackedAlert {
+  const identity = [target, identifyAlert(alert.labels)].filter(Boolean).join(' ');
+  return { subject, target, fingerprint: fingerprint(subject, ALERT_PREFIX + getAlertName(alert), identity || null) };
 }
 
 function collect(pairs: readonly (readonly [string, string])[]): ReadonlyMap<string, ReadonlySet<string>> {
@@ -74,22 +79,13 @@ function collect(pairs: readonly (readonly [string, string])[]): ReadonlyMap<str
   return sets;
 }
 
-/** Ignores the monitoring system's own fingerprints, because they change whenever a label is added. */
+/** The target decides which ticket an alert joins, and the fingerprint which symptom it is there. */
 export function placeAlert(alert: LabelledAlert, estate: AlertEstate): TrackedAlert {
   const { labels, key } = alert;
-  const { kind, subject, target: resolved } = resolveAlert(alert, estate);
-  const place = (target: Target | null, identity?: string) => ({
-    subject,
-    target,
-    fingerprint: fingerprint(subject, ALERT_PREFIX + getAlertName(alert), identity ?? null),
-  });
-  if (kind === 'service')
-    return place(resolved, resolved ?? labels.medic_target ?? labels.instance ?? labels.address ?? labels.store);
-  // Grafana gives one name to the alerts of all rules that have no data.
-  const name = readServiceLabel(labels) ?? labels.rulename;
-  const target = resolved ?? (name && addScope(name, labels));
+  const { kind, subject, target } = resolveAlert(alert, estate);
+  if (kind === 'service' || target) return track(alert, { subject, target });
+  // Grafana gives one `alertname` to the alerts of all rules that have no data.
+  const name = readServiceLabel(labels) || labels.rulename || labels.alertname || `unnamed-${key}`;
   // An alert without a target would join any recent ticket.
-  return target
-    ? place(target, [target, ...listPartLabels(labels)].join(' '))
-    : place(addScope(labels.alertname || `unnamed-${key}`, labels), key);
+  return track(alert, { subject, target: addScope(name, labels) });
 }

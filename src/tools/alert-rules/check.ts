@@ -41,7 +41,7 @@ async function checkAlert(
   // If the expression was never true here, the alert comes from another Prometheus with similar series.
   if (firedAt === undefined || terms.length > MAX_TERMS) return { state: 'unknown' };
 
-  // Alerts of one name and place share a violation, such as two full disks of a host.
+  // Alerts of one name and place can share a violation, such as those of a Deployment's pods.
   const here = getPlace(alert.labels);
   const isNear = (one: { readonly labels: Labels }) => isOwn(one) || !here || (getPlace(one.labels) ?? here) === here;
   const follow = async (part: string) => {

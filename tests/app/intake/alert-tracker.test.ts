@@ -55,6 +55,19 @@ function setUpTracker() {
 }
 
 describe('alert tracking in the intake', () => {
+  it('repeats and ends an alert under the fingerprint that an earlier version gave it', async () => {
+    const harness = setUpTracker();
+    const report = buildFiringReport(0, 1);
+    await harness.open()(report);
+    const [take, fingerprint] = [harness.open(), 'tikv:alert:A0:new'];
+    await take({
+      ...report,
+      firing: report.firing.map(({ key, violation }) => ({ key, violation: { ...violation, fingerprint } })),
+    });
+    await take({ ...report, firing: [], over: [{ key: 'k0', fingerprint }] });
+    expect(harness.news.slice(1)).toEqual([harness.news[0], { active: [], cleared: ['tikv:alert:A0:-'] }]);
+  });
+
   it.each([true, undefined] as const)(
     'tells the ticket whether a cleared alert merely expired (%s)',
     async (expired) => {

@@ -110,7 +110,7 @@ describe('the alert intake', () => {
               message: 'alert TiKV_server_is_down: TiKV server is down (10.0.1.4:20180)',
               details: expect.stringMatching(/^summary: TiKV server is down\n.*labels: .*instance=/s),
               alert: { labels: WEBHOOK.alerts[0].labels, source: 'prometheus', expression: 'x' },
-              fingerprint: 'tikv:alert:TiKV_server_is_down:kv-1:20160',
+              fingerprint: expect.stringMatching(/^tikv:alert:TiKV_server_is_down:kv-1:20160 \w{16}$/),
               since: '2026-12-01T00:00:00.123Z',
             },
           },

@@ -52,3 +52,18 @@ it.each<[string, Labels, string]>([
 ])('adds to "%s" only what it does not say', (text, labels, added) => {
   expect(describeAlert({ text, labels })).toBe(text + added);
 });
+
+it.each([
+  ['mountpoint', '/backup', '/data', 2],
+  ['queue', 'mail', 'orders', 2],
+  ['instance', 'db-1:9121', 'db-1:9122', 2],
+  ['cluster', 'eu', 'us', 2],
+  ['pod', 'pg-0', 'pg-1', 2],
+  ['pod', 'agent-q2w4x', 'agent-b5c6d', 1],
+  ['job_name', 'dump-29301120', 'dump-29301180', 1],
+  ['severity', 'warning', 'critical', 1],
+  ['prometheus_replica', 'a', 'b', 1],
+])('counts %s=%s and %s as %i symptoms', (label, one, other, count) => {
+  const prints = [one, other].map((value) => place({ namespace: 'ns', instance: 'db-1', [label]: value }).fingerprint);
+  expect(new Set(prints).size).toBe(count);
+});

@@ -11,6 +11,7 @@ import {
   NO_ALERTS,
 } from '../../../../src/domain/dispatch/alert-tracker.js';
 import { correlate } from '../../../../src/domain/dispatch/correlation.js';
+import { placeAlert } from '../../../../src/domain/dispatch/place-alerts.js';
 import { ticketId } from '../../../../src/domain/ids.js';
 import { estateOf } from './alert-estate.js';
 
@@ -43,15 +44,32 @@ const buildAlertStorm = (count: number, status?: Alert['status']): Alert[] =>
   );
 
 describe('alert tracking', () => {
-  it('distinguishes alerts by all their labels, and clears a violation only when its last alert resolves', () => {
-    const disk = (device: string, status?: Alert['status']) => alert({ instance: '10.0.1.4:9100', device }, status);
-    const both = applyAlertBatch(NO_ALERTS, [disk('sda'), disk('sdb')]);
-    expect(both.news.active).toMatchObject([
-      { target: 'kv-1:20160', message: 'alert Disk (10.0.1.4:9100, device=sda)' },
-    ]);
-    const one = applyAlertBatch(both.told, [disk('sda', 'resolved')]);
+  it('makes one symptom of replaced pods, and clears it only when the last alert resolves', () => {
+    const pod = (id: string, status?: Alert['status']) =>
+      alert({ namespace: 'db', pod: `api-7d9f8b6c5-q2w4${id}`, uid: id, instance: id, node: id }, status);
+    const both = applyAlertBatch(NO_ALERTS, [pod('b'), pod('c')]);
+    expect(both.news.active).toHaveLength(1);
+    const one = applyAlertBatch(both.told, [pod('b', 'resolved')]);
     expect(one.news).toEqual({ active: [], cleared: [] });
-    expect(applyAlertBatch(one.told, [disk('sdb', 'resolved')]).news.cleared).toEqual(['tikv:alert:Disk:kv-1:20160']);
+    expect(applyAlertBatch(one.told, [pod('c', 'resolved')]).news.cleared).toEqual([both.news.active[0]?.fingerprint]);
+  });
+
+  it.each([1, 200])('names a later route, or another alert, beside %i standing routes', (length) => {
+    const { told } = applyAlertBatch(
+      NO_ALERTS,
+      Array.from({ length }, (_, i) => alert({ route: `/old/${i}` })),
+    );
+    const later = { ...alert({ route: '/checkout' }), since: '2026-12-04T00:00:00.000Z' };
+    const { active } = applyAlertBatch(told, [later, alert({ alertname: 'Down' })]).news;
+    expect(active.map(({ message }) => message)).toEqual(['alert Disk (route=/checkout)', 'alert Down']);
+  });
+
+  it('stays bounded if 2,000 routes begin to fail one after another', () => {
+    const storm = Array.from({ length: 2_000 }, (_, i) => ({
+      ...alert({ route: `/${i}` }),
+      since: new Date(i * 3_600_000).toISOString(),
+    }));
+    expect(applyAlertBatch(NO_ALERTS, storm).news.active).toHaveLength(31);
   });
 
   it('clears an alert that it never saw firing, because the dispatcher may know it from earlier', () => {
@@ -113,10 +131,10 @@ describe('alert tracking', () => {
           for (const { fingerprint } of next.news.active) dispatchedAlerts.add(fingerprint);
           for (const print of next.news.cleared) dispatchedAlerts.delete(print);
           const key = `${labels.alertname}${labels.instance}${labels.device}`;
-          const print = `tikv:alert:${labels.alertname}:${labels.instance === '10.0.1.4:1' ? 'kv-1:20160' : '10.0.9.9:1'}`;
+          const print = placeAlert(alert(labels), SINGLE_SUBJECT).fingerprint;
           if (status === 'firing') firing.set(key, print);
           else firing.delete(key);
-          expect([...dispatchedAlerts].sort()).toEqual([...new Set(firing.values())].sort());
+          expect([...dispatchedAlerts].sort()).toEqual([...firing.values()].sort());
         }
       }),
       { seed: 7 },

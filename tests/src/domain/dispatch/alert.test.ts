@@ -31,7 +31,7 @@ const violation = {
   target: 'kv-1:20160',
   severity: 'critical',
   message: 'alert TiKV_down: it is down (cluster=prod-east, 10.0.1.4:20180)',
-  fingerprint: 'prod-east:alert:TiKV_down:kv-1:20160',
+  fingerprint: expect.stringMatching(/^prod-east:alert:TiKV_down:kv-1:20160 \w{16}$/),
   since: AT,
 };
 
@@ -51,7 +51,15 @@ describe('alerts', () => {
     const { reports } = groupAlertsBySubject([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], SINGLE_SUBJECT);
     expect(reports[0]).toMatchObject({
       subject: 'tikv',
-      firing: [{ violation: { target: null, fingerprint: 'tikv:alert:TiKV_down:elsewhere:9100', severity: 'medium' } }],
+      firing: [
+        {
+          violation: {
+            target: null,
+            fingerprint: expect.stringMatching(/^tikv:alert:TiKV_down:\w{16}$/),
+            severity: 'medium',
+          },
+        },
+      ],
     });
   });
 
