@@ -4,8 +4,15 @@ import { CLUSTER, type EvidenceId, type Target } from '../domain/ids.js';
 import { fingerprint, isMoreSevere, type Violation } from '../domain/monitor/violation.js';
 import type { Assessment, CandidateCause, Facts } from '../subject/candidate.js';
 import { getChecksState, type RecordedCheck, type RecordedFailure } from '../subject/check-outcome.js';
-import { explainSymptom, findSymptom } from '../subject/diagnosis.js';
-import { type FailureMode, type Inquiry, type Lead, type Symptom, UPSTREAM_SYMPTOM } from '../subject/failure-mode.js';
+import { findSymptom } from '../subject/diagnosis.js';
+import {
+  type Explain,
+  type FailureMode,
+  type Inquiry,
+  type Lead,
+  type Symptom,
+  UPSTREAM_SYMPTOM,
+} from '../subject/failure-mode.js';
 import { checkPasses, getGenericTitle } from './health-checks.js';
 import { buildCheckQuery, parseCheckResponse } from './query.js';
 
@@ -37,10 +44,7 @@ export function buildFailingCheckSymptom(checks: readonly RecordedCheck[]): Symp
       );
       return found ? (found.target ?? CLUSTER) : null;
     },
-    leadsTo: (inquiry) =>
-      isExclusive(inquiry.violations)
-        ? []
-        : findOwnSymptom(inquiry, ids).filter((one) => one.symptom !== FAILING_CHECK),
+    leadsTo: (inquiry) => (isExclusive(inquiry.violations) ? [] : findOwnSymptom(inquiry, ids)),
   };
 }
 
@@ -69,12 +73,12 @@ export const buildCheckMode = (check: RecordedCheck, index: number): FailureMode
   isCheck: true,
   explains: 'any',
   // The checks are ranked against each other, so the first one lists them all.
-  diagnose: (inquiry) => (index === 0 ? listCheckCandidates(inquiry) : []),
+  diagnose: (inquiry, explain) => (index === 0 ? listCheckCandidates(inquiry, explain) : []),
   playbook: check.repair,
   isGone: (state, target) => checkPasses(state, check.id, target),
 });
 
-function listCheckCandidates(inquiry: Inquiry<unknown>): readonly Candidate[] {
+function listCheckCandidates(inquiry: Inquiry<unknown>, explain?: Explain<unknown>): readonly Candidate[] {
   const failing = listFailingChecks(inquiry);
   // A worker restart resets a check's `for` timer, so the check that opened the ticket may be pending again.
   const checks = failing.length === 0 && inquiry.symptom === FAILING_CHECK ? listFailingChecks(inquiry, true) : failing;
@@ -83,9 +87,7 @@ function listCheckCandidates(inquiry: Inquiry<unknown>): readonly Candidate[] {
   const first = checks[0] ?? modes.find(({ failure }) => failure);
   // The repair may move load, and would then be sent back unless these causes have been ruled out.
   const mayRepair = [...modes, ...checks].some(({ check, failure }) => failure && check.repair);
-  const upstream = mayRepair
-    ? explainSymptom({ ...inquiry, symptom: UPSTREAM_SYMPTOM, target: CLUSTER, rivals: [] })
-    : [];
+  const upstream = mayRepair && explain ? explain({ symptom: UPSTREAM_SYMPTOM, target: CLUSTER }) : [];
   return [
     ...causes,
     ...checks.map((one) => buildCheckCandidate(one, checks, [...causes, ...inquiry.rivals])),

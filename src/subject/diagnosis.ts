@@ -3,7 +3,7 @@ import type { Call } from '../domain/diagnosis/query.js';
 import { listRootViolations } from '../domain/monitor/consequences.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { CandidateCause } from './candidate.js';
-import type { FailureMode, Inquiry, Lead, Symptom, TicketFacts } from './failure-mode.js';
+import type { Explain, FailureMode, Inquiry, Lead, Symptom, TicketFacts } from './failure-mode.js';
 
 /**
  * Returns the first symptom that matches the violations. Violations that are side effects of others are considered only
@@ -33,9 +33,10 @@ export function listCandidates<P>(ticket: TicketFacts<P>): readonly CandidateCau
   const lead = findSymptom(symptoms, ticket.violations);
   if (!lead) return [];
   const inquiry = { ...ticket, ...lead, rivals: [] };
-  const overruled = contributions.map((one) => one.overrule?.(inquiry)).find((candidates) => candidates);
+  const explain: Explain<P> = (other) => explainSymptom({ ...inquiry, ...other });
+  const overruled = contributions.map((one) => one.overrule?.(inquiry, explain)).find((candidates) => candidates);
   const general = modes.filter(({ explains }) => explains === 'any');
-  return addModes(general, { ...inquiry, rivals: overruled ?? explainSymptom(inquiry) });
+  return addModes(general, { ...inquiry, rivals: overruled ?? explain(lead) }, explain);
 }
 
 /** Lists the queries that tell apart the hypotheses for a ticket's symptom, as a service's `initialQueries`. */
@@ -46,12 +47,21 @@ export function listSymptomQueries<P>(ticket: TicketFacts<P>): readonly Call[] {
   return lead ? explainSymptom({ ...ticket, ...lead, service, rivals: [] }).flatMap(({ queries }) => queries) : [];
 }
 
-/** Returns the inquiry's rivals, followed by the hypotheses for its symptom. */
-export function explainSymptom<P>(inquiry: Inquiry<P>): readonly CandidateCause<P>[] {
-  const { service, symptom: name } = inquiry;
+/** Ends a chain of leads that never repeats, because each names a new target. */
+const MAX_LEAD_DEPTH = 8;
+
+/**
+ * Returns the inquiry's rivals, followed by the hypotheses for its symptom. Contributions do not know of each other, so
+ * their symptoms can lead in a circle. Each lead is therefore followed once, and no hook that runs here gets `Explain`.
+ */
+function explainSymptom<P>(inquiry: Inquiry<P>, followed = new Set<string>(), depth = 0): readonly CandidateCause<P>[] {
+  const { service, symptom: name, target } = inquiry;
+  const key = JSON.stringify([name, target]);
+  if (followed.has(key) || depth > MAX_LEAD_DEPTH) return inquiry.rivals;
+  followed.add(key);
   const symptom = service.symptoms.find((one) => one.name === name);
   const led = (symptom?.leadsTo?.(inquiry) ?? []).reduce(
-    (rivals, lead) => explainSymptom({ ...inquiry, ...lead, rivals }),
+    (rivals, lead) => explainSymptom({ ...inquiry, ...lead, rivals }, followed, depth + 1),
     inquiry.rivals,
   );
   const modes = service.modes.filter(
@@ -61,10 +71,14 @@ export function explainSymptom<P>(inquiry: Inquiry<P>): readonly CandidateCause<
   return addCandidates(symptom?.alternatives?.(explained) ?? [], explained);
 }
 
-const addModes = <P>(modes: readonly FailureMode<P>[], inquiry: Inquiry<P>): readonly CandidateCause<P>[] =>
+const addModes = <P>(
+  modes: readonly FailureMode<P>[],
+  inquiry: Inquiry<P>,
+  explain?: Explain<P>,
+): readonly CandidateCause<P>[] =>
   modes.reduce((rivals, mode) => {
     const cause = { class: mode.id, target: inquiry.target };
-    const found = [mode.diagnose?.({ ...inquiry, rivals }) ?? []].flat().map((one) => ({ cause, ...one }));
+    const found = [mode.diagnose?.({ ...inquiry, rivals }, explain) ?? []].flat().map((one) => ({ cause, ...one }));
     return addCandidates(found, { ...inquiry, rivals });
   }, inquiry.rivals);
 

@@ -23,8 +23,10 @@ export interface FailureMode<P> {
   /**
    * Returns the hypotheses to test, with their queries and repair, or none if the mode cannot apply. Without it, only
    * a model can name this cause.
+   *
+   * @param explain - Given only to a mode that explains `any` symptom.
    */
-  diagnose?(inquiry: Inquiry<P>): ModeCandidate<P> | readonly ModeCandidate<P>[];
+  diagnose?(inquiry: Inquiry<P>, explain?: Explain<P>): ModeCandidate<P> | readonly ModeCandidate<P>[];
   /** The actions that the repair uses. Declaring an action is what offers it to the model. */
   readonly actions?: readonly NamedAction<P>[];
   /** The name of a playbook that repairs this cause, whether or not its `cures` lists it. */
@@ -55,7 +57,7 @@ export interface Symptom<P> {
   matches(violations: readonly Violation[]): Target | null;
   /**
    * Lists other symptoms, or other targets, whose failure modes are considered before this symptom's own. A name that
-   * no `Symptom` has is allowed: it simply selects the modes that explain it.
+   * no `Symptom` has is allowed: it simply selects the modes that explain it. A lead is followed only once.
    */
   leadsTo?(inquiry: Inquiry<P>): readonly Lead[];
   /** The symptoms that `leadsTo` can return, so that `medic check modes` can list them without a cluster state. */
@@ -68,6 +70,9 @@ export interface Lead {
   readonly symptom: string;
   readonly target: Target;
 }
+
+/** Lists the hypotheses for another symptom of the same ticket. */
+export type Explain<P> = (lead: Lead) => readonly CandidateCause<P>[];
 
 export interface Inquiry<P> extends Lead {
   readonly service: DiagnosedService<P>;
@@ -93,7 +98,7 @@ export interface DiagnosedService<P> extends Members<P> {
 /** How a contribution can affect the hypotheses of other contributions' modes. */
 export interface HypothesisRefinements<P> {
   /** Returns hypotheses to take the place of those for the matched symptom, or `null` to leave them. */
-  overrule?(inquiry: Inquiry<P>): readonly CandidateCause<P>[] | null;
+  overrule?(inquiry: Inquiry<P>, explain: Explain<P>): readonly CandidateCause<P>[] | null;
   /** Returns a hypothesis with this contribution's evidence weighed in, which can overturn the hypothesis's own. */
   refineCandidate?(candidate: CandidateCause<P>, ticket: TicketFacts<P>): CandidateCause<P>;
   /** Names what to compare with its healthy state, if the first known target is not a node on a host. */

@@ -1,10 +1,17 @@
 import type { ServiceDefinition } from '../../src/subject/definition.js';
-import { explainSymptom } from '../../src/subject/diagnosis.js';
+import { listCandidates } from '../../src/subject/diagnosis.js';
 import { adaptSubject, type Subject } from '../../src/subject/released.js';
 
 /** Lists the hypotheses for one symptom of a service. */
-export const listHypotheses = <P>(service: ServiceDefinition<P>, symptom: string, target: string, state: P) =>
-  explainSymptom({ service, symptom, target, state, violations: [], rivals: [] });
+export function listHypotheses<P>(service: ServiceDefinition<P>, symptom: string, target: string, state: P) {
+  const start = { name: 'start', matches: () => target, leadsTo: () => [{ symptom, target }] };
+  const modes = service.modes.filter(({ explains }) => explains !== 'any');
+  return listCandidates({
+    service: { ...service, modes, symptoms: [start, ...service.symptoms] },
+    state,
+    violations: [],
+  });
+}
 
 /** Defines a service as a plug-in would, with nothing but the given parts. */
 export const definePlugin = <P>(parts: Partial<Subject<P>>): ServiceDefinition<P> =>

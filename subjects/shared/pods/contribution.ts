@@ -5,8 +5,8 @@ import { sortBySeverity } from '../../../src/domain/monitor/violation.js';
 import type { CandidateCause } from '../../../src/subject/candidate.js';
 import type { Contribution } from '../../../src/subject/contribution.js';
 import { defineSymptom } from '../../../src/subject/definition.js';
-import { explainSymptom, findSymptom, listCandidates } from '../../../src/subject/diagnosis.js';
-import type { Inquiry, Symptom } from '../../../src/subject/failure-mode.js';
+import { findSymptom, listCandidates } from '../../../src/subject/diagnosis.js';
+import type { Explain, Inquiry, Symptom } from '../../../src/subject/failure-mode.js';
 import type { Members } from '../../../src/subject/members.js';
 import { assessPodEffect } from './changes/safety.js';
 import { POD_READY, ROLLOUT_PROGRESS, SERVICE_ENDPOINTS, waitForStartingPods } from './checks.js';
@@ -172,14 +172,17 @@ const podNotReady: Symptom<WithPods> = {
  * While a pod is not ready, Kubernetes explains its node's trouble. The exception is a critical outage that the service
  * can repair itself with HTTP calls, such as by a failover, which takes priority over repairing the pod.
  */
-function listUrgentCandidates(inquiry: Inquiry<WithPods>): readonly CandidateCause<WithPods>[] | null {
+function listUrgentCandidates(
+  inquiry: Inquiry<WithPods>,
+  explain: Explain<WithPods>,
+): readonly CandidateCause<WithPods>[] | null {
   const { service, state, target, violations } = inquiry;
   if ((findPod(state, target)?.pod.health.kind ?? 'ready') === 'ready') return null;
   const critical = violations.filter(
     (one) => one.severity === 'critical' && one.target === target && one.invariant !== POD_CHECK,
   );
   const lead = findSymptom(service.symptoms, critical);
-  return (lead ? explainSymptom({ ...inquiry, ...lead }) : [])
+  return (lead ? explain(lead) : [])
     .filter(({ repair, queries }) => repair && queries.every(({ kind }) => kind === 'http'))
     .map((candidate) => ({ ...candidate, explainsOthers: true }));
 }
