@@ -49,4 +49,6 @@ export type UpdateStrategy =
   | { readonly kind: 'on-delete' }
   /** The rolling update of a Deployment or DaemonSet, in which up to `maxUnavailable` pods may be down at once. */
   | { readonly kind: 'rolling'; readonly maxUnavailable: number }
+  /** A Deployment stops all its pods before it starts new ones, so `maxUnavailable` is its number of replicas. */
+  | { readonly kind: 'recreate'; readonly maxUnavailable: number }
   | { readonly kind: 'paused' };

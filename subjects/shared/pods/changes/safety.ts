@@ -45,7 +45,7 @@ export function assessPodEffect(state: WithPods, quorum: QuorumState, effect: Po
 
 /** Leaves out the unready pods that a new strategy does not wait for, so that they are not assumed to be repaired first. */
 function listCountedPods(pods: readonly Pod[], replicas: number, strategy?: UpdateStrategy): readonly Pod[] {
-  if (strategy?.kind !== 'rolling') return pods;
+  if (strategy?.kind !== 'rolling' && strategy?.kind !== 'recreate') return pods;
   const ready = pods.filter(({ health }) => health.kind === 'ready');
   const awaited = Math.max(0, replicas - Math.max(ready.length, strategy.maxUnavailable));
   return [...ready, ...pods.filter(({ health }) => health.kind !== 'ready').slice(0, awaited)];
@@ -69,7 +69,11 @@ function listRemovals({ kind, pods }: Workload, replicas = pods.length): readonl
 export function listPodsToReplace(workload: Workload, quorum: QuorumState, effect?: PodEffect) {
   const { rollout } = effect ?? {};
   const strategy = rollout?.strategy ?? workload.strategy;
-  if (workload.owner || quorum.manager?.failover || (rollout && ['rolling', 'paused'].includes(strategy.kind)))
+  if (
+    workload.owner ||
+    quorum.manager?.failover ||
+    (rollout && ['rolling', 'recreate', 'paused'].includes(strategy.kind))
+  )
     return {};
   const isOutdated = (pod: Pod) =>
     pod.revision !== rollout?.revision && !('partition' in strategy && getOrdinal(pod) < strategy.partition);

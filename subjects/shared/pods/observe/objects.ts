@@ -97,7 +97,7 @@ export function getUpdateStrategy(kind: Workload['kind'], object: WorkloadObject
     return { kind: podManagementPolicy === 'Parallel' ? 'parallel' : 'ordered', partition, maxUnavailable };
   }
   if (paused) return { kind: 'paused' };
-  if (strategy?.type === 'Recreate') return { kind: 'rolling', maxUnavailable: replicas };
+  if (strategy?.type === 'Recreate') return { kind: 'recreate', maxUnavailable: replicas };
   const { maxUnavailable: limit = '25%', maxSurge } = strategy?.rollingUpdate ?? {};
   const count = toCount(limit);
   // If `maxSurge` is 0, the Deployment controller allows at least one unavailable pod, because the rollout could not

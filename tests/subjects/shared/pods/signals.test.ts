@@ -277,3 +277,12 @@ it.each([
   await new DependencyLearner({ ...deps, name: 'orders' }).learn([], [], [{ serves: ['pg.db.svc'], calls: [] }]);
   expect([await graph.listNamed('web'), graph.listUsed('web')]).toEqual([expected, []]);
 });
+
+it('reports the strategy Recreate, and refuses a rollback that would stop every working pod with it', async () => {
+  const change = { spec: { strategy: { type: 'Recreate' } }, rollout: buildTemplate({ image: 'app:2' }) };
+  const young = pod({ ageSeconds: 20 }, 'new');
+  const { open } = await breakShop(change, { 'web-0': young, 'web-1': young });
+  const { body } = await open.observer.http({ kind: 'http', api: 'workloads', method: 'GET', path: '/pods/web-0' });
+  expect(JSON.parse(body).workload.strategy).toEqual({ kind: 'recreate', maxUnavailable: 2 });
+  expect((await decide(open, 'web-0', 'roll-back-revision')).reason).toContain('2 pods be unavailable at once');
+});
