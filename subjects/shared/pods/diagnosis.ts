@@ -12,9 +12,9 @@ import { no, unknown, yes } from '../verdicts/verdict.js';
 import {
   describePod,
   findPod,
-  findWorkload,
   formatWorkload,
   isProblem,
+  listAffectedWorkloads,
   namePod,
   type PodInWorkload,
 } from './lookup.js';
@@ -131,13 +131,13 @@ export function checkReady(state: WithPods, target: Target): CheckVerdict {
   const { workloads } = state.kubernetes;
   if (!workloads.known) return unknown(`Kubernetes cannot be read: ${workloads.reason}`);
   const own = findPod(state, target)?.pod;
-  const pods = own ? [own] : (findWorkload(state, target)?.pods ?? []);
+  const pods = own ? [own] : listAffectedWorkloads(state, target).flatMap((workload) => workload.pods);
   if (pods.length === 0) return unknown(`${target} has no pod`);
   for (const pod of pods) {
     if (pod.health.kind !== 'ready') return no(describePod(pod));
     if (pod.health.hasJustRestarted) return no(`a container of pod ${pod.name} has just restarted`);
   }
-  return yes(own ? describePod(own) : `all ${pods.length} pods of the workload are ready`);
+  return yes(own ? describePod(own) : `${pods.length} of ${pods.length} pods are ready`);
 }
 
 /** Confidence in a diagnosis that only restates the pod's status. One that explains the status ranks higher. */

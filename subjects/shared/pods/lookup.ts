@@ -1,4 +1,4 @@
-import type { Target } from '../../../src/domain/ids.js';
+import { CLUSTER, type Target } from '../../../src/domain/ids.js';
 import type { Pod, PodHealth, PodProblem, WithPods, Workload } from './state.js';
 
 export interface PodInWorkload {
@@ -35,6 +35,26 @@ export const findWorkload = (state: WithPods, target: Target): Workload | undefi
   listWorkloads(state)
     .filter(({ kind, name }) => kind !== 'statefulset' && target.startsWith(`${name}-`))
     .sort((a, b) => b.name.length - a.name.length)[0];
+
+/** A cause can also be on the whole service, or on an object such as `service/web`, with or without its kind. */
+export function listAffectedWorkloads(state: WithPods, target: Target): readonly Workload[] {
+  const all = listWorkloads(state);
+  if (target === CLUSTER) return isScaledToZero(state) ? all : all.filter(({ replicas }) => replicas > 0);
+  const exact = findPod(state, target)?.workload ?? all.find((one) => formatWorkload(one) === target);
+  if (exact) return [exact];
+  const name = target.slice(target.lastIndexOf('/') + 1);
+  const users = all.filter((one) => listObjectNames(one).includes(name));
+  if (users.length > 0) return users;
+  if (name === state.kubernetes.namespace) return listAffectedWorkloads(state, CLUSTER);
+  const owner = findWorkload(state, target.replace(/^(pod|replicaset)s?\//i, ''));
+  return owner ? [owner] : [];
+}
+
+function listObjectNames(workload: Workload): readonly string[] {
+  const { services = [], configMaps, pods } = workload;
+  const parts = pods.flatMap(({ claims, containers }) => [...claims, ...containers]);
+  return [workload, ...services, ...configMaps, ...parts].map(({ name }) => name);
+}
 
 /** Checks refer to a pod by the names of the service nodes in it, or by its own name if there are none. */
 export const listTargets = ({ name, nodes }: Pod): readonly [Target, ...Target[]] => [

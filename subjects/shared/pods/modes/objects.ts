@@ -14,7 +14,7 @@ import type { CheckVerdict } from '../../../../src/subject/health-check.js';
 import { open, supported, withFacts } from '../../verdicts/assessment.js';
 import { no, unknown } from '../../verdicts/verdict.js';
 import { checkReady, SYMPTOM } from '../diagnosis.js';
-import { findPod, findWorkload, formatWorkload } from '../lookup.js';
+import { findPod, findWorkload, formatWorkload, listAffectedWorkloads } from '../lookup.js';
 import { getPodFacts } from '../queries.js';
 import { describeReason } from '../reasons.js';
 import type { WithPods } from '../state.js';
@@ -69,9 +69,10 @@ function listSignals(facts: Facts<WithPods>, target: Target): readonly Signal[] 
 }
 
 function checkServing(state: WithPods, target: Target): CheckVerdict {
-  const workload = findWorkload(state, target);
-  const [signal] = listWorkloadSignals(state, target);
-  if (workload?.servicesError?.isDenied === false) return unknown(workload.servicesError.reason);
+  const workloads = listAffectedWorkloads(state, target);
+  const [signal] = workloads.flatMap((one) => listWorkloadSignals(state, formatWorkload(one)));
+  const error = workloads.find(({ servicesError }) => servicesError?.isDenied === false)?.servicesError;
+  if (error) return unknown(error.reason);
   return signal ? no(signal.text) : checkReady(state, target);
 }
 

@@ -286,3 +286,26 @@ it('reports the strategy Recreate, and refuses a rollback that would stop every 
   expect(JSON.parse(body).workload.strategy).toEqual({ kind: 'recreate', maxUnavailable: 2 });
   expect((await decide(open, 'web-0', 'roll-back-revision')).reason).toContain('2 pods be unavailable at once');
 });
+
+describe('the proof that a cause is gone', () => {
+  async function verify(cause: string, target: string, ...fault: Parameters<typeof breakShop>) {
+    const { open, state } = await breakShop(...fault);
+    return open.subject.modes.find(({ id }) => id === cause)?.isGone(state, target).verdict;
+  }
+
+  it.each(['cluster', 'web', 'deployment/web', 'service/web', 'svc/web', 'configmap/conf', 'web-0', 'pod/web-gone'])(
+    'measures the Service and the pods for the target %s',
+    async (target) => {
+      const unmatched = { specs: { web: { ...WEB, selector: { app: 'wbe' } } }, withEndpoints: [] };
+      expect(await verify('no-endpoints', target, unmatched)).toBe('no');
+      expect(await verify('no-endpoints', target, {})).toBe('yes');
+      expect(await verify('failing-probe', target, {}, { 'web-0': UNREADY })).toBe('no');
+      expect(await verify('failing-probe', target, {})).toBe('yes');
+    },
+  );
+
+  it('fails for a service that is scaled to 0, and is unknown for a Service that was not observed', async () => {
+    expect(await verify('no-endpoints', 'cluster', { spec: { replicas: 0 }, pods: new Map() })).toBe('no');
+    expect(await verify('no-endpoints', 'service/web-admin', {})).toBe('unknown');
+  });
+});
