@@ -36,6 +36,7 @@ import { buildPodActions } from './repair/actions.js';
 import { buildWorkloadClassifiers, KUBECTL_GUARD } from './repair/classifiers.js';
 import { describeDefinition } from './repair/describe.js';
 import { listChangedConfigMaps } from './repair/plan.js';
+import { refuseForGood } from './repair/refusals.js';
 import type { WithPods } from './state.js';
 
 const PROMPT_CONTEXT = `The nodes run in Kubernetes pods, so there are no shell commands for them. \`GET /pods/NAME\` on the API \`${WORKLOADS_API}\` returns a pod's
@@ -136,7 +137,7 @@ export function contributePods(
       !action.playbookStep &&
       findPod(state, target) &&
       ('changes' in action || action.readsOnlyMembers || action.call(target, state)?.kind === 'shell')
-        ? `${target} runs in a pod, so Kubernetes manages its process`
+        ? refuseForGood(`${target} runs in a pod, so Kubernetes manages its process`, 'use an action for pods')
         : null,
     assessPodEffect,
     refineQuorum: addPodsToQuorum,

@@ -130,7 +130,12 @@ export type PodHealth =
   /** `isStable` means that no container has started or restarted recently. */
   | { readonly kind: 'ready'; readonly isStable: boolean; readonly hasJustRestarted: boolean }
   /** Kubernetes is creating, replacing or restarting the pod, and the pod has not yet exceeded the time allowed for that. */
-  | { readonly kind: 'starting'; readonly message: string }
+  | {
+      readonly kind: 'starting';
+      readonly message: string;
+      /** Set if an attempt has failed, such as a first crash or image pull. That is too early for a ticket. */
+      readonly hasFailed?: true;
+    }
   | PodProblem;
 
 export interface PodProblem {

@@ -60,12 +60,17 @@ export function getPodHealth(pod: V1Pod, clock: PodClock): PodHealth {
   const scheduled = findCondition(pod, 'PodScheduled');
   if (scheduled?.status === 'False') {
     const message = `cannot be scheduled: ${shorten(scheduled.message ?? scheduled.reason)}`;
-    return isNew ? starting('is waiting to be scheduled') : { kind: 'unschedulable', message };
+    return isNew
+      ? { kind: 'starting', message: 'is waiting to be scheduled', hasFailed: true }
+      : { kind: 'unschedulable', message };
   }
   const statuses = listContainerStatuses(pod);
   const [problem] = statuses.flatMap((one) => findCrashLoop(pod, one, clock) ?? findStartError(one, isNew) ?? []);
   if (problem) return problem;
-  if (findCondition(pod, 'Ready')?.status !== 'True') return explainNotReady(pod, clock);
+  if (findCondition(pod, 'Ready')?.status !== 'True') {
+    const health = explainNotReady(pod, clock);
+    return health.kind === 'starting' && statuses.some(hasFailedToStart) ? { ...health, hasFailed: true } : health;
+  }
   const young = statuses.filter(({ state }) => state?.running && nowMs - toMs(state.running.startedAt) < stableMs);
   return { kind: 'ready', isStable: young.length === 0, hasJustRestarted: young.some((one) => one.restartCount > 0) };
 }
@@ -119,6 +124,12 @@ function findStartError({ name, image, state }: V1ContainerStatus, isNew: boolea
   if (!kind || (isNew && persistence === 'retried')) return null;
   const what = kind === 'image' ? `cannot get the image ${image}` : `cannot create container ${name}`;
   return { kind, container: name, message: `${what} (${reason}): ${shorten(message)}` };
+}
+
+function hasFailedToStart({ ready, state = {}, lastState }: V1ContainerStatus): boolean {
+  const reason = state.waiting?.reason ?? '';
+  const { exitCode = 0 } = state.terminated ?? lastState?.terminated ?? {};
+  return !ready && (exitCode !== 0 || reason === 'CrashLoopBackOff' || START_ERRORS.has(reason));
 }
 
 function explainNotReady(pod: V1Pod, { nowMs, startMs }: PodClock): PodHealth {

@@ -10,6 +10,7 @@ import type { WithPods, Workload } from '../state.js';
 import { describeErased, listRepairWarnings } from './describe.js';
 import { OPERATOR_WAIT_MS } from './operator-restart.js';
 import { isRolloutStuck, listChangedConfigMaps, type PlannedRepair, planRepair } from './plan.js';
+import { refuseForGood } from './refusals.js';
 import { type Repair, toBytes, toRepairCall } from './requests.js';
 
 interface ActionDefinition {
@@ -86,7 +87,14 @@ export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): re
     const { describe, cures, isDone } = DEFINITIONS[name];
     const plan = (state: WithPods, target: Target): PlannedRepair => {
       const found = findPod(state, target);
-      return found ? planRepair(name, { ...found, quorum: getQuorum(state) }) : { refusal: `${target} has no pod` };
+      return found
+        ? planRepair(name, { ...found, quorum: getQuorum(state) })
+        : {
+            refusal: refuseForGood(
+              `${target} is not a pod of this service`,
+              'name one of its current pods as the target',
+            ),
+          };
     };
     return {
       name,

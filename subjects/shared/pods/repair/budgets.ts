@@ -6,6 +6,7 @@ import { selects } from '../compare/references.js';
 import { getOrdinal } from '../lookup.js';
 import type { Workload } from '../state.js';
 import type { ChangeContext } from './patch.js';
+import { refuseForGood, refuseUntil } from './refusals.js';
 
 /**
  * Kubernetes enforces a disruption budget only for evictions, so Medic checks it for a rollout or a scale-down.
@@ -24,9 +25,12 @@ export async function explainBrokenBudget(
     ({ spec, status }) =>
       spec?.selector && selects(definition, spec.selector) && lost > (status?.disruptionsAllowed ?? 0),
   );
-  return budget
-    ? `the disruption budget ${budget.metadata?.name} lets ${budget.status?.disruptionsAllowed ?? 0} of the ready pods go, and this step takes ${lost}`
-    : null;
+  if (!budget) return null;
+  const { disruptionsAllowed = 0, expectedPods = 0, desiredHealthy = 0 } = budget.status ?? {};
+  const reason = `the disruption budget ${budget.metadata?.name} lets ${disruptionsAllowed} of the ready pods go, and this step takes ${lost}`;
+  return lost <= expectedPods - desiredHealthy
+    ? refuseUntil(reason, 'the other pods are ready')
+    : refuseForGood(reason, 'take fewer pods at once, or have the budget changed');
 }
 
 /** Returns how far the number of ready pods can fall below what it is now. */

@@ -1,7 +1,16 @@
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
-import { describePod, formatWorkload, getOrdinal, isProblem, listTargets, type PodInWorkload } from '../lookup.js';
+import {
+  describePod,
+  formatWorkload,
+  getOrdinal,
+  isFailing,
+  isProblem,
+  listTargets,
+  type PodInWorkload,
+} from '../lookup.js';
 import type { PodActionName } from '../names.js';
 import type { ConfigMapUse, Pod, PodReport, Workload } from '../state.js';
+import { refuseForGood, refuseUntil } from './refusals.js';
 import { doubleQuantity, MAX_EVICTIONS, type Repair, toBytes } from './requests.js';
 import { findUnsafeStart, isPodDown } from './rollout-safety.js';
 
@@ -12,12 +21,23 @@ export interface RepairTarget extends PodInWorkload {
   readonly quorum: QuorumState;
 }
 
+const notYet = (reason: string, until: string): Refused => ({ refusal: refuseUntil(reason, until) });
+const refuse = (reason: string, instead: string): Refused => ({ refusal: refuseForGood(reason, instead) });
+
+const waitForStart = (pod: Pod): Refused =>
+  notYet(
+    `Kubernetes is already starting or replacing the pod: ${describePod(pod)}`,
+    'the pod is ready or keeps failing',
+  );
+
 export function planRepair(action: PodActionName, target: RepairTarget): PlannedRepair {
   const { pod, quorum } = target;
-  if (pod.health.kind === 'starting')
-    return { refusal: `Kubernetes is already starting or replacing the pod: ${describePod(pod)}` };
   const unsafeStart = findUnsafeStart(pod, quorum);
-  return unsafeStart ? { refusal: unsafeStart } : PLANNERS[action](target);
+  if (unsafeStart) return { refusal: unsafeStart };
+  const planned = PLANNERS[action](target);
+  if (!planned.repair || pod.health.kind !== 'starting') return planned;
+  // Kubernetes retries a failed start, but never reverts the change behind it.
+  return pod.health.hasFailed && action !== 'restart-pod' ? planned : waitForStart(pod);
 }
 
 const PLANNERS: Readonly<Record<PodActionName, (target: RepairTarget) => PlannedRepair>> = {
@@ -43,7 +63,7 @@ export function isRolloutStuck({ pod, workload }: Pick<PodReport, 'pod' | 'workl
 }
 
 function planRestart({ pod, workload, quorum }: RepairTarget): PlannedRepair {
-  if (!pod.uid) return { refusal: describePod(pod) };
+  if (!pod.uid) return notYet(describePod(pod), 'the pod exists');
   // Restart through TiDB Operator only if the TiKV store is alive. TiDB Operator waits for the store to report that it
   // has no leaders, and a hung store never reports that.
   const isServing = quorum.members.some(({ id, alive }) => listTargets(pod).includes(id) && alive === 'yes');
@@ -59,8 +79,13 @@ function planRollback(target: RepairTarget): PlannedRepair {
   const { uid, revision: from, goodRevision: to } = workload;
   const name = formatWorkload(workload);
   if (workload.owner) return refuseOwned(workload);
-  if (!from || !to) return { refusal: `no earlier revision of ${name} is known to have been healthy` };
-  if (from === to) return { refusal: `${name} is already at its last good revision, ${to}` };
+  if (!from) return notYet(`${name} has just changed`, 'its controller has created the new revision');
+  if (!to)
+    return refuse(
+      `no earlier revision of ${name} is known to have been healthy`,
+      'correct the fields with patch-object',
+    );
+  if (from === to) return refuse(`${name} is already at its last good revision, ${to}`, 'look for another cause');
   const evict = listLeftBehind(target, to);
   return checkUpdatable(target) ?? { repair: { action: 'roll-back-revision', workload: name, uid, from, to, evict } };
 }
@@ -72,39 +97,51 @@ function planConfigMapRestore(target: RepairTarget): PlannedRepair {
   const workload = formatWorkload(target.workload);
   const [changed, another] = listChangedConfigMaps(target.workload);
   if (!changed?.current || !changed.goodHash)
-    return { refusal: `no ConfigMap of ${workload} is known to differ from its last known good version` };
+    return refuse(
+      `no ConfigMap of ${workload} is known to differ from its last known good version`,
+      'correct it with patch-object',
+    );
   const { name: configMap, current, goodHash: to } = changed;
   if (another)
-    return {
-      refusal: `both configmap/${configMap} and configmap/${another.name} have changed, and Medic can restore only one`,
-    };
-  if (current.owner)
-    return { refusal: `${current.owner} controls configmap/${configMap}: change that resource instead` };
+    return refuse(
+      `both configmap/${configMap} and configmap/${another.name} have changed, and Medic can restore only one`,
+      'use restore-object for each',
+    );
+  if (current.owner) return refuse(`${current.owner} controls configmap/${configMap}`, 'change that resource instead');
   const evict = toEvictions(listBrokenPods(target));
   return {
     repair: { action: 'restore-configmap', workload, configMap, uid: current.uid, from: current.hash, to, evict },
   };
 }
 
+const SET_LIMIT = 'set the resources with patch-object';
+
 function planMemoryLimit(target: RepairTarget): PlannedRepair {
   const { pod, workload } = target;
-  if (pod.health.kind !== 'out-of-memory') return { refusal: `no container is being OOMKilled: ${describePod(pod)}` };
   if (workload.owner && !workload.owner.component) return refuseOwned(workload);
+  if (pod.health.kind === 'starting') return waitForStart(pod);
+  if (pod.health.kind !== 'out-of-memory')
+    return refuse(`no container is being OOMKilled: ${describePod(pod)}`, SET_LIMIT);
   const { container = '' } = pod.health;
   const from = workload.memoryLimits[container];
   const to = from && doubleQuantity(from);
-  if (!from || !to) return { refusal: `container ${container} has no memory limit that Medic can raise` };
+  if (!from || !to) return refuse(`container ${container} has no memory limit that Medic can raise`, SET_LIMIT);
   if (toBytes(from) !== toBytes(pod.containers.find(({ name }) => name === container)?.memoryLimit))
-    return { refusal: `the memory limit of container ${container} has already been changed to ${from}` };
+    return notYet(
+      `the memory limit of container ${container} has already been changed to ${from}`,
+      'the pod runs with that limit',
+    );
   const fields = { workload: formatWorkload(workload), uid: workload.owner?.uid ?? workload.uid, container, from, to };
   return (
     checkUpdatable(target) ?? { repair: { action: 'raise-memory-limit', ...fields, evict: listLeftBehind(target) } }
   );
 }
 
-const refuseOwned = (workload: Workload): Refused => ({
-  refusal: `${workload.owner?.kind} ${workload.owner?.name} controls ${formatWorkload(workload)}: change that resource instead`,
-});
+const refuseOwned = (workload: Workload): Refused =>
+  refuse(
+    `${workload.owner?.kind} ${workload.owner?.name} controls ${formatWorkload(workload)}`,
+    'change that resource instead',
+  );
 
 /**
  * Refuses a change to the pod template that would not reach the pod, because the rollout is paused or its `partition`
@@ -112,10 +149,14 @@ const refuseOwned = (workload: Workload): Refused => ({
  */
 function checkUpdatable({ pod, workload }: RepairTarget): Refused | null {
   const { strategy, owner } = workload;
-  if (strategy.kind === 'paused') return { refusal: `the rollout of ${formatWorkload(workload)} is paused` };
+  if (strategy.kind === 'paused')
+    return refuse(`the rollout of ${formatWorkload(workload)} is paused`, 'resume it first');
   const isHeldBack = !owner && 'partition' in strategy && getOrdinal(pod) < strategy.partition;
   return isHeldBack
-    ? { refusal: `the rollingUpdate partition of ${formatWorkload(workload)} excludes ${pod.name} from updates` }
+    ? refuse(
+        `the rollingUpdate partition of ${formatWorkload(workload)} excludes ${pod.name} from updates`,
+        'lower the partition first',
+      )
     : null;
 }
 
@@ -134,7 +175,7 @@ function listLeftBehind(target: RepairTarget, revision?: string): Repair['evict'
 const listBrokenPods = ({ pod, workload, quorum }: RepairTarget): readonly Pod[] =>
   workload.pods.filter(
     (one) =>
-      isProblem(one.health) &&
+      isFailing(one.health) &&
       (one === pod || (one.health.kind === pod.health.kind && isPodDown(one, quorum) && !findUnsafeStart(one, quorum))),
   );
 

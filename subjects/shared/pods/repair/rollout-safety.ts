@@ -3,6 +3,7 @@ import { findTightestMargin, getUnlistedReason } from '../../../../src/policy/qu
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
 import { formatWorkload, getOrdinal, listTargets } from '../lookup.js';
 import type { Pod, Workload } from '../state.js';
+import { refuseForGood, refuseUntil } from './refusals.js';
 
 export const isPodDown = (pod: Pod, { members }: QuorumState): boolean =>
   listTargets(pod).every((target) => members.some(({ id, isDown }) => id === target && isDown));
@@ -15,7 +16,17 @@ export function explainQuorumLoss(quorum: QuorumState, victims: readonly Target[
   const margin = findTightestMargin(quorum, victims);
   if (!margin || margin.spare >= 0) return null;
   const origin = quorum.minimumSetting ? `, according to ${quorum.minimumSetting}` : '';
-  return `${margin.group} would have ${margin.live} of ${margin.voters} members live, and ${margin.need} are needed${origin}`;
+  const reason = `${margin.group} would have ${margin.live} of ${margin.voters} members live, and ${margin.need} are needed${origin}`;
+  const recovered = findTightestMargin(
+    assumeRepaired(
+      quorum,
+      quorum.members.map(({ id }) => id),
+    ),
+    victims,
+  );
+  return recovered && recovered.spare < 0
+    ? refuseForGood(reason, 'add members first, or stop fewer at once')
+    : refuseUntil(reason, 'the other members have recovered');
 }
 
 /**
