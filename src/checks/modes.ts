@@ -210,6 +210,8 @@ function buildModeCandidate(suspect: Suspect, all: readonly Suspect[], rivals: r
       if (!fresh) return { ...OPEN, because: 'its condition could not be evaluated' };
       const because = `its condition is ${fresh.isFailing}${fresh.details && `: ${fresh.details}`}`;
       if (!fresh.isFailing) return { ...REFUTED, against: [fresh.id], because };
+      if (!check.hasRepair && rivals.some((one) => one.assess(facts).suspectsEdit))
+        return { ...OPEN, for: [fresh.id], because: `${because}, which an edit of the configuration could explain` };
       const isLeading =
         isFirstToFail(suspect, all, facts) && !stronger.some((one) => one.assess(facts).status === 'supported');
       const confidence = isLeading ? MODE_CONFIDENCE : FURTHER_CONFIDENCE;

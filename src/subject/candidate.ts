@@ -118,6 +118,8 @@ export interface Assessment {
    * refuted if this cause is supported, and cannot be supported while it is open.
    */
   readonly outranks?: readonly string[];
+  /** Set if an edit can explain the logged errors. A YAML failure mode that only has advice then stays open. */
+  readonly suspectsEdit?: true;
   /** Set if the hypothesis is open because Medic has no access to the node's host. */
   readonly lacksHostAccess?: true;
 }

@@ -84,7 +84,7 @@ export function contributePods(
   return {
     name: 'kubernetes',
     isPlatform: true,
-    rulesVersion: 'pods-3',
+    rulesVersion: 'pods-4',
     checks: [POD_READY, ROLLOUT_PROGRESS, SERVICE_ENDPOINTS],
     symptoms: [podNotReady, defineSymptom('workload-failing', [SERVICE_CHECK, ROLLOUT_CHECK])],
     modes: [objectChanged, noEndpoints, ...MODES.map((mode) => toFailureMode(mode, actions))],

@@ -1,6 +1,9 @@
-import { open, supported, withFacts } from '../../verdicts/assessment.js';
+import { open, supported, undecided, withFacts } from '../../verdicts/assessment.js';
 import { type PodMode, quoteLog } from '../diagnosis.js';
 import { describePod, hasRun } from '../lookup.js';
+import { describeConfigChange } from '../repair/describe.js';
+import { listChangedConfigMaps } from '../repair/plan.js';
+import { findRedirectingEdit } from './bad-configmap.js';
 
 const STATUSES = {
   ready: 'has ready endpoints',
@@ -26,6 +29,16 @@ export const upstreamUnreachable: PodMode = {
     const known = `${name} ${STATUSES[status]}`;
     const who = 'isInit' in pod.health ? `init container ${pod.health.container} of pod` : 'pod';
     const isDown = status === 'empty' || status === 'missing';
+    const edits = listChangedConfigMaps(workload).map(describeConfigChange).join('; ');
+    if (edits && (!isDown || findRedirectingEdit(facts))) {
+      const checkNext = `whether this edit keeps the pod from reaching ${name}: ${edits}`;
+      return {
+        ...undecided(`its log says "${line}"; ${known}, but ${edits}`, { checkNext }, { for: [reportId] }),
+        suspectsEdit: true,
+        // A restart helps with neither cause.
+        outranks: ['failing-probe', 'pod-unresponsive'],
+      };
+    }
     // A release can introduce a wrong address, so it ranks lower only if the upstream exists and is down.
     const found = supported(
       status === 'empty' ? 0.96 : 0.87,
@@ -39,6 +52,7 @@ export const upstreamUnreachable: PodMode = {
         { text: 'its log says', quote: line, id: reportId },
         ...(pod.health.kind === 'crash-loop' && last.quote && !line.includes(last.quote) ? [last] : []),
         { text: known, id: reportId },
+        ...(edits ? [{ text: `${edits}, which may be unrelated`, id: reportId }] : []),
       ),
       claim: `${who} ${pod.name} cannot reach ${name}${isDown ? `, which ${STATUSES[status]}` : ''}`,
       ...(isDown && {

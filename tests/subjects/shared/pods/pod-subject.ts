@@ -3,6 +3,7 @@ import { type Call, type HttpCall, serializeCall } from '../../../../src/domain/
 import { evidenceId, instant } from '../../../../src/domain/ids.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { evaluateStepPolicy } from '../../../../src/policy/evaluate.js';
+import { assessCandidates } from '../../../../src/reasoner/rules/hypotheses.js';
 import { checkCommandsExist } from '../../../../src/subject/action-fit.js';
 import { listCandidates } from '../../../../src/subject/diagnosis.js';
 import type { OpenDeps, OpenSubject } from '../../../../src/subject/type.js';
@@ -64,8 +65,8 @@ export async function diagnose(open: OpenSubject, cluster: MockCluster) {
     const body = bodies.get(serializeCall(call));
     return body === undefined ? null : { evidence: { id: evidenceId(2), exit: 200 } as Evidence, body };
   };
-  return candidates
-    .map((one) => ({ ...one, ...one.assess({ state, stateId: evidenceId(1), getResponse }), name: one.cause.class }))
+  return assessCandidates(candidates, { state, stateId: evidenceId(1), getResponse })
+    .map(({ candidate, assessment }) => ({ ...candidate, ...assessment, name: candidate.cause.class }))
     .sort((a, b) => b.confidence - a.confidence);
 }
 

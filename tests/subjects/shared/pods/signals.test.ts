@@ -45,11 +45,12 @@ class Shop extends MockCluster {
 }
 
 /** Medic sees the healthy shop, and is restarted after the change. */
-async function breakShop(change: Partial<Shop>, pods: Record<string, PodOptions> = {}) {
+async function breakShop(change: Partial<Shop>, pods: Record<string, PodOptions> = {}, healthy: Partial<Shop> = {}) {
   const [shop, deps] = [new Shop({ 'web-0': pod(), 'web-1': pod() }), createDeps()];
   const kubernetes = { namespace: 'db', workloads: ['deployment/web'] };
   const settings = { name: 'web', type: 'service', hosts: [], kubernetes, minUp: 1 };
   const start = () => openInPods(kubernetes, deps, (found) => openService(settings, deps, found), shop);
+  Object.assign(shop, healthy);
   await (await start()).observer.observe('vitals');
   Object.assign(shop, change).setPods(pods);
   const open = await start();
@@ -308,4 +309,22 @@ describe('the proof that a cause is gone', () => {
     expect(await verify('no-endpoints', 'cluster', { spec: { replicas: 0 }, pods: new Map() })).toBe('no');
     expect(await verify('no-endpoints', 'service/web-admin', {})).toBe('unknown');
   });
+});
+
+it.each([
+  ['server pg:5433', 'server pg:5432', 'ready', 'bad-configmap'],
+  ['server orders:5432', 'server pg.db.svc:5432', 'empty', 'bad-configmap'],
+  ['server pg:5432 weight=1', 'server pg:5432 weight=2', 'empty', 'upstream-unreachable'],
+  ['# orders', '# pg', 'empty', 'upstream-unreachable'],
+  ['tls off', 'tls on', 'ready', undefined],
+])('after an edit from "%s" to "%s", with an upstream that is %s, blames %s', async (from, to, status, expected) => {
+  const fault = {
+    config: { 'app.conf': to },
+    log: `cannot connect to server 10.96.0.7:5432${'\nGET /ready 502'.repeat(6)}`,
+    withEndpoints: status === 'ready' ? ['web', 'pg'] : ['web'],
+  };
+  const { open, shop } = await breakShop(fault, { 'web-1': UNREADY }, { config: { 'app.conf': from } });
+  const causes = await diagnose(open, shop);
+  expect(causes.find((one) => one.status === 'supported')?.name).toBe(expected);
+  expect(JSON.stringify(causes[0])).toContain('configmap/conf changed');
 });
