@@ -49,7 +49,7 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
       return `${settings.url}, ${formatCountWithNoun(parsePromValues(answer.body)?.[0] ?? 0, 'target')}`;
     // Grafana, vmalert and Thanos Ruler have no query API. vmalert answers an unknown path with 400.
     const lacksQueries = answer.status === 404 || answer.status === 400;
-    if (lacksQueries && (await connectPrometheus(settings, env)('alerts').catch(() => null)))
+    if (lacksQueries && (await connectPrometheus(settings, env)('rules').catch(() => null)))
       return `${settings.url}, which lists alerts but runs no queries`;
     throw new Error(describeUnexpectedResponse('a Prometheus', answer));
   },
