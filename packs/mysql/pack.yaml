@@ -179,8 +179,8 @@ queries:
     description: This replica's threads, positions, lag and last errors
     command: "{{pack.client}} -Ee '{{pack.replicaStatus}}'"
   binlogs:
-    description: The binary logs with their sizes, path and expiry
-    command: '{{pack.client}} -Be "show global variables where variable_name rlike ''expire_logs|log_bin_basename''; show binary logs"'
+    description: The binary logs with their sizes, path and expiry, and how many replicas MariaDB's expiry waits for
+    command: '{{pack.client}} -Be "show global variables where variable_name rlike ''expire_logs|needed_for_purge|log_bin_basename''; show binary logs"'
   accounts:
     description: Each account, whether it is locked, and its password's lifetime and expiry (1970 if expired by hand)
     command: |

@@ -11,4 +11,5 @@ show:
   - binary logs in MiB: int(upkeep.log_kib / 1024)
 advice: >-
   Writes hang once the disk is full. Run `PURGE BINARY LOGS TO` the oldest file that any replica still needs, and set
-  `binlog_expire_logs_seconds`. Never delete the files by hand.
+  `binlog_expire_logs_seconds`. On MariaDB 11.4 and later, a server without replicas also needs
+  `slave_connections_needed_for_purge = 0`, or no log expires. Never delete the files by hand.

@@ -11,7 +11,10 @@ show:
   - connected replicas: mysqld.readers
 evidence:
   file: upkeep.logs.split(' ').filter(f, int(f.extract(r'(\d+)$')) <= min(nodes(mysqld.needs_log)))[0]
-advice: Set `binlog_expire_logs_seconds` in the server's settings to what the disk can hold. Otherwise it fills again.
+advice: >-
+  Set `binlog_expire_logs_seconds` in the server's settings to what the disk can hold. Otherwise it fills again.
+  On MariaDB 11.4 and later, logs expire only while `slave_connections_needed_for_purge` replicas are connected, so set
+  that to 0 on a server that has none.
 repair:
   title: purge the binary logs that the replicas have applied
   risk: Point-in-time recovery, or an offline replica that Medic does not know, may still need them
