@@ -1,4 +1,5 @@
 import { redact } from '../src/domain/text/redact.js';
+import { SUDO_REFUSAL } from '../src/domain/text/sudo.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
 import type { Host } from '../src/host/host.js';
 import type { HttpReply, SendOnceResult } from '../src/host/http-journal.js';
@@ -41,7 +42,7 @@ function completedShellOutcome(outcome: StepOutcome, journal: string, known: rea
   const { exitCode } = outcome;
   const shown = getEndOfOutput(outcome, known);
   const exitText =
-    explainMissingExitCode(outcome) ?? `exit ${exitCode}${SUDO_DENIED_PATTERN.test(shown) ? `: ${SUDO_HINT}` : ''}`;
+    explainMissingExitCode(outcome) ?? `exit ${exitCode}${SUDO_REFUSAL.test(shown) ? `: ${SUDO_HINT}` : ''}`;
   return {
     outcome: exitCode === 0 && explainMissingExitCode(outcome) === null ? 'ok' : 'failed',
     exit: exitCode,
@@ -68,8 +69,6 @@ function describeBackground({ background, escaped }: StepOutcome): string {
   return `; still running in the background: ${names}${background.length < MAX_LISTED_PROCESSES ? '' : ' and possibly more'}`;
 }
 
-/** Matches the errors that `sudo -n` prints when the user lacks passwordless access. */
-const SUDO_DENIED_PATTERN = /^sudo: (a password is required|.*\bnot (allowed|in the sudoers)\b)/m;
 const SUDO_HINT = 'allow the user on that host to run this command with passwordless sudo';
 
 /** Throws if the outcome is uncertain, which makes the workflow check what happened. */

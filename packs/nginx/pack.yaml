@@ -55,7 +55,7 @@ sources:
       echo "changed:$(echo "$new" | grep -E '\.conf$|\.d$|-enabled(/[^./][^/]*)?$' | tail -n 1)"
       if [ "$master" != 0 ] && [ -z "$new" ]; then echo error:; exit 0; fi
       result=$(sudo -n /usr/sbin/nginx -t 2>&1)
-      case "$result" in sudo:*) result=$(sudo -n bash -c '/usr/sbin/nginx -t' 2>&1) ;; esac
+      case "$result" in sudo:* | sudo-rs:*) result=$(sudo -n bash -c '/usr/sbin/nginx -t' 2>&1) ;; esac
       case "$result" in
         *'test is successful'*) echo error: ;;
         *'test failed'*) echo "error:$(echo "$result" | grep -m 1 -oE '\[(emerg|alert|crit)\].*|test failed' | sed -E 's/ [0-9]+#[0-9]+://')" ;;

@@ -35,7 +35,7 @@ const MAX_LINE_CHARS = 500;
 const LOG_ENTRY = /^(?:\S*[^\s:] +)+([\w-]+)(?:\[(\d+)\])?: +(.*)$/;
 const READ_FOLDER = String.raw`\S*/medic-read\.\w{10}/`;
 const SUDO_READ = new RegExp(
-  String.raw`^(\S+) : (?:TTY=unknown ; )?PWD=\S+ ; USER=root ; COMMAND=(?:/usr)?/bin/bash (?:-s medic-read|${READ_FOLDER}functions confine)$`,
+  String.raw`^(\S+) : +(?:TTY=unknown ; )?PWD=\S+ ; USER=root ; COMMAND=(?:/usr)?/bin/bash (?:-s medic-read|${READ_FOLDER}functions confine)$`,
 );
 const SUDO_SESSION = /^pam_unix\(sudo:session\): session (opened|closed) /;
 const SSH_ENDPOINT =

@@ -30,6 +30,7 @@ export const SUDO_ALLOWS = bash`sudo_allows() {
 /*
  * sudo refuses a command in silence, or asks for a password if the user has no rule without one. With `listpw=always`
  * it asks anyway, which `sudo -v` tells apart. Any other error, such as a missing program, says nothing about the rules.
+ * sudo-rs is silent about a missing program too. Each rule that it cannot parse adds a warning of three lines.
  */
 const ASK = bash`ask() {
   local said
@@ -39,11 +40,16 @@ const ASK = bash`ask() {
     [[ $1 = -* ]] || sudo_allows "$@" && echo allowed || echo denied
     return
   fi
-  case $(grep -v 'unable to resolve host' <<< "$said") in
-    '' | *'not allowed'* | *'may not run'*) echo denied ;;
-    *'password is required') command sudo -n -v 2> /dev/null && echo unknown || echo denied ;;
+  case $(grep -v 'unable to resolve host' <<< "$said" | sed '/^[^ ]*:[0-9]*:[0-9]*: /,+2d') in
+    '') is_missing_for_sudo_rs "$1" && echo unknown || echo denied ;;
+    *'not allowed'* | *'may not run'* | *'afraid I can'*) echo denied ;;
+    *'password is required' | *'authentication is required') command sudo -n -v 2> /dev/null && echo unknown || echo denied ;;
     *) echo unknown ;;
   esac
+}
+is_missing_for_sudo_rs() {
+  local PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
+  [[ $1 != -* ]] && ! type -P "$1" > /dev/null && [[ $(command sudo --version 2>&1) = sudo-rs* ]]
 }`;
 
 interface SudoAnswers {

@@ -30,7 +30,7 @@ const MAX_LINE_CHARS = 300;
 /** The shell's exit codes for a program that it cannot execute or find. */
 const NOT_STARTED = [126, 127];
 /** Before systemd 236, `systemd-run` rejects the options that the sandbox needs. */
-const LAUNCHER_ERROR = /^(sudo|runuser|systemd-run): |^Failed to (start transient|connect to bus)/;
+const LAUNCHER_ERROR = /^(sudo|sudo-rs|runuser|systemd-run): |^Failed to (start transient|connect to bus)/;
 
 export function findValidator(
   { findOperation }: Pick<ServiceDefinition<unknown>, 'findOperation'>,

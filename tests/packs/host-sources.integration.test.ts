@@ -128,3 +128,15 @@ it('counts an HAProxy server as parked only if it was taken out at run time', as
   const { read } = await openPack(entry, { mocks: { sudo: `echo '${lines.join('\n')}'` } });
   expect((await read('proxies')).text).toContain('parked{proxy="shop",servers="maint, drain"} 1');
 });
+
+it.each([
+  ['sudo: a password is required', true],
+  ['sudo: interactive authentication is required', true],
+  ["sudo-rs: I'm sorry ops. I'm afraid I can't do that", true],
+  ["Sorry, user ops is not allowed to execute '/bin/bash' as root on lb.", true],
+  ['socat: Connection refused', false],
+])("tells sudo's refusal from HAProxy's failure: %s", async (message, isRefusal) => {
+  const entry = { use: 'haproxy', params: { configFile: '/nonexistent' } };
+  const { read } = await openPack(entry, { mocks: { sudo: `echo "${message}"; return 1` } });
+  expect((await read('proxies')).isInconclusive ?? false).toBe(isRefusal);
+});

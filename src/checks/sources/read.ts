@@ -7,6 +7,7 @@ import { parseQuery } from '../../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
+import { SUDO_REFUSAL } from '../../domain/text/sudo.js';
 import { explainMissingExitCode, runAndCollect } from '../../host/collect.js';
 import { MAX_TRANSFER_MS } from '../../host/link.js';
 import { createOwnHost, OWN_HOST } from '../../host/own-host.js';
@@ -178,11 +179,14 @@ async function runCommand(
   };
 }
 
-/** Bash exits with 126 or 127 if it cannot start a program, and sudo with 1. */
-const hasNotStarted = (exitCode: number, output: string): boolean =>
-  exitCode === 126 ||
-  exitCode === 127 ||
-  (exitCode === 1 && /^sudo: (a password is required|.*command not found|.* at the access level \w+)\s*$/.test(output));
+/** Bash exits with 126 or 127 if it cannot start a program. sudo exits with 1, and may print warnings first. */
+function hasNotStarted(exitCode: number, output: string): boolean {
+  if (exitCode !== 1) return exitCode === 126 || exitCode === 127;
+  const lines = output.trimEnd().split('\n');
+  const last = lines.at(-1) ?? '';
+  const isFromSudo = lines.length === 1 || /^(sudo(-rs)?: |\/etc\/sudoers)/.test(output);
+  return isFromSudo && (SUDO_REFUSAL.test(last) || /^sudo(-rs)?: .*command not found$/.test(last));
+}
 
 const readCommand: Reader = async (command, request, deps) => {
   const { variant, needs } = request;

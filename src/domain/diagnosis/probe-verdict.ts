@@ -1,4 +1,5 @@
 import type { Verdict } from '../monitor/reading.js';
+import { SUDO_REFUSAL } from '../text/sudo.js';
 import type { Evidence } from './evidence.js';
 import type { ProbeCondition } from './probe.js';
 
@@ -19,8 +20,7 @@ export const UNREAD_INCLUDE_MARK = '[not every included file was read]\n';
 const NOT_RUN_EXIT_CODES: readonly number[] = [124, 126, 127];
 
 /** A pipeline returns only its last exit code, so only the output shows that an earlier command did not run. */
-const NOT_RUN_OUTPUT =
-  /^(?:\S*sh: .*\bnot found|sudo: .*(?:password|not found|not allowed).*|\S+ is not in the sudoers file.*)$/m;
+const NOT_RUN_OUTPUT = /^(?:\S*sh: .*\bnot found|sudo(?:-rs)?: .*(?:password|not found).*)$/m;
 
 /** Matches error messages that mean that a command could not read the file or resource that it was meant to check. */
 const UNREADABLE_OUTPUT =
@@ -64,7 +64,7 @@ export function showsFault(condition: ProbeCondition, response: ProbeResponse): 
 function hasRun({ evidence: { call, exit, failure }, body }: ProbeResponse): boolean {
   if (exit === null || failure !== undefined) return false;
   if (call?.kind !== 'shell') return true;
-  return !NOT_RUN_EXIT_CODES.includes(exit) && !NOT_RUN_OUTPUT.test(body);
+  return !NOT_RUN_EXIT_CODES.includes(exit) && !NOT_RUN_OUTPUT.test(body) && !SUDO_REFUSAL.test(body);
 }
 
 const isSuccess = ({ evidence: { call, exit } }: ProbeResponse): boolean =>

@@ -40,7 +40,7 @@ entries() {
 # A user who may not read the system's journal gets no entries, and no error.
 [ -n "$(timeout 5 journalctl -qn 1 _PID=1)" ] &&
   jobs=$(entries _PID=1 JOB_RESULT=done JOB_RESULT=failed + _PID=1 MESSAGE_ID=${AUTO_RESTART} | sed '/\.service"/!d; /"user[@-]/d' | tail -n ${MAX_ENTRIES}) &&
-  sudo=$(entries -t sudo | sed -E "/COMMAND=/!d; /systemctl.* (start|stop|restart|reload)/b; /\" *$login : ${NO_TERMINAL}/d" | tail -n ${MAX_ENTRIES}) &&
+  sudo=$(entries -t sudo | sed -E "/COMMAND=/!d; /systemctl.* (start|stop|restart|reload)/b; /\" *$login : +${NO_TERMINAL}/d" | tail -n ${MAX_ENTRIES}) &&
   printf 'out\0%s\0%s\0' jobs "$jobs" sudo "$sudo"`;
   return bash`shell=bash
 ${canSudo ? '[ $EUID != 0 ] && sudo -n -l bash > /dev/null 2>&1 && shell="sudo -n bash"' : ''}
@@ -62,9 +62,9 @@ export function parseJournal(records: Records, ownUnit: string | null, period: P
   const commands: SudoCommand[] = [];
   const medics: SudoCommand[] = [];
   for (const { entry, at } of sudo) {
-    // A refused command has the reason before these fields.
+    // A refused command has the reason before these fields. sudo-rs leaves a second space if there is no terminal.
     const [, by, fields = '', command] =
-      /^ ?(\S+) : (?:HOST=\S+ ; )?((?:TTY|PWD)=.*?) ; COMMAND=(.+)/s.exec(String(entry.MESSAGE)) ?? [];
+      /^ ?(\S+) : +(?:HOST=\S+ ; )?((?:TTY|PWD)=.*?) ; COMMAND=(.+)/s.exec(String(entry.MESSAGE)) ?? [];
     if (!by || !command || command.startsWith('list') || (entry._COMM ?? 'sudo') !== 'sudo') continue;
     const isMedic = by === records.output('login') && new RegExp(`^${NO_TERMINAL}`).test(fields);
     (isMedic ? medics : commands).push({ at, by, command: command.replace(/^(\/usr)?\/s?bin\//, '') });

@@ -147,7 +147,7 @@ async function inspectDataDirs(
     const asRoot = service?.sudo
       ? `; case $found in *'Permission denied') found=$(sudo -n ${list} 2>&1 | head -n 1);; esac`
       : '';
-    return `found=$(${list} 2>&1 | head -n 1)${asRoot}; case $found in ''|*'No such file or directory') echo "empty ${index}";; 'ls: '*|'sudo: '*|'Sorry, '*) ;; *) echo "full ${index}";; esac`;
+    return `found=$(${list} 2>&1 | head -n 1)${asRoot}; case $found in ''|*'No such file or directory') echo "empty ${index}";; 'ls: '*|'sudo: '*|'sudo-rs: '*|'Sorry, '*) ;; *) echo "full ${index}";; esac`;
   });
   const command = `export LC_ALL=C; ${commands.join('; ')}`;
   const { output } = await runAndCollect(host, { command, timeoutMs, maxBytes: 4_096 }, signal);

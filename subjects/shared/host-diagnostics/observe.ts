@@ -1,5 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { SUDO_REFUSAL } from '../../../src/domain/text/sudo.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { dropStragglers } from '../../../src/util/stragglers.js';
@@ -44,7 +45,6 @@ export interface HostStateQuery {
 
 /** A node of a large Kubernetes cluster has tens of thousands of rules, which both firewall tools list. */
 const MAX_BYTES = 16 * 1024 * 1024;
-const SUDO_REFUSAL = /^(sudo: (a password|a terminal)|Sorry, user |\S+ is not (in the sudoers|allowed to))/m;
 
 interface HostReading {
   readonly state: HostState;

@@ -11,6 +11,7 @@ import { runAndCollect } from '../../../src/host/collect.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { runRead } from '../../../src/host/read.js';
 import type { AccessLevel } from '../../../src/host/settings.js';
+import { askSudo } from '../../../src/host/sudo-rules.js';
 import { createChangeRunner, createHostContext } from '../../support/change-runner.js';
 
 const top = mkdtempSync(join(tmpdir(), 'medic-permission-'));
@@ -23,7 +24,8 @@ function openHost(access: AccessLevel | undefined, allowed: string, refusal = ''
   const programs = {
     id: 'echo 1000',
     systemctl: 'case $* in *ActiveState*) echo =active ;; *Id*) echo =db.service ;; *) echo =0 ;; esac',
-    sudo: `shift; [ "$1" != -l ] || { list=1; shift; }
+    sudo: `[ "$1" != --version ] || exit 0
+shift; [ "$1" != -l ] || { list=1; shift; }
 case $* in '' | ${allowed}) ;; *) printf '${refusal}' >&2; exit 1 ;; esac
 [ -n "$list" ] || { echo "$1" >> ${home}/ran; exec "$@"; }`,
   };
@@ -120,4 +122,15 @@ it.each([
 ])('has doctor report %s with a rule for %s as %s', async (access, allowed, state) => {
   const { raw } = openHost(access, allowed);
   expect((await compareLevel('a', raw.control, raw)).state).toBe(state);
+});
+
+it('has doctor report a missing level if sudo-rs asks for a password', async () => {
+  const { raw } = openHost('repair', 'nothing', 'sudo: interactive authentication is required');
+  expect((await compareLevel('a', raw.control, raw)).state).toBe('fix');
+});
+
+it('does not take the silence of sudo-rs about a missing program for a refusal', async () => {
+  const { raw, home } = openHost('read', 'nothing');
+  writeFileSync(join(home, 'sudo'), '#!/bin/sh\n[ "$1" = --version ] && echo sudo-rs 0.2.13\n');
+  expect((await askSudo(raw, [['ls'], ['not-installed']])).answers).toEqual(['denied', 'unknown']);
 });

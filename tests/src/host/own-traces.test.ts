@@ -13,6 +13,7 @@ it.each([
       'sshd[122]: pam_unix(sshd:session): session opened for user medic(uid=1001) by (uid=0)',
       'systemd-logind[40]: New session 7 of user medic.',
       `sudo[200]:    medic : ${READ}`,
+      `sudo[199]: medic :  ${READ}`,
       'sudo[200]: pam_unix(sudo:session): session closed for user root',
     ),
     others: log(
