@@ -24,11 +24,23 @@ interface AccessOptions {
 export async function printAccess(level: AccessLevel | undefined, options: AccessOptions, screen: Screen) {
   const config = await loadMedicConfig(resolveConfigFile(options.config ?? DEFAULT_CONFIG_FILE));
   const setups = listHostSetups(config, level, options);
-  for (const line of (options.ansible ? buildAccessPlay : buildAccessScript)(setups).split('\n')) screen.out(line);
+  const text = options.ansible
+    ? buildAccessPlay(setups)
+    : buildAccessScript(setups, listOtherAddresses(config, setups));
+  for (const line of text.split('\n')) screen.out(line);
   if (level && config.hosts.some(({ name, access }) => access !== level && (options.host ?? name) === name))
     screen.err(`Also set \`access: ${level}\` on the hosts in medic.yaml, or Medic will not use this level.`);
   return EXIT.ok;
 }
+
+/** Lists the hosts that have no `access`, or that `--host` leaves out. */
+function listOtherAddresses({ hosts }: MedicConfig, setups: readonly HostSetup[]): readonly string[] {
+  const covered = new Set(setups.flatMap(({ names, addresses }) => [...names, ...addresses]));
+  const reached = hosts.filter(({ transport }) => transport === 'ssh');
+  return [...new Set(reached.map(getLoginAddress))].filter((address) => !covered.has(address));
+}
+
+const getLoginAddress = ({ ssh, address }: HostSettings): string => ssh?.address ?? address;
 
 /** Merges the needs of the services that share a login. `level` replaces each host's own. */
 export function listHostSetups(
@@ -60,7 +72,8 @@ export function listHostSetups(
       );
     const logins = [...groupBy(same, ({ host }) => `${host.ssh?.user} ${host.ssh?.config}`).values()];
     const byUser = groupBy(logins, ([first]) => options.user ?? (first ? findLoginUser(first.host) : ''));
-    return [...byUser].map(([user, own]) => mergeUses(own.flat(), { names, user }));
+    const addresses = collect(same, ({ host }) => [getLoginAddress(host), host.address]);
+    return [...byUser].map(([user, own]) => mergeUses(own.flat(), { names, addresses, user }));
   });
   if (setups.length > 0) return setups;
   throw new MedicError(
@@ -85,16 +98,19 @@ const collect = (uses: readonly HostUse[], pick: (use: HostUse) => readonly stri
 ];
 
 const listNames = (uses: readonly HostUse[]): string[] =>
-  collect(uses, ({ host, alias }) => [alias ?? host.name, host.name, host.ssh?.address ?? host.address]);
+  collect(uses, ({ host, alias }) => [alias ?? host.name, host.name, getLoginAddress(host)]);
 
-function mergeUses(uses: readonly HostUse[], { names, user }: Pick<HostSetup, 'names' | 'user'>): HostSetup {
+function mergeUses(
+  uses: readonly HostUse[],
+  { names, addresses, user }: Pick<HostSetup, 'names' | 'addresses' | 'user'>,
+): HostSetup {
   if (!/^\w[\w.@-]*$/.test(user) || user === 'ALL')
     throw new MedicError('MEDIC_USAGE', `\`${user}\` cannot be the login on ${names[0]}`, 'Name it with --user.');
   // User units are controlled without sudo, whatever the level.
   const needs = (one: AccessLevel) => uses.some(({ host }) => host.access === one && host.systemd !== 'user');
   const grants = collect(uses, ({ host }) => host.grants ?? listHostGrants(host));
   const scripts = collect(uses, (use) => use.scripts).map((script) => script.replaceAll('{{user}}', user));
-  return { names, user, level: ACCESS_LEVELS.findLast(needs) ?? 'read', grants, scripts };
+  return { names, addresses, user, level: ACCESS_LEVELS.findLast(needs) ?? 'read', grants, scripts };
 }
 
 /** `ssh -G` prints the settings that it would use, without connecting. */

@@ -55,7 +55,8 @@ export async function measureGuest(checkouts: Checkouts): Promise<Figures> {
     const configs = mapPair(SIDES, (side) => writeConfig(dir, side, getAddress));
     const flags = ['--config', configs.current, '--host', 'packs-current', '--user', USER];
     const access = await execa(join(checkouts.current, 'medic'), ['access', 'repair', ...flags]);
-    for (const name of HOSTS) await runInMachine(dir, name, ['bash', '-ec', `${START_SERVICES}\n${access.stdout}`]);
+    const setUp = ['bash', '-ec', `${START_SERVICES}\n${access.stdout}`, 'bash', 'packs-current'];
+    for (const name of HOSTS) await runInMachine(dir, name, setUp);
     const medics = Object.values(SIDES).map((side) => startMedic(checkouts[side], configs[side], join(dir, side)));
     try {
       await sleep(WARM_UP_MS);

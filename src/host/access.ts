@@ -54,11 +54,24 @@ function toPattern(grants: readonly string[]): string {
 export const isGranted = (grants: readonly string[], words: readonly string[]): boolean =>
   new RegExp(toPattern(grants)).test(words.join(' '));
 
+/**
+ * The rules of sudo-rs cannot tell operands from options. There, the access script installs a wrapper that checks the
+ * grants itself, and a `sudo` in this folder that calls it. A shell function would not reach `timeout` or `xargs`.
+ */
+const USE_WRAPPER = bash`[ ! -x /usr/local/sbin/medic-sudo-$EUID.d/sudo ] || PATH=/usr/local/sbin/medic-sudo-$EUID.d:$PATH`;
+
+/** Lets a host without a level use all that the access script has granted. */
+export const withSudoWrapper = (host: Host): Host => ({
+  ...host,
+  run: (request, signal) => host.run({ ...request, command: `${USE_WRAPPER}\n${request.command}` }, signal),
+});
+
 /** Keeps checks, snapshots and queries within a host's level, even where its sudoers file allows more. */
 export function limitToLevel(host: Host): Host {
   const { access, grants = [] } = host.control ?? {};
   if (!isLimited(access)) return host;
-  const guard = bash`within_level() {
+  const guard = bash`${USE_WRAPPER}
+within_level() {
   local IFS=' ' pattern=${quote(toPattern(grants))}
   while [[ $1 = -[nl-] ]]; do shift; done
   [[ $# = 0 || "$*" =~ $pattern ]] || { echo 'sudo: this command is not allowed at the access level ${access}' >&2; false; }

@@ -1,4 +1,7 @@
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
+import { withSudoWrapper } from '../../../src/host/access.js';
+import { bash } from '../../../src/host/bash.js';
+import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import type { HostSettings } from '../../../src/host/settings.js';
 import { askSudo } from '../../../src/host/sudo-rules.js';
@@ -25,7 +28,7 @@ export function accessFindings(subject: Pick<FleetSubject, 'name' | 'hosts'>, en
 export async function compareLevel(check: string, { access, grants = [] }: HostSettings, host: Host): Promise<Finding> {
   const commands = ['bash', ...grants];
   const { answers } = await askSudo(
-    host,
+    withSudoWrapper(host),
     commands.map((command) => command.replace(/\*$/, 'x').split(' ')),
   );
   if (answers[0] === 'unknown') return { check, state: 'absent', seen: `${access}: sudo could not be asked` };
@@ -35,4 +38,25 @@ export async function compareLevel(check: string, { access, grants = [] }: HostS
   return access !== 'repair' && answers[0] === 'allowed'
     ? { check, state: 'absent', seen: `Medic keeps to ${access}, but its login can become root` }
     : ok(check, `${access} is granted`);
+}
+
+const FIND_OBSTACLES = bash`PATH=$PATH:/usr/sbin:/sbin
+for program in unshare setpriv mount; do
+  type -P $program > /dev/null || echo "missing $program"
+done
+[ "$(id -u)" != 0 ] || exit
+grep -sH . /proc/sys/kernel/{apparmor_restrict_unprivileged_userns,unprivileged_userns_clone}
+grep -sH . /proc/sys/user/max_user_namespaces`;
+
+/** Finds out why a host does not enforce reads, and returns what to do about it. */
+export async function findReadRemedy(host: Host): Promise<string> {
+  const request = { command: FIND_OBSTACLES, timeoutMs: 10_000, maxBytes: 4_096, canShareConnection: true };
+  const { output } = await runAndCollect(host, request);
+  const missing = /^missing (\w+)$/m.exec(output)?.[1];
+  if (missing) return `install \`${missing}\` from util-linux`;
+  if (/max_user_namespaces:0$/m.test(output)) return 'set the sysctl `user.max_user_namespaces` to 1000 or more';
+  if (/userns_clone:0$/m.test(output)) return 'set the sysctl `kernel.unprivileged_userns_clone` to 1';
+  if (!/apparmor_restrict\w+:1$/m.test(output)) return 'the host must allow `unshare` and `setpriv`';
+  const setting = host.control?.access ? '' : 'set `access` on the host, and ';
+  return `AppArmor restricts user namespaces: ${setting}run the output of \`medic access --host ${host.name}\` there as root, which adds a profile`;
 }

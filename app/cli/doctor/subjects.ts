@@ -21,7 +21,7 @@ import { listGrantedHosts } from '../../config/grants.js';
 import { createHostTransport, openHosts, type TransportDeps } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 import { getConnectionDeps } from '../discovery-options.js';
-import { accessFindings } from './access.js';
+import { accessFindings, findReadRemedy } from './access.js';
 import { checkFreeSql } from './free-sql.js';
 import { packFindings, packSetupFindings } from './pack.js';
 import { type CheckScope, checkSecret } from './secrets.js';
@@ -44,8 +44,8 @@ async function toolFinding(name: string, tool: Tool): Promise<Finding> {
 const TIMEOUT_MS = 15_000;
 const MAX_BYTES = 64 * 1024;
 
-const NOT_ENFORCED =
-  'reads NOT enforced (the host must allow `unshare` and `setpriv`; until then, privileged queries are limited to a fixed list)';
+const describeUnenforced = (remedy: string): string =>
+  `reads NOT enforced (${remedy}; until then, privileged queries are limited to a fixed list)`;
 const CANNOT_QUERY =
   'a test query failed; check that /dev/shm or /tmp is writable and allows programs, and that root can switch to another user';
 
@@ -71,7 +71,9 @@ async function hostFinding(check: string, host: HostSettings, deps: TransportDep
   const { seen, advice } = parseAccess(host, output);
   const isEnforced = await isReadEnforced(transport, TIMEOUT_MS);
   if (isEnforced === null) return fix(check, `${seen.join(', ')}: ${CANNOT_QUERY}`);
-  const summary = [...seen, isEnforced ? 'reads enforced' : NOT_ENFORCED].join(', ');
+  const summary = [...seen, isEnforced ? 'reads enforced' : describeUnenforced(await findReadRemedy(transport))].join(
+    ', ',
+  );
   return advice === null ? ok(check, summary) : fix(check, `${summary}: ${advice}`);
 }
 

@@ -75,11 +75,14 @@ isolate() {
  * Runs the query with every restriction, or returns if the host cannot apply them. Root becomes `nobody`, but can still
  * read any file. Any other login keeps its user and groups, so it reads the same files as before. Its namespaces are
  * created through sudo, or else inside a user namespace. The PID namespace puts the host's processes out of reach of
- * signals, although the host's /proc still lists them.
+ * signals, although the host's /proc still lists them. Where AppArmor restricts user namespaces, the access script
+ * installs a copy of unshare that may create them.
  */
 const CONFINE = bash`
 confine() {
   local PATH=$PATH:/usr/sbin:/sbin enter=(unshare --mount --ipc --pid --fork) drop=(setpriv --no-new-privs)
+  local permitted=/usr/local/sbin/medic-unshare-$EUID
+  [ ! -x $permitted ] || enter[0]=$permitted
   if [ $login = 0 ]; then drop=("#{as_reader[@]}")
   elif [ $EUID = 0 ]; then drop+=(--reuid=$login --regid=${UNUSED_GROUP} --groups=$groups --inh-caps=$no_caps --bounding-set=$no_caps)
   else enter+=(--user --map-root-user); drop+=(--securebits=+noroot,+noroot_locked --inh-caps=$no_caps --bounding-set=$no_caps); fi

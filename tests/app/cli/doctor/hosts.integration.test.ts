@@ -88,6 +88,17 @@ describe('doctor on a host', () => {
     }));
 
   it.each([
+    ['kernel/apparmor_restrict_unprivileged_userns:1', /AppArmor.*medic access --host kv-1/],
+    ['kernel/unprivileged_userns_clone:0', /sysctl `kernel.unprivileged_userns_clone`/],
+    ['user/max_user_namespaces:0', /sysctl `user.max_user_namespaces`/],
+  ])('gives the remedy for reads if the host has %s', (setting, remedy) => {
+    const grep = `[ "$1" = -sH ] && echo /proc/sys/${setting} || exec /bin/grep "$@"`;
+    return withPrograms({ ...SYSTEMD, unshare: 'exit 1', grep }, async (path) => {
+      expect(await getHostFindings({}, path)).toMatchObject([{ seen: expect.stringMatching(remedy) }]);
+    });
+  });
+
+  it.each([
     [SYSTEMD, ['tikv-20161'], 'fix', 'check that this host has an active systemd unit named tikv-20161'],
     [
       { ...SYSTEMD, journalctl: 'exit 1' },
