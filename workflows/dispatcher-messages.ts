@@ -1,3 +1,4 @@
+import { patched } from '@temporalio/workflow';
 import { reopenTicket, type Unfreeze } from '../src/domain/dispatch/dispatcher.js';
 import {
   endDisturbance,
@@ -50,7 +51,7 @@ export function registerDispatcherHandlers(context: DispatcherContext, waiting: 
   handlers.update(MESSAGES.lease, {
     shapes: [payloads.lease],
     handle(request: LeaseRequest) {
-      const granted = grantLease(get(), request, now());
+      const granted = grantLease(get(), request, now(), () => patched('silences-hold-other-tickets'));
       update(() => granted.dispatcher);
       return granted.answer;
     },

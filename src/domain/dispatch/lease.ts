@@ -3,7 +3,7 @@ import { msBetween } from '../ids.js';
 import type { Report, Violation } from '../monitor/violation.js';
 import { addMs } from '../ticket/waits.js';
 import { type ActionRecord, type DispatcherState, getMaintenanceState, HOUR_MS, type Lease } from './dispatcher.js';
-import { findActiveWindow } from './maintenance.js';
+import { findActiveWindow, findSilenceOfTarget } from './maintenance.js';
 
 export interface LeaseRequest {
   readonly run: string;
@@ -43,8 +43,9 @@ export function grantLease(
   dispatcher: DispatcherState,
   request: LeaseRequest,
   now: Instant,
+  heedsTargetSilence?: () => boolean,
 ): { dispatcher: DispatcherState; answer: LeaseResponse } {
-  const refusal = findLeaseRefusal(dispatcher, request, now);
+  const refusal = findLeaseRefusal(dispatcher, request, now, heedsTargetSilence);
   if (refusal) return { dispatcher, answer: { granted: false, ...refusal } };
   const until = addMs(now, request.forMs);
   const lease: Lease = { run: request.run, ticket: request.ticket, target: request.target, until };
@@ -61,15 +62,22 @@ export function grantLease(
   };
 }
 
+/** @param heedsTargetSilence - Returns false while a history from before that rule is replayed. */
 export function findLeaseRefusal(
   dispatcher: DispatcherState,
   request: LeaseRequest,
   now: Instant,
+  heedsTargetSilence = () => true,
 ): LeaseRefusal | null {
   const { frozen, lease, acts } = dispatcher;
   if (frozen) return { why: 'frozen', reason: `frozen by ${frozen.by}: ${frozen.reason}` };
   const symptoms = dispatcher.tickets.find(({ id }) => id === request.ticket)?.active;
-  const window = findActiveWindow(getMaintenanceState(dispatcher), request.target, now, symptoms);
+  const maintenance = getMaintenanceState(dispatcher);
+  const ticketed = dispatcher.tickets.flatMap(({ active }) => active);
+  const ofTarget = symptoms ? null : findSilenceOfTarget(maintenance, request.target, now, ticketed);
+  const window =
+    findActiveWindow(maintenance, request.target, now, symptoms) ??
+    (ofTarget && heedsTargetSilence() ? ofTarget : null);
   if (window)
     return {
       why: 'maintenance',

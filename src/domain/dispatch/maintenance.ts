@@ -144,6 +144,27 @@ export const findActiveWindow = (
     return symptoms.length > 0 && symptoms.every((one) => coversTarget(window, one.target) && coversKind(window, one));
   }) ?? null;
 
+/**
+ * Finds a silence of what is wrong with `target`, for a step of another service's ticket. It must cover one of
+ * the target's failing checks, or all of its symptoms. Those that a window has kept off the tickets count too.
+ */
+export function findSilenceOfTarget(
+  { open }: MaintenanceState,
+  target: Target,
+  now: Instant,
+  ticketed: readonly Violation[],
+): MaintenanceWindow | null {
+  const suppressed = open.flatMap(({ recorded }) => recorded.flatMap((one) => (one.isActive ? one.violation : [])));
+  const all = [...ticketed, ...suppressed];
+  const place = all.some((one) => one.target === target) ? target : null;
+  const symptoms = all.filter((one) => one.target === place);
+  const holdsBack = (window: MaintenanceWindow) =>
+    symptoms.some(
+      (one) => coversKind(window, one) && (!isAlert(one) || symptoms.every((each) => coversKind(window, each))),
+    );
+  return open.find((window) => isRunning(window, now) && coversTarget(window, target) && holdsBack(window)) ?? null;
+}
+
 export const listExpiredWindows = ({ open }: MaintenanceState, now: Instant): readonly MaintenanceWindow[] =>
   open.filter((window) => !isRunning(window, now));
 

@@ -33,6 +33,8 @@ it.each([
   [{ checks: ['alert:Lag'] }, 'tikv/1', 'tikv-2', 'maintenance'],
   [{ checks: ['alert:Lag'] }, 'tikv/2', 'tikv-2', undefined],
   [{ checks: ['alert:Lag'] }, 'other/1', 'tikv-2', undefined],
+  [{ checks: ['up'] }, 'other/1', 'tikv-2', 'maintenance'],
+  [{ checks: ['up'] }, 'other/1', 'tikv-3', undefined],
 ])('with the scope %j, answers a step of %s on %s with %s', (scope, ticket, target, why) => {
   const tickets = [
     { id: 'tikv/1', active: [ALERT] },
@@ -40,6 +42,14 @@ it.each([
   ];
   const state = { ...createDispatcherState(3), tickets, maintenance: follow(scope) };
   expect(findLeaseRefusal(state, { ticket, target }, NOW)?.why).toBe(why);
+});
+
+it("holds another service's step on a node whose failure opened no ticket, until the silence ends", () => {
+  const state = { ...createDispatcherState(3), maintenance: suppress(follow({ checks: ['up'] })).maintenance };
+  const request = { ticket: 'other/1', target: 'tikv-2' };
+  expect(findLeaseRefusal(state, request, NOW)?.why).toBe('maintenance');
+  expect(findLeaseRefusal(state, request, SILENCE.until)).toBeNull();
+  expect(findLeaseRefusal(state, request, NOW, () => false)).toBeNull();
 });
 
 it('does not reopen a window that a person has ended', () => {
