@@ -55,6 +55,15 @@ console:
     - set (weight|maxconn|rate-limit) .+
     - clear (table .+|counters)
     - shutdown (session|sessions server) \S+
+  # The others can take away a backend's last server, or turn clients away.
+  routine:
+    - set server \S+ (state ready|(health|agent) up|weight [1-9]\d*|weight 100%)
+    - set weight \S+ ([1-9]\d*|100%)
+    - enable \S+ \S+
+    - set maxconn (global|(frontend|server) \S+) [1-9]\d{2,6}
+    - set (maxconn server \S+|rate-limit \S+ global) 0
+    - clear (table \S+ key \S+|counters)
+    - shutdown session \S+
   stops: ['(disable|shutdown) frontend \S+', 'set maxconn (global|frontend \S+) 0+']
   # HAProxy has no status for a failure. It answers most successful commands with an empty line.
   success: changed (from|its)|^no need to change|^nothing changed|port updated

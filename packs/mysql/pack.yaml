@@ -150,8 +150,8 @@ console:
   language: sql
   enabled: repair-hosts
   description: >-
-    It is the MySQL client, as root. SET GLOBAL lasts until a restart. Before PURGE BINARY LOGS, find the oldest log that
-    a replica still needs. START SLAVE succeeds even if replication then stops again.
+    It is the MySQL client, as root. SET GLOBAL lasts until a restart. To purge binary logs, use the listed
+    action. START SLAVE succeeds even if replication then stops again.
   user: root
   # Binary mode turns off the client's own commands.
   command: '{{pack.client}} -B --binary-mode --show-warnings --skip-reconnect --local-infile=0 --connect-timeout=5 --init-command="set lock_wait_timeout = 30" --database="${CONSOLE_DATABASE:-information_schema}"'

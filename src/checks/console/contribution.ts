@@ -55,7 +55,7 @@ function explainHowToEnable({ enabled = true }: ConsoleSettings): string {
 }
 
 const SQL_SCOPE =
-  'It takes administrative SQL without comments: one setting, ending sessions, starting replication, purging logs, vacuum, a new index, and the limits or expiry of an account.';
+  'It takes administrative SQL without comments: one setting, ending sessions, starting replication, vacuum, a new index, and the limits or expiry of an account. One that can block clients counts as stopping the node, so end sessions by ID, and build an index with CONCURRENTLY or ADD INDEX.';
 
 function describeConsole({ description, language, command, hosts, isOnInPods }: RecordedConsole): string {
   if (hosts.length === 0 && !isOnInPods)
@@ -65,7 +65,7 @@ function describeConsole({ description, language, command, hosts, isOnInPods }: 
     description,
     language === 'sql' && SQL_SCOPE,
     canChooseDatabase(command) && 'Set `database` to choose where it runs.',
-    'If the statement would change data or credentials, or skip replicated changes, escalate and quote it.',
+    'If the statement would change data or credentials, weaken recovery, or skip replicated changes, escalate and quote it.',
   ]
     .filter(Boolean)
     .join(' ');

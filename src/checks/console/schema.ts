@@ -35,6 +35,9 @@ export const ConsoleSchema = z
     allow: Patterns.optional().describe(
       'Regular expressions for whole statements that are safe and stop nothing. With `commands`, unlisted ones are then refused.',
     ),
+    routine: Patterns.optional().describe(
+      'If set, only these statements of `allow` stop nothing. The others get the quorum and failover checks.',
+    ),
     stops: Patterns.optional().describe('Like `allow`, for statements that take the node out of service.'),
     refuse: Patterns.optional().describe('Statements that are always left to a person.'),
     error: Pattern.optional().describe('The step fails if a line of output matches this pattern for `grep -E`.'),

@@ -6,6 +6,8 @@ import { matchWhole, recogniseSql } from './sql-statement.js';
 export interface StatementRules {
   readonly language: 'sql' | 'commands';
   readonly allow?: readonly string[];
+  /** If set, the other statements in `allow` have an unknown effect. */
+  readonly routine?: readonly string[];
   readonly stops?: readonly string[];
   readonly refuse?: readonly string[];
 }
@@ -19,6 +21,10 @@ const CLIENT_COMMAND = /^(?![a-z])|^(system|source|shell|pager|tee|edit|delimite
 /** Words with which consoles delete or replace data, handle credentials or run code. */
 const GUARDED_WORD =
   /(?<![a-z])(del|rm|unlink|put|txn|reset|acl|auth|user|role|ssl|exec|debug|module|dir|dbfilename|replicaof|slaveof)(?![a-z])|delete|remove|drop|truncate|flush|purge|destroy|wipe|restore|grant|revoke|passw|requirepass|masterauth|secret|eval|script|^(insert|update|set \S+ \S+$)| --?[a-z]/i;
+
+/** Words with which consoles give up history or durability, or change who can connect. */
+const WEAKENING_WORD =
+  /(?<![a-z])(nosave|compact(ion)?|forget|bind|listen|tls|x?trim)(?![a-z])|appendonly|fsync|protected-mode|retention|unixsocket|maxmemory-policy|min-(replicas|slaves)|disable.?backup|clear.?snapshot|\bset\b.* (save|port)\b/i;
 
 export const trimStatement = (statement: string): string => statement.trim().replace(/ *;$/, '');
 
@@ -45,14 +51,18 @@ export function classifyStatement(
   return effect
     ? { effect }
     : forbid(
-        "the statement could change data, credentials or code, and the service's `console.allow` does not list it",
+        "the statement could change data, credentials or code, weaken recovery or expose the server, and the service's `console.allow` does not list it",
       );
 }
 
-function findEffect(statement: string, { language, allow, stops = [] }: StatementRules): StatementEffect | null {
+function findEffect(
+  statement: string,
+  { language, allow, routine = allow, stops = [] }: StatementRules,
+): StatementEffect | null {
   if (matchesAny(statement, ['shutdown( save)?', 'restart', ...stops])) return 'stops';
-  if (matchesAny(statement, allow)) return 'routine';
+  if (matchesAny(statement, allow)) return matchesAny(statement, routine) ? 'routine' : 'unknown';
   if (language === 'sql') return recogniseSql(statement);
   // Clients join quoted parts into one word.
-  return allow || GUARDED_WORD.test(statement.replace(/['"]/g, '')) ? null : 'unknown';
+  const joined = statement.replace(/['"]/g, '');
+  return allow || GUARDED_WORD.test(joined) || WEAKENING_WORD.test(joined) ? null : 'unknown';
 }

@@ -102,6 +102,14 @@ it.each(listPacks().filter(getConsole))('keeps the console of the pack %s off un
   }
 });
 
+it.each(['disable server shop/a', 'set weight shop/a 0', 'set maxconn global 1', 'shutdown sessions server shop/a'])(
+  'checks the quorum before HAProxy may turn clients away: %s',
+  async (statement) => {
+    const { prepare, decide } = open(getConsole('haproxy'), 'repair');
+    expect(decide(await prepare(statement))).toMatchObject({ code: 'MEDIC_POLICY_QUORUM' });
+  },
+);
+
 it.each([
   [{ timeout: '5s' }, { enabled: 'repair-hosts', user: 'postgres' }],
   [{ command: 'client' }, { enabled: undefined, user: undefined }],

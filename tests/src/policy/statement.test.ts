@@ -9,7 +9,6 @@ describe('a SQL statement', () => {
   it.each([
     'START SLAVE',
     "start replica sql_thread for channel 'eu'",
-    "PURGE BINARY LOGS TO 'bin.000209'",
     'PURGE BINARY LOGS BEFORE DATE_SUB(NOW(), INTERVAL 3 DAY)',
     'SET GLOBAL expire_logs_days=7',
     'set @@global.max_allowed_packet = 64*1024*1024',
@@ -21,6 +20,14 @@ describe('a SQL statement', () => {
     'ALTER TABLE orders SET (autovacuum_enabled = true)',
     'CREATE INDEX CONCURRENTLY ON orders(customer_id)',
     "ALTER SYSTEM SET work_mem = '64MB'",
+    'ALTER SYSTEM RESET default_transaction_read_only',
+    "ALTER ROLE app SET statement_timeout TO '2min'",
+    "ALTER ROLE app VALID UNTIL 'infinity'",
+    'SET GLOBAL sync_binlog = 1',
+    'REINDEX INDEX CONCURRENTLY orders_pkey',
+    'select pg_terminate_backend(4711)',
+    "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'app' and state = 'idle in transaction'",
+    "select pg_terminate_backend(pid) from pg_stat_activity where xact_start <= now() - interval '10 minutes'",
     'ALTER SYSTEM RESET archive_command',
     'ALTER ROLE app CONNECTION LIMIT -1',
     'select pg_reload_conf()',
@@ -34,6 +41,42 @@ describe('a SQL statement', () => {
   ])('may stop its node: %s', (statement, effect) => expect(classify(statement)).toEqual({ effect }));
 
   it.each([
+    "ALTER DATABASE shop SET default_transaction_read_only TO 'on'",
+    'ALTER ROLE app CONNECTION LIMIT 0',
+    "ALTER ROLE app VALID UNTIL 'yesterday'",
+    'ALTER USER app WITH MAX_QUERIES_PER_HOUR 10',
+    "ALTER SYSTEM SET statement_timeout = '10ms'",
+    "ALTER SYSTEM SET work_mem = '1TB'",
+    'ALTER SYSTEM SET a_future_setting = 1',
+    'SET GLOBAL max_connections = 500*0',
+    'SET GLOBAL max_connections = 500-499',
+    'VACUUM(ANALYZE,"full") orders',
+    'REINDEX DATABASE shop',
+    'CREATE INDEX ON orders (id)',
+    'OPTIMIZE TABLE orders',
+    'KILL USER app',
+    'ALTER SEQUENCE ids MAXVALUE 10',
+    'ALTER SUBSCRIPTION eu DISABLE',
+    'select pg_terminate_backend(pid) from pg_stat_activity',
+    "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'shop' and pid <> pg_backend_pid()",
+    "select pg_terminate_backend(pid) from pg_stat_activity where query like '%'",
+    'select pg_terminate_backend(pid) from pg_stat_activity where pid = 1 and true or true',
+    'select pg_terminate_backend(pid) from pg_stat_activity where not (true and pid = 1 and true)',
+    "select pg_terminate_backend(pid) from pg_stat_activity where query <> 'a and pid = 1 and b'",
+  ])('is not known to be routine: %s', (statement) => expect(classify(statement)).toEqual({ effect: 'unknown' }));
+
+  it.each([
+    "PURGE BINARY LOGS TO 'bin.000209'",
+    'PURGE MASTER LOGS BEFORE NOW() - INTERVAL 0 DAY',
+    'SET GLOBAL binlog_expire_logs_seconds = 60',
+    'SET PERSIST innodb_flush_log_at_trx_commit = 0',
+    'SET GLOBAL local_infile = 1',
+    'ALTER SYSTEM RESET archive_mode',
+    'ALTER SYSTEM SET wal_level = minimal',
+    "ALTER SYSTEM SET synchronous_standby_names = ''",
+    'ALTER SYSTEM SET "listen_addresses" TO \'0.0.0.0\'',
+    "ALTER SYSTEM SET hba_file = 'default'",
+    "select pg_drop_replication_slot('eu')",
     'DROP DATABASE shop',
     'delete from products where id > 2',
     'ANALYZE DELETE FROM products',
@@ -68,6 +111,11 @@ describe('a console command', () => {
 
   it.each(['FLUSHALL', 'del k', 'd"e"l k', 'set k v', 'config set requirepass x', 'defrag --endpoints=other'])(
     'is left to a person: %s',
+    (statement) => expect(classify(statement)).toMatchObject(FOR_A_PERSON),
+  );
+
+  it.each(['CONFIG SET save ""', 'config set appendonly no', 'config set bind 0.0.0.0', 'SHUTDOWN NOSAVE'])(
+    'may not weaken recovery or expose the server: %s',
     (statement) => expect(classify(statement)).toMatchObject(FOR_A_PERSON),
   );
 
