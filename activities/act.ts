@@ -29,7 +29,7 @@ import {
 } from './policy-decision.js';
 import { readSecrets } from './query-route.js';
 import { getCurrentRunId, journalKey } from './run-id.js';
-import { addServiceConsent } from './service-consent.js';
+import { addServiceConsent, checkNewReach } from './service-consent.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface ActDeps extends PolicyDecisionDeps {
@@ -164,6 +164,8 @@ async function recheckPolicy(
   const key = journalKey(getCurrentRunId(), input);
   const phase = input.undoes ? 'undoing' : 'remediating';
   try {
+    const newReach = await checkNewReach(deps, context, step);
+    if (newReach) return failure(newReach);
     const { ruling, approvalFacts } = await decideOnFreshState(
       context,
       { now: deps.now, signal: getCancellationSignal(), scope: getDecisionScope(context, [step]) },

@@ -1,5 +1,4 @@
 import { findHostData } from '../src/changes/data-dirs.js';
-import { readUnitAndDependents } from '../src/changes/dependent-units.js';
 import { readComparison } from '../src/changes/healthy-state.js';
 import { listPlacements } from '../src/changes/placement.js';
 import { cacheResponses } from '../src/changes/prepare.js';
@@ -20,23 +19,28 @@ import { findDataDestruction } from '../src/policy/classifiers/data-guard.js';
 import { isWithin } from '../src/policy/classifiers/paths.js';
 import type { SelfScope } from '../src/policy/classifiers/self.js';
 import { classify, parseCommand } from '../src/policy/classify.js';
-import { isLoopback } from '../src/policy/inventory.js';
-import { findUnitControls } from '../src/policy/unit-commands.js';
+import { listDestinations } from '../src/policy/destinations.js';
+import { describeArgv } from '../src/policy/display.js';
+import { findUnitControls, type UnitUse } from '../src/policy/unit-commands.js';
 import { reuseRecentResponses } from '../src/subject/attach.js';
 import { findAction } from '../src/subject/plan.js';
+import { resolveHosts, traceUnplaced } from './remote-reach.js';
 import {
+  type Contact,
   getMachine,
-  HOST_WIDE_UNIT,
   type HostSurvey,
+  hasUnknownUnit,
   limitSurvey,
-  listHostNames,
+  listNeighbours,
   listResidents,
   listServicesOn,
+  type Neighbour,
   type Resident,
   readInTime,
   runsIn,
 } from './residents.js';
 import { getClassifierRules, type SubjectContext, type SubjectContexts } from './subject-context.js';
+import { traceUnit } from './unit-reach.js';
 
 interface Survey extends HostSurvey {
   readonly self: SelfScope;
@@ -55,10 +59,6 @@ interface NodeFiles {
   readonly isKnown: boolean;
 }
 
-/** `host` is the neighbour's own name for the host. */
-type Neighbour = Resident & { readonly host: string };
-type Contact = Neighbour & Pick<AffectedService, 'effect' | 'isInUnit'> & { readonly hasUnknownData?: boolean };
-
 const SURVEY_MS = 30_000;
 const EFFECTS = ['stops', 'may-stop', 'touches'] as const;
 
@@ -71,6 +71,7 @@ export async function findAffectedServices(
   own: SubjectContext,
   step: Step,
   files: FileCache,
+  withinMs = SURVEY_MS,
 ): Promise<AffectedService[]> {
   const { call, change, inverse, isCheck, patch } = step;
   const object = change?.object ?? (call.kind === 'http' && own.objectChanges?.findSharedObject(call));
@@ -84,7 +85,7 @@ export async function findAffectedServices(
     return [];
   // A statement is data for the service's own console.
   if (change?.change.kind === 'run-statement') return [];
-  const survey = { subjectContexts, self, own, files, ...limitSurvey(SURVEY_MS) };
+  const survey = { subjectContexts, self, own, files, ...limitSurvey(withinMs) };
   const calls = inverse.kind === 'restore' && inverse.call.kind === 'shell' ? [call, inverse.call] : [call];
   const contacts = change?.site
     ? await traceChange(survey, change, change.site)
@@ -114,14 +115,6 @@ async function findObjectUsers(contexts: SubjectContexts, own: SubjectContext, o
   return (await Promise.all(found)).flat();
 }
 
-async function listNeighbours(survey: Survey, host: string): Promise<Neighbour[]> {
-  const others = listServicesOn(survey, host).filter(({ subject }) => subject.name !== survey.own.subject.name);
-  return (await listResidents(survey, host, others)).map((one) => ({
-    ...one,
-    host: one.node?.host ?? listHostNames(survey, one.service, host)[0] ?? host,
-  }));
-}
-
 /** Only the machine under a container is reachable without being a configured host. */
 function findContainer(service: SubjectContext, host: string): string | undefined {
   const { machines, physicalMachines = [] } = service;
@@ -137,16 +130,12 @@ async function listExposed(survey: Survey, host: string): Promise<Neighbour[]> {
   );
 }
 
-const hasUnknownUnit = ({ node }: Resident): boolean => !node || node.runner.kind === 'unknown';
-
 async function traceChange(survey: Survey, prepared: PreparedChange, site: ChangeSite): Promise<Contact[]> {
   const { change } = prepared;
   const { host, unit, process } = site;
   if (isPathChange(change)) return tracePathChange(survey, change, site);
-  if (unit) {
-    const stops = change.kind === 'control-unit' && /stop|restart/.test(getEffectiveOperation(change, site));
-    return traceUnit(survey, { ...unit, host, stops, isOwn: unit.member !== null });
-  }
+  if (unit)
+    return traceUnit(survey, { ...unit, host, operation: getUnitOperation(prepared, site) }, unit.member !== null);
   const exposed = await listExposed(survey, host);
   if (change.kind === 'signal-process' && process) {
     const stops = change.signal !== 'CONT' && process.role !== 'stray';
@@ -163,31 +152,10 @@ async function traceChange(survey: Survey, prepared: PreparedChange, site: Chang
   return cutOff.length > 0 ? exposed.map((one) => ({ ...one, effect: 'touches' })) : [];
 }
 
-interface UnitUse {
-  readonly host: string;
-  readonly manager: ServiceManager;
-  readonly name: string;
-  readonly stops: boolean;
-  /** True if the unit is known to run a node of the step's own service. */
-  readonly isOwn: boolean;
-}
-
-async function traceUnit(survey: Survey, use: UnitUse): Promise<Contact[]> {
-  const { host, manager, name, stops, isOwn } = use;
-  const neighbours = await listNeighbours(survey, host);
-  const isSystemd = manager.startsWith('systemd');
-  const shell = isSystemd && stops && neighbours.length > 0 ? survey.own.hosts.get(host) : undefined;
-  const units = await readInTime(survey, shell && readUnitAndDependents(shell, use, survey.signal));
-  const names = [name, ...(units ?? []).flatMap((one) => one.names)];
-  const inUnit = neighbours.filter(({ node }) => node && runsIn(node, manager, names));
-  // A container can also be named by its ID.
-  const isUnclear = isSystemd ? !units || HOST_WIDE_UNIT.test(name) : inUnit.length === 0;
-  return neighbours.flatMap((one): Contact | [] => {
-    if (inUnit.includes(one)) return { ...one, effect: stops ? 'stops' : 'touches', isInUnit: true };
-    if (isOwn) return [];
-    if (!stops) return one.node ? [] : { ...one, effect: 'touches' };
-    return isUnclear || hasUnknownUnit(one) ? { ...one, effect: 'may-stop' } : [];
-  });
+function getUnitOperation({ change, isRollback }: PreparedChange, site: ChangeSite): UnitUse['operation'] {
+  const operation = change.kind === 'control-unit' && getEffectiveOperation(change, site);
+  if (operation === 'stop') return isRollback ? 'start' : 'stop';
+  return operation === 'restart' || (operation === 'start' && !isRollback) ? operation : 'other';
 }
 
 function readFiles(survey: Survey, resident: Resident): Promise<NodeFiles> {
@@ -263,19 +231,24 @@ async function traceCommand(survey: Survey, step: Step, call: ShellCall): Promis
   const { own, self } = survey;
   const rules = getClassifierRules(own, self);
   const isFreeForm = step.action === null && !step.change;
-  const { controls, unexplainedOn } = findUnitControls(call, rules);
-  const words = classify(call, rules).parts.flatMap((part) =>
-    part.class.kind === 'read' ? [] : part.text.replaceAll('.service', '').split(/[^\w.-]+/),
-  );
+  const { uses, unexplainedOn } = findUnitControls(call, rules);
+  const changing = classify(call, rules).parts.flatMap((part) => (part.class.kind === 'read' ? [] : part.text));
+  const text = changing.join(' ').replaceAll('.service', '');
+  // `@` is part of a unit's name, but separates a user from a host.
+  const words = [...text.split(/[^\w.-]+/), ...text.split(/[^\w.@-]+/)];
+  const destinations = listDestinations(call.command, (argv) => changing.includes(describeArgv(argv)));
   const action = findAction(own.subject, step.action);
   const isHostWide = !step.change && !action?.removesBlock && words.some((word) => HOST_WIDE_WORD.test(word));
   const isNamed = ({ node }: Resident) =>
     node !== undefined && 'name' in node.runner && words.includes(node.runner.name);
 
-  const traceControl = async (control: (typeof controls)[number]) => {
-    const ownNodes = await listResidents(survey, control.host, [own]);
-    const isOwn = ownNodes.some(({ node }) => node && runsIn(node, control.manager, [control.name]));
-    return traceUnit(survey, { ...control, stops: true, isOwn });
+  const traceUse = async (use: UnitUse) => {
+    // A service that names no unit says in its own commands what it runs in.
+    const mayDeclare = !isFreeForm && (use.operation === 'start' || use.operation === 'other');
+    const isShared = use.host === call.host && listServicesOn(survey, use.host).length > 1;
+    const isOwn = mayDeclare && isShared && (await listResidents(survey, use.host, [own])).some(hasUnknownUnit);
+    const hosts = use.host === call.host ? [use.host] : resolveHosts(survey, [use.host]);
+    return (await Promise.all(hosts.map((host) => traceUnit(survey, { ...use, host }, isOwn)))).flat();
   };
   const traceUnexplained = async (host: string): Promise<Contact[]> =>
     (await listExposed(survey, host)).map((one) => {
@@ -287,11 +260,13 @@ async function traceCommand(survey: Survey, step: Step, call: ShellCall): Promis
   const traceNamed = async (): Promise<Contact[]> =>
     (await listExposed(survey, call.host)).filter(isNamed).map((one) => ({ ...one, effect: 'touches' }));
 
-  const named = isFreeForm && unexplainedOn.length > 0 ? words.filter((word) => !isLoopback(word)) : [];
-  const hosts = new Set(isFreeForm || isHostWide ? [...unexplainedOn, ...named] : []);
+  const named = unexplainedOn.length > 0 ? resolveHosts(survey, [...destinations, ...(isFreeForm ? words : [])]) : [];
+  const isForeign = (host: string) => ![...(own.physicalMachines ?? [])].flat().includes(host);
+  const hosts = new Set(isFreeForm || isHostWide ? [...unexplainedOn, ...named] : named.filter(isForeign));
   const namesUnits = isFreeForm || (!step.change && words.some((word) => STOPPING_WORD.test(word)));
   const found = await Promise.all([
-    ...controls.map(traceControl),
+    ...uses.map(traceUse),
+    isFreeForm ? traceUnplaced(survey, destinations) : [],
     ...[...hosts].map(traceUnexplained),
     namesUnits ? traceNamed() : [],
     ...[...new Set(unexplainedOn)].map((host) => traceDeletions(survey, call, host)),

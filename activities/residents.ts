@@ -1,3 +1,4 @@
+import type { AffectedService } from '../src/domain/approval/proposal.js';
 import type { UnitControl } from '../src/policy/unit-commands.js';
 import type { NodeDescription } from '../src/subject/members.js';
 import type { SubjectContext, SubjectContexts } from './subject-context.js';
@@ -17,6 +18,10 @@ export interface Resident {
   readonly node?: NodeDescription;
 }
 
+/** `host` is the neighbour's own name for the host. */
+export type Neighbour = Resident & { readonly host: string };
+export type Contact = Neighbour & Pick<AffectedService, 'effect' | 'isInUnit'> & { readonly hasUnknownData?: boolean };
+
 export function limitSurvey(withinMs: number): Pick<HostSurvey, 'signal' | 'deadline'> {
   const signal = AbortSignal.timeout(withinMs);
   return { signal, deadline: new Promise((resolve) => signal.addEventListener('abort', () => resolve(undefined))) };
@@ -33,7 +38,7 @@ export const getMachine = ({ physicalMachines }: SubjectContext, host: string): 
   physicalMachines?.get(host) ?? host;
 
 /** Lists a service's names for a host. A command can reach a host that only another service has a name for. */
-export function listHostNames({ own }: HostSurvey, { physicalMachines }: SubjectContext, host: string): string[] {
+function listHostNames({ own }: HostSurvey, { physicalMachines }: SubjectContext, host: string): string[] {
   const machine = own.physicalMachines?.get(host) ?? physicalMachines?.get(host) ?? host;
   return [...(physicalMachines ?? [])].flatMap(([name, other]) => (other === machine ? name : []));
 }
@@ -58,6 +63,16 @@ export async function listResidents(
   });
   return (await Promise.all(lists)).flat();
 }
+
+export async function listNeighbours(survey: HostSurvey, host: string): Promise<Neighbour[]> {
+  const others = listServicesOn(survey, host).filter(({ subject }) => subject.name !== survey.own.subject.name);
+  return (await listResidents(survey, host, others)).map((one) => ({
+    ...one,
+    host: one.node?.host ?? listHostNames(survey, one.service, host)[0] ?? host,
+  }));
+}
+
+export const hasUnknownUnit = ({ node }: Resident): boolean => !node || node.runner.kind === 'unknown';
 
 export function runsIn(
   { runner }: NodeDescription,

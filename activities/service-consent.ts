@@ -9,6 +9,7 @@ import type { Phase } from '../src/domain/ticket/phases.js';
 import { evaluateQueryPolicy, evaluateStepPolicy } from '../src/policy/evaluate.js';
 import { checkFailover, checkLeaders } from '../src/policy/failover.js';
 import { checkQuorum } from '../src/policy/quorum.js';
+import { findAffectedServices } from './affected-services.js';
 import { getCancellationSignal } from './cancellation.js';
 import { findVisibleService } from './estate.js';
 import {
@@ -64,6 +65,23 @@ export async function addServiceConsent(
     ...(await Promise.all(affects.map((affected) => askAffected(deps, request, affected)))),
   ]);
   return observed === undefined || strictest.kind === 'forbidden' ? strictest : { ...strictest, ...observeOnly };
+}
+
+const RECHECK_MS = 10_000;
+
+/**
+ * Says why a step may no longer run, if it now reaches a service that had no say in its plan. A start pulls in a
+ * neighbour that has stopped since then, and an earlier step may have changed a unit's dependencies.
+ */
+export async function checkNewReach(deps: ConsentDeps, owner: SubjectContext, step: Step): Promise<string | null> {
+  const { change, action, affects = [] } = step;
+  if (change && change.change.kind !== 'control-unit' && change.change.kind !== 'run-operation') return null;
+  const isFreeForm = action === null && !change;
+  const unasked = (await findAffectedServices(deps, owner, step, new Map(), RECHECK_MS))
+    // A neighbour that is merely slow to answer does not stop a plan of known steps half way.
+    .filter(({ service, isInUnit }) => (isInUnit || isFreeForm) && !affects.some((one) => one.service === service))
+    .map(({ service }) => service);
+  return unasked.length > 0 ? `the step now also affects ${unasked.join(', ')}, so it must be proposed again` : null;
 }
 
 /** The output of a query step becomes evidence, so the step may see only what the ticket's other queries may. */

@@ -186,7 +186,7 @@ function applyClassifiers(argv: FlatArgv, rules: ClassificationRules, host: stri
   return UNKNOWN_MUTATION;
 }
 
-const writesFile = ({ writes }: FlatArgv): boolean =>
+export const writesFile = ({ writes }: FlatArgv): boolean =>
   writes.some((path) => !/^\/dev\/(null|stdout|stderr)$/.test(path));
 
 /**

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { createPolicyActivities } from '../../activities/evaluate-proposal.js';
+import { checkNewReach } from '../../activities/service-consent.js';
 import { runInActivityContext } from '../../app/replay/whatif/activity-context.js';
 import { buildHostStep } from '../../src/changes/step.js';
 import { formatPlanForEditing, parsePlan } from '../../src/config/plan.js';
@@ -12,14 +13,26 @@ import { listPlanActions } from '../../src/domain/ticket/responses.js';
 import { EMPTY_OUTCOME, type Host, type ShellRequest } from '../../src/host/host.js';
 import { createSharedHost } from './shared-host.js';
 
+let units: Record<string, string>;
+
 async function showUnit({ command, sink }: ShellRequest) {
-  const name = /-- '?(\w+)/.exec(command)?.[1] ?? '';
-  sink?.(Buffer.from(`Id=${name}.service${name === 'vault' ? '\nRequiredBy=cache.service' : ''}`));
-  return { ...EMPTY_OUTCOME, exitCode: 0 };
+  const names = command.replace(/^.* -- |'|\.service/g, '').split(' ');
+  const blocks = names.map((name) => `${units[name] ?? ''}\nId=${name}.service\nLoadState=loaded`.trim());
+  sink?.(Buffer.from(blocks.join('\n\n')));
+  return { ...EMPTY_OUTCOME, exitCode: names.includes('unreadable') ? 1 : 0 };
 }
 
 let estate: ReturnType<typeof createSharedHost>;
 beforeEach(() => {
+  units = {
+    vault: 'RequiredBy=cache.service',
+    memo: 'Id=cache.service',
+    stack: 'Wants=layer@1.service',
+    'layer@1': 'Requires=cache.service',
+    rival: 'Conflicts=cache.service',
+    hidden: 'LoadState=masked',
+    tikv: 'Wants=links.service',
+  };
   estate = createSharedHost({ name: 'web-1', run: showUnit } as unknown as Host);
 });
 
@@ -48,10 +61,17 @@ function typed(change: HostChange, rest: Partial<ChangeSite> = {}, target = 'tik
     prepared: buildHostStep({ change, site, before: 'b' }, target, []),
   };
 }
-const control = (operation: 'restart' | 'stop' | 'mask', name: string, member: string | null = null) =>
+const control = (operation: 'start' | 'restart' | 'stop' | 'mask', name: string, member: string | null = null) =>
   typed(
     { kind: 'control-unit', operation },
-    { unit: { name: `${name}.service`, manager: 'systemd', member, status: 'running' } },
+    {
+      unit: {
+        name: `${name}.service`,
+        manager: 'systemd',
+        member,
+        status: operation === 'start' ? 'stopped' : 'running',
+      },
+    },
     member ?? undefined,
   );
 const edit = (path: string, realPath = path) =>
@@ -120,6 +140,63 @@ describe('a step on a shared host', () => {
     const { ruling } = await judge(control('restart', 'cache'));
     expect(ruling).toMatchObject({ code: 'MEDIC_POLICY_QUORUM', reason: expect.not.stringContaining('cache-2') });
   });
+});
+
+const listAffected = async (draft: Planned) =>
+  (await judge(draft)).proposal.steps[0]?.affects?.map(({ service, effect }) => `${effect} ${service}`) ?? [];
+
+describe('a start', () => {
+  it.each([
+    ['tikv', []],
+    ['cron', []],
+    ['memo', ['touches cache']],
+    ['stack', ['touches cache']],
+    ['layer@1', ['touches cache']],
+    ['rival', ['stops cache']],
+    ['hidden', ['touches cache', 'touches links']],
+    ['unreadable', ['touches cache', 'touches links']],
+    ['ca*', ['touches cache', 'touches links']],
+  ])('of %s reaches %j, however it is written', async (unit, affected) => {
+    for (const draft of [
+      control('start', unit),
+      shell(`sudo systemctl start '${unit}'`),
+      shell(`service '${unit}' start`),
+    ])
+      expect(await listAffected(draft)).toEqual(affected);
+  });
+
+  it('reaches every neighbour if its output overwrites a file', async () => {
+    expect(await listAffected(shell('sudo systemctl start tikv > /etc/cache.conf'))).toHaveLength(2);
+    expect(await listAffected(shell('sudo systemctl start tikv > /dev/null 2>&1'))).toEqual([]);
+  });
+
+  it('of its own unit needs a neighbour that it pulls in, once that has stopped', async () => {
+    const plan = async () => (await judge(bounce())).proposal.steps[0] as Step;
+    const recheck = (step: Step) => checkNewReach(estate.deps, estate.deps.subjectContexts.get('tikv')!, step);
+    const earlier = await plan();
+    expect([earlier.affects, await recheck(earlier)]).toEqual([undefined, null]);
+    units.links = 'ActiveState=inactive';
+    expect(await recheck(earlier)).toContain('links');
+    const later = await plan();
+    expect([later.affects, await recheck(later)]).toMatchObject([[{ service: 'links', isInUnit: true }], null]);
+  });
+});
+
+it.each([
+  ['mysql -hcache-host -e "stop slave"', ['cache-2']],
+  ['mysqladmin --host=CACHE-HOST.example. shutdown', ['cache-2']],
+  ['PGHOST=cache-host psql -c checkpoint', ['cache-2']],
+  ['redis-cli -u redis://me@cache-host.example.org:6379/0 shutdown', ['cache-2']],
+  ['ssh root@cache-host.lan systemctl start memo', ['cache-2']],
+  ['sudo mysqladmin -h 192.0.2.9 shutdown', ['cache-2', 'links-2']],
+  ['psql "dbname=a host=floating" -c checkpoint', ['cache-2', 'links-2']],
+  ['mysqladmin -h "$(cat /etc/primary)" shutdown', ['cache-2', 'links-2']],
+  ['mysqladmin -h tikv-host shutdown', []],
+  ['psql -h /run/postgresql -c checkpoint', []],
+  ['chown -h app /opt/link', []],
+])('`%s` reaches the remote nodes %j', async (command, remote) => {
+  const nodes = (await judge(shell(command))).proposal.steps[0]?.affects?.flatMap((one) => one.nodes);
+  expect(nodes?.filter((node) => node.endsWith('-2'))).toEqual(remote);
 });
 
 describe('a step on another service', () => {

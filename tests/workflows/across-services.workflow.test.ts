@@ -106,6 +106,20 @@ const bounce = (service: string, action = 'bounce'): StepDraft => ({
   service,
 });
 
+it('does not run an approved step that has come to reach another service', () =>
+  withPlan([bounce('cache')], async (ticket) => {
+    await waitForApprovalRequest(ticket);
+    update('cache', { frozen: { by: 'cat', reason: 'wait', at: now() } });
+    await approve(ticket, [CAT]);
+    await waitForEvent(ticket, { type: 'gate', granted: false });
+    const path = join(folder, 'systemctl');
+    writeFileSync(path, readFileSync(path, 'utf8').replace('then', 'then echo Names=links.service;'));
+    update('cache', { frozen: null });
+    await waitForEvent(ticket, { type: 'acted', outcome: 'refused', reason: expect.stringContaining('links') });
+    await abortTicket(ticket);
+    expect(listCommands()).toEqual([]);
+  }));
+
 describe.each([
   ['labelled with its owner', bounce('cache'), [CAT], /on cache: the plan cannot be verified as safe/],
   ['labelled with another service', bounce('links', 'bounce-cache'), [LEA, CAT], /forbidden: cache: group cache/],

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { confirmChange } from '../../../activities/change-step.js';
 import { openHosts } from '../../../app/config/hosts.js';
+import { readStartedUnits } from '../../../src/changes/dependent-units.js';
 import { prepareHostChange } from '../../../src/changes/prepare-host.js';
 import { buildHostStep } from '../../../src/changes/step.js';
 import type { Change, NetworkTable, ProcessSignal, UnitOperation } from '../../../src/domain/changes/change.js';
@@ -98,6 +99,34 @@ describeMachines('typed changes on a real host', () => {
     await stop?.();
     rmSync(dir, { recursive: true, force: true });
   }, START_TIMEOUT_MS);
+
+  it(
+    'foresees what the start of an alias starts and stops',
+    async () => {
+      await sh(String.raw`cd /run/systemd/system
+      unit() { printf '[Unit]\n%s\n[Service]\nExecStart=/bin/sleep infinity\n' "$2" > "$1.service"; }
+      unit t-all 'Wants=t-part@a\x2db.service'; unit t-part@ Requires=t-base.service; unit t-base
+      unit t-rival Conflicts=t-base.service; unit t-client Requires=t-rival.service
+      ln -s t-all.service t-alias.service; systemctl daemon-reload; systemctl start t-client`);
+      const listRunning = async () =>
+        (await sh("systemctl list-units --plain --no-legend --state=active 't-*.service' | cut -d ' ' -f 1"))
+          .trim()
+          .split('\n')
+          .sort();
+      const { pulledIn, displaced, isComplete } = await readStartedUnits(host, { name: 't-alias', manager: 'systemd' });
+      expect([isComplete, pulledIn.length]).toEqual([true, 3]);
+      expect(displaced.map(({ names }) => names[0]).sort()).toEqual(await listRunning());
+      await sh('systemctl start t-alias');
+      const foreseen = pulledIn
+        .map(({ names }) => names[0])
+        .sort()
+        .join();
+      await until(`only ${foreseen} run`, async () => (await listRunning()).join() === foreseen);
+      for (const name of ['t-missing', 'reboot.target'])
+        expect(await readStartedUnits(host, { name, manager: 'systemd' })).toMatchObject({ isComplete: false });
+    },
+    TEST_TIMEOUT_MS,
+  );
 
   it.each<[string, Change[], string, string]>([
     [
