@@ -7,6 +7,7 @@ import {
   hasUnknownUnit,
   listNeighbours,
   listResidents,
+  listServicesOn,
   type Resident,
   readInTime,
   runsIn,
@@ -22,21 +23,22 @@ const listNames = (units: readonly UnitFacts[]): string[] => units.flatMap(({ na
  */
 export async function traceUnit(survey: HostSurvey, use: UnitUse, isDeclaredOwn: boolean): Promise<Contact[]> {
   const { host, manager, name, operation } = use;
-  const neighbours = await listNeighbours(survey, host);
-  if (neighbours.length === 0) return [];
+  if (listServicesOn(survey, host).every(({ subject }) => subject.name === survey.own.subject.name)) return [];
   const isSystemd = manager.startsWith('systemd');
   const stops = operation === 'stop' || operation === 'restart';
   const starts = operation === 'start' || operation === 'restart';
   const shell = isSystemd ? survey.own.hosts.get(host) : undefined;
-  const [dependents, start, ownNodes] = await Promise.all([
+  const [neighbours, dependents, start, ownNodes] = await Promise.all([
+    listNeighbours(survey, host),
     operation === 'start' ? [] : readInTime(survey, shell && readUnitAndDependents(shell, use, survey.signal)),
     starts ? readInTime(survey, shell && readStartedUnits(shell, use, survey.signal)) : undefined,
     isDeclaredOwn ? [] : listResidents(survey, host, [survey.own]),
   ]);
-  const { pulledIn = [], displaced = [] } = start ?? {};
+  const { pulledIn = [], woken = [], displaced = [] } = start ?? {};
   const aliases = [name, ...((dependents?.[0] ?? pulledIn[0])?.names ?? [])];
   const stopped = [...(stops ? [...aliases, ...listNames(dependents ?? [])] : []), ...listNames(displaced)];
-  const changed = [...aliases, ...listNames(pulledIn.filter(({ isRunning }) => !isRunning))];
+  const changed = [...aliases, ...listNames(woken)];
+  const wakesOthers = changed.some((one) => one.endsWith('.service') && !aliases.includes(one));
   const related = listNames([...pulledIn, ...(dependents ?? [])]);
 
   const isIn = ({ node }: Resident, names: readonly string[]) => node !== undefined && runsIn(node, manager, names);
@@ -48,7 +50,7 @@ export async function traceUnit(survey: HostSurvey, use: UnitUse, isDeclaredOwn:
   return neighbours.flatMap((one): Contact | [] => {
     if (isIn(one, stopped)) return { ...one, effect: 'stops', isInUnit: true };
     if (isIn(one, changed)) return { ...one, effect: 'touches', isInUnit: true };
-    if (isOwn) return [];
+    if (isOwn) return wakesOthers && !one.node ? { ...one, effect: 'touches' } : [];
     if (isUnclear || hasUnknownUnit(one)) return { ...one, effect: stops ? 'may-stop' : 'touches' };
     return isIn(one, related) || mayReach(one) ? { ...one, effect: 'touches' } : [];
   });

@@ -15,7 +15,7 @@ const DEPENDENTS = ['RequiredBy', 'RequisiteOf', 'BoundBy', 'ConsistsOf', 'Propa
 /** A start also starts these, at once or when a socket, timer or path fires. */
 const PULLED_IN = ['Wants', 'Requires', 'BindsTo', 'Upholds', 'Triggers', 'OnSuccess', 'OnFailure'];
 const CONFLICTS = ['Conflicts', 'ConflictedBy'];
-const STATE = ['Id', 'Names', 'LoadState', 'ActiveState', 'SubState', 'CanReload'];
+const STATE = ['Id', 'Names', 'LoadState', 'ActiveState', 'SubState', 'CanReload', 'Job'];
 const PROPERTIES = [...STATE, ...DEPENDENTS, ...PULLED_IN, ...CONFLICTS];
 /** systemd links nearly every unit to these, which lead only to the units of early boot and shutdown. */
 const IMPLIED = /^(sysinit|shutdown|umount)\.target$|^-\.mount$|\.(slice|device)$/;
@@ -43,6 +43,8 @@ export async function readUnitAndDependents(
 interface StartedUnits {
   /** The unit itself, followed by those that start with it unless they are running. */
   readonly pulledIn: readonly UnitFacts[];
+  /** Those of `pulledIn` that are stopped, or may be about to stop. */
+  readonly woken: readonly UnitFacts[];
   /** The running units that stop because of a conflict. */
   readonly displaced: readonly UnitFacts[];
   readonly isComplete: boolean;
@@ -67,9 +69,17 @@ export async function readStartedUnits(
   );
   return {
     pulledIn: started.units,
+    woken: started.units.filter(isWokenByStart),
     displaced: stopped.units.filter(({ isRunning }) => isRunning),
     isComplete: isLoaded && !endsHost && started.isComplete && stopped.isComplete,
   };
+}
+
+/** A unit stays active while its stop is queued as a job, and a start replaces that job. */
+function isWokenByStart({ isRunning, get }: ShownUnit): boolean {
+  const [state] = get('ActiveState');
+  const mayBeStopping = state === 'deactivating' || (state === 'active' && Number(get('Job')[0]) > 0);
+  return !get('LoadState').includes('not-found') && (!isRunning || mayBeStopping);
 }
 
 async function walkUnits(

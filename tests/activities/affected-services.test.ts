@@ -170,16 +170,25 @@ describe('a start', () => {
     expect(await listAffected(shell('sudo systemctl start tikv > /dev/null 2>&1'))).toEqual([]);
   });
 
-  it('of its own unit needs a neighbour that it pulls in, once that has stopped', async () => {
-    const plan = async () => (await judge(bounce())).proposal.steps[0] as Step;
-    const recheck = (step: Step) => checkNewReach(estate.deps, estate.deps.subjectContexts.get('tikv')!, step);
-    const earlier = await plan();
-    expect([earlier.affects, await recheck(earlier)]).toEqual([undefined, null]);
+  it('of its own unit needs an unreadable neighbour if it pulls in a stopped unit', async () => {
+    estate.configure('links', { listNodes: async () => [] });
     units.links = 'ActiveState=inactive';
-    expect(await recheck(earlier)).toContain('links');
-    const later = await plan();
-    expect([later.affects, await recheck(later)]).toMatchObject([[{ service: 'links', isInUnit: true }], null]);
+    expect(await listAffected(bounce())).toEqual(['touches links']);
   });
+
+  it.each(['inactive', 'deactivating', 'active\nJob=7'])(
+    'of its own unit needs a pulled-in neighbour that is %j',
+    async (state) => {
+      const plan = async () => (await judge(bounce())).proposal.steps[0] as Step;
+      const recheck = (step: Step) => checkNewReach(estate.deps, estate.deps.subjectContexts.get('tikv')!, step);
+      const earlier = await plan();
+      expect([earlier.affects, await recheck(earlier)]).toEqual([undefined, null]);
+      units.links = `ActiveState=${state}`;
+      expect(await recheck(earlier)).toContain('links');
+      const later = await plan();
+      expect([later.affects, await recheck(later)]).toMatchObject([[{ service: 'links', isInUnit: true }], null]);
+    },
+  );
 });
 
 it.each([
