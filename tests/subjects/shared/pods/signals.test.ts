@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { buildCheckMode } from '../../../../src/checks/modes.js';
 import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
 import { evidenceId } from '../../../../src/domain/ids.js';
 import { DependencyGraph } from '../../../../src/drift/connections/graph.js';
@@ -323,8 +324,22 @@ it.each([
     log: `cannot connect to server 10.96.0.7:5432${'\nGET /ready 502'.repeat(6)}`,
     withEndpoints: status === 'ready' ? ['web', 'pg'] : ['web'],
   };
-  const { open, shop } = await breakShop(fault, { 'web-1': UNREADY }, { config: { 'app.conf': from } });
+  const { open, shop, violations } = await breakShop(fault, { 'web-1': UNREADY }, { config: { 'app.conf': from } });
   const causes = await diagnose(open, shop);
   expect(causes.find((one) => one.status === 'supported')?.name).toBe(expected);
   expect(JSON.stringify(causes[0])).toContain('configmap/conf changed');
+
+  // A pack sees the same log line, and would otherwise outrank every cause above.
+  const failing = [{ target: 'web-1', message: '' }];
+  const mode = { id: 'upstream-down', severity: 'high', symptom: ['pod-ready'], failing } as const;
+  const [state, id] = [{ checks: { nodes: {}, results: [], modes: [mode] } }, evidenceId(1)];
+  const rivals = causes.map((one) => ({ ...one, assess: () => one }));
+  const inquiry = { service: open.subject, symptom: 'pod-not-ready', target: 'web-1', state, violations, rivals };
+  const [ofPack] = [buildCheckMode(mode, 0).diagnose?.(inquiry)].flat();
+  const body = JSON.stringify({ results: [{ target: 'web-1', verdict: 'failing', details: '' }] });
+  const getResponse = () => ({ evidence: { id, exit: 200 } as Evidence, body });
+  expect(ofPack?.assess({ state, stateId: id, getResponse })).toMatchObject({
+    status: expected === 'upstream-unreachable' ? 'supported' : 'open',
+    for: [id],
+  });
 });
