@@ -2,6 +2,7 @@ import type * as z from 'zod';
 import { readAlertOrigin } from '../../../src/agents/events/alert-origin.js';
 import { getAlertKey, type SentAlert } from '../../../src/agents/events/alertmanager.js';
 import type { WebTool } from '../../../src/config/tools.js';
+import { isAlwaysTrue } from '../../../src/domain/dispatch/alert.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
 import { requestWebTool } from '../../../src/tools/web.js';
@@ -57,10 +58,6 @@ export function parseEntries<T>(entries: readonly unknown[], schema: z.ZodType<T
   const count = formatCountWithNoun(entries.length - parsed.length, 'alert');
   return { parsed, gaps: [{ why: `${count} cannot be read (${[...issue.path, issue.message].join(': ')})` }] };
 }
-
-/** Checks for the expression of a heartbeat, which always fires to show that alerting works. */
-export const isAlwaysTrue = (expression = ''): boolean =>
-  /^\(*vector\((1\)+(>0|==1)?|[\d.]+)\)*$/.test(expression.replace(/\s/g, ''));
 
 export function toListedAlert(alert: Omit<ListedAlert, 'key' | 'status'>): ListedAlert {
   const isHeartbeat = alert.state === 'active' && isAlwaysTrue(readAlertOrigin(alert, (_, text) => text)?.expression);

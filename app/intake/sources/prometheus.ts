@@ -1,20 +1,13 @@
 import * as z from 'zod';
 import { SentAlert } from '../../../src/agents/events/alertmanager.js';
 import type { WebTool } from '../../../src/config/tools.js';
+import { isAlwaysTrue } from '../../../src/domain/dispatch/alert.js';
 import { formatNames } from '../../../src/domain/monitor/self-monitor.js';
 import { findPartialWarning } from '../../../src/tools/prometheus-response.js';
 import { describeUnexpectedResponse } from '../../../src/tools/web.js';
 import type { Env } from '../../../src/util/env.js';
 import { groupBy } from '../../../src/util/group-by.js';
-import {
-  type AlertList,
-  askRepeatedly,
-  type Gap,
-  isAlwaysTrue,
-  parseEntries,
-  requestJson,
-  toListedAlert,
-} from './alert-list.js';
+import { type AlertList, askRepeatedly, type Gap, parseEntries, requestJson, toListedAlert } from './alert-list.js';
 
 /** Go encodes an empty list as `null` if it was never allocated. */
 const listOf = <T>(item: z.ZodType<T>) =>

@@ -9,6 +9,7 @@ import { instant } from '../../domain/ids.js';
 import { type KnownSecrets, maskSecrets } from '../../domain/text/clean.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine, truncateText } from '../../domain/text/plain-text.js';
+import { shortenLabel } from '../../domain/text/series-name.js';
 import { readAlertOrigin } from './alert-origin.js';
 import type { ParsedEvent } from './parsed-event.js';
 
@@ -44,7 +45,6 @@ export type ParseAlertsResult =
 const MAX_TEXT = 200;
 /** Length of an alert's key in base64url characters, which gives 72 bits of the hash. */
 const KEY_CHARACTERS = 12;
-const MAX_NAME = 100;
 
 /**
  * Parses a webhook body. Redacts secrets, truncates texts and strips control characters, because the texts are passed
@@ -107,7 +107,7 @@ function toAlert(alert: SentAlert, mask: Mask, index: number): Alert {
   const { status, labels, annotations, startsAt } = alert;
   // Redact before truncating, because a truncated secret would not be recognised.
   const clean = Object.fromEntries(
-    Object.entries(labels).map(([name, value]) => [name, toOneLine(mask(name, value), MAX_NAME)]),
+    Object.entries(labels).map(([name, value]) => [name, shortenLabel(mask(name, value))]),
   );
   const annotationText = mask('summary', annotations.summary ?? annotations.message ?? annotations.description ?? '');
   const title = `alert ${clean.alertname || 'without a name'}`;

@@ -83,8 +83,13 @@ const getAlertSeverity = ({ severity, labels }: Alert): Severity => severity ?? 
 export function getReasonToIgnore(alert: Alert): string | null {
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;
   if (getAlertSeverity(alert) === 'info') return "the alert's severity is only informational";
-  return HEARTBEAT.test(getAlertName(alert)) ? 'the alert always fires, to show that alerting works' : null;
+  const isHeartbeat = HEARTBEAT.test(getAlertName(alert)) || isAlwaysTrue(alert.origin?.expression);
+  return isHeartbeat ? 'the alert always fires, to show that alerting works' : null;
 }
+
+/** Checks for the expression of a heartbeat, which always fires to show that alerting works. */
+export const isAlwaysTrue = (expression = ''): boolean =>
+  /^\(*vector\((1\)+(>0|==1)?|[\d.]+)\)*$/.test(expression.replace(/\s/g, ''));
 
 const MAX_LABEL_CHARACTERS = 1_000;
 

@@ -15,5 +15,5 @@ export function formatSeriesName({ __name__: name = '', ...labels }: Labels, nam
 
 const MAX_LABEL = 100;
 
-/** Cuts a label's value as the intake does, so that it can be compared with a ticket's. */
+/** Cuts a label's value to the length that a ticket keeps. */
 export const shortenLabel = (value = ''): string => toOneLine(value, MAX_LABEL);
