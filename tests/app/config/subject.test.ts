@@ -83,7 +83,7 @@ describe('services in medic.yaml', () => {
     [
       'https://10.0.1.4:2379, ',
       'https://ana:pw@10.0.1.4:2379, ',
-      'medic.yaml:8:19  `subjects[0].pd.endpoints[0]` must be an address like `https://10.0.1.4:2379`, not `https://ana:pw@10.0.1.4:2379`.',
+      'medic.yaml:8:19  `subjects[0].pd.endpoints[0]` must be an address like `https://10.0.1.4:2379`, not `https://***@10.0.1.4:2379`.',
     ],
     [
       '        cert: { file: /etc/medic/medic.pem }\n',
