@@ -3,6 +3,7 @@ import { ReadAhead } from '../../activities/read-ahead.js';
 import { getSubjectContext } from '../../activities/subject-context.js';
 import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
 import { readSecret, type SecretSource } from '../../src/config/secret-source.js';
+import type { OpenTicket } from '../../src/domain/dispatch/correlation.js';
 import { DEFAULT_FLEET_LIMITS } from '../../src/domain/fleet/state.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import { findLastSettingChange } from '../../src/knowledge/setting-history.js';
@@ -30,8 +31,11 @@ const LIMITS_CACHE_MS = 2_000;
 
 export type Components = Awaited<ReturnType<typeof openComponents>>;
 
+/** The hosts and the model of a simulation. */
+export type Substitutes = Pick<Parameters<typeof openSubjectContexts>[1], 'openHosts' | 'createModel'>;
+
 /** Opens the services and everything else that activities depend on. `stopped` cancels deliveries at shutdown. */
-export async function openComponents(runtime: WorkerRuntime, stopped: AbortSignal) {
+export async function openComponents(runtime: WorkerRuntime, stopped: AbortSignal, substitutes: Substitutes = {}) {
   const { settings, client, tickets, archive, evidence, budget, metrics, pacer, areTicketsLate } = runtime;
   const { secrets, failStartup, log, warn, now } = runtime;
   const { main } = getTaskQueues(settings.taskQueue);
@@ -42,11 +46,14 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     close: closeSubjectContexts,
   } = await openSubjectContexts(settings, {
     ...reasonerDeps,
+    ...substitutes,
     async onWarnings(update): Promise<void> {
       const repairs = subjectContexts.get(update.subject)?.fileRepairs;
       await reportReturnedChanges(update, { repairs, dispatcher: activityDeps.dispatcher, now });
       await announceWarnings(update, { outbox, now });
     },
+    listTicketsOf: async (subject): Promise<readonly OpenTicket[]> =>
+      (await activityDeps.dispatcher.read(subject))?.tickets ?? [],
     archive,
     pacer,
     areTicketsLate,

@@ -11,6 +11,8 @@ import type { WorkerSettings } from './settings.js';
 
 export type ReasonerDeps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'rules'> & {
   readonly archive: Archive;
+  /** Takes the place of Claude. */
+  readonly createModel?: (deps: LiveClaudeDeps) => Reasoner;
   readonly subject: ServiceDefinition<unknown>;
 };
 
@@ -24,9 +26,9 @@ export async function chooseReasoner(
       return createRulesReasoner(deps.subject);
     case 'claude': {
       // Loading Anthropic's SDK takes 0.5 s of CPU time, so a worker that uses only the rules starts without it.
-      const { createLiveClaude } = await import('./claude.js');
+      const createModel = deps.createModel ?? (await import('./claude.js')).createLiveClaude;
       const rules = createRulesReasoner(deps.subject);
-      const claude = createLiveClaude({
+      const claude = createModel({
         ...deps,
         model: reasonerSetting.model ?? null,
         listTargets: (stateText, input) => listKnownTargets(deps.subject, stateText, input),

@@ -8,6 +8,7 @@ import { formatMistake, listInlinePlaybooks } from '../../src/checks/definition.
 import { openChecks } from '../../src/checks/open.js';
 import { openQueries } from '../../src/checks/queries/open.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
+import type { OpenTicket } from '../../src/domain/dispatch/correlation.js';
 import { DEFAULT_WATCH, type WatchTimings } from '../../src/domain/profile.js';
 import type { DependencyGraph } from '../../src/drift/connections/graph.js';
 import { openHomeStore } from '../../src/evidence/home.js';
@@ -56,9 +57,12 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   /** Set for an on-demand investigation, as opposed to continuous monitoring. See `OpenDeps`. */
   readonly isOnDemand?: true;
   readonly pacer?: Pacer;
+  /** Takes the place of the configured services' transports. */
+  readonly openHosts?: typeof openHosts;
   readonly areTicketsLate?: () => boolean;
   /** Where the snapshots of healthy nodes are. Defaults to the state directory in the worker settings. */
   readonly snapshotDir?: string;
+  readonly listTicketsOf?: (subject: string) => Promise<readonly OpenTicket[]>;
   readonly onWarnings?: (update: WarningUpdate) => Promise<void>;
 };
 
@@ -93,7 +97,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     const memory = openMemory(`subjects/${config.name}`);
     const podMemory = openMemory(`subjects/${config.name}.pods`);
     const objects = openHomeStore(snapshotDir);
-    const hosts = openHosts(listGrantedHosts(config), env);
+    const hosts = (deps.openHosts ?? openHosts)(listGrantedHosts(config), env);
     shareReads(config.hosts, hosts);
     return buildContext(
       type,
@@ -110,7 +114,13 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     const checks = await loadSubjectChecks({ type, subject: config }, settings.configFile);
     for (const mistake of checks.mistakes) warn(`skipped because of a configuration error: ${formatMistake(mistake)}`);
     const reading = { ...common, prometheus: config?.tools?.prometheus, self: buildSelfScope(settings) };
-    let open = await openChecks(own, checks, { ...reading, memory: openMemory(`subjects/${name}.checks`), watched });
+    let open = await openChecks(own, checks, {
+      ...reading,
+      memory: openMemory(`subjects/${name}.checks`),
+      historyMemory: openMemory(`subjects/${name}.past`),
+      listTickets: deps.listTicketsOf?.bind(null, name),
+      watched,
+    });
     open = openQueries(open, checks, reading);
     open = openConsole(open, checks.console, common.hosts);
 

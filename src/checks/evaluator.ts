@@ -4,7 +4,16 @@ import type { SubjectNode } from '../subject/members.js';
 import { type Check, coversNode, isShipped, type ShownExpression } from './definition.js';
 import { type Expression, MAX_STEPS, type Operand, type Scope, type Term } from './expression/scope.js';
 import { describeType, formatValue, Unknown } from './expression/value.js';
-import { type HistoryBudget, MAX_HISTORY_SERIES, truncateWindow } from './expression/window.js';
+import type { HistoryBudget } from './expression/window.js';
+import {
+  CheckHistory,
+  createTargetHistory,
+  getOrAdd,
+  type Histories,
+  listReferenceTerms,
+  type TargetHistory,
+} from './history.js';
+import { updateReference } from './references.js';
 import type { SourceReading } from './sources/reading.js';
 import {
   catchUnknown,
@@ -61,54 +70,24 @@ export interface EvaluatorOptions {
 /** Keeps each check's history across samples. It does no I/O and reads no clock. */
 export interface Evaluator {
   evaluate(check: Check, round: Round): readonly Evaluation[];
-  /** Discards the samples before `fromMs`, except for the history that `baseline()` uses. */
-  restartWindows(check: Check, target: Target, fromMs: number): void;
-}
-
-/** The history of one check, keyed by node. The key `null` stands for the whole cluster. */
-type Histories = Map<Target | null, TargetHistory>;
-
-interface TargetHistory {
-  readonly terms: Map<Term, TermState>;
-  trueSinceMs: number | null;
-  hasPassed: boolean;
-  isPending?: boolean;
-  lastTrueAtMs?: number;
+  readonly history: CheckHistory;
 }
 
 export function createEvaluator(options: EvaluatorOptions = {}): Evaluator {
-  const budget: HistoryBudget = { seriesLeft: MAX_HISTORY_SERIES };
-  const historiesByCheck = new Map<Check, Histories>();
+  const history = new CheckHistory();
   return {
+    history,
     evaluate(check, round) {
-      const histories = getOrAdd(historiesByCheck, check, (): Histories => new Map());
-      const context = new CheckRound(check, round, histories, budget, options);
+      const context = new CheckRound(check, round, history.of(check), history.budget, options);
       context.forgetOtherNodes();
       for (const term of check.terms) updateTerm(term, context);
-      return (check.scope === 'cluster' ? [null] : context.nodes).map((node) => context.judge(node));
-    },
-    restartWindows(check, target, fromMs) {
-      for (const [name, { terms }] of historiesByCheck.get(check) ?? []) {
-        if (name !== target && check.scope !== 'cluster') continue;
-        for (const [{ kind }, state] of terms) {
-          if (kind === 'baseline') continue;
-          truncateWindow(state, fromMs, budget);
-          state.computedForMs = null;
-        }
-      }
+      const evaluations = (check.scope === 'cluster' ? [null] : context.nodes).map((node) => context.judge(node));
+      context.updateReferences();
+      if (context.hasNews) history.version += 1;
+      return evaluations;
     },
   };
 }
-
-function getOrAdd<K, V>(map: Map<K, V>, key: K, create: () => V): V {
-  const existing = map.get(key);
-  if (existing !== undefined) return existing;
-  const value = create();
-  map.set(key, value);
-  return value;
-}
-
-const createTargetHistory = (): TargetHistory => ({ terms: new Map(), trueSinceMs: null, hasPassed: false });
 
 /**
  * The scrape interval to assume for metrics that come from Prometheus. Prometheus may scrape less often than Medic
@@ -134,6 +113,8 @@ const hasOwnTime = ({ uses, terms }: Pick<Expression, 'uses' | 'terms'>): boolea
 
 class CheckRound implements TermContext {
   readonly nodes: readonly SubjectNode[];
+  /** Set if a condition that depends on the past has changed its value. */
+  hasNews = false;
   /** Set once an expression has exceeded `MAX_STEPS`. The check's other nodes are then skipped for this sample. */
   private overrun: Unknown | null = null;
 
@@ -148,7 +129,8 @@ class CheckRound implements TermContext {
   }
 
   forgetOtherNodes(): void {
-    if (this.histories.size - Number(this.histories.has(null)) <= this.nodes.length) return;
+    // A service may list no nodes until it has been read, which must not erase a restored history.
+    if (this.nodes.length === 0 || this.histories.size - Number(this.histories.has(null)) <= this.nodes.length) return;
     const names = new Set(this.nodes.map(({ name }) => name));
     for (const [name, { terms }] of this.histories) {
       if (name === null || names.has(name)) continue;
@@ -190,6 +172,10 @@ class CheckRound implements TermContext {
     const observed = this.evaluate(this.check.when, node, compared);
     const { nowMs } = this.round;
     if (observed === true) history.lastTrueAtMs = nowMs;
+    if (typeof observed === 'boolean' && observed !== history.isTrue) {
+      this.hasNews ||= this.check.when.terms.length > 0;
+      history.isTrue = observed;
+    }
     const isCovered = observed === true && this.round.isCovered?.(this.check, node?.name ?? CLUSTER);
     const isGraphed =
       !isShipped(this.check) ||
@@ -223,6 +209,18 @@ class CheckRound implements TermContext {
           return typeof text === 'string' ? [[name, text] as const] : [];
         }),
     };
+  }
+
+  /** A call on the whole cluster serves every node's verdict, and a verdict on the whole cluster uses every node's call. */
+  updateReferences(): void {
+    for (const term of listReferenceTerms(this.check)) {
+      const isAnyTrue = [...this.histories.values()].some(({ isTrue }) => isTrue);
+      for (const node of term.isPerNode ? this.nodes : [null]) {
+        const isTrue = node && this.check.scope !== 'cluster' ? this.getHistory(node).isTrue === true : isAnyTrue;
+        const state = this.getState(term, node);
+        updateReference(term, state, { isTrue, atMs: this.round.nowMs }, () => catchUnknown(state.getValue));
+      }
+    }
   }
 
   /** A detected pack cannot tell an outage from a source that does not fit the service, until its check has passed. */

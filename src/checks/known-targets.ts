@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import type { Target } from '../domain/ids.js';
 import type { SubjectStateStore } from '../subject/type.js';
 import { type Check, isShipped } from './definition.js';
 import type { Evaluation } from './evaluator.js';
+import { getCheckKey } from './history.js';
 
 /** Whether a check has ever passed, for each target that it has covered. */
 type PassedTargets = ReadonlyMap<Target, boolean>;
@@ -54,17 +54,13 @@ export interface KnownTargets {
 
 const Stored = z.record(z.string(), z.record(z.string(), z.string()));
 
-/** Includes a hash of the condition, so that editing the condition resets the check's known targets. */
-const getKey = ({ id, when }: Check): string =>
-  `${id} ${createHash('sha256').update(when.text).digest('hex').slice(0, 12)}`;
-
-const getPassesKey = (check: Check): string => `${getKey(check)} passed`;
+const getPassesKey = (check: Check): string => `${getCheckKey(check)} passed`;
 
 export async function loadKnownTargets(checks: readonly Check[], store: SubjectStateStore): Promise<KnownTargets> {
   const stored = Stored.safeParse(await store.read()).data ?? {};
   // Store each target with its role, and treat it as a new target if the role changes. After a failover, it may be
   // normal for a node to stop reporting a value that it reported in its old role.
-  const roles = new Map(checks.map((check) => [check, new Map(Object.entries(stored[getKey(check)] ?? {}))]));
+  const roles = new Map(checks.map((check) => [check, new Map(Object.entries(stored[getCheckKey(check)] ?? {}))]));
   const loadPasses = (check: Check): PassedTargets =>
     new Map(Object.entries(stored[getPassesKey(check)] ?? {}).map(([target, value]) => [target, value === 'true']));
   const passes = new Map(checks.filter(({ risk }) => risk === 'latent').map((check) => [check, loadPasses(check)]));
@@ -95,7 +91,7 @@ export async function loadKnownTargets(checks: readonly Check[], store: SubjectS
         Object.fromEntries([...map].map(([target, value]) => [target, String(value)]));
       await store.write(
         Object.fromEntries([
-          ...[...roles].map(([check, map]) => [getKey(check), toRecord(map)]),
+          ...[...roles].map(([check, map]) => [getCheckKey(check), toRecord(map)]),
           ...[...passes].map(([check, map]) => [getPassesKey(check), toRecord(map)]),
         ]),
       );

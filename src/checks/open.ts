@@ -18,6 +18,7 @@ import {
 import { createEvaluator, type Evaluator, type Round } from './evaluator.js';
 import { createFactFinder, FACTS, type FactFinder } from './facts.js';
 import { listCheckGauges } from './gauges.js';
+import { HistoryKeeper, type HistoryKeeperDeps } from './history-keeper.js';
 import { type KnownTargets, loadKnownTargets } from './known-targets.js';
 import { canExplain } from './modes.js';
 import type { CheckResponse } from './query.js';
@@ -36,10 +37,9 @@ import { listSourceUses, planSources } from './sources/plan.js';
 import { createReachRecorder } from './sources/reach.js';
 import { createTuningRecorder, tuneCheck } from './tuning.js';
 
-export interface ChecksDeps extends Omit<SamplerDeps, 'open'> {
+export interface ChecksDeps extends Omit<SamplerDeps, 'open'>, HistoryKeeperDeps {
   readonly watch: Pick<WatchTimings, 'sampleMs' | 'requestMs'>;
   readonly memory: SubjectStateStore;
-  readonly warn: (why: string) => void;
   /** Set if a person is waiting. The evaluation then waits for every source and ignores `for` durations. */
   readonly isOnDemand?: true;
 }
@@ -53,7 +53,11 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
     contribution: contributeChecks(recordDefinitions(set), open.subject),
     observe: (...args) => monitor.observe(...args),
     answer: (call) => monitor.query(call.path.slice(1), call.node),
-    close: () => monitor.close(),
+    onSample(state, results) {
+      open.onSample?.(state, results);
+      monitor.keeper.onSample();
+    },
+    close: () => Promise.all([monitor.close(), monitor.keeper.close()]),
   });
 }
 
@@ -72,6 +76,7 @@ const listReads = (check: Check, target: Target): readonly Read[] =>
   listSourceUses(check).map(({ source }) => ({ source, target }));
 
 class CheckMonitor {
+  readonly keeper: HistoryKeeper;
   private readonly checks: readonly Check[];
   private readonly modes: readonly Check[];
   private readonly sampler: Sampler;
@@ -97,6 +102,7 @@ class CheckMonitor {
     this.sampler = createSampler(set, planSources(set, enabled), { ...deps, open });
     this.facts = createFactFinder(set, open, this.sampler);
     this.evaluator = createEvaluator({ ignoresFor: deps.isOnDemand, suggestsNames: deps.isOnDemand });
+    this.keeper = new HistoryKeeper(this.evaluator.history, enabled, deps);
     this.redactor = createRedactor(set.sources.values(), deps.env, deps.now);
     this.recordReach = createReachRecorder(set, open.hosts.size > 0, this.redactor);
     this.rotation = createRotation({ sampleMs: deps.watch.sampleMs, watched: deps.watched });
@@ -121,6 +127,7 @@ class CheckMonitor {
       this.redactor.refresh(),
     ]);
     this.sampler.setState(observed);
+    await this.keeper.load(() => this.sampler.getRound().nodes.map(({ name }) => name));
     // Read again to include any nodes that first appeared in the new cluster state.
     await this.sampler.read({ waitMs: isOnDemand ? waitMs : waitMs - (now() - startedAtMs) });
     const decisive = tier === 'placement' ? await this.readDecisiveSources(observed, startedAtMs) : undefined;
@@ -183,14 +190,14 @@ class CheckMonitor {
       // A repair is itself a change. Its restart must not complete a count of restarts that the fault began.
       for (const { check, target } of this.listTrueConditions())
         if (targets.includes(target) && check.terms.some(({ kind }) => kind === 'changes'))
-          this.evaluator.restartWindows(check, target, started.fromMs);
+          this.evaluator.history.restartWindows(check, target, started.fromMs);
       return started.rule;
     }
     const fromMs = this.deps.now();
     const modes = this.modes.filter(({ id }) => id === cause.class).map((check) => ({ check, target: cause.target }));
     const failing = [...this.listTrueConditions(), ...modes];
     for (const { check, target } of failing)
-      if (target === CLUSTER || targets.includes(target)) this.evaluator.restartWindows(check, target, fromMs);
+      if (target === CLUSTER || targets.includes(target)) this.evaluator.history.restartWindows(check, target, fromMs);
     const others = this.checks.filter((check) => !isShipped(check) || check.id === cause.class);
     const checks = [...new Set([...failing.map(({ check }) => check), ...others])];
     const reads = checks.flatMap((check) => targets.flatMap((target) => listReads(check, target)));

@@ -2,7 +2,7 @@ import type { YamlPath } from '../config/yaml-source.js';
 import { instant } from '../domain/ids.js';
 import type { SubjectNode } from '../subject/members.js';
 import type { Check, CheckSet } from './definition.js';
-import { createEvaluator, type Evaluation, type Round } from './evaluator.js';
+import { createEvaluator, type Evaluation, type Evaluator, type Round } from './evaluator.js';
 import { suggestName } from './expression/translation.js';
 import { describeEvaluation } from './record.js';
 import type { Redactor } from './redactor.js';
@@ -32,9 +32,12 @@ export function runCheckTest(test: CheckTest, set: CheckSet, redactor: Redactor)
 }
 
 /** A source's response is reused in later samples until a sample provides a new one. */
-export function* evaluateSamples(test: CheckTest, set: CheckSet) {
+export function* evaluateSamples(
+  test: CheckTest,
+  set: CheckSet,
+  evaluator: Pick<Evaluator, 'evaluate'> = createEvaluator({ suggestsNames: true }),
+) {
   const nodes = listNodes(test, set);
-  const evaluator = createEvaluator({ suggestsNames: true });
   const responses = new Map<string, SourceResult>();
   for (const [index, sample] of test.samples.entries()) {
     const nowMs = Date.parse(test.start ?? DEFAULT_START) + sample.at;

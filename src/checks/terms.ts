@@ -4,9 +4,10 @@ import { findDifferences } from './expression/differences.js';
 import type { Expression, Term } from './expression/scope.js';
 import { describeType, mapNumbers, toNumber, Unknown } from './expression/value.js';
 import { advanceWindow, type HistoryBudget, type WindowHistory } from './expression/window.js';
+import { applyReference, type ReferenceState } from './references.js';
 
 /** The state of one term, such as a call to `rate()` or `peers()` in a check, on one node or for the whole cluster. */
-export interface TermState extends WindowHistory {
+export interface TermState extends WindowHistory, ReferenceState {
   /** Returns the value of the function call for the current sample, or throws `Unknown`. */
   getValue: () => unknown;
   /** The time of the readings from which `getValue` was computed, or `null` if it must be computed again. */
@@ -76,7 +77,12 @@ function updateOverTime(term: Term, node: SubjectNode | null, context: TermConte
     term.kind === 'durationOf'
       ? advanceDuration(state, value, atMs)
       : advanceWindow(term, state, { value, atMs, intervalMs }, context.budget);
-  state.getValue = toGetter(value instanceof Unknown ? value : catchUnknown(calculate));
+  const { reference, inputs } = state;
+  const compare = reference ? () => applyReference(term, reference, value, catchUnknown(calculate)) : calculate;
+  const result = value instanceof Unknown ? value : catchUnknown(compare);
+  if (term.kind === 'peak' && inputs?.atMs !== atMs && !(result instanceof Unknown))
+    state.inputs = { atMs, latest: value, previous: inputs?.latest };
+  state.getValue = toGetter(result);
   state.computedForMs = isStable ? atMs : null;
 }
 

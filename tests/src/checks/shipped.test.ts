@@ -15,6 +15,7 @@ import { packageRoot } from '../../../src/util/package-root.js';
 import { getSubjectType } from '../../../subjects/registry.js';
 import { RULES } from '../policy/rules.js';
 import { REDACTOR } from './fixtures.js';
+import { listDisturbedVerdicts } from './standing-fault.js';
 
 function readTests(path: string) {
   const folder = join(packageRoot(), path);
@@ -62,6 +63,20 @@ describe.each(listOwners())('the checks that ship with $name', ({ owner, folders
       .filter(([, verdict]) => (typeof verdict === 'string' ? [verdict] : Object.values(verdict)).includes('failing'))
       .map(([id]) => id);
     expect((await loading).checks.map(({ id }) => id).filter((id) => isOwn(id) && !failing.includes(id))).toEqual([]);
+  });
+
+  it('do not pass after a verification or a restart while their input stays bad', async () => {
+    const set = await loading;
+    const wrong = set.checks
+      .filter(({ id }) => isOwn(id))
+      .flatMap((check) => {
+        const trials = tests.flatMap(({ test }) => listDisturbedVerdicts(test, { ...set, checks: [check] }));
+        if (trials.length === 0) return `${check.id}: no sample keeps it failing`;
+        return trials.flatMap(({ name, verdicts }) =>
+          verdicts.includes('passing') ? `${check.id}: ${name}: ${verdicts}` : [],
+        );
+      });
+    expect(wrong).toEqual([]);
   });
 
   it('leave no placeholder in a text for people, with or without values', async () => {

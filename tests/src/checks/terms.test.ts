@@ -7,7 +7,8 @@ import { evaluateOverTime, type Responses } from './fixtures.js';
 /** Returns the value of an expression on one node after each response of a source. */
 async function track(expression: string, responses: readonly unknown[], { source = 'data', stepS = 10 } = {}) {
   const samples = responses.map((response, index) => [index * stepS, { a: { [source]: response } }] as const);
-  const results = await evaluateOverTime({ when: `has(${expression})`, show: [expression] }, samples);
+  // The condition stays false, because a failing check keeps its baseline from before the failure.
+  const results = await evaluateOverTime({ when: `has(${expression}) && false`, show: [expression] }, samples);
   return results.map(({ a }) => a?.shown);
 }
 
