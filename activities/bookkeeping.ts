@@ -8,12 +8,12 @@ import type { TicketSettings } from '../src/domain/ticket/ticket.js';
 import type { Archive } from '../src/evidence/archive.js';
 import type { BookkeepingActivities } from '../workflows/activity-contract.js';
 import type { DispatcherPort } from '../workflows/contract.js';
-import { findRecurrence } from './recurrence.js';
+import { type EarlierTicketDeps, placeEpisode } from './earlier-ticket.js';
 import { getCurrentRunId } from './run-id.js';
 import { withStorageErrors } from './storage-errors.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
-export interface BookkeepingDeps {
+export interface BookkeepingDeps extends EarlierTicketDeps {
   readonly subjectContexts: SubjectContexts;
   readonly dispatcher: Pick<DispatcherPort, 'listOpenTickets'>;
   readonly archive: Archive;
@@ -74,7 +74,7 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
       const context = getSubjectContext(subjectContexts, fault.subject);
       const { subject: kind, times, environment } = context;
       const causes = kind.modes.map(({ id }) => id);
-      const recurrence = await findRecurrence(context, fault, archive);
+      const placement = fault.symptoms && (await placeEpisode(context, fault, instant(deps.now()), deps));
       const beginAfterMs = waitInARow();
       const waits = { ...(await deps.getWaitTimeouts()), ...(beginAfterMs > 0 && { beginAfterMs }) };
       return {
@@ -82,7 +82,7 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
         causes,
         ...((environment !== undefined || isImplicitSubject(fault.subject)) && { joinsIncidents: true }),
         times: { ...times, ...waits },
-        ...(recurrence && { recurrence }),
+        ...placement,
       };
     },
     async openTurn({ ticket }) {

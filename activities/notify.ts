@@ -10,12 +10,14 @@ import { formatCountWithNoun } from '../src/domain/render/format-values.js';
 import { shortHash } from '../src/domain/text/short-hash.js';
 import { type Findings, isPage } from '../src/domain/ticket/notification.js';
 import { listAlertReferences } from '../src/domain/ticket/second-responder.js';
-import type { NoticeAnswer, NotifyActivities, TicketNotice } from '../workflows/activity-contract.js';
+import type { NotifyActivities, TicketNotice } from '../workflows/activity-contract.js';
 import type { DispatcherPort, GatePort } from '../workflows/contract.js';
 import { getCurrentEventId } from './run-id.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
-type Notice = Omit<TicketNotice, 'incident' | 'isRepeat' | 'alertCover'> & { readonly isNoteOnly?: true };
+type Notice = Omit<TicketNotice, 'incident' | 'isRepeat' | 'alertCover' | 'hasPagedBefore'> & {
+  readonly isNoteOnly?: true;
+};
 type PageGate = Pick<GatePort, 'tell' | 'claimPage' | 'read'>;
 
 export interface NotifyDeps {
@@ -38,41 +40,64 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
   const { subjectContexts } = deps;
   const { remembering, standIn } = rememberPages(deps.gate);
   return {
-    async notify({ incident, isRepeat, alertCover, ...notice }) {
+    async notify(given) {
+      const { incident, isRepeat, alertCover: _alertCover, hasPagedBefore: _hasPagedBefore, ...notice } = given;
       const { attempt, scheduledTimestampMs } = activityInfo();
       const isGateLost = attempt > MAX_GATE_ATTEMPTS && deps.now() - scheduledTimestampMs > GATE_PATIENCE_MS;
       const gate = isGateLost ? standIn : remembering;
       const { ticket, kind } = notice;
       const findings = notice.findings && (await addEffectAlerts(notice.findings, deps));
-      const send = (part: Partial<Notice> = {}) =>
+      const send = (part: Partial<Notice>) =>
         deps.sendNotice({ ...notice, ...(findings && { findings }), ...part, event: getCurrentEventId() });
-      const isQuiet = alertCover !== undefined && !(await deps.pagesForAlerts());
-      async function sendQuietly(): Promise<NoticeAnswer> {
-        const text = `${ticket} has findings for an alert\n\n${findings?.text ?? notice.text}`;
-        await send({ kind: 'filed', text, ...(isRepeat && { isNoteOnly: true }) });
-        return { isLeftToAlert: true, related: 'Medic has paged no one, and leaves that to the alert.' };
+
+      const shared = subjectContexts.size > 1 || incident?.isMember ? incident : undefined;
+      if (shared) {
+        const { page: _page, isMember: _isMember, ...facts } = shared;
+        await gate.tell(kind === 'closed' ? { kind, ticket } : { kind: 'open', ticket, ...facts });
       }
-      if (!incident || (subjectContexts.size < 2 && !incident.isMember)) {
-        if (isQuiet) return sendQuietly();
-        await send();
-        return undefined;
+      const cover = await findCover({ ...deps, gate }, { ...given, incident: shared });
+      switch (cover.by) {
+        case 'alert': {
+          const text = `${ticket} has findings for an alert\n\n${findings?.text ?? notice.text}`;
+          await send({ kind: 'filed', text, ...(isRepeat && { isNoteOnly: true }) });
+          return { isLeftToAlert: true, related: 'Medic has paged no one, and leaves that to the alert.' };
+        }
+        case 'earlier-page':
+          await send({
+            kind: 'filed',
+            text: `${ticket} still needs a person, and has paged for this before\n\n${notice.text}`,
+          });
+          return {};
+        case 'ticket': {
+          const related = `${cover.ticket} has paged for the same incident, so this ticket pages no one.`;
+          if (!isRepeat)
+            await send({ kind: 'filed', text: `${ticket} needs a person too. ${related}\n\n${notice.text}` });
+          return { coveredBy: cover.ticket, related };
+        }
+        case 'nobody': {
+          const others = shared && (isPage(kind) || kind === 'reminder') ? await describeOthers(gate, ticket) : [];
+          await send({ text: [notice.text, ...others].join('\n\n') });
+          return shared?.page && {};
+        }
       }
-      const { page, isMember: _isMember, ...facts } = incident;
-      await gate.tell(kind === 'closed' ? { kind, ticket } : { kind: 'open', ticket, ...facts });
-      // An alert that may have paged no one must not stand for the pages of other tickets.
-      if (isQuiet && alertCover === 'routed') return sendQuietly();
-      const answer = page && (await claim({ gate, subjectContexts }, notice, { ...facts, page }, isQuiet));
-      if (isQuiet) return sendQuietly();
-      if (answer?.coveredBy) {
-        if (!isRepeat)
-          await send({ kind: 'filed', text: `${ticket} needs a person too. ${answer.related}\n\n${notice.text}` });
-        return answer;
-      }
-      const others = isPage(kind) || kind === 'reminder' ? await describeOthers(gate, ticket) : [];
-      await send({ text: [notice.text, ...others].join('\n\n') });
-      return answer;
     },
   };
+}
+
+type Cover =
+  | { readonly by: 'alert' | 'earlier-page' | 'nobody' }
+  | { readonly by: 'ticket'; readonly ticket: TicketId };
+
+/** Decides whether someone has already been told of this failure. Nothing else withholds a page. */
+async function findCover(deps: NotifyDeps, notice: TicketNotice): Promise<Cover> {
+  const { incident, alertCover, hasPagedBefore } = notice;
+  const isLeftToAlert = alertCover !== undefined && !(await deps.pagesForAlerts());
+  // Neither an alert that may have paged no one, nor a page for an earlier episode, may stand for other tickets.
+  if (isLeftToAlert && alertCover === 'routed') return { by: 'alert' };
+  if (hasPagedBefore && !isLeftToAlert) return { by: 'earlier-page' };
+  const other = incident?.page && (await claim(deps, notice, { ...incident, page: incident.page }, isLeftToAlert));
+  if (isLeftToAlert) return { by: 'alert' };
+  return other ? { by: 'ticket', ticket: other } : { by: 'nobody' };
 }
 
 /** The alert that paged is often an effect's. A page does not wait long for it. */
@@ -112,12 +137,13 @@ function rememberPages(gate: PageGate): Record<'remembering' | 'standIn', PageGa
   };
 }
 
-async function claim(
+/** Returns the ticket whose page covers this one, or `null` once the gate has recorded that this one pages. */
+function claim(
   { gate, subjectContexts }: Pick<NotifyDeps, 'gate' | 'subjectContexts'>,
   { ticket }: Notice,
   { since, page }: Incident & Required<Pick<Incident, 'page'>>,
   isLeftToAlert: boolean,
-): Promise<NoticeAnswer> {
+): Promise<TicketId | null> {
   const subject = getTicketSubject(ticket);
   const context = getSubjectContext(subjectContexts, subject);
   const names = [subject, ...page.targets, ...(context.configuredHosts ?? [])];
@@ -127,10 +153,7 @@ async function claim(
     ...(isLeftToAlert ? [SIGNS.leftToAlert] : []),
     ...(page.isAfterRepair ? [SIGNS.afterRepair] : []),
   ];
-  const coveredBy = await gate.claimPage({ ticket, since, signs: [shortHash(page.audience), ...observed] });
-  return coveredBy
-    ? { coveredBy, related: `${coveredBy} has paged for the same incident, so this ticket pages no one.` }
-    : {};
+  return gate.claimPage({ ticket, since, signs: [shortHash(page.audience), ...observed] });
 }
 
 /** Says what else a page stands for. The first page of a wide failure goes out before the other tickets are diagnosed. */

@@ -10,6 +10,8 @@ import { limitAlike, linkConsequences } from '../src/domain/monitor/consequences
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { redact } from '../src/domain/text/redact.js';
 import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
+import { isDiffCall } from '../src/drift/diff-api.js';
+import { markOlderErrors } from '../src/drift/signs.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
@@ -52,12 +54,15 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     );
 
   return {
-    async look({ ticket, id, call }): Promise<Evidence> {
+    async look({ ticket, id, call, errorsFrom }): Promise<Evidence> {
       const own = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const route = routeQuery(deps, getTicketSubject(ticket), call);
       const context = route.owner;
       const read = (await deps.readAhead?.takeAnswer(ticket, call)) ?? (await ask(deps, { ...route, own }, call));
-      const answer = read.value;
+      const answer =
+        errorsFrom && isDiffCall(call)
+          ? { ...read.value, body: markOlderErrors(read.value.body, errorsFrom) }
+          : read.value;
       const isAnswer = isSuccessful(call, answer) && !isKnowledgeQuery(call);
       const responseSummary = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
       const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;

@@ -26,6 +26,8 @@ import type { OtherTicket } from '../src/domain/diagnosis/reasoner-input.js';
 import type { Lease } from '../src/domain/dispatch/dispatcher.js';
 import type { LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.js';
 import type { ObservedRecovery } from '../src/domain/drift/recovery.js';
+import type { KnownFault } from '../src/domain/episodes/known-fault.js';
+import type { Episodes, FaultComparison } from '../src/domain/episodes/state.js';
 import type { Incident } from '../src/domain/fleet/incident.js';
 import type { Place, Presence } from '../src/domain/fleet/members.js';
 import type { SlotRequest } from '../src/domain/fleet/state.js';
@@ -37,7 +39,7 @@ import type { Severity, Violation } from '../src/domain/monitor/violation.js';
 import type { Section } from '../src/domain/render/card.js';
 import type { StoredReasonerInput, StoredTicket } from '../src/domain/stored-keys.js';
 import type { NoticeKind, Notification } from '../src/domain/ticket/notification.js';
-import type { TicketSettings, Upstream } from '../src/domain/ticket/ticket.js';
+import type { AppliedStep, TicketSettings, Upstream } from '../src/domain/ticket/ticket.js';
 import type { SymptomKey, TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { Restart } from '../src/domain/ticket/timeline.js';
 import type { AwaitedRecovery, VerificationRule, VerificationSample } from '../src/domain/ticket/verification.js';
@@ -63,10 +65,10 @@ export interface HeartbeatActivities {
   sendHeartbeats(): Promise<void>;
 }
 
-export interface ChangeRecurrence {
+export interface Recurrence {
   /** Omitted if only the fault is known to be back. */
   readonly returned?: ReturnedChange;
-  /** The ticket that made the repair, if it can be reopened. */
+  /** The closed ticket that the fault reopens, if any. */
   readonly resolved?: StoredTicket;
 }
 
@@ -74,11 +76,13 @@ export interface BookkeepingActivities {
   admit(input: {
     readonly subject: string;
     readonly ticket: TicketId;
-    /** Omitted by versions up to 0.2. */
-    readonly violations?: readonly Pick<Violation, 'target' | 'fingerprint'>[];
-    /** A ticket that was resolved early, and whose fault came back before the monitor had cleared it. */
-    readonly relapseOf?: TicketId;
-  }): Promise<TicketSettings & { readonly times: TicketTimes; readonly recurrence?: ChangeRecurrence }>;
+    /** Omitted for an inquiry, and by versions up to 0.4. */
+    readonly symptoms?: readonly Violation[];
+    /** The latest ticket that had one of the symptoms. */
+    readonly earlier?: TicketId;
+  }): Promise<
+    TicketSettings & { readonly times: TicketTimes; readonly recurrence?: Recurrence; readonly episodes?: Episodes }
+  >;
   openTurn(input: { readonly ticket: TicketId; readonly turn: number }): Promise<TurnOpened>;
   archive(input: { readonly ticket: StoredTicket; readonly report: string }): Promise<{ readonly path: string }>;
 }
@@ -179,6 +183,8 @@ export interface TicketNotice {
   readonly isRepeat?: boolean;
   /** Set on a handover of which the team's own alerts have told it. See `findAlertCover`. */
   readonly alertCover?: 'paged' | 'routed';
+  /** Set if the ticket has paged for an earlier episode of the same fault. */
+  readonly hasPagedBefore?: boolean;
   readonly findings?: Notification['findings'];
 }
 
@@ -218,7 +224,13 @@ export interface QueryActivities {
       readonly alerts?: readonly Violation[];
     },
   ): Promise<StateObservation>;
-  look(input: { readonly ticket: TicketId; readonly id: EvidenceId; readonly call: Call }): Promise<Evidence>;
+  /** A comparison marks the errors that were last logged before `errorsFrom` as older. */
+  look(input: {
+    readonly ticket: TicketId;
+    readonly id: EvidenceId;
+    readonly call: Call;
+    readonly errorsFrom?: Instant;
+  }): Promise<Evidence>;
   sample(
     input: ActionScope & {
       readonly cause: Proposal['cause'];
@@ -254,6 +266,27 @@ export interface QueryActivities {
    * started yet.
    */
   settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<StepReconciliation>;
+}
+
+export interface FaultQuestion {
+  readonly ticket: TicketId;
+  readonly known: KnownFault;
+  readonly symptoms: readonly Violation[];
+  /** Errors that were last logged before this time are not current. */
+  readonly errorsFrom: Instant;
+  /** False if the symptoms never went away. */
+  readonly hasReturned: boolean;
+  /** The steps of an open ticket, which something may have undone. */
+  readonly applied: readonly AppliedStep[];
+}
+
+export interface FaultAnswer extends FaultComparison {
+  /** Set if the fault is the same because a change that the ticket reverted is back. */
+  readonly returned?: ReturnedChange;
+}
+
+export interface EpisodeActivities {
+  compareFault(question: FaultQuestion): Promise<FaultAnswer>;
 }
 
 export interface ProbeActivities {
@@ -541,6 +574,7 @@ export type MainActivities = BookkeepingActivities &
   DeliverActivities &
   QueryActivities &
   ProbeActivities &
+  EpisodeActivities &
   ExamineActivities &
   MeasureActivities &
   PlaybookActivities &

@@ -15,6 +15,7 @@ import type {
   BookkeepingActivities,
   BudgetActivities,
   DeliverActivities,
+  EpisodeActivities,
   ExamineActivities,
   GateActivities,
   HeartbeatActivities,
@@ -102,9 +103,12 @@ const READ_ACTIVITY_OPTIONS = {
 const HOST_READ_OPTIONS = { ...READ_ACTIVITY_OPTIONS, startToCloseTimeout: '5m' } as const;
 
 /** Read-only queries. If all retries fail, the ticket treats the failure as the query's result. */
-export const queryActivities = proxyWithPatience<QueryActivities & ProbeActivities>(HOST_READ_OPTIONS, {
-  heartbeatTimeout: '20s',
-});
+export const queryActivities = proxyWithPatience<QueryActivities & ProbeActivities & EpisodeActivities>(
+  HOST_READ_OPTIONS,
+  {
+    heartbeatTimeout: '20s',
+  },
+);
 
 export const measureActivities = proxyActivities<MeasureActivities>(READ_ACTIVITY_OPTIONS);
 

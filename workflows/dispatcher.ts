@@ -27,16 +27,17 @@ import {
   summarizeReport,
   uncountTicket,
 } from '../src/domain/dispatch/dispatcher.js';
+import { findEarlierTicket } from '../src/domain/dispatch/earlier-ticket.js';
 import { deferDisturbances } from '../src/domain/dispatch/lease.js';
 import { followSilences } from '../src/domain/dispatch/maintenance.js';
-import { classifyRecurrence } from '../src/domain/dispatch/recurrence.js';
 import { listRefreshes } from '../src/domain/dispatch/refresh.js';
 import type { DispatcherReport } from '../src/domain/dispatch/silence.js';
+import { openEpisodes } from '../src/domain/episodes/episodes.js';
 import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../src/domain/ids.js';
-import { type Report, refreshViolations, type Violation } from '../src/domain/monitor/violation.js';
+import { type Report, refreshViolations, type Violation, withoutDetails } from '../src/domain/monitor/violation.js';
 import { escapeMarkdown } from '../src/domain/text/markdown.js';
 import type { NewTicketInput } from '../src/domain/ticket/ticket.js';
-import type { ChangeRecurrence } from './activity-contract.js';
+import type { Recurrence } from './activity-contract.js';
 import { bookkeepingActivities } from './activity-options.js';
 import {
   type DispatcherHolds,
@@ -58,7 +59,7 @@ import {
 } from './maintenance.js';
 import { createMemoWriter } from './memo.js';
 import { DISPATCHER_LISTS, dropLeftovers } from './messages/leftovers.js';
-import { restartResolved, startTicket } from './reopen-ticket.js';
+import { restartClosed, startTicket } from './reopen-ticket.js';
 import { signalWorkflow } from './signal-workflow.js';
 
 const dispatcherQuery = defineQuery<DispatcherState>(QUERIES.desk);
@@ -224,7 +225,7 @@ async function openNewTicket(handling: ReportContext, target: string | null, vio
   const at = now();
   const id = ticketId(input.subject, dispatcher.nextNumber);
   const fault = { target, violations, at };
-  const { recurrenceOf, relapseOf, flapping, flappingKey } = classifyRecurrence(dispatcher, fault, input.recurrenceMs);
+  const { earlier, recurrenceOf, flapping, flappingKey } = findEarlierTicket(dispatcher, fault, input.recurrenceMs);
   const newTicket: NewTicketInput = { id, subject: input.subject, at, violations, recurrenceOf, flapping };
   const open: OpenTicket = { id, openedAt: at, target, active: violations };
   update((now_) => ({
@@ -233,29 +234,41 @@ async function openNewTicket(handling: ReportContext, target: string | null, vio
     tickets: [...now_.tickets, open],
     filed: [...now_.filed, { target: flappingKey, at, ticket: id }],
   }));
-  const { times, recurrence, ...admission } = await bookkeepingActivities.admit.executeWithOptions(
+  const { times, recurrence, episodes, ...admission } = await bookkeepingActivities.admit.executeWithOptions(
     { summary: `load the limits and timings for ${id}` },
     [
       {
         subject: input.subject,
         ticket: id,
-        violations: violations.map(({ target, fingerprint }) => ({ target, fingerprint })),
-        relapseOf,
+        symptoms: violations.map(withoutDetails),
+        earlier,
       },
     ],
   );
+  // Only this version's activity returns `episodes`, so older histories keep their grouping without a patch.
+  if (episodes && violations.some((one) => one.target === target && one.node === 'replaceable'))
+    update((state) => updateTicket(state, id, (one) => ({ ...one, isReplaceable: true })));
+  const isDifferent = episodes?.comparison?.likeness === 'different';
   const ticket: TicketInput = {
-    filing: { ...newTicket, ...(recurrence?.returned && { returned: recurrence.returned }) },
+    filing: {
+      ...newTicket,
+      episodes,
+      ...(isDifferent && { recurrenceOf: null }),
+      ...(recurrence?.returned && { returned: recurrence.returned }),
+    },
     admission,
     times,
   };
-  if (!(recurrence && (await continueEarlierTicket(handling, recurrence, ticket)))) await startTicket(ticket);
+  if (recurrence && (await continueEarlierTicket(handling, recurrence, ticket))) return;
+  // These episodes count the evidence of a ticket that could not be reopened after all.
+  const own = episodes && recurrence?.resolved ? openEpisodes(episodes.since, episodes.previousEnd) : episodes;
+  await startTicket({ ...ticket, filing: { ...ticket.filing, episodes: own } });
 }
 
-/** Hands the violations to the ticket whose repair they undo, and takes back the new ticket's number. */
+/** Hands the violations to the ticket that has dealt with the same fault, and takes back the new ticket's number. */
 async function continueEarlierTicket(
   handling: ReportContext,
-  { returned, resolved }: ChangeRecurrence,
+  { returned, resolved }: Recurrence,
   input: TicketInput,
 ): Promise<boolean> {
   const { get, update } = handling.context;
@@ -265,11 +278,11 @@ async function continueEarlierTicket(
   const isOpen = listOpenTickets(get()).some((open) => open.id === ticket);
   if (
     !patched('returned-changes-reopen') ||
-    !(isOpen || (resolved && (await restartResolved(resolved, returned, input))))
+    !(isOpen || (resolved && (await restartClosed(resolved, returned, input))))
   )
     return false;
   update((dispatcher) => ({
-    ...dispatcher,
+    ...uncountTicket(dispatcher, id),
     nextNumber: dispatcher.nextNumber - 1,
     tickets: dispatcher.tickets.flatMap((open) => (open.id !== id ? open : isOpen ? [] : { ...open, id: ticket })),
   }));

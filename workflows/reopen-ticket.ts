@@ -1,8 +1,8 @@
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
 import { ParentClosePolicy, proxySinks, sleep, startChild, workflowInfo } from '@temporalio/workflow';
+import { reopenClosed } from '../src/domain/episodes/reopen.js';
 import { ticketWorkflowId } from '../src/domain/ids.js';
 import type { ReturnedChange } from '../src/domain/lasting/origin.js';
-import { reopenResolved } from '../src/domain/lasting/reopen.js';
 import { fromStoredTicket, type StoredTicket, toStoredTicket } from '../src/domain/stored-keys.js';
 import { type NarrativeSinks, TASK_PRIORITIES, type TicketInput } from './contract.js';
 import { buildTicketStartOptions } from './ticket-start.js';
@@ -21,17 +21,17 @@ export const startTicket = (ticket: TicketInput) =>
 const RELAPSE_ATTEMPTS = 5;
 
 /**
- * Continues a resolved ticket in a new workflow run, in place of the ticket that `input` would open.
+ * Continues a closed ticket in a new workflow run, in place of the ticket that `input` would open.
  *
- * @returns False if the resolved ticket's own run has not ended yet.
+ * @returns False if the closed ticket's own run has not ended yet.
  */
-export async function restartResolved(
+export async function restartClosed(
   resolved: StoredTicket,
   returned: ReturnedChange | undefined,
   input: TicketInput,
 ): Promise<boolean> {
   const filing = { ...input.filing, id: resolved.id, recurrenceOf: null };
-  const reopened = reopenResolved(fromStoredTicket(resolved), filing, returned, input.admission.limits);
+  const reopened = reopenClosed(fromStoredTicket(resolved), filing, returned, input.admission.limits);
   const ticket = toStoredTicket(reopened);
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -42,7 +42,7 @@ export async function restartResolved(
       return true;
     } catch (error) {
       if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
-      if (returned || attempt === RELAPSE_ATTEMPTS) return false;
+      if ((returned && !filing.episodes) || attempt === RELAPSE_ATTEMPTS) return false;
       await sleep('1s', { summary: `waiting for ${resolved.id} to close` });
     }
   }

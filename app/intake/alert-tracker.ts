@@ -58,7 +58,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     const { news, told } = buildAlertUpdate({ before, after, reports });
     await reportUpdate(news, after);
     trackerState = told;
-    await memory.write({ firing: [...told.firing], told: [...told.told], starts: [...told.starts] });
+    await memory.write({ firing: [...told.firing], told: [...told.told] });
   }
 
   async function reportUpdate(
@@ -112,11 +112,10 @@ function formatFiringAlerts(firing: AlertTracker['firing'], of: Violation['targe
 interface StoredAlertState {
   readonly firing: Iterable<[string, { readonly violation: Violation; readonly keys: readonly string[] }]>;
   readonly told: Iterable<string>;
-  readonly starts?: AlertTracker['starts'];
 }
 
 function restoreAlertState(kept: unknown): AlertTracker {
   if (kept === null) return NO_ALERTS;
-  const { firing, told, starts } = kept as StoredAlertState;
-  return { firing: new Map(firing), told: new Set(told), starts: new Map(starts) };
+  const { firing, told } = kept as StoredAlertState;
+  return { firing: new Map(firing), told: new Set(told) };
 }

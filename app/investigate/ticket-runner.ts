@@ -120,13 +120,7 @@ interface RunDeps extends RunnerOptions, Pick<BookkeepingActivities, 'admit'> {
 
 async function runTicket({ subject, violations }: Incident, { client, home, admit, asked, signal }: RunDeps) {
   const id = await claimTicketId(home, subject);
-  const {
-    times,
-    recurrence: _recurrence,
-    joinsIncidents: _joins,
-    limits,
-    ...settings
-  } = await admit({ subject, ticket: id });
+  const { times, joinsIncidents: _joins, limits, ...settings } = await admit({ subject, ticket: id });
   const input: TicketInput = {
     filing: { id, subject, at: instant(Date.now()), violations, recurrenceOf: null, flapping: false },
     admission: { ...settings, limits: { ...limits, wallMs: Math.min(limits.wallMs, MAX_WALL_MS) } },

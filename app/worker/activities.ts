@@ -4,6 +4,7 @@ import type { Logger } from 'pino';
 import { createActActivities } from '../../activities/act.js';
 import { createAuthoriseActivities } from '../../activities/authorise.js';
 import { createBookkeepingActivities } from '../../activities/bookkeeping.js';
+import { createEpisodeActivities } from '../../activities/compare-fault.js';
 import { createDeliverActivities } from '../../activities/deliver.js';
 import { createPolicyActivities } from '../../activities/evaluate-proposal.js';
 import { createExamineActivities } from '../../activities/examine.js';
@@ -136,6 +137,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
   const { settings, client, dispatcher, subjectContexts, evidence, archive, health, metrics, now } = deps;
   const { policyDeps, queryDeps, journalDir } = buildSharedDeps(deps);
   const knowledge = openWorkerKnowledge(deps);
+  const episodes = createEpisodeActivities(queryDeps);
   const hasNeedsAttribute = createNeedsAttributeCheck({ connection: client, namespace: client.options.namespace }, now);
   const options = resolve(settings.home) === resolve('.medic') ? '' : ` --home ${quoteIfNeeded(settings.home)}`;
   // Checking a whole policy loads every type of service, which would delay the first tickets of an outage.
@@ -146,6 +148,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
   };
   return {
     ...createBookkeepingActivities({
+      ...episodes,
       subjectContexts,
       dispatcher,
       archive,
@@ -191,6 +194,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
         {
           ...createQueryActivities({ ...queryDeps, knowledge, readAhead: deps.readAhead }),
           ...createProbeActivities(queryDeps),
+          ...episodes,
           ...createPolicyActivities({
             ...policyDeps,
             subjectContexts,

@@ -3,9 +3,11 @@ import type { Step } from '../domain/approval/proposal.js';
 import type { ObjectSite } from '../domain/changes/object-site.js';
 import { isPathChange, type PathChange } from '../domain/changes/prepared.js';
 import type { Difference } from '../domain/drift/comparison.js';
-import { type Instant, instant, type Target, type TicketId } from '../domain/ids.js';
-import type { FileOrigin, FileOwner, ReturnedChange } from '../domain/lasting/origin.js';
-import { listAllViolations } from '../domain/ticket/ticket.js';
+import { parseObjectFact } from '../domain/drift/comparison.js';
+import { CLUSTER, type Instant, instant, msBetween, type Target, type TicketId } from '../domain/ids.js';
+import type { FileOrigin, FileOwner } from '../domain/lasting/origin.js';
+import { type AppliedStep, listAllViolations } from '../domain/ticket/ticket.js';
+import { toChangeSign } from '../drift/signs.js';
 import { listAddedLines } from '../policy/changes/executed-text.js';
 import { reuseRecentResponses } from '../subject/attach.js';
 import type { FileRepairs, OpenSubject, SubjectStateStore } from '../subject/type.js';
@@ -32,7 +34,14 @@ interface ObjectRepair {
   readonly object: Pick<ObjectSite, 'id' | 'name' | 'owner'>;
 }
 
-type PastRepair = (FileRepair | ObjectRepair) & {
+/** A named action that took an object, such as `deployment/web`, back to an earlier version. */
+interface Rollback {
+  readonly node: Target;
+  readonly reverted: string;
+  readonly ranAt: Instant;
+}
+
+type PastRepair = (FileRepair | ObjectRepair | Rollback) & {
   readonly ticket: TicketId;
   readonly at: Instant;
   readonly fingerprints: readonly string[];
@@ -56,6 +65,14 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
         : [],
     );
 
+  const listApplied = (applied: readonly AppliedStep[]) => {
+    const steps = applied.filter(({ service }) => !service);
+    const rollbacks = steps.flatMap(({ target: node, call, ran }): Rollback | [] => {
+      const reverted = ran && call.kind === 'http' && open.objectChanges?.findRevertedObject(call);
+      return reverted ? { node, reverted, ranAt: ran.at } : [];
+    });
+    return [...listRepairs(steps), ...listObjectRepairs(steps), ...rollbacks];
+  };
   const recall = async () =>
     (((await memory.read()) ?? []) as readonly PastRepair[]).filter(({ at }) => now() - Date.parse(at) < REMEMBERED_MS);
 
@@ -83,13 +100,11 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
         repairs.some((one) => one.node === past.node && getKey(one) === getKey(past));
       const past = repairs.length > 0 ? (await recall()).filter((one) => 'change' in one).findLast(isSame) : undefined;
       return (
-        past &&
-        `${past.ticket} made the same repair to ${past.change.path} and it did not last, so a person must decide`
+        past && `${past.ticket} made the same repair to ${past.change.path} in the last 8 days, so a person must decide`
       );
     },
     async remember(ticket) {
-      const steps = ticket.phase === 'resolved' ? ticket.applied.filter(({ service }) => !service) : [];
-      const repairs = [...listRepairs(steps), ...listObjectRepairs(steps)];
+      const repairs = ticket.phase === 'resolved' ? listApplied(ticket.applied) : [];
       if (repairs.length === 0) return;
       const fingerprints = listAllViolations(ticket).map(({ fingerprint }) => fingerprint);
       const added = repairs.map(
@@ -98,18 +113,37 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
       const others = (await recall()).filter((past) => past.ticket !== ticket.id);
       await memory.write([...others, ...added].slice(-MAX_REMEMBERED));
     },
-    async findReturned(violations, signal): Promise<ReturnedChange | null> {
-      const concerns = ({ node, fingerprints }: PastRepair) =>
-        violations.some(({ target, fingerprint }) => target === node || fingerprints.includes(fingerprint));
-      const all = (await recall()).reverse();
-      // Replaced pods have new names, so only the check is compared.
-      const checks = violations.map(({ fingerprint }) => fingerprint.split(':')[0]);
-      const alike = all.filter(({ fingerprints }) => fingerprints.some((one) => checks.includes(one.split(':')[0])));
-      for (const past of alike.filter((one) => 'object' in one).slice(0, MAX_TRACED))
+    async findReturned(violations, signal, of) {
+      const at = instant(now());
+      const fingerprints = violations.map(({ fingerprint }) => fingerprint);
+      const inEffect = of
+        ? listApplied(of.applied).map((repair) => ({ ...repair, ticket: of.id, at, fingerprints }))
+        : [];
+      const all = [...(await recall()).filter(({ ticket }) => !of || ticket === of.id), ...inEffect].reverse();
+      // Replaced pods have new names, so an object is looked at whichever node fails.
+      for (const past of all.filter((one) => 'object' in one).slice(0, MAX_TRACED))
         if ((await open.objectChanges?.readEffect(past.object.id, signal)) === 'absent')
-          return { ...toObjectOrigin(past), ticket: past.ticket, at: instant(now()) };
+          return { ...toObjectOrigin(past), ticket: past.ticket, at };
+      const pod = violations.findLast(({ target }) => target && target !== CLUSTER)?.target;
+      for (const past of all.filter((one) => 'reverted' in one).slice(0, MAX_TRACED)) {
+        const node = past.reverted.startsWith('configmap/') ? (pod ?? past.node) : past.reverted;
+        const written = (await readComparison(open.observer, node, signal)).differences.find((one) =>
+          undoes(one, past),
+        );
+        if (written)
+          return { ...toWriterOrigin(past, written), ticket: past.ticket, at, change: toChangeSign(written) };
+      }
+      const concerns = (past: PastRepair) =>
+        violations.some(({ target, fingerprint }) => target === past.node || past.fingerprints.includes(fingerprint));
       const [found] = await match(open, all.filter((one) => 'change' in one).filter(concerns), signal);
-      return found ? { ...(await findOrigin(found, deps)), ticket: found.repair.ticket, at: instant(now()) } : null;
+      return found
+        ? {
+            ...(await findOrigin(found, deps)),
+            ticket: found.repair.ticket,
+            at,
+            change: toChangeSign(found.difference),
+          }
+        : null;
     },
   };
 }
@@ -126,6 +160,23 @@ const toObjectOrigin = ({ node, object: { name, owner } }: ObjectRepair): FileOr
   path: name,
   owner: owner ? { kind: 'tool', name: owner, evidence: 'its metadata says so' } : null,
   fix: owner ? `make the same change in ${owner}, or it may bring the fault back` : null,
+  patch: null,
+});
+
+/** Kubernetes records the time of a write in whole seconds, and a step is recorded just after it has run. */
+const WRITE_SLACK_MS = 5_000;
+
+const undoes = ({ name, changedAt, changedBy }: Difference, { reverted, ranAt }: Rollback): boolean =>
+  parseObjectFact(name).object === reverted &&
+  changedBy !== 'medic' &&
+  changedAt !== undefined &&
+  msBetween(changedAt, ranAt) < WRITE_SLACK_MS;
+
+const toWriterOrigin = ({ node, reverted }: Rollback, { changedBy }: Difference): FileOrigin => ({
+  node,
+  path: reverted,
+  owner: changedBy ? { kind: 'tool', name: changedBy, evidence: 'its managedFields say so', madeChange: true } : null,
+  fix: changedBy ? `revert the change in what ${changedBy} applies, such as a commit in Git` : null,
   patch: null,
 });
 

@@ -26,6 +26,8 @@ export interface ObjectChanges {
   tryAction(call: HttpCall, signal?: AbortSignal): Promise<Refusal | null>;
   /** Returns the object that a named action's request changes, if other workloads can use it too. */
   findSharedObject(call: HttpCall): ObjectIdentity | undefined;
+  /** Names the object that a named action's request takes back to an earlier version. */
+  findRevertedObject(call: HttpCall): string | undefined;
   /** Names a node of each workload that uses an object, or returns `null` if none does. Throws if that is unknown. */
   listUsers(object: ObjectIdentity, signal?: AbortSignal): Promise<readonly Target[] | null>;
 }

@@ -5,6 +5,7 @@ import type { AlertCheck, AlertQuestion } from '../domain/diagnosis/alert-readin
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { NeighbourChanges } from '../domain/drift/comparison.js';
 import type { RecoveredNode } from '../domain/drift/recovery.js';
+import type { ChangeSign } from '../domain/episodes/signs.js';
 import type { Instant, Target } from '../domain/ids.js';
 import type { FileOrigin, ReturnedChange } from '../domain/lasting/origin.js';
 import type { RestartReview, RestartWarning } from '../domain/lasting/restart-warning.js';
@@ -156,11 +157,17 @@ export interface FileRepairs {
   explainRepeat(steps: readonly Step[]): Promise<string | undefined>;
   /** Records the repairs of a resolved ticket. It is safe to repeat. */
   remember(ticket: Ticket): Promise<void>;
-  /** Looks on the affected nodes for a change that a recent ticket has reverted. */
+  /**
+   * Looks on the affected nodes for a change that a recent repair would revert again. It is the same change only if its
+   * ticket saw the value in `change`. That is omitted if the repair's own record shows it.
+   *
+   * @param of - Limits the search to one ticket, and adds the steps that it has in effect.
+   */
   findReturned(
     violations: readonly Pick<Violation, 'target' | 'fingerprint'>[],
     signal?: AbortSignal,
-  ): Promise<ReturnedChange | null>;
+    of?: Pick<Ticket, 'id' | 'applied'>,
+  ): Promise<(ReturnedChange & { readonly change?: ChangeSign }) | null>;
 }
 
 /** Tests patches to a service's source code, and detects whether they have been deployed. */

@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { ReturnedChange } from '../../src/domain/lasting/origin.js';
-import { canReopen } from '../../src/domain/lasting/reopen.js';
 import { fromStoredTicket, type StoredTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { summariseTicket } from '../../src/domain/summary/summary.js';
 import { openTicket } from '../../src/domain/ticket/ticket.js';
@@ -50,7 +49,6 @@ it.each([
 
     expect(ticket).toMatchObject({ phase: 'escalated', turn: 0, returned, brief: expect.stringContaining('Ansible') });
     expect(summariseTicket(ticket).history).toEqual(isFirst ? [expect.stringMatching(/reopened at .*Ansible/)] : []);
-    expect(canReopen({ ...ticket, phase: 'resolved' })).toBe(false);
     expect(calls).toMatchObject({ notices: ['escalated'], acts: 0 });
     expect(await dispatcher.state()).toMatchObject({ nextNumber: number + 1, tickets: [{ id }] });
   });
@@ -62,16 +60,16 @@ it('diagnoses again, in the same ticket, a fault that returns right after an ear
   const id = ticketId(subject, 1);
   const resolved = toStoredTicket({ ...openTicket({ ...filing, id, subject }, admission), phase: 'resolved' });
   const calls = createActivityCalls();
-  const admit: AllActivities['admit'] = async ({ relapseOf }) => ({
+  const admit: AllActivities['admit'] = async ({ earlier }) => ({
     ...admission,
     times,
-    ...(relapseOf === id && { recurrence: { resolved } }),
+    ...(earlier === id && { recurrence: { resolved } }),
   });
   const real = { ...createMockActivities(calls), admit };
   await withDispatcher(temporal, { subject, firstNumber: 2, real }, async (dispatcher) => {
     const { fingerprint, target } = symptom;
     const at = new Date().toISOString();
-    const closure = { ticket: id, phase: 'resolved', at, fingerprints: [fingerprint], target, isEarly: true };
+    const closure = { ticket: id, phase: 'resolved', at, fingerprints: [fingerprint], target };
     await dispatcher.report([]);
     await dispatcher.handle.signal(MESSAGES.closed, closure);
     await dispatcher.report([{ ...symptom, since: at }]);

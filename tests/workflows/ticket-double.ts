@@ -206,6 +206,7 @@ export function createMockActivities(
     notify: async ({ kind }) => {
       counts.notices.push(kind);
     },
+    compareFault: async () => ({ likeness: 'same', why: 'the errors and changes are the same' }),
     recall: async () => EMPTY_KNOWLEDGE,
     learn: async () => ({ file: null, note: '' }),
     lookAtPicture: async ({ id }) => ({

@@ -213,7 +213,6 @@ export const closed = objectOf<TicketClosed>({
   target: nullable(text),
   duplicateOf: optional(text),
   wasEffect: optional(flag),
-  isEarly: optional(flag),
 });
 
 export const reopened = objectOf<TicketReopened>({ ticket, openedAt: time });
@@ -265,6 +264,7 @@ export const applicant = objectOf<Applicant>({
   planned: texts,
   repair: optional(note),
   isStopped: optional(flag),
+  pagedAt: omissible(time),
   hasRecovered: flag,
   unitMs: durationMs,
   machines: texts,

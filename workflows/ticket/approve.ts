@@ -1,4 +1,5 @@
 import { describeRequiredApprovers } from '../../src/domain/approval/approval.js';
+import { isFlapping } from '../../src/domain/episodes/response.js';
 import { instant, msBetween } from '../../src/domain/ids.js';
 import { buildOverview, formatSectionsAsText } from '../../src/domain/render/overview.js';
 import { getHeadline } from '../../src/domain/summary/diagnosis.js';
@@ -9,6 +10,7 @@ import { hasPatch } from '../patches.js';
 import { amendPending } from './amend.js';
 import { authoriseAmendment } from './authorise-amendment.js';
 import { authoriseDecision, formatApprovers, getDecisionDetails } from './authorise-decision.js';
+import { escalate } from './escalate.js';
 import { canAutoClose, hasMessage } from './idle.js';
 import type { Inbox } from './inbox.js';
 import { notify } from './notify.js';
@@ -27,9 +29,13 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   const started = run.now();
   const expiresAt = instant(Date.parse(started) + run.times.expireMs);
   const { number, title } = pending.proposal;
-  inbox.decision = null;
   inbox.ignored = 0;
-  inbox.amendment = null;
+  // An answer can arrive while a new symptom is compared with the diagnosis. It counts if the request has stayed open.
+  const isRepeat = isRequestOpen(run.ticket);
+  if (!isRepeat) {
+    inbox.decision = null;
+    inbox.amendment = null;
+  }
   run.updateState({ pending: { ...pending, expiresAt } });
   const needs = pending.need && describeRequiredApprovers(pending.need);
   const question = formatApprovalRequest(run.ticket, pending);
@@ -42,7 +48,8 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
     ...getPendingChanges(pending),
   });
   run.publishStatus(`waiting for you: #${number} ${title}`);
-  await notifyPerson(run, 'needs-you', [question, '', ...formatOverview(run)].join('\n'));
+  const isKnown = isRepeat && run.ticket.episodes?.told?.severity === run.ticket.severity;
+  await notifyPerson(run, isKnown ? 'reminder' : 'needs-you', [question, '', ...formatOverview(run)].join('\n'));
   let hasLeft = false;
   const isResumed = () => pending.stoppedBy !== undefined && run.gateNews.has('resumed');
   await waitForPerson(run, {
@@ -78,12 +85,22 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
       'basisChanged',
       'approval is requested again, because the ticket continues in a new workflow run',
     );
+  const isUnanswered = !hasResponse(inbox) && !inbox.hinted && !needsNoRepair(run);
   handleResponse(run, inbox);
+  // Otherwise a flapping symptom would cost a new plan and a new request for as long as nobody answers.
+  if (isUnanswered && isFlapping(run.ticket, run.now()))
+    await escalate(
+      run,
+      `nobody decided on #${number} ${title} in time, and the symptom comes and goes. A retry asks again`,
+    );
 }
 
 /** Leaves out the cause and what has changed since the plan was last shown, because the approval request has them. */
 const formatOverview = ({ ticket }: TicketRun): string[] =>
   formatSectionsAsText(buildOverview(ticket).filter(([, , role]) => role?.id !== 'changes' && role?.id !== 'cause'));
+
+const isRequestOpen = ({ episodes, trail }: Ticket): boolean =>
+  episodes !== undefined && trail.events.findLast(({ type }) => type === 'asked' || type === 'moved')?.type === 'asked';
 
 const countApprovals = (pending: PendingProposal | null): number => pending?.approvals?.length ?? 0;
 

@@ -1,3 +1,4 @@
+import { describeReturn, type ReturnedChange } from '../../src/domain/lasting/origin.js';
 import { renderHandoffSummary } from '../../src/domain/render/report.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { findLastHandover } from '../../src/domain/ticket/manual-fix.js';
@@ -23,4 +24,21 @@ export async function escalate(
 /** Keeps the reason for the last handover and does not page anyone again. */
 export function returnToPerson(run: TicketRun): void {
   run.transition('escalated', findLastHandover(run.ticket)?.because ?? run.ticket.symptom);
+}
+
+/** Hands over a fault whose repair something has undone. Its steps are no longer in effect, so none is rolled back. */
+export function handOverReturn(run: TicketRun, returned: ReturnedChange): Promise<void> {
+  const { episodes, proposals } = run.ticket;
+  const repair = proposals.findLast(({ end }) => end === 'ran');
+  if (episodes)
+    run.updateState({
+      returned,
+      origins: [returned],
+      applied: [],
+      permits: [],
+      proof: null,
+      proposals: proposals.map((plan) => (plan === repair ? { ...plan, note: 'the repair did not last' } : plan)),
+      episodes: { ...episodes, isUnchecked: undefined, longestGapMs: 0 },
+    });
+  return escalate(run, `${describeReturn(returned)}. The same repair would not last`);
 }

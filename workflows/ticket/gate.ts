@@ -6,6 +6,7 @@ import type { LeaseRefusal } from '../../src/domain/dispatch/lease.js';
 import { QUEUE_POLL_MS } from '../../src/domain/fleet/slots.js';
 import { type Instant, msBetween } from '../../src/domain/ids.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { isPlanStillCurrent, isSameFaultWorse } from '../../src/domain/ticket/reopening.js';
 import type { GateRequest, StepRef } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { StepContext, StepResult } from './execute-once.js';
@@ -114,6 +115,9 @@ const listActions = (steps: readonly Step[]): string[] => [
   ...new Set(steps.flatMap(({ action, isCheck }) => (isCheck ? [] : (getPolicyActionName(action) ?? [])))),
 ];
 
+const isBehindStoppedNode = ({ ticket }: TicketRun): boolean =>
+  ticket.violations.some(({ isStopped }) => isStopped) && isPlanStillCurrent(ticket);
+
 /** Waits until it is time to ask again. Returns the reason if the step is no longer wanted. */
 async function waitForTurn(
   run: TicketRun,
@@ -126,6 +130,16 @@ async function waitForTurn(
     const { retryRequest, violations, agentRun, pending } = run.ticket;
     if (run.stopRequest) return `${run.stopRequest.by} asked to ${run.stopRequest.kind} the ticket`;
     if (isFirstStep && retryRequest) return 'a person ran `medic retry`, which withdrew the plan';
+    // A freeze can last long, and a new symptom must not wait for its end to be investigated.
+    if (
+      run.ticket.episodes &&
+      isFirstStep &&
+      !isQueued &&
+      !pending?.ran &&
+      !isBehindStoppedNode(run) &&
+      !isSameFaultWorse(run.ticket)
+    )
+      return 'a new symptom appeared while the plan waited to run';
     const hasRecovered =
       isQueued && isFirstStep && !pending?.ran && !agentRun && hadSymptoms && violations.length === 0;
     return hasRecovered ? 'all symptoms cleared while the plan waited for its turn' : null;
@@ -153,9 +167,14 @@ export function releaseTicketLease(run: TicketRun, unused?: StepRef): Promise<vo
 
 /** Gives up the repair slot, or the place in the queue, once the plan has been verified, rolled back or dropped. */
 export async function leaveGateIfDone(run: TicketRun): Promise<void> {
-  const { id: ticket, phase, pending } = run.ticket;
+  const { phase, pending } = run.ticket;
   const isUnderWay = ['remediating', 'verifying', 'undoing'].includes(phase) || (phase === 'proposing' && pending?.ran);
-  if (!run.atGate || isUnderWay) return;
+  if (!isUnderWay) await leaveGate(run);
+}
+
+export async function leaveGate(run: TicketRun): Promise<void> {
+  if (!run.atGate) return;
+  const ticket = run.ticket.id;
   run.atGate = null;
   await CancellationScope.nonCancellable(() =>
     bookkeepingActivities.leaveGate.executeWithOptions({ summary: 'free the repair slot' }, [{ ticket }]),

@@ -1,5 +1,7 @@
 import { condition } from '@temporalio/workflow';
 import { hasIntermittentCause } from '../../src/domain/diagnosis/hypotheses.js';
+import { isBetweenEpisodes } from '../../src/domain/episodes/episodes.js';
+import { msBetween } from '../../src/domain/ids.js';
 import { describeUnclearedAlerts, listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeRemoval, listRemovedNodes, REMOVAL_ADVICE } from '../../src/domain/ticket/gone-nodes.js';
 import { getManualWork, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
@@ -13,7 +15,7 @@ import { looksFixedByHand, startRecoveryCheck } from './recovery.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
 
-/** True if no symptoms remain, neither Medic nor a person worked on it, and no intermittent cause is known. */
+/** True if no symptoms remain, neither Medic nor a person worked on it, and nothing suggests that they will return. */
 export const canAutoClose = (run: TicketRun): boolean => {
   const { violations, firstActAt, hypotheses, phase } = run.ticket;
   if (phase === 'escalated' && listRemovedNodes(run.ticket).length > 0) return false;
@@ -21,6 +23,7 @@ export const canAutoClose = (run: TicketRun): boolean => {
     violations.length === 0 &&
     firstActAt === null &&
     !hasIntermittentCause(hypotheses) &&
+    !isBetweenEpisodes(run.ticket) &&
     !getManualWork(run.ticket, run.now())
   );
 };
@@ -36,9 +39,9 @@ export async function checkLastingRecovery(run: TicketRun, inbox: Inbox, isRecov
   if (await waitForStability(run, () => !isRecovered() || hasMessage(run, inbox))) startRecoveryCheck(run);
 }
 
-/** The ticket of a flapping alert stays open between firings, so that the next one costs no investigation. */
+/** Version 0.4 kept the ticket of a flapping alert open for an hour, and its histories have to replay. */
 const getStabilityMs = (run: TicketRun): number =>
-  canAutoClose(run) && run.ticket.cleared.some(({ violation }) => violation.isFlapping)
+  !run.ticket.episodes && canAutoClose(run) && run.ticket.cleared.some(({ violation }) => violation.isFlapping)
     ? FLAP_WINDOW_MS
     : run.times.stabilityMs;
 
@@ -67,6 +70,18 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
   return true;
 }
 
+/** There is nothing to investigate in the gap between two episodes. Returns whether the ticket waited. */
+export async function waitOutGap(run: TicketRun, inbox: Inbox): Promise<boolean> {
+  const { firstActAt, hypotheses } = run.ticket;
+  if (!isBetweenEpisodes(run.ticket) || firstActAt || hasIntermittentCause(hypotheses)) return false;
+  const started = run.now();
+  if (isPlaceOutdated(run)) await updatePlace(run);
+  run.publishStatus('all symptoms have cleared; waiting to see whether they come back');
+  await condition(() => !isBetweenEpisodes(run.ticket) || hasMessage(run, inbox));
+  run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
+  return !inbox.hinted;
+}
+
 function explainRecovery({ ticket: { incident, returned } }: TicketRun): string {
   const lead = incident?.lead;
   if (lead?.repair) return `after the repair in ${lead.ticket}: ${lead.repair}`;
@@ -82,7 +97,8 @@ export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: (
   const hasRecovered = () => awaitsRecovery() && run.ticket.violations.length === 0;
   const verifiesAnyRecovery =
     run.ticket.firstActAt !== null && !run.ticket.agentRun && hasPatch('recovery-is-verified');
-  const hasRecoveredAlone = () => verifiesAnyRecovery && !awaitsRecovery() && hasRecoveredUnattended(run.ticket);
+  const hasRecoveredAlone = () =>
+    verifiesAnyRecovery && !awaitsRecovery() && hasRecoveredUnattended(run.ticket) && !isBetweenEpisodes(run.ticket);
   await waitForPerson(run, {
     what: 'a person',
     expiresAt: null,

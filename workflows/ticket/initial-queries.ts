@@ -13,17 +13,20 @@ const MAX_KEPT_AGE_MS = 120_000;
 
 /**
  * Runs the standard first queries before the model or the rules have to request them. Results from before the last
- * action or reopening are stale and are fetched again.
+ * action, reopening or episode are stale and are fetched again.
  */
 export async function runInitialQueries(
   run: TicketRun,
   calls: readonly Call[],
   { asksEarly }: StateObservation,
 ): Promise<void> {
-  const { lastActAt, symptomLog, limits, spent } = run.ticket;
+  const { lastActAt, symptomLog, episodes, limits, spent } = run.ticket;
   const isAfter = ({ at }: Evidence, changedAt?: string | null) => !changedAt || msBetween(changedAt, at) > 0;
   const fresh = listCurrentEvidence(run.ticket).filter(
-    (one) => isAfter(one, symptomLog?.reopenedAt) && (isAfter(one, lastActAt) || (asksEarly && isUnaffected(run, one))),
+    (one) =>
+      isAfter(one, symptomLog?.reopenedAt) &&
+      isAfter(one, episodes?.previousEnd) &&
+      (isAfter(one, lastActAt) || (asksEarly && isUnaffected(run, one))),
   );
   const asked = new Set([...fresh, ...run.queries].flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   const unasked = calls.filter((call) => !asked.has(serializeCall(call)));

@@ -1,8 +1,9 @@
-import { defineQuery, setHandler } from '@temporalio/workflow';
+import { defineQuery, patched, setHandler } from '@temporalio/workflow';
 import type { Amendment } from '../../src/domain/approval/amendment.js';
 import { validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
+import { getEpisodes, noteSymptoms } from '../../src/domain/episodes/episodes.js';
 import type { GateNews } from '../../src/domain/fleet/state.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
 import { type StoredTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
@@ -227,7 +228,11 @@ function handleViolationUpdate(run: TicketRun, { at, added, cleared, refreshed, 
   const gone = new Set(cleared.map((v) => v.fingerprint));
   const kept = run.ticket.violations.filter((v) => !gone.has(v.fingerprint));
   const isTriaged = run.openPhase !== null && hasPatch('worse-symptoms-reopen');
+  // A ticket of an earlier version begins to count episodes once a symptom joins it after another has cleared.
+  const mayReturn = isTriaged && added.length > 0 && run.ticket.cleared.length > 0 && !run.ticket.agentRun;
+  if (!run.ticket.episodes && mayReturn && patched('episodes')) run.updateState({ episodes: getEpisodes(run.ticket) });
   run.updateState({
+    ...(isTriaged && { episodes: noteSymptoms(run.ticket, added, at) }),
     ...(isTriaged && triageSymptoms(run.ticket, { at, added, cleared })),
     violations: mergeViolations(kept, added),
     cleared: [...run.ticket.cleared, ...cleared.map((violation) => ({ violation, at }))].slice(-50),

@@ -1,6 +1,18 @@
 import { patched, upsertSearchAttributes } from '@temporalio/workflow';
-import { isLeftToPerson } from '../../src/domain/lasting/reopen.js';
+import { formatTarget } from '../../src/domain/diagnosis/cause.js';
+import { isLeftToPerson } from '../../src/domain/episodes/reopen.js';
+import {
+  beginInvestigation,
+  describeSkip,
+  findConclusion,
+  findRateLimit,
+  hasOutlivedRepair,
+  skipInvestigation,
+} from '../../src/domain/episodes/response.js';
+import type { Episodes } from '../../src/domain/episodes/state.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
+import { describeComparison } from '../../src/domain/summary/episodes.js';
 import type { Limits } from '../../src/domain/ticket/limits.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
 import {
@@ -14,6 +26,8 @@ import {
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { hasPatch } from '../patches.js';
 import { ATTRIBUTES } from '../ticket-start.js';
+import { compareFault } from './episodes.js';
+import { escalate, handOverReturn } from './escalate.js';
 import { notify } from './notify.js';
 import { dropProposal } from './pending.js';
 import { recallPastIncidents } from './recall.js';
@@ -22,18 +36,24 @@ import type { TicketRun } from './run.js';
 /** Checks whether a ticket has new symptoms and is at a point where its diagnosis can be discarded. */
 export function mustReopen(ticket: Ticket): boolean {
   if (!hasNewSymptoms(ticket)) return false;
-  const { phase, hypotheses } = ticket;
-  return phase === 'escalated' || phase === 'awaiting-approval' || (phase === 'investigating' && hypotheses.length > 0);
+  const { phase, hypotheses, episodes } = ticket;
+  return (
+    phase === 'escalated' ||
+    phase === 'awaiting-approval' ||
+    (phase === 'investigating' && (hypotheses.length > 0 || episodes?.due !== undefined))
+  );
 }
 
 /**
- * Restarts the investigation after a new or worse symptom. If an operator has taken over the ticket or the node has had
- * too many tickets, Medic must not act, so it only notifies.
+ * Responds to a new or worse symptom, or to what fresh evidence has shown about a known one. If an operator has taken
+ * over the ticket or a limit has been reached, Medic must not investigate, so it only notifies.
  */
 export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
-  const { taken, flapping, turn, pending } = run.ticket;
+  const { episodes } = run.ticket;
+  if (episodes?.due) return respondToEvidence(run, episodes, allowance);
   const change = describeNewSymptoms(run.ticket);
-  // A person already has the ticket and knows its cause, of which further symptoms are to be expected.
+  // A person already has the ticket and knows its cause, of which further symptoms are to be expected. The next
+  // look at the evidence shows whether there is more to them.
   if (run.ticket.phase === 'escalated' && isLeftToPerson(run.ticket)) {
     run.updateState({ symptomLog: markHandled(run.ticket, []) });
     run.updateState({ brief: refreshHandoffSummary(run.ticket) });
@@ -42,25 +62,72 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   // The approvers are then asked again, at the new severity, and an answer that is on its way still counts.
   if (run.ticket.phase === 'awaiting-approval' && isPlanStillCurrent(run.ticket) && hasPatch('plan-outlasts-symptoms'))
     return run.updateState({ symptomLog: markHandled(run.ticket, []) });
-  if (run.ticket.phase === 'awaiting-approval' && isSameFaultWorse(run.ticket) && patched('plan-outlasts-thresholds'))
+  const isOnlyWorse =
+    run.ticket.phase === 'awaiting-approval' && isSameFaultWorse(run.ticket) && patched('plan-outlasts-thresholds');
+  if (
+    isOnlyWorse ||
+    (mayBeSameOutage(run.ticket) && (await compareFault(run)).likeness === 'same' && mayBeSameOutage(run.ticket))
+  )
     return run.updateState({
       symptomLog: markHandled(run.ticket, []),
       brokenBefore: [...run.ticket.brokenBefore, ...getNewSymptoms(run.ticket).map(({ fingerprint }) => fingerprint)],
     });
-  if (pending) dropProposal(run, { end: 'expired', note: 'the proposal was withdrawn because of a new symptom' });
-  run.updateState(discardDiagnosis(run.ticket, run.now(), allowance));
+  await startOver(run, { change: `a ${change}`, limit: episodes && findRateLimit(run.ticket, run.now()) }, allowance);
+}
+
+/** A node that is down fails further checks as time passes, as when a pod that was starting begins to crash in a loop. */
+function mayBeSameOutage(ticket: Ticket): boolean {
+  const { episodes, phase, pending, violations } = ticket;
+  if (!episodes || phase !== 'awaiting-approval' || !pending) return false;
+  const [node, fresh] = [formatTarget(pending.proposal.cause), getNewSymptoms(ticket)];
+  const isKnown = (one: Violation) => fresh.every(({ fingerprint }) => fingerprint !== one.fingerprint);
+  return (
+    fresh.every(({ target }) => target === node) &&
+    violations.some((one) => one.target === node && one.isDown && isKnown(one))
+  );
+}
+
+async function respondToEvidence(run: TicketRun, episodes: Episodes, allowance: Limits): Promise<void> {
+  const { due, comparison } = episodes;
+  const change = `fresh evidence: ${comparison ? describeComparison(comparison) : 'the symptom is back'}`;
+  if (due?.kind !== 'hand-over')
+    return startOver(run, { change, limit: due?.kind === 'skip' ? due.limit : undefined }, allowance);
+  run.updateState({ episodes: { ...episodes, due: undefined } });
+  if (run.ticket.phase === 'escalated') run.transition('reopened', change);
+  if (due.returned) return handOverReturn(run, due.returned);
+  const earlier = findConclusion(run.ticket);
+  const reason = hasOutlivedRepair(run.ticket)
+    ? 'the same fault came back after its repair'
+    : 'the same fault keeps coming back';
+  await escalate(run, earlier?.reason ?? reason, earlier);
+}
+
+interface Restart {
+  /** What is new, as a noun phrase. */
+  readonly change: string;
+  /** Why it must not be investigated. */
+  readonly limit?: string;
+}
+
+async function startOver(run: TicketRun, { change, limit }: Restart, allowance: Limits): Promise<void> {
+  const { taken, flapping, turn, pending, episodes } = run.ticket;
+  const trigger = episodes?.due ? 'fresh evidence' : 'a new symptom';
+  if (pending) dropProposal(run, { end: 'expired', note: `the proposal was withdrawn because of ${trigger}` });
+  if (limit) run.updateState(skipInvestigation(run.ticket, limit, run.now(), allowance));
+  else run.updateState((episodes ? beginInvestigation : discardDiagnosis)(run.ticket, run.now(), allowance));
   upsertSearchAttributes([{ key: ATTRIBUTES.cause, value: null }]);
-  if (taken || (flapping && turn === 0)) {
+  if (taken || (!episodes && flapping && turn === 0)) {
     run.updateState({ brief: refreshHandoffSummary(run.ticket) });
     run.publishStatus(change);
     const owner = taken
       ? `${taken.by} has taken over this ticket`
       : 'Too many tickets were opened for this node recently';
-    return announce(run, 'escalated', `has a ${change}\n\n${owner}, so Medic does not investigate or act.`);
+    return announce(run, 'escalated', `has ${change}\n\n${owner}, so Medic does not investigate or act.`);
   }
   run.updateState({ brief: null });
   run.transition('reopened', change);
-  await announce(run, 'filed', `was reopened because of a ${change}`);
+  if (limit) return escalate(run, describeSkip(limit));
+  await announce(run, 'filed', `was reopened because of ${change}`);
   await recallPastIncidents(run);
 }
 

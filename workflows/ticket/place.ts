@@ -11,8 +11,13 @@ import type { TicketRun } from './run.js';
 
 /** Leaves out the symptom, whose measured values change all the time, and a hint, unless it frees an effect. */
 function serializePresence({ ticket, times }: TicketRun): string {
-  const { symptom: _symptom, stage, ...rest } = describePresence(ticket, times.stabilityMs);
-  return JSON.stringify([rest, stage === 'directed' && !ticket.incident?.lead ? 'open' : stage]);
+  const { symptom: _symptom, stage, pagedAt, ...rest } = describePresence(ticket, times.stabilityMs);
+  // A ticket of an earlier version did not call the gate when `pagedAt` changed.
+  return JSON.stringify([
+    rest,
+    ticket.episodes && pagedAt,
+    stage === 'directed' && !ticket.incident?.lead ? 'open' : stage,
+  ]);
 }
 
 export const isPlaceOutdated = (run: TicketRun): boolean =>

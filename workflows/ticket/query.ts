@@ -150,7 +150,7 @@ async function runQuery(run: TicketRun, id: EvidenceId, call: Call): Promise<Pic
   const found = await catchActivityFailure(
     queryActivities.look.executeWithOptions(
       { summary: run.describeRow(`collect evidence ${id}: ${formatInlineCode(describeCall(call))}`) },
-      [{ ticket: run.ticket.id, id, call }],
+      [{ ticket: run.ticket.id, id, call, errorsFrom: run.ticket.episodes?.investigation.errorsFrom }],
     ),
   );
   if (found.ok) return { found: found.value };

@@ -11,6 +11,7 @@ import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import { getCheckScope, listSymptomKeys, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import { queryActivities } from '../activity-options.js';
 import { requireClearedAlerts } from './await-alerts.js';
+import { outlastGaps } from './episodes.js';
 import { escalate, returnToPerson } from './escalate.js';
 import type { TicketRun } from './run.js';
 import { collectSamples, type SampledVerification } from './sampling.js';
@@ -59,7 +60,11 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
     throw error;
   });
   if (!sampled) return;
-  const verification = requireClearedAlerts(run, sampled);
+  const checked = requireClearedAlerts(run, sampled);
+  const gaps = checked.result === 'healthy' && run.ticket.episodes ? await outlastGaps(run) : 'proven';
+  if (gaps === 'waited') return;
+  const verification: SampledVerification =
+    gaps === 'returned' ? { ...checked, result: 'unhealthy', reason: 'a symptom came back' } : checked;
   const { result, reason, causeGone } = verification;
   run.recordEvent({ type: 'proof', result, reason, overMs: msBetween(started, run.now()), withoutRepair: true });
   if (result !== 'healthy') {

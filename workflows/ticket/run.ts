@@ -16,7 +16,7 @@ import {
 } from '../../src/domain/render/workflow-details.js';
 import { isClosed, nextPhase, type OpenPhase, type Transition } from '../../src/domain/ticket/phases.js';
 import { getIncidentStart, getTicketTarget, type Ticket, type TicketSettings } from '../../src/domain/ticket/ticket.js';
-import { appendTimelineEvent, type TimelineEventData } from '../../src/domain/ticket/timeline.js';
+import { appendTimelineEvent, type TimelineEvent, type TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import type { StepRef } from '../activity-contract.js';
 import { MEMO_KEYS, type NarrativeSinks, type StopSignal, type TicketTimes } from '../contract.js';
@@ -126,6 +126,11 @@ export class TicketRun {
     const { trail, event } = appendTimelineEvent(this.state.trail, this.now(), eventData);
     this.state = { ...this.state, trail };
     story.event(this.state.id, event, getIncidentStart(this.state));
+  }
+
+  trimTimeline(trim: (events: readonly TimelineEvent[]) => readonly TimelineEvent[]): void {
+    const { trail } = this.state;
+    this.state = { ...this.state, trail: { ...trail, events: trim(trail.events) } };
   }
 
   updateState(part: Partial<Omit<Ticket, 'phase' | 'trail' | 'id'>>): void {

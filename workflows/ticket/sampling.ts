@@ -1,6 +1,6 @@
 import { condition } from '@temporalio/workflow';
 import { isAboutRisk } from '../../src/domain/dispatch/cause-groups.js';
-import { mayFlap } from '../../src/domain/dispatch/recurrence.js';
+import { hasComeBack } from '../../src/domain/episodes/episodes.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { isRetryDue } from '../../src/domain/ticket/retry.js';
@@ -84,7 +84,7 @@ export async function collectSamples(
   while (!isInterrupted()) {
     const sample = await clock.measure(MAX_SAMPLE_MS, () => takeSample(samples.length + 1, awaits));
     samples.push(sample);
-    const rule = mayFlap(run.ticket) ? { ...given, byEvidence: undefined } : given;
+    const rule = hasComeBack(run.ticket) ? { ...given, byEvidence: undefined } : given;
     const { result, reason, inRow, needed, isEarly } = evaluateVerification(samples, rule, clock.elapsedMs());
     run.recordEvent({ type: 'sampled', sample, inRow, needed });
     if (sample.evidence) updateRestored(run, sample, inRow);

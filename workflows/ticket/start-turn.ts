@@ -7,6 +7,9 @@ import type { TicketRun } from './run.js';
 export async function startTurn(run: TicketRun) {
   const number = run.ticket.turn + 1;
   run.updateState({ turn: number, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
+  const { episodes } = run.ticket;
+  // A person's hint or retry overrides the limit on investigations.
+  if (episodes?.skipped) run.updateState({ episodes: { ...episodes, skipped: undefined } });
   // In older histories, `openTurn` did not return the service's other open tickets.
   const { run: openedBy, others = [] } = await bookkeepingActivities.openTurn.executeWithOptions(
     { summary: run.describeRow(`start turn ${number} of the investigation`) },

@@ -7,7 +7,7 @@ import {
   isCancellation,
 } from '@temporalio/workflow';
 import { describeRecurrence } from '../../src/domain/diagnosis/memory.js';
-import { describeReturn } from '../../src/domain/lasting/origin.js';
+import { describeSkip, TOO_MANY_TICKETS } from '../../src/domain/episodes/response.js';
 import { buildOverview, formatSectionsAsText } from '../../src/domain/render/overview.js';
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
@@ -26,10 +26,11 @@ import { signalWorkflow } from '../signal-workflow.js';
 import { AGENT_RUN_STAGES } from './agent-run.js';
 import { awaitApproval } from './approve.js';
 import { archiveTicket, archiveWhileWaiting } from './archive.js';
-import { escalate } from './escalate.js';
+import { followEpisodes, lookAgain } from './episodes.js';
+import { escalate, handOverReturn } from './escalate.js';
 import { evaluateProposal } from './evaluate-policy.js';
 import { leaveGateIfDone, releaseTicketLease } from './gate.js';
-import { tryAutoClose, waitWhileEscalated } from './idle.js';
+import { tryAutoClose, waitOutGap, waitWhileEscalated } from './idle.js';
 import type { Inbox } from './inbox.js';
 import { createInquiryStages } from './inquiry.js';
 import { merge } from './merge.js';
@@ -81,6 +82,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   const inbox = registerHandlers(run);
   if (!input.carried) recordTicketOpened(run, input);
   else if (hasPatch('shown-in-each-run')) run.publishStatus(`continuing: ${describeWaitReason(run.ticket)}`);
+  const stopFollowing = followEpisodes(run);
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
     if (run.queries.length > 0 && !needsResults(run)) dropQueries(run);
     if (shouldStopNow(run.stopRequest, phase)) await handleStopRequest(run);
@@ -91,6 +93,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
     await leaveGateIfDone(run);
     if (run.queries.length === 0 && canContinueAsNew(run, inbox)) await continueInNewRun(run, inbox, input);
   }
+  stopFollowing();
   dropQueries(run);
   const result = await CancellationScope.nonCancellable(() => finish(run));
   await condition(allHandlersFinished);
@@ -107,7 +110,11 @@ const needsResults = ({ ticket }: TicketRun): boolean =>
 /** In the other phases, the ticket asks the gate for its place before it reasons, notifies or waits. */
 const isRepairing = (phase: OpenPhase): boolean => phase === 'remediating' || phase === 'verifying';
 
-const TOO_MANY_TICKETS = 'this target had too many tickets in the last hour, so this ticket needs a person';
+function handOverUninvestigated(run: TicketRun): Promise<void> {
+  const { episodes } = run.ticket;
+  if (episodes) run.updateState({ episodes: { ...episodes, skipped: TOO_MANY_TICKETS } });
+  return escalate(run, describeSkip(TOO_MANY_TICKETS));
+}
 
 /** Remediation handles stop requests itself. During a rollback, only requests that stop it are handled. */
 const shouldStopNow = (stopRequest: StopRequest | null, phase: OpenPhase): boolean =>
@@ -168,7 +175,7 @@ async function handleStopRequest(run: TicketRun): Promise<void> {
 
 async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
   const { returned } = run.ticket;
-  if (returned) return escalate(run, `${describeReturn(returned)}. The same repair would not last`);
+  if (returned) return handOverReturn(run, returned);
   await recallPastIncidents(run);
   if (isPlaceOutdated(run)) await updatePlace(run);
   const cause = (await checkUpstream(run)) ? getHeadline(run.ticket) : recordLead(run);
@@ -179,7 +186,7 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
     filed.symptom,
   ].join('. ');
   await notify(run, 'announce the new ticket', { kind: 'filed', text });
-  if (filed.flapping && !filed.incident) return escalate(run, TOO_MANY_TICKETS);
+  if (filed.flapping && !filed.incident) return handOverUninvestigated(run);
   run.transition('dispatched', filed.symptom);
   const { beginAfterMs: forMs } = run.times;
   if (forMs)
@@ -192,13 +199,17 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
 async function investigate(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.hinted = false;
   if (looksFixedByHand(run)) return startRecoveryCheck(run);
+  if (run.ticket.episodes && (await waitOutGap(run, inbox))) return;
   if ((await tryAutoClose(run, inbox)) || (await waitForUpstream(run, inbox))) return;
   if (run.ticket.incident) {
     if (await waitForLead(run, inbox)) return;
     // This is decided only now, because an effect needs no person however often it occurs.
-    if (run.ticket.flapping && !findLastHandover(run.ticket)) return escalate(run, TOO_MANY_TICKETS);
+    if (run.ticket.flapping && !findLastHandover(run.ticket)) return handOverUninvestigated(run);
   }
-  if (!run.stopRequest && !run.ticket.retryRequest) await runTurn(run, inbox);
+  if (run.stopRequest || run.ticket.retryRequest) return;
+  const { episodes, violations } = run.ticket;
+  if (episodes && mustReopen(run.ticket)) return;
+  await (episodes?.isUnchecked && violations.length > 0 ? lookAgain(run) : runTurn(run, inbox));
 }
 
 /** Handles the escalated phase. Waits for an operator to take the ticket, or for its owner to finish. */
@@ -241,7 +252,6 @@ async function finish(run: TicketRun): Promise<TicketResult> {
     target: getTicketTarget(ticket),
     ...(ticket.duplicateOf && { duplicateOf: ticket.duplicateOf }),
     ...(ticket.incident?.lead && { wasEffect: true }),
-    ...(ticket.proof?.isEarly && { isEarly: true }),
   };
   // Only incidents need these steps. Skip them if the ticket tracks an agent's task, such as verifying a deploy.
   if (!ticket.agentRun && !isInquiry(ticket.id)) {

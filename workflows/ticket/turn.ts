@@ -7,7 +7,7 @@ import { getStuckReason, trackClusterState, trackRejectedConclusion } from '../.
 import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { listKnowledgeEvidence, listRunbookQueries } from '../../src/domain/diagnosis/runbook.js';
 import { msBetween } from '../../src/domain/ids.js';
-import { isAlert } from '../../src/domain/monitor/violation.js';
+import { isAlert, withoutDetails } from '../../src/domain/monitor/violation.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { formatConclusion } from '../../src/domain/render/workflow-details.js';
 import { type Result, success } from '../../src/domain/result.js';
@@ -114,7 +114,7 @@ async function observeState(
 ): Promise<Result<StateObservation>> {
   const id = run.allocateEvidenceId();
   const expects = getExpectedCause(run.ticket);
-  const alerts = run.ticket.violations.filter(isAlert).map(({ details: _details, kept: _kept, ...alert }) => alert);
+  const alerts = run.ticket.violations.filter(isAlert).map(withoutDetails);
   const result = await catchActivityFailure(
     queryActivities.lookAtPicture.executeWithOptions(
       { summary: run.describeTurnRow(`read the cluster state (${id})`) },
@@ -161,7 +161,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
   for (const one of observation.broken)
     seen.set(one.fingerprint, { ...one, since: seen.get(one.fingerprint)?.since ?? one.since });
   const expects = getExpectedCause(ticket);
-  const { retry } = ticket;
+  const { retry, episodes } = ticket;
   const effects = listWaitingEffects(ticket);
   return {
     ticket: ticket.id,
@@ -181,6 +181,9 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
         earlier: ticket.proposals.slice(0, retry.proposals),
       },
     }),
+    episode: episodes?.earlier.length
+      ? { errorsFrom: episodes.investigation.errorsFrom, earlier: episodes.earlier }
+      : undefined,
     picture: { evidence: observation.evidence.id, lines: observation.lines },
     expected: observation.expected,
     ...(observation.neighbours && { neighbours: observation.neighbours }),

@@ -6,7 +6,9 @@ import { confirmCause, restoreHypothesis } from '../../src/domain/diagnosis/hypo
 import { showsEffectAtOnce } from '../../src/domain/diagnosis/probe.js';
 import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { buildDiffCall } from '../../src/domain/drift/comparison.js';
+import { getLatest } from '../../src/domain/episodes/episodes.js';
 import { msBetween } from '../../src/domain/ids.js';
+import type { ReturnedChange } from '../../src/domain/lasting/origin.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import {
   isFailureSettled,
@@ -23,7 +25,8 @@ import type { QueryActivities } from '../activity-contract.js';
 import { queryActivities } from '../activity-options.js';
 import { hasPatch } from '../patches.js';
 import { awaitAlerts, requireClearedAlerts } from './await-alerts.js';
-import { escalate } from './escalate.js';
+import { compareFault, outlastGaps } from './episodes.js';
+import { escalate, handOverReturn } from './escalate.js';
 import { suspendPreApprovals } from './gate.js';
 import { verifyEffects } from './place.js';
 import type { TicketRun } from './run.js';
@@ -40,11 +43,14 @@ export async function verify(run: TicketRun): Promise<void> {
   const repair = getRepairFacts(run);
   if (run.ticket.proof?.blockedBy) run.updateState({ proof: null });
   let last: Pick<SampleResult, 'probed' | 'violations'> = {};
+  const findUndoing = createUndoingCheck(run);
+  let returned: ReturnedChange | undefined;
   const sampled = await collectSamples(run, {
     // For a plan that a person wrote, do not require proof that the cause is gone, because Medic may have no way to
     // check that cause.
     isCauseOptional: getLastRepair(run)?.isOwnPlan,
     hasFailed: (samples) =>
+      returned !== undefined ||
       isProbeSettled(repair, samples, run.times.proof) ||
       (isFailureSettled(repair, samples, run.ticket) && hasPatch('verification-ends-early')),
     async takeSample(number, awaits) {
@@ -54,6 +60,7 @@ export async function verify(run: TicketRun): Promise<void> {
         awaits,
       });
       last = { probed, violations };
+      if (sample.healthy === 'no' && run.ticket.episodes) returned = await findUndoing();
       return sample;
     },
   });
@@ -61,6 +68,8 @@ export async function verify(run: TicketRun): Promise<void> {
   if (!sampled) return;
   const verification = requireClearedAlerts(run, sampled);
   const { result, reason, causeGone, blockedBy, isEarly } = verification;
+  const gaps = result === 'healthy' && run.ticket.episodes ? await outlastGaps(run) : 'proven';
+  if (gaps !== 'proven') return gaps === 'returned' ? handleReturn(run) : undefined;
   run.updateState({
     proof: { result, causeGone, at: run.now(), ...(blockedBy ? { blockedBy } : isEarly && { isEarly }) },
   });
@@ -73,11 +82,13 @@ export async function verify(run: TicketRun): Promise<void> {
   });
   if (result !== 'healthy') updateLastRepair(run, { verification: reason });
   if (isProbeSettled(repair, sampled.samples, run.times.proof)) updateLastRepair(run, { isProbeUnchanged: true });
+  const episode = run.ticket.episodes?.count;
   switch (result) {
     case 'healthy':
       restoreRepairedCause(run);
       if (causeGone === true) confirm(run);
       if (run.ticket.incident) await verifyEffects(run);
+      if (run.ticket.episodes?.count !== episode) return handleReturn(run);
       return run.transition('proven', reason);
     case 'unknown':
       if (!blockedBy) return escalate(run, `the repair could not be verified: ${reason}`);
@@ -89,8 +100,31 @@ export async function verify(run: TicketRun): Promise<void> {
           : undefined,
       );
     case 'unhealthy':
-      return handleFailedVerification(run, verification, last.violations ?? []);
+      if (run.ticket.episodes) returned ??= (await compareFault(run, last.violations)).returned;
+      return returned
+        ? handOverReturn(run, returned)
+        : handleFailedVerification(run, verification, last.violations ?? []);
   }
+}
+
+/** Asks whether something has undone the repair, once for each symptom that has begun since. */
+function createUndoingCheck(run: TicketRun): () => Promise<ReturnedChange | undefined> {
+  let checkedUpTo = run.ticket.lastActAt ?? run.now();
+  return async () => {
+    const latest = getLatest(checkedUpTo, ...run.ticket.violations.map(({ since }) => since));
+    if (latest === checkedUpTo) return undefined;
+    checkedUpTo = latest;
+    return (await compareFault(run)).returned;
+  };
+}
+
+/** The repair did no harm, so it stays. Whether this is the same fault is for fresh evidence to say. */
+function handleReturn(run: TicketRun): void {
+  const reason = 'a symptom came back while the repair was being verified';
+  run.updateState({ proof: null });
+  updateLastRepair(run, { verification: reason, isKept: true });
+  run.recordRepairFailure(reason);
+  run.transition('notBetter', reason);
 }
 
 type SampleResult = Awaited<ReturnType<QueryActivities['sample']>>;

@@ -361,6 +361,7 @@ const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
   look: 'run a query',
   think: 'consult the model or rules',
   checkProbe: 'run the probe',
+  compareFault: 'check whether the fault is the same as before',
   judge: 'get a policy decision on the proposal',
   gate: 'request permission to make changes',
   leaveGate: 'free the repair slot',

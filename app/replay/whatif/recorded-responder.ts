@@ -152,6 +152,8 @@ class RecordedResponder {
         return { value: recorded ?? EMPTY_KNOWLEDGE };
       case 'learn':
         return { value: recorded ?? { file: null, note: '' } };
+      case 'compareFault':
+        return { value: recorded ?? { likeness: 'unknown', why: 'the recording has no evidence from this time' } };
       case 'archive':
         return { value: recorded ?? { path: '-' } };
       case 'notify':

@@ -1,4 +1,5 @@
 import type { ManualStep, PolicyDecisionKind, StepDraft } from '../approval/proposal.js';
+import type { EarlierEpisode } from '../episodes/state.js';
 import type { Effect } from '../fleet/members.js';
 import type { EvidenceId, Instant, Target, TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
@@ -36,6 +37,8 @@ export interface ReasonerInput {
     readonly turns: number;
     readonly earlier: readonly PastProposal[];
   };
+  /** Set if the symptom has been investigated before. */
+  readonly episode?: { readonly errorsFrom: Instant; readonly earlier: readonly EarlierEpisode[] };
   readonly picture: { readonly evidence: EvidenceId; readonly lines: readonly string[] };
   /** Conditions in the current cluster state that explain an apparent fault, such as a planned stop. */
   readonly expected: readonly Expectation[];

@@ -1,4 +1,4 @@
-import { type Instant, isImplicitSubject, msBetween, type Target } from '../ids.js';
+import { isImplicitSubject, msBetween, type Target } from '../ids.js';
 import { ALERT_PREFIX, findWorst, fingerprint, isMoreSevere, type Violation } from '../monitor/violation.js';
 import type { AlertReport } from './alert.js';
 
@@ -17,8 +17,6 @@ export interface AlertTracker {
   readonly firing: ReadonlyMap<string, FiringGroup>;
   /** Fingerprints of the alerts already reported to the workflow that opens tickets. */
   readonly told: ReadonlySet<string>;
-  /** When each alert that has ended began, the last two times. */
-  readonly starts: ReadonlyMap<string, readonly Instant[]>;
 }
 
 export interface AlertUpdate {
@@ -28,7 +26,7 @@ export interface AlertUpdate {
   readonly expired?: readonly string[];
 }
 
-export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set(), starts: new Map() };
+export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
 
 /** Maximum number of tracked alerts. Further alerts are dropped, but the sender repeats them while they fire. */
 export const MAX_FIRING = 20_000;
@@ -44,9 +42,6 @@ const MAX_WITH_DETAILS = 20;
 const MAX_NAMES = 5;
 /** For each severity, so that standing warnings leave room for an outage. */
 const MAX_UNRELATED_TARGETS = 40;
-const MAX_ENDED = 1_000;
-/** An alert is flapping if it begins for the third time within this time. */
-const FLAPPING_MS = 3 * 3_600_000;
 
 /** Gives each firing alert the fingerprint that its ticket knows, which an earlier version may have built differently. */
 export function keepFingerprints(tracker: AlertTracker, reports: readonly AlertReport[]): AlertReport[] {
@@ -63,7 +58,6 @@ export function keepFingerprints(tracker: AlertTracker, reports: readonly AlertR
 }
 
 export function applyAlertReport(tracker: AlertTracker, { subject, firing, over }: AlertReport): AlertTracker {
-  const starts = new Map(tracker.starts);
   const targets = new Set([...tracker.firing.values()].map(({ violation }) => violation.target));
   const next = new Map(tracker.firing);
   // Copy each group's keys once per report rather than once per alert, because thousands of alerts can share one
@@ -83,27 +77,16 @@ export function applyAlertReport(tracker: AlertTracker, { subject, firing, over 
     const kept = next.size < MAX_WITH_DETAILS || opensTicket ? violation : short;
     targets.add(violation.target);
     if (!known || isMoreSevere(violation.severity, known.violation.severity))
-      next.set(violation.fingerprint, { violation: markFlapping(kept, tracker), keys: known?.keys ?? [] });
+      next.set(violation.fingerprint, { violation: kept, keys: known?.keys ?? [] });
     getKeys(violation.fingerprint).add(key);
   }
   for (const { key, fingerprint: print } of over) getKeys(print).delete(key);
   for (const [print, keys] of changed) {
     const known = next.get(print);
     if (known && keys.size > 0) next.set(print, { ...known, keys: [...keys] });
-    else if (known) {
-      const times = [...new Set([...(starts.get(print) ?? []), known.violation.since])];
-      next.delete(print);
-      starts.delete(print);
-      starts.set(print, times.slice(-2));
-    }
+    else next.delete(print);
   }
-  return { ...tracker, firing: next, starts: new Map([...starts].slice(-MAX_ENDED)) };
-}
-
-function markFlapping(violation: Violation, { starts }: AlertTracker): Violation {
-  const { fingerprint: print, since, message } = violation;
-  const recent = starts.get(print)?.filter((at) => at < since && msBetween(at, since) < FLAPPING_MS) ?? [];
-  return recent.length < 2 ? violation : { ...violation, message: `${message} (flapping)`, isFlapping: true };
+  return { ...tracker, firing: next };
 }
 
 export interface AlertBatch {

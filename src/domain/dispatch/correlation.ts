@@ -9,6 +9,8 @@ export interface OpenTicket {
   /** The target that the ticket's violations name, or `null` if none of them names one yet. */
   readonly target: Target | null;
   readonly active: readonly Violation[];
+  /** Set if `target` is a node that another can replace, such as a pod. Earlier versions never set it. */
+  readonly isReplaceable?: true;
   /**
    * True if the ticket was deliberately closed without a repair while it still had active violations. Until all of them
    * have cleared, related violations are added to this record instead of opening a new ticket.
@@ -81,7 +83,7 @@ const CURRENT_RULES: Required<CorrelationRules> = {
  * - A cause and its consequences share a ticket, whichever is reported first.
  * - Risks (weaknesses that do no harm yet) get one ticket per health check, however many nodes are affected. So do
  *   failures of cluster-wide checks that are defined in YAML files.
- * - Other violations with the same target share a ticket.
+ * - Other violations with the same target share a ticket. So do those of a node and of its replacement.
  * - Violations without a target join the oldest ticket opened in the last minute. If there is none, they get a new
  *   ticket. The first violation with a target to arrive within a minute then joins that ticket.
  * - A violation clears if its health check has had a known result for enough consecutive samples and the report lists
@@ -97,7 +99,7 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
     ...report.active.filter((violation) => !known.has(violation.fingerprint)),
     ...moved.flatMap(({ violations }) => violations),
   ];
-  const plan = new DispatchBuilder(tickets, report.at, applied);
+  const plan = new DispatchBuilder(tickets, report, applied);
   for (const { ticket, violations, isQuiet } of worsened) if (!isQuiet) plan.attach(ticket, violations);
   const ungrouped = plan.assignCauseGroups(listCauseGroups(report.active), unassigned);
   for (const violation of ungrouped.filter(needsOwnTicket)) plan.assignOwnTicket(violation);
@@ -170,6 +172,16 @@ function buildClearedPredicate(report: Report): (violation: Violation) => boolea
     !held.has(fingerprint) && (evaluatedChecks.has(invariant) || over.has(fingerprint));
 }
 
+/** Kubernetes names a pod after its workload, with suffixes from an alphabet that has no vowels. */
+export const getWorkloadName = (pod: Target): string => pod.replace(/(-[2-9bcdfghj-np-tv-z]{5,10}){1,2}$/, '');
+
+const isReplacedBy = ({ target, isReplaceable, quiet }: OpenTicket, node: Target, nodes?: readonly Target[]): boolean =>
+  isReplaceable === true &&
+  !quiet &&
+  target !== null &&
+  !nodes?.includes(target) &&
+  getWorkloadName(target) === getWorkloadName(node);
+
 /** Collects ticket assignments, so that related violations open only one ticket. */
 class DispatchBuilder {
   private readonly attached = new Map<TicketId, Violation[]>();
@@ -180,7 +192,7 @@ class DispatchBuilder {
 
   constructor(
     private readonly tickets: readonly OpenTicket[],
-    private readonly at: Instant,
+    private readonly report: Pick<Report, 'at' | 'nodes'>,
     private readonly rules: Required<CorrelationRules>,
   ) {}
 
@@ -218,6 +230,7 @@ class DispatchBuilder {
     const ticket =
       candidates.find((t) => t.target === target) ??
       (this.rules.keepsInvolvedNodes ? candidates.find(isInvolved) : undefined) ??
+      candidates.find((t) => isReplacedBy(t, target, this.report.nodes)) ??
       this.findRecentSymptomTicket(violations);
     if (!ticket) {
       this.opened.push({ target, violations: [...violations] });
@@ -295,7 +308,7 @@ class DispatchBuilder {
 
   private listRecentTickets(violations: readonly Violation[]): readonly OpenTicket[] {
     return this.listCandidateTickets(violations).filter(
-      (ticket) => msBetween(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS,
+      (ticket) => msBetween(ticket.openedAt, this.report.at) <= SYMPTOM_WINDOW_MS,
     );
   }
 

@@ -52,14 +52,14 @@ export function liftFreeze(
 /** An `unfreeze` request signs this ID, so the signature cannot be reused for any other freeze. */
 export const getFreezeId = (subject: string, { at }: Freeze): string => `${subject} frozen ${at}`;
 
-/** A resolved ticket. If its violations return, they count as a recurrence. */
+/** A ticket that ended in a recovery. If its violations return, they are compared with what it found. */
 export interface ResolvedTicket {
   readonly ticket: TicketId;
   readonly target: Target | null;
   readonly fingerprints: readonly string[];
   readonly at: Instant;
-  /** Set if evidence ended its verification early. */
-  readonly isEarly?: true;
+  /** Set if its symptoms cleared by themselves. */
+  readonly isUnrepaired?: true;
 }
 
 /** Summary of the latest health check results that the monitoring workflow reported. */
@@ -163,7 +163,6 @@ export interface TicketClosure {
   readonly duplicateOf?: TicketId;
   /** Set if it ended as an effect of another ticket. It then does not count towards the limit on tickets. */
   readonly wasEffect?: true;
-  readonly isEarly?: true;
 }
 
 /**
@@ -174,12 +173,14 @@ export interface TicketClosure {
  */
 export function closeTicket(
   dispatcher: DispatcherState,
-  { ticket, phase, at, fingerprints, target, duplicateOf, isEarly }: TicketClosure,
+  { ticket, phase, at, fingerprints, target, duplicateOf }: TicketClosure,
 ): DispatcherState {
   const closing = dispatcher.tickets.find((open) => open.id === ticket);
   const tickets = dispatcher.tickets.filter((open) => open.id !== ticket);
-  const resolved = { ticket, target, fingerprints, at, ...(isEarly && { isEarly }) };
+  const resolved = { ticket, target, fingerprints, at };
   if (phase === 'resolved') return { ...dispatcher, tickets, resolved: [...dispatcher.resolved, resolved] };
+  if ((phase === 'self-cleared' || phase === 'no-fault') && !closing?.active.length)
+    return { ...dispatcher, tickets, resolved: [...dispatcher.resolved, { ...resolved, isUnrepaired: true }] };
   if (!closing || closing.active.length === 0 || duplicateOf !== undefined) return { ...dispatcher, tickets };
   // Closing a ticket about a risk, such as too few replicas, should silence only the warning about that risk. Remove
   // any actual failures from the closed ticket, so that they open a new ticket.

@@ -150,6 +150,8 @@ export interface ReportedError {
   /** A path, `journal`, `container log`, `configuration check` or `exit status`. */
   readonly source: string;
   readonly text: string;
+  /** When it was last logged, by Medic's clock. Omitted if the log does not say. */
+  readonly at?: Instant;
   /** True for a failed exit status, and for an error with which the process exited. */
   readonly isFatal: boolean;
   /**

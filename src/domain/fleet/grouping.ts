@@ -17,6 +17,8 @@ const PATIENCE = {
   afterRecovery: 1,
   /** By default, Alertmanager takes up to 5 minutes to say that an alert has resolved. */
   alertAfterRecovery: 6,
+  /** A critical alert may be an outage of its own, which is worth a needless investigation. */
+  criticalAfterRecovery: 2,
   /** Added for each effect between this one and the lead, so that the nearest leaves first and leads the rest. */
   perEffectAhead: 0.25,
   /** For how long the incident's page stands for a handover that no dependency explains. */
@@ -123,7 +125,8 @@ function followLeads(members: Members, now: Instant): void {
 function getDeadline(members: Members, member: Member, wait: Wait): Instant {
   const { since, repair, recoveredAt } = wait;
   const ahead = listChain(members, member).filter((one) => one.wait).length - 1;
-  const toRecover = member.sign === 'alert' ? PATIENCE.alertAfterRecovery : PATIENCE.afterRecovery;
+  const toResolve = member.pagedAt ? PATIENCE.criticalAfterRecovery : PATIENCE.alertAfterRecovery;
+  const toRecover = member.sign === 'alert' ? toResolve : PATIENCE.afterRecovery;
   const lead = members.get(wait.lead);
   // A lead that has no repair, and no dead process to explain the rest, may be an effect itself.
   // Its own peer is no better place to start from.
@@ -149,8 +152,9 @@ function getPlace(members: Members, own: Member): Place {
   return { path, effects: effects.map(toEffect), ...(isQueued(own) && { isQueued: true }) };
 }
 
-const toEffect = ({ ticket, severity, symptom, hasRecovered, sign }: Member): Effect => ({
+const toEffect = ({ ticket, severity, symptom, hasRecovered, sign, pagedAt }: Member): Effect => ({
   ticket,
+  pagedAt,
   severity,
   symptom,
   state: hasRecovered ? 'recovered' : 'waiting',
@@ -169,7 +173,7 @@ export function listRegrouped(before: GateState, after: GateState): readonly Gat
   if (before.members === after.members) return [];
   const [old, current] = [index(before), index(after)];
   const describe = (one?: Member) =>
-    one?.wait && `${one.wait.lead} ${one.severity} ${one.sign === 'alert'} ${one.hasRecovered}`;
+    one?.wait && `${one.wait.lead} ${one.severity} ${one.sign === 'alert'} ${one.hasRecovered} ${one.pagedAt}`;
   const woken = [...new Set([...old.keys(), ...current.keys()])].flatMap((ticket) => {
     const [was, is] = [old.get(ticket), current.get(ticket)];
     const leads = describe(was) === describe(is) ? [] : [was, is].flatMap((one) => one?.wait?.lead ?? []);
@@ -191,6 +195,10 @@ export function findIncidentPage(state: GateState, ticket: TicketId, now: Instan
     const other = members.get(page.ticket);
     if (!other || other.hasRecovered || other.repair || isMoreSevere(own.severity, other.severity)) return false;
     const link = findLink(own, other);
+    // Reopening moves a ticket's start, but its page was for the earlier failure. Version 0.4 sent no `pagedAt`.
+    const isOlder =
+      own.pagedAt !== undefined && page.since !== other.since && msBetween(page.since, own.since) > own.unitMs;
+    if (isOlder) return false;
     return link === 'upstream' || (link !== null && isRecent && !hasOwnFault(own, other, link));
   });
 }

@@ -1,7 +1,10 @@
 import type { Step } from '../approval/proposal.js';
 import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
+import { getTargetScope } from '../dispatch/alert-scope.js';
 import { isAboutRisk } from '../dispatch/cause-groups.js';
+import { maskNumbers } from '../episodes/signs.js';
 import type { Instant, Target, TicketId } from '../ids.js';
+import { isImplicitSubject } from '../ids.js';
 import { isUrgent } from '../monitor/violation.js';
 import { canHintHelp } from '../render/next-commands.js';
 import { findBlamedUpstream } from '../summary/diagnosis.js';
@@ -19,7 +22,7 @@ export interface Incident {
   readonly isMember?: true;
   /** Set if the notice pages. */
   readonly page?: {
-    /** A page never covers a ticket of another environment, or one that is more urgent or less so. */
+    /** A page never covers a ticket of another environment or cluster, or one that is more urgent or less so. */
     readonly audience: string;
     /** The nodes that fail. Consequences and failures of the whole cluster are left out. */
     readonly targets: readonly Target[];
@@ -35,8 +38,11 @@ export function describeIncident(ticket: Ticket, isPage: boolean): Incident {
   const upstream = findBlamedUpstream(ticket);
   const waitsOn = ticket.incident?.lead?.ticket ?? upstream?.ticket;
   const roots = violations.filter(({ causedBy }) => !violations.some(({ fingerprint }) => fingerprint === causedBy));
+  // One implicit subject takes the alerts of every cluster.
+  const scope =
+    isImplicitSubject(ticket.subject) && roots.map(({ target }) => getTargetScope(target ?? '')).find(Boolean);
   const page = isPage && {
-    audience: `${environment} ${isUrgent(severity) ? 'urgent' : severity}`,
+    audience: `${environment}${scope ? `@${scope}` : ''} ${isUrgent(severity) ? 'urgent' : severity}`,
     targets: [...new Set(roots.flatMap(({ target }) => target ?? []))],
     ...((ticket.firstActAt || ticket.returned) && { isAfterRepair: true }),
     observations: [
@@ -81,10 +87,6 @@ const describeStep = ({ action, change, call }: Step): string =>
       ].join('\n')
     : (action ?? JSON.stringify(call));
 
-/** Exit codes, HTTP statuses and the like tell faults apart. Times, sizes, ports and IDs differ even for one fault. */
-const NUMBERS =
-  /(\b(?:code|status|exit(?:ed with)?|signal|errno|error|HTTP)[ :=]*\d{1,3}\b)|\b(?=[a-f]*\d)[\da-f]{8,}\b|\d+(?:[.:]\d+)*(?: ?(?:ms|s|m|min|h|d|[kMGT]i?B)\b)?/gi;
-
 /**
  * Hashes what a ticket observed, without what is bound to differ between two services with the same fault.
  *
@@ -93,6 +95,6 @@ const NUMBERS =
 export function toSigns(observations: readonly string[], names: readonly string[]): readonly string[] {
   const escaped = [...names].sort((a, b) => b.length - a.length).map(escapeRegExp);
   const ownNames = new RegExp(`(?<![a-z\\d])(?:${escaped.join('|')})(?![a-z\\d])`, 'gi');
-  const mask = (text: string) => text.replace(ownNames, '@').replace(NUMBERS, (_, code?: string) => code ?? '#');
+  const mask = (text: string) => maskNumbers(text.replace(ownNames, '@'));
   return [...new Set(observations.map((text) => shortHash(mask(text))))];
 }

@@ -20,6 +20,8 @@ export interface Presence {
   readonly planned: readonly string[];
   /** The title of the plan that has run and is still in effect. */
   readonly repair?: string;
+  /** When the latest of its firing alerts that page began, or `null` if it has none. Omitted by version 0.4. */
+  readonly pagedAt?: Instant | null;
   readonly hasRecovered: boolean;
   /** The service's stability window, which is normally a minute. Every wait is a multiple of it. */
   readonly unitMs: number;
@@ -60,7 +62,7 @@ export interface Member extends Applicant {
   readonly turnAt?: Instant;
 }
 
-export interface Effect extends Pick<Presence, 'ticket' | 'severity' | 'symptom'> {
+export interface Effect extends Pick<Presence, 'ticket' | 'severity' | 'symptom' | 'pagedAt'> {
   /** A `separate` ticket has left the incident without recovering. */
   readonly state: 'waiting' | 'recovered' | 'separate';
   /** Set if all of its symptoms are alerts. */

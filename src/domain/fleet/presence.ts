@@ -2,6 +2,7 @@ import { isAboutRisk } from '../dispatch/cause-groups.js';
 import { CLUSTER } from '../ids.js';
 import { isAlert, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { truncateText } from '../text/plain-text.js';
+import { findLastAlertPage } from '../ticket/second-responder.js';
 import { listAllViolations, type Ticket } from '../ticket/ticket.js';
 import { MAX_EFFECTS } from './grouping.js';
 import { getFailureStart } from './incident.js';
@@ -34,6 +35,7 @@ export function describePresence(ticket: Ticket, unitMs: number): Presence & { r
     stage: getStage(ticket),
     planned: toNames(steps.map(({ service = ticket.subject, target }) => `${service}/${target}`)),
     ...(ran && { repair: truncateText(ran.title, MAX_TEXT_CHARACTERS) }),
+    pagedAt: findLastAlertPage(violations),
     hasRecovered: violations.length === 0 || proof?.result === 'healthy',
     unitMs,
   };

@@ -123,7 +123,7 @@ export interface Violation extends CheckFailure {
   readonly unknown?: true;
   /** Set on a cleared alert that Medic dropped because of its age, without having seen it end. */
   readonly expired?: true;
-  /** Set on an alert that keeps ending and firing again. */
+  /** Set only by version 0.4, on an alert that kept ending and firing again. */
   readonly isFlapping?: true;
   /** Set if the target was one of the service's nodes when the violation was reported. */
   readonly node?: NodeKind;
@@ -190,3 +190,6 @@ export interface Report {
   /** The alerts in `cleared` that were dropped because of their age, and were not seen to end. */
   readonly expired?: readonly string[];
 }
+
+/** Leaves out the long texts, which a query does not need and a workflow's history would store again. */
+export const withoutDetails = ({ details: _details, kept: _kept, ...violation }: Violation): Violation => violation;

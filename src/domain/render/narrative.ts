@@ -6,6 +6,7 @@ import type { Evidence } from '../diagnosis/evidence.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeAnsweredCall } from '../diagnosis/query.js';
 import { formatViolationName } from '../monitor/violation.js';
+import { describeComparison } from '../summary/episodes.js';
 import { describeEnds } from '../ticket/gone-nodes.js';
 import { describeManualFix } from '../ticket/manual-fix.js';
 import type { Transition } from '../ticket/phases.js';
@@ -155,6 +156,10 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
       return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic keeps monitoring but takes no action`] };
     case 'told':
       return { tag: 'told', lines: [`${event.who.join(', ')}: the ticket is still waiting for ${event.waitingFor}`] };
+    case 'episode': {
+      const limit = event.limit ? [`not investigated, because ${event.limit}`] : [];
+      return { tag: 'again', lines: [`episode ${event.number}: ${describeComparison(event)}`, ...limit] };
+    }
     case 'related':
       return { tag: 'fleet', lines: [event.text] };
     case 'stale':

@@ -1,3 +1,4 @@
+import { getGapEnd, isBetweenEpisodes } from '../episodes/episodes.js';
 import { isAwaitingAlerts } from '../ticket/alerts.js';
 import type { Ticket } from '../ticket/ticket.js';
 
@@ -15,6 +16,7 @@ export function describeWaitReason(ticket: Ticket): string {
     case 'undoing':
       return describeClosedGate(ticket) ?? 'a command to finish';
     case 'investigating':
+      if (isBetweenEpisodes(ticket)) return `the symptoms to stay away, until ${getGapEnd(ticket)}`;
       if (ticket.incident?.isQueued) return 'its turn, while other alerts are investigated';
       return (
         ticket.incident?.lead?.ticket ?? describeUpstreamWait(ticket) ?? describeReasonerWait(ticket) ?? 'a diagnosis'

@@ -49,23 +49,20 @@ export function summariseAlerts(ticket: Ticket, now?: Instant): string[] {
     );
   return [
     ...new Set(lines),
-    ...describeRepeats(ticket, now),
+    ...describeStanding(ticket, now),
     ...(listing ? [withAge(`${listing.id} Alertmanager has ${listing.line}`, listing.at, now)] : []),
   ];
 }
 
 const DAY_MS = 86_400_000;
 
-/** Says why a flapping or standing alert gets no further investigation. */
-function describeRepeats(ticket: Ticket, now = ticket.openedAt): string[] {
-  const isFlapping = listAllViolations(ticket).some((one) => one.isFlapping);
+/** Says why a standing alert gets no further investigation. */
+function describeStanding(ticket: Ticket, now = ticket.openedAt): string[] {
   const isStanding = ticket.violations.some(({ alert, since }) => alert && msBetween(since, now) >= DAY_MS);
-  if (ticket.phase !== 'escalated' || !(isFlapping || isStanding)) return [];
-  const state = isFlapping
-    ? 'Flapping, so the ticket stays open until an hour passes without it'
-    : 'Firing for over a day';
+  if (ticket.phase !== 'escalated' || !isStanding) return [];
+  const evidence = ticket.episodes ? 'the evidence changes, ' : '';
   return [
-    `${state}. Medic investigates again if it becomes more severe, another alert joins it, or you run \`medic retry ${ticket.id}\``,
+    `Firing for over a day. Medic investigates again if it becomes more severe, ${evidence}another alert joins it, or you run \`medic retry ${ticket.id}\``,
   ];
 }
 

@@ -77,8 +77,15 @@ export function summariseDiagnosis(ticket: Ticket): Diagnosis {
   };
 }
 
-/** A retry clears the hypotheses. If the service then turns out to be fixed, they still describe the incident. */
-const listHypotheses = (ticket: Ticket) => (isClosed(ticket.phase) ? getLastDiagnosis(ticket) : ticket.hypotheses);
+function listHypotheses(ticket: Ticket): readonly Hypothesis[] {
+  const { phase, episodes, violations, hypotheses } = ticket;
+  // A retry clears the hypotheses. If the service then turns out to be fixed, they still describe the incident.
+  if (isClosed(phase)) return getLastDiagnosis(ticket);
+  // The cause of an earlier episode is not shown for this one until fresh evidence has confirmed it.
+  const isInDoubt =
+    episodes?.isUnchecked && violations.length > 0 && ['filed', 'investigating', 'escalated'].includes(phase);
+  return isInDoubt ? [] : hypotheses;
+}
 
 /** While there is a plan, the cause is the one that the plan repairs. */
 function findLeadingCause(ticket: Ticket): Hypothesis | null {

@@ -7,6 +7,7 @@ import { isClosed } from '../ticket/phases.js';
 import { listAllViolations, type Ticket } from '../ticket/ticket.js';
 import { summariseAlerts } from './alerts.js';
 import { type Diagnosis, getHeadline, summariseDiagnosis } from './diagnosis.js';
+import { summariseEpisodes } from './episodes.js';
 import { type IncidentSummary, summariseIncident } from './incident.js';
 import { listNotes, type Note } from './notes.js';
 import { listOrigins, type ShownOrigin } from './origins.js';
@@ -71,6 +72,7 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     refusedPlan: findRefusedPlan(ticket),
     history: [
       ...describeReopening(ticket, now),
+      ...summariseEpisodes(ticket, now),
       ...describeRelation(ticket),
       ...(ticket.memory
         ? formatRecalledKnowledge({

@@ -1,7 +1,7 @@
 import { formatTarget } from '../diagnosis/cause.js';
 import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
-import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
+import { getWorkloadName, SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
 import { CLUSTER, type Instant, msBetween } from '../ids.js';
 import {
   findWorst,
@@ -15,20 +15,22 @@ import {
 } from '../monitor/violation.js';
 import type { Limits } from './limits.js';
 import type { SymptomLog, Ticket } from './ticket.js';
+import { listAllViolations } from './ticket.js';
 
 const EMPTY_LOG: SymptomLog = { handled: {}, unhandled: [], reopenCount: 0 };
 
-/** After this many reopenings, only a more severe or higher-priority symptom reopens a ticket. */
+/* These two limits apply only to tickets without episodes, whose recorded histories need them in order to replay. */
 const MAX_MINOR_REOPENINGS = 3;
 
-/** A symptom that returns this soon after recovering does not trigger another notification. */
 export const FLAP_WINDOW_MS = 3_600_000;
 
 const getLog = ({ symptomLog }: Ticket): SymptomLog => symptomLog ?? EMPTY_LOG;
 
 export const getNewSymptoms = (ticket: Ticket): readonly Violation[] => getLog(ticket).unhandled;
 
-export const hasNewSymptoms = (ticket: Ticket): boolean => getNewSymptoms(ticket).length > 0;
+/** A known symptom is new again if fresh evidence calls for a response. */
+export const hasNewSymptoms = (ticket: Ticket): boolean =>
+  getNewSymptoms(ticket).length > 0 || ticket.episodes?.due !== undefined;
 
 /**
  * Checks whether the new symptoms leave the pending plan as it is: each is on the node that the plan repairs, and ranks
@@ -154,7 +156,7 @@ export function refreshSymptoms(
 function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
   if (isEcho(ticket, symptom)) return false;
   if (isMoreSevere(symptom.severity, ticket.severity)) return true;
-  if (isHandled(ticket, symptom, at)) return false;
+  if (isHandled(ticket, symptom, at) || isOnReplacement(ticket, symptom)) return false;
   const { violations, openedAt } = ticket;
   const isKnown = violations.some(({ fingerprint }) => fingerprint === symptom.fingerprint);
   if (isKnown || violations.some(({ causedBy }) => causedBy === symptom.fingerprint)) return true;
@@ -164,10 +166,29 @@ function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): bo
     return isLate && isSevereOnAnotherNode(symptom, violations);
   if (takesPriority(symptom, violations)) return true;
   const hasSameRule = symptom.priority !== undefined && violations.some((v) => v.priority === symptom.priority);
+  // All YAML checks share one rule, however unrelated they are, and so do all alerts.
+  if (ticket.episodes)
+    return (
+      isLate &&
+      (!hasSameRule || isAlert(symptom) || !violations.some((one) => one.isDown || one.measure === symptom.measure))
+    );
   // A standing alert keeps its ticket open for weeks, and must not keep later ones from being investigated.
   const isLaterAlert = symptom.alert !== undefined && msBetween(reopenedAt, symptom.since) > FLAP_WINDOW_MS;
   return isLaterAlert || (isLate && !hasSameRule && reopenCount < MAX_MINOR_REOPENINGS);
 }
+
+/** A failure of the pod that replaced a failing one is the same symptom again. Fresh evidence says whose fault it is. */
+const isOnReplacement = (ticket: Ticket, { invariant, target, node }: Violation): boolean =>
+  ticket.episodes !== undefined &&
+  node === 'replaceable' &&
+  listAllViolations(ticket).some(
+    (one) =>
+      one.invariant === invariant &&
+      target &&
+      one.target &&
+      one.target !== target &&
+      getWorkloadName(one.target) === getWorkloadName(target),
+  );
 
 /** An alert that began with the ticket's failure reports that failure again. It matters only if it makes it urgent. */
 const isEcho = ({ incident, openedAt, severity, violations }: Ticket, symptom: Violation): boolean =>
@@ -184,7 +205,7 @@ function isHandled(ticket: Ticket, { fingerprint, severity }: Violation, at: Ins
   const handledAs = getLog(ticket).handled[fingerprint];
   if (handledAs === undefined || isMoreSevere(severity, handledAs)) return false;
   const recovery = ticket.cleared.findLast(({ violation }) => violation.fingerprint === fingerprint);
-  return recovery === undefined || msBetween(recovery.at, at) < FLAP_WINDOW_MS;
+  return recovery === undefined || ticket.episodes !== undefined || msBetween(recovery.at, at) < FLAP_WINDOW_MS;
 }
 
 /** A symptom is handled once Medic starts to investigate it or a person is notified of it. */

@@ -48,13 +48,17 @@ export function isRetryDue({ retryRequest, phase }: Ticket): boolean {
   return phase !== 'verifying' || !retryRequest.awaitsVerification;
 }
 
-/** Returns the evidence that a diagnosis may rely on, which is everything collected since the last retry. */
-export const listCurrentEvidence = ({ evidence, retry }: Pick<Ticket, 'evidence' | 'retry'>): readonly Evidence[] =>
-  retry ? evidence.slice(retry.evidence) : evidence;
+/** Returns the evidence that a diagnosis may rely on: nothing from before the last retry, or from an earlier episode. */
+export const listCurrentEvidence = ({
+  evidence,
+  retry,
+  episodes,
+}: Pick<Ticket, 'evidence' | 'retry' | 'episodes'>): readonly Evidence[] =>
+  evidence.slice(Math.max(retry?.evidence ?? 0, episodes?.investigation.evidence ?? 0));
 
-/** Returns the proposals since the last retry. Earlier ones do not prevent the same repair from being proposed again. */
-export const listCurrentProposals = ({ proposals, retry }: Ticket): readonly PastProposal[] =>
-  retry ? proposals.slice(retry.proposals) : proposals;
+/** Returns the proposals since the last retry or different fault. Earlier ones do not rule out the same repair. */
+export const listCurrentProposals = ({ proposals, retry, episodes }: Ticket): readonly PastProposal[] =>
+  proposals.slice(Math.max(retry?.proposals ?? 0, episodes?.investigation.proposals ?? 0));
 
 /**
  * Discards what the ticket has concluded so far, including a model's conversation, which quotes the old evidence.

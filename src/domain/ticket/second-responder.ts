@@ -1,4 +1,4 @@
-import { msBetween } from '../ids.js';
+import { type Instant, msBetween } from '../ids.js';
 import { isAlert, isUrgent, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { buildOverviewParts, formatSectionsAsText } from '../render/overview.js';
 import { getHeadline } from '../summary/diagnosis.js';
@@ -7,8 +7,11 @@ import { shortHash } from '../text/short-hash.js';
 import { type AlertReference, type Findings, isPage, type NoticeKind } from './notification.js';
 import { listAllViolations, type Ticket } from './ticket.js';
 
-/** A check that begins to fail later than this is news to whoever the alert paged. */
-const SAME_FAULT_MS = 10 * 60_000;
+/**
+ * An alert waits for its `for`, so the checks of its own fault fail before it fires. A check that begins later than this
+ * is news to whoever the alert paged. Tickets without episodes keep the limit with which their histories were recorded.
+ */
+const SAME_FAULT_MS = { current: 60_000, withoutEpisodes: 10 * 60_000 };
 const MAX_REFERENCES = 10;
 
 const findPagerDutyId = ({ invariant }: Violation): string | undefined =>
@@ -17,6 +20,13 @@ const findPagerDutyId = ({ invariant }: Violation): string | undefined =>
 /** Teams route `warning` and `error` in many ways, so those are not taken to have woken anyone. */
 const isPagingAlert = (one: Violation): boolean =>
   isAlert(one) && (findPagerDutyId(one) ? isUrgent(one.severity) : one.severity === 'critical');
+
+export const findLastAlertPage = (violations: readonly Violation[]): Instant | null =>
+  violations
+    .filter(isPagingAlert)
+    .map(({ since }) => since)
+    .sort()
+    .at(-1) ?? null;
 
 /**
  * Says why a handover needs no page: an alert has `paged` someone for all of the incident, or it consists only of alerts,
@@ -29,12 +39,21 @@ export function findAlertCover(ticket: Ticket): 'paged' | 'routed' | undefined {
   const effects = listWaitingEffects(ticket);
   const checks = symptoms.filter((one) => !isAlert(one));
   const pagedAt = [
-    ...symptoms.filter(isPagingAlert).map(({ since }) => since),
-    ...(effects.some((one) => one.isAlert && one.severity === 'critical') ? [openedAt] : []),
+    findLastAlertPage(symptoms),
+    // Version 0.4 did not record when an effect's alert began, and its histories have to replay.
+    ...effects.map(({ isAlert, severity, pagedAt = isAlert && severity === 'critical' ? openedAt : null }) => pagedAt),
   ];
-  if (pagedAt.some((at) => checks.every(({ since }) => msBetween(at, since) <= SAME_FAULT_MS))) return 'paged';
+  const withinMs = ticket.episodes ? SAME_FAULT_MS.current : SAME_FAULT_MS.withoutEpisodes;
+  const isOneEvent = pagedAt.some((at) => at && checks.every(({ since }) => msBetween(at, since) <= withinMs));
+  if (isOneEvent && !(checks.length > 0 && hasSeveralCauses(ticket))) return 'paged';
   return checks.length === 0 && effects.every((one) => one.isAlert) ? 'routed' : undefined;
 }
+
+/** Nothing then shows that the alert is about the cause of the failing checks. */
+const hasSeveralCauses = ({ episodes, hypotheses }: Ticket): boolean =>
+  episodes !== undefined &&
+  hypotheses.filter(({ status, isSymptom, cause }) => status === 'supported' && !isSymptom && cause.class !== 'alert')
+    .length > 1;
 
 export const listAlertReferences = (violations: readonly Violation[]): readonly AlertReference[] =>
   sortBySeverity(violations)

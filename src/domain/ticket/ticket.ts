@@ -16,6 +16,7 @@ import type { Objection } from '../diagnosis/objection.js';
 import { INITIAL_PROGRESS, type Progress } from '../diagnosis/progress.js';
 import type { PastProposal } from '../diagnosis/reasoner-input.js';
 import type { ObservedRecovery } from '../drift/recovery.js';
+import type { Episodes } from '../episodes/state.js';
 import { ALONE, type Place } from '../fleet/members.js';
 import type { Instant, ProposalId, TicketId } from '../ids.js';
 import type { FileOrigin, ReturnedChange } from '../lasting/origin.js';
@@ -40,6 +41,8 @@ export interface Ticket {
   /** The ticket that took over this one's violations. Set only for a duplicate. */
   readonly duplicateOf?: TicketId;
   readonly flapping: boolean;
+  /** Omitted for an inquiry or an agent's task, and on a ticket of an earlier version until a symptom returns. */
+  readonly episodes?: Episodes;
   /** Where the files of the latest plan that changes any come from. It is not part of the approval's hash. */
   readonly origins?: readonly FileOrigin[];
   /** Set if a change that this or an earlier ticket reverted has come back. The ticket then goes to a person. */
@@ -234,6 +237,7 @@ export interface NewTicketInput {
   readonly recurrenceOf: TicketId | null;
   /** True if this target had too many tickets in the last hour. The ticket is escalated with no attempt at a repair. */
   readonly flapping: boolean;
+  readonly episodes?: Episodes;
   readonly returned?: ReturnedChange;
 }
 
@@ -292,6 +296,7 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     phase: 'filed',
     recurrenceOf: input.recurrenceOf,
     flapping: input.flapping,
+    episodes: input.episodes,
     ...(input.returned && { returned: input.returned, origins: [input.returned] }),
     ...(admission.joinsIncidents && { incident: ALONE }),
     ...(admission.dependsOn && { dependsOn: admission.dependsOn }),

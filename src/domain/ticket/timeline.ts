@@ -7,6 +7,7 @@ import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { RecalledKnowledge } from '../diagnosis/memory.js';
 import type { Conclusion } from '../diagnosis/next-step.js';
 import type { RunbookUse } from '../diagnosis/runbook.js';
+import type { FaultComparison } from '../episodes/state.js';
 import type { EvidenceId, HypothesisId, Instant, TicketId } from '../ids.js';
 import type { Impact } from '../monitor/health.js';
 import type { Violation } from '../monitor/violation.js';
@@ -36,6 +37,8 @@ export type TimelineEventData =
       readonly because: string;
     }
   | { readonly type: 'sighted'; readonly violations: readonly Violation[] }
+  /** Fresh evidence was compared with the diagnosis. `limit` says what kept Medic from investigating. */
+  | ({ readonly type: 'episode'; readonly number: number; readonly limit?: string } & FaultComparison)
   | { readonly type: 'cleared'; readonly violations: readonly Violation[] }
   | {
       readonly type: 'turn';

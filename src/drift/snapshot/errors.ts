@@ -1,4 +1,5 @@
 import type { ReportedError } from '../../domain/drift/comparison.js';
+import { instant } from '../../domain/ids.js';
 import { redact } from '../../domain/text/redact.js';
 import type { Collection } from './collect.js';
 import {
@@ -69,17 +70,19 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
     startsMs: startsMs.filter(Boolean).map((startMs) => startMs + START_SLACK_MS),
     failingSinceMs,
   };
+  const toTime = (atMs?: number) => (atMs === undefined ? undefined : instant(atMs - collection.clock.offsetMs));
   const logged = sources.flatMap(({ source, lines, writtenAtMs }) => {
     const isOld = writtenAtMs !== null && writtenAtMs < failingSinceMs;
     const dated = isOld ? lines.map((line) => ({ ...line, atMs: line.atMs ?? writtenAtMs })) : lines;
-    return selectErrors(dated, history).map((error) => ({ source, ...error }));
+    return selectErrors(dated, history).map(({ atMs, ...error }) => ({ source, ...error, at: toTime(atMs) }));
   });
   const current = new Set(logged.flatMap(({ text, isEarlier }) => (isEarlier ? [] : getErrorReason(text))));
   const errors: readonly ReportedError[] = [
     // An error that is still being logged is not from before the failure, even if it began then.
     ...logged.filter(({ text, isEarlier }) => !isEarlier || !current.has(getErrorReason(text))),
-    ...selectErrors(managerLines, { exit: 'none', failingSinceMs: exitedSinceMs }).map(({ text, isEarlier }) => ({
+    ...selectErrors(managerLines, { exit: 'none', failingSinceMs: exitedSinceMs }).map(({ text, isEarlier, atMs }) => ({
       source: 'journal',
+      at: toTime(atMs),
       text,
       isFatal: isFailing && !isEarlier && MANAGER_FATAL.test(text),
       ...(isEarlier && { isEarlier }),

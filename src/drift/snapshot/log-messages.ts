@@ -141,7 +141,8 @@ const isSuperseded = ({ severity }: Message, later: readonly Message[]): boolean
   severity === 'error' &&
   later.some((one) => one.severity === 'error' || one.severity === 'fatal' || AT_WORK.test(one.lines[0] ?? ''));
 
-type LoggedError = Omit<ReportedError, 'source'>;
+/** `atMs` is by the host's clock. */
+type LoggedError = Omit<ReportedError, 'source' | 'at'> & { readonly atMs?: number };
 
 function judgeMessage(
   message: Message,
@@ -152,7 +153,7 @@ function judgeMessage(
   const { lines, severity, atMs } = message;
   const { exit, failingSinceMs = 0 } = history;
   if (severity === 'routine') return null;
-  const error = { text: lines.join('\n'), isFatal: false };
+  const error = { text: lines.join('\n'), isFatal: false, atMs: atMs ?? undefined };
   if (atMs !== null && atMs < failingSinceMs) return severity === 'unknown' ? null : { ...error, isEarlier: true };
   const later = messages.slice(at + 1);
   if (severity === 'unknown')

@@ -5,6 +5,7 @@ import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagn
 import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { KNOWLEDGE_API } from '../../domain/diagnosis/runbook.js';
 import { DIFF_API } from '../../domain/drift/comparison.js';
+import { describeEarlierEpisode } from '../../domain/summary/episodes.js';
 import { type EvidenceOptions, renderEvidence } from './evidence-text.js';
 import { hasUntrustedText, markUntrusted, markUntrustedLine } from './untrusted.js';
 
@@ -85,6 +86,7 @@ function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions
       KNOWLEDGE_HEADING,
       formatKnowledge(reasonerInput).filter((note) => !wasShown?.(note)),
     ),
+    formatEarlierEpisodes(reasonerInput, wasShown),
     formatSection('HYPOTHESES', reasonerInput.hypotheses.map(formatHypothesis)),
     formatSection('EVIDENCE', evidence.lines),
     evidence.excerpts,
@@ -119,11 +121,20 @@ function formatAlertTexts({ violations }: ReasonerInput, wasShown: RenderOptions
   return unseen.length === 0 ? '' : ['ALERTS IN FULL', ...unseen].join('\n');
 }
 
+function formatEarlierEpisodes({ episode }: ReasonerInput, wasShown: RenderOptions['wasShown']): string {
+  if (!episode) return '';
+  const section = formatSection(
+    `EARLIER EPISODES, whose causes need not be the current one. Log lines from before ${episode.errorsFrom} belong to them`,
+    episode.earlier.map((one) => markUntrustedLine(describeEarlierEpisode(one))),
+  );
+  return wasShown?.(section) ? '' : section;
+}
+
 const RUNNING_NOTE =
   'The queries that are still running will be sent in a later turn: do not repeat or cite them. Propose now only if the plan does not depend on them, since an accepted plan cancels them. Otherwise look at something else, or wait, which ends when they do. Do not conclude or escalate yet.';
 
 const REOPENED_NOTE =
-  'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
+  'for a new, worse or returning symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
 
 function formatRetry({ retry }: ReasonerInput): string[] {
   if (!retry) return [];

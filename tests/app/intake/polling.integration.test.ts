@@ -258,15 +258,4 @@ describe('grouping', () => {
       await post([alert('UnitFailed', { host: 'db-1', name: 'a', ...labels })]);
     expect(firing().map(({ severity }) => severity)).toEqual(['critical', 'medium']);
   });
-
-  it('marks an alert as flapping from its third start in three hours, across restarts', async () => {
-    const { start, firing } = setUp();
-    const marks = [];
-    for (const minutes of [0, 0, 10, 20, 600]) {
-      await start().poll([{ ...DOWN, startsAt: instant(minutes * 60_000) }]);
-      marks.push(firing()[0].isFlapping ?? false);
-      await start().pollUntilQuiet();
-    }
-    expect(marks).toEqual([false, false, false, true, false]);
-  });
 });

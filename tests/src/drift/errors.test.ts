@@ -33,7 +33,7 @@ function read(...logs: (readonly [string, number, string, string?])[]) {
   ]);
   const snapshot = buildSnapshot({ inodes: Object.fromEntries(inodes) });
   const options = { sinceMs: 0, healthy: null, isFailing: true, secrets: [] };
-  return listErrors({ records, snapshot, report: { failure: null }, clock: { zone: 'Z' } }, options);
+  return listErrors({ records, snapshot, report: { failure: null }, clock: { zone: 'Z', offsetMs: 0 } }, options);
 }
 
 it.each([
@@ -42,7 +42,12 @@ it.each([
   ['oom app\ndie app', false, undefined],
 ])('explains a container that is running again by the events %j (failing: %s)', (events, isFailing, expected) => {
   const records = new Records(`out\0exits\0${events}\0`);
-  const collection = { records, snapshot: buildSnapshot({}), report: { failure: null }, clock: { zone: 'Z' } };
+  const collection = {
+    records,
+    snapshot: buildSnapshot({}),
+    report: { failure: null },
+    clock: { zone: 'Z', offsetMs: 0 },
+  };
   const errors = listErrors(collection, { sinceMs: 0, healthy: null, isFailing, secrets: [] });
   expect(findFatalError({ errors })?.text).toBe(expected);
 });
@@ -85,6 +90,7 @@ describe.each(['journal', 'container log'])('a message in the %s', (source) => {
         records: new Records(`out\0${source}\0${log}\0`),
         snapshot: { ...buildSnapshot(), process },
         report: { failure: isFailing ? ending : null },
+        clock: { offsetMs: 0 },
       },
       { sinceMs: 0, failingSinceMs: NOW - 60_000, healthy: null, isFailing, secrets: [] },
     )

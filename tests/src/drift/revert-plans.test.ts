@@ -177,7 +177,7 @@ it.each([
 ])('blames the unit setting, not an earlier kill, if systemd logs "%s"', (message, setting) => {
   const records = new Records(`out\0journal\0${minutesAgo(1)} host-1 systemd[1]: ${message}\0`);
   const errors = listErrors(
-    { records, snapshot: buildSnapshot(), report: { failure: 'killed by signal SIGKILL' } },
+    { records, snapshot: buildSnapshot(), report: { failure: 'killed by signal SIGKILL' }, clock: { offsetMs: 0 } },
     { sinceMs: 0, healthy: null, isFailing: true, secrets: [] },
   );
   expect(diagnose({ errors, differences: [edited(DROP_IN, [], [setting])] })?.changes).toMatchObject([

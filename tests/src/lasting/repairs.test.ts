@@ -45,3 +45,20 @@ it.each([
 ] as const)('does not take %s for a return', async (_, phase, line, afterMs) => {
   expect(await (await repair(phase, [edited(CONFIG, [], [line])], afterMs)).findReturned(ON_NODE)).toBeNull();
 });
+
+it.each([
+  ['a reconciler wrote it afterwards', 'argocd-controller', 30_000, 'argocd-controller'],
+  ['it was there before', 'argocd-controller', -60_000, undefined],
+  ['the rollback itself wrote it', 'medic', 0, undefined],
+])("decides whether a workload's rollback was undone if %s", async (_, changedBy, atMs, owner) => {
+  const differences = [
+    { kind: 'object', name: 'deployment/web spec.x', changedBy, changedAt: new Date(atMs).toISOString() },
+  ];
+  const open = {
+    observer: { http: async () => ({ status: 200, body: JSON.stringify({ differences }) }) },
+    objectChanges: { findRevertedObject: () => 'deployment/web' },
+  };
+  const repairs = openFileRepairs(open, { memory: { read: async () => null }, now: () => 0 });
+  const applied = [{ target: 'web-1', call: { kind: 'http' }, ran: { at: new Date(0).toISOString() } }];
+  expect((await repairs.findReturned(ON_NODE, undefined, { id: 'web/1', applied }))?.owner.name).toBe(owner);
+});

@@ -69,6 +69,16 @@ it.each([
   ['a check that waits behind a warning', { violations: [WARNING], ...withEffect() }, undefined],
   ['a check whose effect has paged', { violations: [CHECK], ...withEffect({ isAlert: true }) }, 'paged'],
   [
+    "a check whose effect's alert is days old",
+    { violations: [CHECK], ...withEffect({ isAlert: true, pagedAt: '2025-12-29T00:00:00Z' }) },
+    undefined,
+  ],
+  [
+    "a check whose effect's critical alert has ended",
+    { violations: [CHECK], ...withEffect({ isAlert: true, pagedAt: null }) },
+    undefined,
+  ],
+  [
     'an urgent PagerDuty incident',
     { violations: [CHECK, { ...violation('alert:pagerduty-P1'), severity: 'high' }] },
     'paged',

@@ -46,6 +46,11 @@ export function openObjectChanges(
         ? { name: `configmap/${repair.configMap}`, namespace: context.namespace, uid: repair.uid }
         : undefined;
     },
+    findRevertedObject(call) {
+      const repair = call.api === WORKLOADS_API ? parseRepairCall(call) : null;
+      if (repair?.action === 'restore-configmap') return `configmap/${repair.configMap}`;
+      return repair?.action === 'roll-back-revision' ? repair.workload : undefined;
+    },
     async listUsers({ name, namespace, uid }, signal) {
       const ref = parseObjectName(name);
       if (!ref || namespace !== context.namespace) return null;

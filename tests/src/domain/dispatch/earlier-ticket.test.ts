@@ -4,7 +4,7 @@ import {
   createDispatcherState,
   type DispatcherState,
 } from '../../../../src/domain/dispatch/dispatcher.js';
-import { classifyRecurrence, MAX_TICKETS_PER_HOUR } from '../../../../src/domain/dispatch/recurrence.js';
+import { findEarlierTicket } from '../../../../src/domain/dispatch/earlier-ticket.js';
 import { instant, ticketId } from '../../../../src/domain/ids.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 
@@ -22,7 +22,7 @@ const CLOSURE = { ticket: ticketId('tikv', 1), phase: 'resolved', at: at(9), fin
 
 function classify(state: DispatcherState, second: number, part: Partial<Violation> = {}) {
   const violation = { ...DOWN, ...part };
-  return classifyRecurrence(state, { target: violation.target, violations: [violation], at: at(second) }, 600_000);
+  return findEarlierTicket(state, { target: violation.target, violations: [violation], at: at(second) }, 600_000);
 }
 
 function withTickets(count: number, part: Partial<Violation> = {}): DispatcherState {
@@ -37,16 +37,19 @@ it('reports the same fault as a recurrence for a while after a verified repair',
   expect(classify(repaired, 100, { fingerprint: 'g' }).recurrenceOf).toBeNull();
 });
 
-it('reports a relapse if a ticket was resolved early, and its violation is back before it has cleared', () => {
-  const early = closeTicket(EMPTY, { ...CLOSURE, isEarly: true });
-  expect(classify(early, 100).relapseOf).toBe('tikv/1');
-  expect(classify(early, 100, { since: at(60) }).relapseOf).toBeUndefined();
-  expect(classify(closeTicket(EMPTY, CLOSURE), 100).relapseOf).toBeUndefined();
+it.each(['resolved', 'self-cleared', 'no-fault'])('remembers for an hour a ticket that ended as %s', (phase) => {
+  const closed = closeTicket(EMPTY, { ...CLOSURE, phase });
+  expect(classify(closed, 100)).toMatchObject({
+    earlier: 'tikv/1',
+    recurrenceOf: phase === 'resolved' ? 'tikv/1' : null,
+  });
+  expect(classify(closed, 3_700).earlier).toBeUndefined();
+  expect(classify(closed, 100, { fingerprint: 'g' }).earlier).toBeUndefined();
 });
 
 it('treats a target as flapping after six tickets within an hour', () => {
-  const busy = withTickets(MAX_TICKETS_PER_HOUR);
-  expect(classify(withTickets(MAX_TICKETS_PER_HOUR - 1), 10).flapping).toBe(false);
+  const busy = withTickets(6);
+  expect(classify(withTickets(5), 10).flapping).toBe(false);
   expect(classify(busy, 10)).toMatchObject({ flapping: true, flappingKey: 'tikv-2' });
   expect(classify(busy, 10, { target: 'tikv-3' }).flapping).toBe(false);
   expect(classify(busy, 4_000).flapping).toBe(false);
@@ -54,7 +57,7 @@ it('treats a target as flapping after six tickets within an hour', () => {
 
 it('does not count a YAML check of the whole cluster as flapping because of an unrelated one', () => {
   const check = { target: 'cluster', separate: true } as const;
-  const busy = withTickets(MAX_TICKETS_PER_HOUR, check);
+  const busy = withTickets(6, check);
   expect(classify(busy, 10, check).flapping).toBe(true);
   expect(classify(busy, 10, { ...check, fingerprint: 'g' }).flapping).toBe(false);
 });

@@ -1,0 +1,31 @@
+import type { EarlierEpisode, FaultComparison, Likeness } from '../episodes/state.js';
+import type { Instant } from '../ids.js';
+import { formatUtcTime } from '../render/format-time.js';
+import { isClosed } from '../ticket/phases.js';
+import type { Ticket } from '../ticket/ticket.js';
+
+const VERDICTS: Readonly<Record<Likeness, string>> = {
+  same: 'the same fault as before',
+  similar: 'possibly a further fault',
+  different: 'a different fault',
+  unknown: 'Medic cannot tell whether it is the same fault',
+};
+
+export const describeComparison = ({ likeness, why }: FaultComparison): string => `${VERDICTS[likeness]} (${why})`;
+
+export const describeEarlierEpisode = ({ ticket, since, cause, repair }: EarlierEpisode, now?: Instant): string =>
+  `${ticket} at ${formatUtcTime(since, now)}: ${cause ?? 'no cause was found'}${repair ? ` (repair: ${repair})` : ''}`;
+
+/** Says how often the symptom has come back, and what the latest fresh evidence showed. */
+export function summariseEpisodes({ episodes, phase, violations }: Ticket, now?: Instant): readonly string[] {
+  if (!episodes) return [];
+  const { count, since, comparison, isUnchecked, skipped, longestGapMs } = episodes;
+  const lines = count > 1 ? [`episode ${count} of this symptom began at ${formatUtcTime(since, now)}`] : [];
+  if (comparison && !isUnchecked && (count > 1 || comparison.likeness !== 'unknown'))
+    lines.push(`looked again at ${formatUtcTime(comparison.at, now)}: ${describeComparison(comparison)}`);
+  if (comparison?.limit && !isUnchecked && !skipped)
+    lines.push(`what is new was not investigated, because ${comparison.limit}`);
+  if (longestGapMs > 0 && violations.length === 0 && !isClosed(phase))
+    lines.push('the symptom is flapping, so the ticket stays open until it has been gone for twice its longest gap');
+  return lines;
+}

@@ -1,0 +1,167 @@
+import { CancellationScope, condition, isCancellation } from '@temporalio/workflow';
+import {
+  foldRepeats,
+  getEpisodes,
+  getGapEnd,
+  getProofEnd,
+  hasInvestigated,
+  isBetweenEpisodes,
+} from '../../src/domain/episodes/episodes.js';
+import { describeKnownFault } from '../../src/domain/episodes/known-fault.js';
+import { chooseResponse, getLookStart, getNextLook, recordComparison } from '../../src/domain/episodes/response.js';
+import type { Episodes } from '../../src/domain/episodes/state.js';
+import { getPageExpiry } from '../../src/domain/episodes/told.js';
+import { type Instant, msBetween } from '../../src/domain/ids.js';
+import { withoutDetails } from '../../src/domain/monitor/violation.js';
+import { formatUtcTime } from '../../src/domain/render/format-time.js';
+import { getHeadline } from '../../src/domain/summary/diagnosis.js';
+import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
+import { isRetryDue } from '../../src/domain/ticket/retry.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import type { FaultAnswer } from '../activity-contract.js';
+import { catchActivityFailure, queryActivities } from '../activity-options.js';
+import { leaveGate } from './gate.js';
+import { notify } from './notify.js';
+import type { TicketRun } from './run.js';
+
+/* Tickets of earlier versions have no `episodes` until a symptom returns, so nothing here needs a patch. */
+
+const updateEpisodes = (run: TicketRun, part: Partial<Episodes>): void =>
+  run.updateState({ episodes: { ...getEpisodes(run.ticket), ...part } });
+
+interface Duty {
+  readonly summary: string;
+  readonly getTime: (ticket: Ticket) => Instant | null;
+  readonly perform: (run: TicketRun) => Promise<void> | void;
+}
+
+const DUTIES: readonly Duty[] = [
+  { summary: 'waiting to check that the fault is still the same', getTime: getNextLook, perform: lookAgain },
+  { summary: 'waiting to see whether this episode outlasts the others', getTime: getPageExpiry, perform: pageAgain },
+  {
+    summary: 'waiting to see whether the symptom comes back',
+    getTime: (ticket) => (isBetweenEpisodes(ticket) ? getGapEnd(ticket) : null),
+    perform: (run) => updateEpisodes(run, { hasEnded: true }),
+  },
+];
+
+const findNextDuty = ({ ticket }: TicketRun) =>
+  DUTIES.flatMap((duty) => {
+    const at = duty.getTime(ticket);
+    return at ? { ...duty, at } : [];
+  }).sort((a, b) => msBetween(b.at, a.at))[0];
+
+/**
+ * Follows a ticket's episodes beside its main loop, so that a repeat disturbs neither a pending approval nor the
+ * escalation chain. Anything that changes the phase is left to the main loop, in `episodes.due`.
+ *
+ * @returns A function that stops it.
+ */
+export function followEpisodes(run: TicketRun): () => void {
+  const scope = new CancellationScope();
+  const follow = async () => {
+    for (;;) {
+      const next = findNextDuty(run);
+      const hasChanged = () => findNextDuty(run)?.at !== next?.at;
+      if (!next) await condition(hasChanged);
+      else if (next.at <= run.now()) await next.perform(run);
+      else await condition(hasChanged, msBetween(run.now(), next.at), { summary: next.summary });
+    }
+  };
+  scope.run(follow).catch((error: unknown) => {
+    if (!isCancellation(error)) throw error;
+  });
+  return () => scope.cancel();
+}
+
+/** Reads fresh evidence, and compares it with what the ticket's diagnosis rests on. */
+export async function compareFault(run: TicketRun, symptoms = run.ticket.violations): Promise<FaultAnswer> {
+  const { ticket } = run;
+  const episodes = getEpisodes(ticket);
+  const answer = await catchActivityFailure(
+    queryActivities.compareFault.executeWithOptions({ summary: 'check whether this is the same fault as before' }, [
+      {
+        ticket: ticket.id,
+        known: describeKnownFault(ticket),
+        symptoms: symptoms.map(withoutDetails),
+        errorsFrom: getLookStart(episodes, run.now()),
+        hasReturned: episodes.isUnchecked === true,
+        applied: ticket.applied,
+      },
+    ]),
+  );
+  return answer.ok ? answer.value : { likeness: 'unknown', why: `the service could not be read: ${answer.why}` };
+}
+
+/** In stability windows. A symptom clears some time after its cause is gone, which must not be taken for a second fault. */
+const CLEARING_WINDOWS = 2;
+
+export async function lookAgain(run: TicketRun): Promise<void> {
+  const { phase, turn } = run.ticket;
+  const before = getEpisodes(run.ticket);
+  if (phase === 'investigating' && !hasInvestigated(run.ticket)) return updateEpisodes(run, { isUnchecked: undefined });
+  const isOvertaken = () =>
+    run.ticket.phase !== phase || run.ticket.turn !== turn || getEpisodes(run.ticket).count !== before.count;
+  let answer = await compareFault(run);
+  if (!before.isUnchecked && chooseResponse(run.ticket, answer, run.now()).kind !== 'keep') {
+    const isOver = () => isOvertaken() || run.ticket.violations.length === 0;
+    const summary = 'the evidence has changed: waiting to see whether the symptoms clear';
+    if (await condition(isOver, CLEARING_WINDOWS * run.times.stabilityMs, { summary })) return;
+    // The first read may have fallen into a gap that was too short for the symptom to clear.
+    answer = await compareFault(run);
+  }
+  if (isOvertaken()) return;
+  const comparison = { likeness: answer.likeness, why: answer.why };
+  const response = chooseResponse(run.ticket, answer, run.now());
+  const limit = 'limit' in response ? response.limit : undefined;
+  if (before.isUnchecked || response.kind !== 'keep' || limit !== before.comparison?.limit) {
+    run.trimTimeline(foldRepeats);
+    run.recordEvent({ type: 'episode', number: before.count, ...comparison, limit });
+  }
+  run.updateState({ episodes: recordComparison(getEpisodes(run.ticket), { ...comparison, limit, at: run.now() }) });
+  if (response.kind !== 'keep')
+    updateEpisodes(run, { due: { ...response, errorsFrom: getLookStart(before, run.now()) } });
+  else if (before.isUnchecked) run.publishSymptoms();
+}
+
+async function pageAgain(run: TicketRun): Promise<void> {
+  const { id, pending, brief } = run.ticket;
+  const since = formatUtcTime(getEpisodes(run.ticket).since);
+  const request = pending ? `Plan #${pending.proposal.number} ${pending.proposal.title} awaits approval.` : brief;
+  const { told } = getEpisodes(run.ticket);
+  await notify(run, 'ask a person for help: the fault is back and has not cleared', {
+    kind: pending ? 'needs-you' : 'escalated',
+    text: `${id} has been failing again since ${since}: ${getHeadline(run.ticket)}\n\n${request}`,
+  });
+  // An alert or another ticket covers this episode instead.
+  if (getEpisodes(run.ticket).told === told) updateEpisodes(run, { told: undefined });
+}
+
+/** In stability windows: how long a gap is taken to be if only its beginning was seen. */
+const UNKNOWN_GAP_WINDOWS = 3;
+
+/**
+ * Holds a healthy verification until the symptoms have stayed away for longer than they did by themselves. The monitor
+ * watches meanwhile, so the ticket takes no samples and needs no repair slot.
+ *
+ * @returns `waited` if the service has to be verified afresh.
+ */
+export async function outlastGaps(run: TicketRun): Promise<'proven' | 'waited' | 'returned'> {
+  const getEnd = () => getProofEnd(run.ticket, UNKNOWN_GAP_WINDOWS * run.times.stabilityMs) ?? run.now();
+  if (getEnd() <= run.now()) return 'proven';
+  const started = run.now();
+  const { count } = getEpisodes(run.ticket);
+  const hasReturned = () =>
+    getEpisodes(run.ticket).count > count ||
+    (hasNewSymptoms(run.ticket) && run.ticket.violations.some(({ since }) => since > started));
+  const isOver = () => hasReturned() || run.stopRequest !== null || isRetryDue(run.ticket);
+  await leaveGate(run);
+  while (getEnd() > run.now() && !isOver()) {
+    const why = 'the symptom comes and goes, so it has to stay away for longer than it did before';
+    run.recordEvent({ type: 'waited', why, until: getEnd() });
+    run.publishStatus(`verifying until ${formatUtcTime(getEnd())}: ${why}`);
+    await condition(isOver, msBetween(run.now(), getEnd()), { summary: why });
+  }
+  run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
+  return hasReturned() ? 'returned' : 'waited';
+}
