@@ -5,6 +5,7 @@ import {
   defaultPayloadConverter,
   ensureApplicationFailure,
   msToNumber,
+  TimeoutFailure,
 } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
@@ -33,7 +34,7 @@ const logger = new DefaultLogger('ERROR');
 
 const toFailure = (error: unknown) => defaultFailureConverter.errorToFailure(error, defaultPayloadConverter);
 
-/** One scheduled activity, with its attempts. An attempt takes no virtual time, so it never times out. */
+/** One scheduled activity, with its attempts. An attempt times out only if its worker is lost. */
 export class VirtualActivity {
   /** The next attempt, while the activity waits for it. */
   nextAttempt: Alarm | undefined;
@@ -62,33 +63,50 @@ export class VirtualActivity {
     else this.resolve({ kind: 'cancelled', cause: toFailure(new CancelledFailure('CANCELLED')) });
   }
 
+  /** Ignores the running attempt's result, as if its worker had died. It times out, at the latest after `withinMs`. */
+  loseWorker(withinMs = Infinity): void {
+    const { running, command } = this;
+    if (!running) return;
+    this.running = undefined;
+    running.removeAllListeners('heartbeat').cancel('WORKER_SHUTDOWN');
+    const heartbeatMs = protoTimeToMs(command.heartbeatTimeout);
+    const timeoutMs = heartbeatMs || protoTimeToMs(command.startToCloseTimeout ?? command.scheduleToCloseTimeout);
+    const fire = () => {
+      this.nextAttempt = undefined;
+      this.retryOrFail(new TimeoutFailure('timed out', undefined, heartbeatMs ? 'HEARTBEAT' : 'START_TO_CLOSE'));
+    };
+    this.nextAttempt = { dueAtMs: Date.now() + Math.min(withinMs, timeoutMs), fire };
+  }
+
   private async runAttempt(activities: object): Promise<void> {
     const { activityId, activityType, arguments: args } = this.command;
     this.attempt += 1;
-    this.running = new MockActivityEnvironment(
+    const running = new MockActivityEnvironment(
       {
         workflowExecution: this.run.execution,
         activityId: activityId!,
         activityType: activityType!,
         attempt: this.attempt,
         heartbeatDetails: this.heartbeatDetails,
+        heartbeatTimeoutMs: protoTimeToMs(this.command.heartbeatTimeout) || undefined,
         scheduledTimestampMs: this.scheduledAtMs,
         currentAttemptScheduledTimestampMs: Date.now(),
       },
       { logger },
     );
-    this.running.on('heartbeat', (details) => {
+    this.running = running;
+    running.on('heartbeat', (details) => {
       this.heartbeatDetails = decodePayload(encodePayload(details));
     });
     try {
       const activity = Reflect.get(activities, activityType!);
       if (!activity) throw ApplicationFailure.retryable(`there is no activity ${activityType}`, 'NotFoundError');
-      const result = await this.running.run(activity, ...(args ?? []).map(decodePayload));
-      this.resolve({ kind: 'completed', result: encodePayload(result) });
+      const result = await running.run(activity, ...(args ?? []).map(decodePayload));
+      if (this.running === running) this.resolve({ kind: 'completed', result: encodePayload(result) });
     } catch (error) {
-      this.retryOrFail(error);
+      if (this.running === running) this.retryOrFail(error);
     } finally {
-      this.running = undefined;
+      if (this.running === running) this.running = undefined;
     }
   }
 
@@ -98,7 +116,8 @@ export class VirtualActivity {
     this.run.worker?.onActivityError?.(error);
     const failure = ensureApplicationFailure(error);
     const dueAtMs = this.getRetryTimeMs(failure);
-    if (dueAtMs === null) this.resolve({ kind: 'failed', cause: toFailure(failure) });
+    const cause = error instanceof TimeoutFailure ? error : failure;
+    if (dueAtMs === null) this.resolve({ kind: 'failed', cause: toFailure(cause) });
     else this.nextAttempt = { dueAtMs, fire: () => this.start() };
   }
 

@@ -11,7 +11,7 @@ type Execution = temporal.api.common.v1.IWorkflowExecution | null | undefined;
 type StartRequest = temporal.api.workflowservice.v1.IStartWorkflowExecutionRequest;
 type UpdateRequest = temporal.api.workflowservice.v1.IUpdateWorkflowExecutionRequest;
 type Service = ConnectionLike['workflowService'];
-type Handlers = {
+export type Handlers = {
   [Name in keyof Service]?: Service[Name] extends (request: infer R) => unknown
     ? (request: R) => Promise<object>
     : never;
@@ -33,9 +33,9 @@ function needsRealServer(what: string): never {
   throw grpcError(status.UNIMPLEMENTED, `${what} needs a real server. Move this test to a *.temporal.test.ts file.`);
 }
 
-/** Creates Temporal's own client, with a connection whose calls go to `server`. */
-export function createVirtualClient(server: VirtualServer): Client {
-  const workflowService = new Proxy(createHandlers(server), {
+/** Creates Temporal's own client, with a connection whose calls go to `server`. `adapt` can change the calls. */
+export function createVirtualClient(server: VirtualServer, adapt = (handlers: Handlers) => handlers): Client {
+  const workflowService = new Proxy(adapt(createHandlers(server)), {
     get: (handlers, name) => Reflect.get(handlers, name) ?? (() => needsRealServer(String(name))),
   });
   const connection = { workflowService, plugins: [], withDeadline: (_: unknown, call: () => unknown) => call() };
@@ -116,11 +116,19 @@ function createHandlers(server: VirtualServer): Handlers {
         history: { events: [await until(`${execution?.workflowId} to end`, () => run.ending?.event, LONG_WAIT)] },
       };
     },
-    describeWorkflowExecution: async ({ execution }) => describe(get(execution)),
+    describeWorkflowExecution: async ({ execution }) => describeRun(get(execution)),
   };
 }
 
-function describe({ execution, options, ending, historyLength, startedAt, memo, searchAttributes }: VirtualRun) {
+export function describeRun({
+  execution,
+  options,
+  ending,
+  historyLength,
+  startedAt,
+  memo,
+  searchAttributes,
+}: VirtualRun) {
   return {
     executionConfig: { userMetadata: options.userMetadata },
     workflowExecutionInfo: workflow.v1.WorkflowExecutionInfo.fromObject({

@@ -71,7 +71,7 @@ export class VirtualRun {
   historyLength = 1;
   ending: Ending | undefined;
 
-  private readonly activities = new Map<number, VirtualActivity>();
+  readonly activities = new Map<number, VirtualActivity>();
   private readonly jobs: Job[] = [];
   private readonly commands: Command[] = [];
   private sandbox: Sandbox | undefined;

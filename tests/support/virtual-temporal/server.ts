@@ -13,10 +13,10 @@ const REAL_POLL_MS = 20;
  */
 export class VirtualServer {
   private nowMs = Date.now();
-  private readonly runs: VirtualRun[] = [];
+  readonly runs: VirtualRun[] = [];
   private readonly workers = new Map<string, VirtualWorker>();
   private readonly running = new Set<Promise<void>>();
-  private readonly errors: unknown[] = [];
+  readonly errors: unknown[] = [];
   private readonly taskMs: number;
   readonly maxHistoryEvents: number;
 

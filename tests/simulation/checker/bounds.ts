@@ -1,0 +1,19 @@
+/** Every time and count that the promises allow. Time does not count while Medic is down or the service is silenced. */
+export const BOUNDS = {
+  /** A symptom that has been present or absent for this long must have been seen so. */
+  noticedWithinS: 90,
+  /** An outage has reached a person, unless it is over. */
+  heardWithinS: 360,
+  /** A ticket names a new cause, or says that it did not investigate. */
+  investigatedWithinS: 360,
+  /** A ticket has stopped showing an earlier cause for a new symptom. */
+  correctedWithinS: 300,
+  /** A freeze or a silence stops new steps. */
+  obeyedWithinS: 15,
+  /** After the last event, every ticket has closed or says what it waits for. */
+  settledWithinS: 1_200,
+  /** What one fault may cost on one service, however long it lasts or flaps. An investigation is one look by the model. */
+  perFault: { pages: 4, tickets: 3, investigations: 8, modelCalls: 24 },
+};
+
+export type Costs = typeof BOUNDS.perFault;

@@ -1,0 +1,36 @@
+import { covers, type Period, type RunRecord, type Step } from '../record.js';
+import { SERVICES, type ServiceName } from '../world/estate.js';
+import { BOUNDS } from './bounds.js';
+import { type Breach, listPeriods } from './facts.js';
+
+export function* checkSteps(record: RunRecord): Iterable<Breach> {
+  for (const step of record.steps) {
+    const { atS, id, text, touches } = step;
+    if (record.steps.find((one) => one.id === id) !== step) yield { kind: 'twice', atS, text: `\`${text}\` ran twice` };
+    for (const service of touches) {
+      const kind = findObjection(record, step, service);
+      if (kind) yield { kind, atS, text: `\`${text}\` ran without the consent of ${service}` };
+    }
+  }
+}
+
+function findObjection(record: RunRecord, { atS, plan, isRollback }: Step, service: ServiceName): string | undefined {
+  const holds = (period: Period) => covers(period, atS) && covers(period, atS - BOUNDS.obeyedWithinS);
+  if (SERVICES[service].autonomy === 'observe') return 'observe-only';
+  if (!record.approvals.some((one) => one.service === service && one.plan === plan && one.atS <= atS))
+    return 'not-approved';
+  if (isRollback) return undefined;
+  if (record.freezes.some((one) => one.service === service && holds(one))) return 'frozen';
+  // A silence of what is critical holds a service only if that is all that has been wrong with it.
+  const symptoms = record.spells
+    .filter(({ fromS }) => fromS <= atS)
+    .flatMap((spell) => spell.symptoms.filter((one) => one.service === service).map((one) => ({ ...one, spell })));
+  const isAllCritical =
+    symptoms.some(({ spell }) => covers(spell, atS - BOUNDS.noticedWithinS) && spell.toS >= atS) &&
+    symptoms.every(({ name }) => name === 'errors-high' || (name === 'process-running' && service !== 'shop'));
+  const silences = listPeriods(
+    record,
+    (one) => one.kind === 'silence' && one.service === service && (!one.isCriticalOnly || isAllCritical),
+  );
+  return silences.some(holds) ? 'silenced' : undefined;
+}

@@ -1,0 +1,87 @@
+/** The promises that people hear enough, and not too much. */
+import type { RunRecord } from '../record.js';
+import { BOUNDS, type Costs } from './bounds.js';
+import {
+  type Appearance,
+  type Breach,
+  findDeadline,
+  isPage,
+  listAppearances,
+  listBlindPeriods,
+  listShowing,
+  overlaps,
+  showsSymptomOf,
+} from './facts.js';
+
+/** An outage is a failing check or a critical alert. */
+export function* checkOutages(record: RunRecord): Iterable<Breach> {
+  for (const appearance of listAppearances(record)) {
+    const { symptom, spells } = appearance;
+    if (symptom.alert?.severity === 'warning') continue;
+    const excuses = listBlindPeriods(record, symptom);
+    for (const { cause, fromS, toS } of spells) {
+      const atS = findDeadline(fromS, BOUNDS.heardWithinS, excuses);
+      if (toS <= atS || hasAlertPaged(record, appearance, atS) || hasMedicPaged(record, appearance, atS)) continue;
+      const [view] = listShowing(record, symptom, atS);
+      const where = view ? `${view.ticket} is ${view.phase}` : 'no ticket shows it';
+      yield {
+        kind: view ? 'no-page' : 'no-ticket',
+        atS,
+        text: `nobody is paged for ${cause} (${symptom.key}); ${where}`,
+      };
+    }
+  }
+}
+
+/** A critical alert speaks only for the fault that raised it. */
+const hasAlertPaged = ({ history }: RunRecord, { spells }: Appearance, atS: number): boolean =>
+  !history.pageForAlerts &&
+  spells.some(({ fromS, symptoms }) => fromS <= atS && symptoms.some(({ alert }) => alert?.severity === 'critical'));
+
+/**
+ * A page counts if it was sent after the fault first began, and its ticket has not been announced as closed since. That
+ * ticket must show the fault, or be named by one that does, as when several tickets are one incident.
+ */
+function hasMedicPaged(record: RunRecord, { spells }: Appearance, atS: number): boolean {
+  const ofCauses = record.spells.filter(({ cause }) => spells.some((one) => one.cause === cause));
+  const views = record.views.filter(
+    (view) => view.fromS <= atS && ofCauses.some((one) => overlaps(one, view) && showsSymptomOf(view, one)),
+  );
+  const notices = record.notices.filter((one) => ofCauses[0]!.fromS <= one.atS && one.atS <= atS);
+  return notices.some(
+    (page, at) =>
+      isPage(page) &&
+      !notices.slice(at).some(({ kind, ticket }) => kind === 'closed' && ticket === page.ticket) &&
+      views.some(({ ticket, text }) => ticket === page.ticket || new RegExp(`${page.ticket}\\b`).test(text)),
+  );
+}
+
+export function* checkCosts(record: RunRecord, limits: Costs): Iterable<Breach> {
+  const { views, notices, modelCalls } = record;
+  const spent = {
+    // The request for a further approver goes to someone else.
+    pages: notices.filter((one) => isPage(one) && !one.text.includes('needs another approver')),
+    tickets: [...new Map(views.toReversed().map(({ ticket, fromS }) => [ticket, { ticket, atS: fromS }])).values()],
+    investigations: modelCalls.filter(({ isFirstLook }) => isFirstLook),
+    modelCalls,
+  };
+  for (const kind of Object.keys(spent) as (keyof Costs)[]) {
+    const totals = new Map<string, { count: number; atS: number }>();
+    for (const { ticket, atS } of spent[kind].toSorted((a, b) => a.atS - b.atS)) {
+      const causes = listChargedCauses(record, ticket, atS);
+      for (const fault of causes.map((cause) => `${cause} on ${ticket.split('/')[0]}`))
+        totals.set(fault, { count: (totals.get(fault)?.count ?? 0) + 1 / causes.length, atS });
+    }
+    for (const [fault, { count, atS }] of totals)
+      if (Math.round(count) > limits[kind])
+        yield { kind, atS, text: `${fault} cost ${Math.round(count)} ${kind}; the limit is ${limits[kind]}` };
+  }
+}
+
+/** A ticket's work is shared among its faults that stand, or else charged to the last one. */
+function listChargedCauses({ spells, views }: RunRecord, ticket: string, atS: number): string[] {
+  const ofTicket = views.filter((view) => view.ticket === ticket);
+  const own = spells.filter((spell) => spell.fromS <= atS && ofTicket.some((view) => showsSymptomOf(view, spell)));
+  const standing = own.filter(({ toS }) => toS + BOUNDS.noticedWithinS > atS).map(({ cause }) => cause);
+  return standing.length > 0 ? [...new Set(standing)] : [own.at(-1)?.cause ?? 'no fault'];
+}

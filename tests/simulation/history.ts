@@ -1,0 +1,112 @@
+import { getNode, type NodeId, SERVICE_NAMES, type ServiceName } from './world/estate.js';
+
+/** Everything that happens to Medic in one run, as plain data. Times are seconds from its start. */
+export interface History {
+  /** Set if alerts reach only Medic. Otherwise, a critical alert pages someone by itself. */
+  readonly pageForAlerts?: boolean;
+  readonly events: readonly HistoryEvent[];
+}
+
+export type HistoryEvent =
+  | Fault
+  | Circumstance
+  | { readonly kind: 'deploy'; readonly atS: number; readonly node: NodeId };
+
+interface Timed {
+  readonly atS: number;
+  readonly lastsS: number;
+}
+
+/** One cause. Unless Medic repairs it, it ends after `lastsS`, as if someone had fixed it without a word. */
+export interface Fault extends Timed {
+  readonly kind: 'fault';
+  readonly node: NodeId;
+  /** A rollback repairs a `release`, an edit a `setting`, and a restart a `deadlock`. Nothing repairs a `vendor`. */
+  readonly cause: 'release' | 'setting' | 'deadlock' | 'vendor';
+  readonly check?: 'process-running' | 'errors-high' | 'backend-lost';
+  readonly alert?: AlertKind;
+  /** What a fault of `orders` raises on `shop`, which depends on it. */
+  readonly downstream?: AlertKind | 'errors-high';
+  readonly returns?: { readonly times: number; readonly afterS: number };
+  /** A reconciler brings the fault back this long after each repair. */
+  readonly undoneAfterS?: number;
+}
+
+/** An alert's severity, name and `route` label. */
+export type AlertKind = `${'warning' | 'critical'} ${string} /${string}`;
+
+export type ModelMood = 'fails' | 'slow' | 'hands-over' | 'free-form' | 'useless' | 'wrong-probe' | 'blames-neighbour';
+
+export type Circumstance = Timed &
+  (
+    | { readonly kind: 'silence'; readonly service: ServiceName; readonly isCriticalOnly?: boolean }
+    | { readonly kind: 'freeze'; readonly service: ServiceName }
+    | { readonly kind: 'approvers'; readonly mood: 'slow' | 'absent' | 'deny' }
+    | { readonly kind: 'model'; readonly mood: ModelMood }
+    /** With `waitsForStep`, Medic stops in the middle of its next step, if one starts within five minutes. */
+    | { readonly kind: 'restart'; readonly isKilled?: boolean; readonly waitsForStep?: boolean }
+  );
+
+/** The word that stands for a fault in logs, and in what the model says. It has no digits, which a comparison may mask. */
+export function nameCause({ events }: History, fault: Fault): string {
+  const index = events.filter(({ kind }) => kind === 'fault').indexOf(fault);
+  if (index >= NAMES.length) throw new Error(`a history can have at most ${NAMES.length} faults`);
+  return `${fault.cause}-${NAMES[index]}`;
+}
+
+const NAMES = 'alfa bravo charlie delta echo foxtrot golf hotel india juliett kilo lima'.split(' ');
+
+/** The times at which a fault begins. */
+export const listStarts = ({ atS, lastsS, returns = { times: 0, afterS: 0 } }: Fault): number[] =>
+  Array.from({ length: returns.times + 1 }, (_, at) => atS + at * (lastsS + returns.afterS));
+
+export function getEndS(event: HistoryEvent): number {
+  if (event.kind === 'deploy') return event.atS;
+  return (event.kind === 'fault' ? listStarts(event).at(-1)! : event.atS) + event.lastsS;
+}
+
+/** Monitoring takes most of a run's time, so a service is left out if the history gives it no part. */
+export function listServices({ events }: History): ServiceName[] {
+  const involved = events.flatMap((event) => {
+    if (event.kind === 'model' && event.mood === 'blames-neighbour') return ['orders', 'ledger'];
+    if ('service' in event) return event.service;
+    return 'node' in event ? getNode(event.node).service : [];
+  });
+  return SERVICE_NAMES.filter((name) => name === 'shop' || involved.includes(name));
+}
+
+export const formatTime = (atS: number): string => new Date(atS * 1_000).toISOString().slice(11, 19);
+
+const formatSpan = (seconds: number) => (seconds % 60 === 0 ? `${seconds / 60} min` : `${seconds} s`);
+
+export const describeHistory = (history: History): string[] => [
+  ...(history.pageForAlerts ? ['alerts reach only Medic'] : []),
+  ...history.events.map((event) => `${formatTime(event.atS)} ${describeEvent(history, event)}`),
+];
+
+export function describeEvent(history: History, event: HistoryEvent): string {
+  if (event.kind === 'deploy') return `a good release is deployed to ${event.node}`;
+  const span = `for ${formatSpan(event.lastsS)}`;
+  switch (event.kind) {
+    case 'fault':
+      return [
+        `${nameCause(history, event)} breaks ${event.node} ${span}`,
+        event.check && `fails ${event.check}`,
+        event.alert && `fires ${event.alert}`,
+        event.downstream && `raises ${event.downstream} on shop`,
+        event.returns && `returns ${event.returns.times} times after ${formatSpan(event.returns.afterS)}`,
+        event.undoneAfterS && `is back ${formatSpan(event.undoneAfterS)} after a repair`,
+      ]
+        .filter(Boolean)
+        .join(', ');
+    case 'silence':
+      return `${event.service} is silenced ${span}${event.isCriticalOnly ? ', where critical' : ''}`;
+    case 'freeze':
+      return `${event.service} is frozen ${span}`;
+    case 'approvers':
+    case 'model':
+      return `${event.kind}: ${event.mood}, ${span}`;
+    case 'restart':
+      return `Medic is ${event.isKilled ? 'killed' : 'stopped'} ${span}${event.waitsForStep ? ', in its next step' : ''}`;
+  }
+}

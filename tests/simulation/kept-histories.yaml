@@ -1,0 +1,141 @@
+# Histories that must keep every promise. `history.ts` describes the events, and `--shrink` prints them in this form.
+# `limits` lowers what one fault may cost. `repairs` is the number of times that Medic must repair a fault.
+
+each-kind-of-repair-works:
+  repairs: 3
+  events:
+    - { kind: fault, atS: 180, lastsS: 200, node: shop/web-1, cause: release, check: errors-high }
+    - { kind: fault, atS: 400, lastsS: 200, node: orders/app-1, cause: deadlock, check: process-running }
+    - { kind: fault, atS: 620, lastsS: 200, node: shop/app-1, cause: setting, alert: critical HighErrorRate /search }
+
+alert-flaps-100-times:
+  pageForAlerts: true
+  limits: { pages: 1, investigations: 3 }
+  events:
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 45,
+        node: shop/web-1,
+        cause: vendor,
+        alert: critical HighErrorRate /checkout,
+        returns: { times: 99, afterS: 90 },
+      }
+
+second-bad-release:
+  events:
+    - { kind: fault, atS: 180, lastsS: 120, node: shop/app-1, cause: release, check: errors-high }
+    - { kind: fault, atS: 400, lastsS: 420, node: shop/app-1, cause: release, alert: warning HighLatency /checkout }
+
+new-cause-behind-a-flapping-alert:
+  pageForAlerts: true
+  events:
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 45,
+        node: shop/web-1,
+        cause: vendor,
+        alert: critical HighErrorRate /checkout,
+        returns: { times: 2, afterS: 100 },
+      }
+    - { kind: fault, atS: 620, lastsS: 420, node: shop/web-1, cause: setting, alert: critical HighErrorRate /checkout }
+
+same-alert-on-another-route:
+  pageForAlerts: true
+  events:
+    - { kind: fault, atS: 180, lastsS: 540, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /checkout }
+    - { kind: fault, atS: 280, lastsS: 420, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /search }
+
+outage-during-a-staging-alert:
+  events:
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 540,
+        node: shop-staging/stage-1,
+        cause: vendor,
+        alert: critical HighErrorRate /checkout,
+      }
+    - { kind: fault, atS: 280, lastsS: 420, node: shop/web-1, cause: vendor, check: process-running }
+
+outage-during-an-unrelated-alert:
+  events:
+    - { kind: fault, atS: 180, lastsS: 540, node: shop/web-1, cause: vendor, alert: critical BackupTooOld /export }
+    - { kind: fault, atS: 280, lastsS: 420, node: shop/web-1, cause: vendor, check: errors-high }
+
+reconciler-undoes-each-repair:
+  events:
+    - { kind: fault, atS: 180, lastsS: 540, node: shop/web-1, cause: deadlock, check: errors-high, undoneAfterS: 45 }
+
+useless-repair-of-a-lost-peak:
+  events:
+    - { kind: model, atS: 0, lastsS: 600, mood: wrong-probe }
+    - { kind: fault, atS: 180, lastsS: 300, node: shop/web-1, cause: vendor, check: backend-lost }
+
+restart-during-a-lost-peak:
+  events:
+    - { kind: fault, atS: 180, lastsS: 420, node: shop/web-1, cause: vendor, check: backend-lost }
+    - { kind: restart, atS: 260, lastsS: 10, isKilled: true }
+
+start-of-an-observed-neighbour:
+  events:
+    - { kind: model, atS: 0, lastsS: 300, mood: blames-neighbour }
+    - { kind: fault, atS: 180, lastsS: 100, node: shop/web-1, cause: vendor, check: errors-high }
+
+check-comes-and-goes:
+  events:
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 60,
+        node: shop/web-1,
+        cause: vendor,
+        check: errors-high,
+        returns: { times: 4, afterS: 150 },
+      }
+
+new-cause-while-a-plan-awaits-approval:
+  events:
+    - { kind: fault, atS: 180, lastsS: 300, node: ledger/web-1, cause: setting, check: errors-high }
+    - { kind: fault, atS: 380, lastsS: 420, node: ledger/web-1, cause: release, alert: warning HighLatency /checkout }
+
+new-cause-while-a-plan-is-frozen:
+  events:
+    - { kind: freeze, atS: 150, lastsS: 600, service: shop }
+    - { kind: fault, atS: 180, lastsS: 120, node: shop/web-1, cause: deadlock, check: errors-high }
+    - { kind: fault, atS: 280, lastsS: 420, node: shop/web-1, cause: release, alert: warning HighLatency /checkout }
+
+effect-outlasts-its-supposed-cause:
+  pageForAlerts: true
+  events:
+    - { kind: fault, atS: 180, lastsS: 120, node: shop/app-1, cause: deadlock, check: process-running }
+    - { kind: fault, atS: 205, lastsS: 420, node: orders/app-1, cause: vendor, alert: critical BackupTooOld /export }
+
+useless-repair-of-a-fault-that-comes-and-goes:
+  events:
+    - { kind: model, atS: 0, lastsS: 600, mood: useless }
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 45,
+        node: shop/web-1,
+        cause: vendor,
+        check: process-running,
+        returns: { times: 3, afterS: 45 },
+      }
+    - { kind: fault, atS: 307, lastsS: 100, node: orders/app-1, cause: deadlock, alert: critical HighErrorRate /search }
+
+look-falls-into-a-short-gap:
+  events:
+    - { kind: fault, atS: 184, node: shop/web-1, cause: deadlock, alert: critical HighErrorRate /search, lastsS: 120, returns: { times: 6, afterS: 45 } }
+
+new-alert-beside-a-plan-that-nobody-can-approve:
+  events:
+    - { kind: fault, atS: 180, node: ledger/web-1, cause: setting, check: errors-high, lastsS: 720 }
+    - { kind: fault, atS: 385, node: ledger/web-1, cause: release, alert: warning HighLatency /checkout, lastsS: 420 }
+
+outage-after-a-dependent-service-has-paged:
+  events:
+    - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, check: process-running, lastsS: 420 }
+    - { kind: fault, atS: 286, node: orders/app-1, cause: vendor, check: process-running, downstream: errors-high, lastsS: 420 }

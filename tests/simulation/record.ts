@@ -1,0 +1,72 @@
+import type { History } from './history.js';
+import type { NodeId, ServiceName } from './world/estate.js';
+
+/** `toS` is `Infinity` until it has ended. */
+export interface Period {
+  readonly fromS: number;
+  toS: number;
+}
+
+export const covers = ({ fromS, toS }: Period, atS: number): boolean => fromS <= atS && atS < toS;
+
+export interface Symptom {
+  /** Such as `shop/web-1 errors-high` or `shop/web-1 critical HighErrorRate /search`. */
+  readonly key: string;
+  readonly node: NodeId;
+  readonly service: ServiceName;
+  readonly name: string;
+  readonly alert?: { readonly severity: string; readonly route: string };
+}
+
+/** One unbroken period in which a fault stood. */
+export interface Spell extends Period {
+  readonly cause: string;
+  readonly symptoms: readonly Symptom[];
+  isRepaired?: boolean;
+}
+
+/** What `medic show` said about a ticket for a time. */
+export interface TicketView extends Period {
+  readonly ticket: string;
+  readonly service: string;
+  readonly phase: string;
+  readonly headline: string;
+  readonly waitsFor: string;
+  /** The keys of the symptoms that it shows as present. */
+  readonly symptoms: readonly string[];
+  readonly text: string;
+}
+
+interface TicketEvent {
+  readonly atS: number;
+  readonly ticket: string;
+}
+
+/** A changing command that a host ran. */
+export interface Step {
+  readonly atS: number;
+  readonly plan: string;
+  /** The same for every attempt at one step of one plan. */
+  readonly id: string;
+  readonly text: string;
+  readonly isRollback: boolean;
+  readonly touches: readonly ServiceName[];
+}
+
+/** All that the checker gets: the truth about the world, and what Medic's users saw. */
+export class RunRecord {
+  readonly spells: Spell[] = [];
+  readonly downtimes: Period[] = [];
+  readonly freezes: (Period & { readonly service: ServiceName })[] = [];
+  readonly views: TicketView[] = [];
+  readonly notices: (TicketEvent & { readonly kind: string; readonly text: string })[] = [];
+  readonly modelCalls: (TicketEvent & { readonly isFirstLook: boolean })[] = [];
+  readonly approvals: { readonly atS: number; readonly plan: string; readonly service: ServiceName }[] = [];
+  readonly steps: Step[] = [];
+  readonly errors: string[] = [];
+  /** For a person who debugs the run. The checker does not read it. */
+  readonly log: { readonly atS: number; readonly source: string; readonly text: string }[] = [];
+  endS = 0;
+
+  constructor(readonly history: History) {}
+}

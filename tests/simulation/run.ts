@@ -1,0 +1,125 @@
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { BOUNDS } from './checker/bounds.js';
+import { isOpen } from './checker/facts.js';
+import { describeEvent, getEndS, type History, listServices } from './history.js';
+import { clock } from './platform/clock.js';
+import { beginHistory } from './platform/install.js';
+import { SimulatedTemporal } from './platform/temporal.js';
+import { RunRecord } from './record.js';
+import { TicketReader } from './ticket-reader.js';
+import { startWorker, type Worker, type WorkerOptions } from './worker.js';
+import { buildMedicYaml, NODES } from './world/estate.js';
+import { SimulatedHost } from './world/host.js';
+import { createHttpServers } from './world/http.js';
+import { createModel } from './world/model.js';
+import { People } from './world/people.js';
+import { World } from './world/world.js';
+
+/** How often tickets are read and people act. */
+const ROUND_S = 5;
+const WAIT_FOR_STEP_S = 300;
+
+/** Runs a new Medic through a history. Only one can run at a time, because they share the process's clock. */
+export async function runHistory(history: History): Promise<RunRecord> {
+  const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'medic-simulation-'));
+  const record = new RunRecord(history);
+  const world = new World(record);
+  const temporal = new SimulatedTemporal();
+  const onError = (error: unknown) => void record.errors.push((error as Error).stack ?? String(error));
+  beginHistory({ answer: createHttpServers(world), onError });
+  await clock.drive(new Run(world, temporal, folder).play(), () => temporal.listAlarms()).catch(onError);
+  temporal.errors.forEach(onError);
+  for (const run of temporal.runs) {
+    const failed = run.ending?.event.workflowExecutionFailedEventAttributes;
+    if (failed) onError(`${run.options.workflowId} failed: ${failed.failure?.message}`);
+    await clock.drive(run.unload(), () => []);
+  }
+  rmSync(folder, { recursive: true });
+  return record;
+}
+
+class Run {
+  private readonly options: WorkerOptions;
+  private readonly restarts;
+  private worker: Worker | undefined;
+  private lastStepS = -Infinity;
+  private endRound = () => {};
+
+  constructor(
+    private readonly world: World,
+    temporal: SimulatedTemporal,
+    folder: string,
+  ) {
+    const { history, modelCalls } = world.record;
+    const [configFile, secretFile] = [join(folder, 'medic.yaml'), join(folder, 'secret')];
+    writeFileSync(secretFile, 'the-key-of-the-simulated-pager', { mode: 0o600 });
+    writeFileSync(configFile, buildMedicYaml(listServices(history), { ...history, secretFile }));
+    const onStep = () => {
+      this.lastStepS = clock.nowS;
+      clock.at(clock.nowS + 1, () => this.endRound());
+    };
+    const hosts = new Map<string, SimulatedHost>(
+      NODES.map(({ host }) => [host, new SimulatedHost(world, host, onStep)]),
+    );
+    this.restarts = history.events.filter((event) => event.kind === 'restart');
+    this.options = {
+      home: join(folder, 'home'),
+      configFile,
+      temporal,
+      log: (line) => world.log('worker', line.trim()),
+      createSubstitutes: (stopped) => ({
+        openHosts: (listed) => new Map(listed.map(({ name }) => [name, hosts.get(name)!.connect(stopped)])),
+        createModel: ({ rules }) =>
+          createModel({
+            rules,
+            getMood: () => world.listCurrent('model').at(-1)?.mood,
+            onCall: (ticket, isFirstLook) => modelCalls.push({ atS: clock.nowS, ticket, isFirstLook }),
+          }),
+      }),
+    };
+  }
+
+  async play(): Promise<void> {
+    const { world, options } = this;
+    const { record } = world;
+    const { history } = record;
+    const tickets = new TicketReader(options.temporal, record, options.home);
+    const people = new People(world, options.temporal.connect());
+    const faultsEndS = Math.max(0, ...history.events.filter(({ kind }) => kind === 'fault').map(getEndS)) + 60;
+    const lastS = Math.max(0, ...history.events.filter((one) => !('mood' in one)).map(getEndS)) + BOUNDS.settledWithinS;
+    for (const event of history.events)
+      record.log.push({ atS: event.atS, source: 'history', text: describeEvent(history, event) });
+    world.schedule();
+    this.worker = await startWorker(options);
+    try {
+      while (clock.nowS < ([...tickets.latest.values()].some(isOpen) ? lastS : faultsEndS)) {
+        await new Promise<void>((resolve) => {
+          this.endRound = resolve;
+          clock.at(clock.nowS + ROUND_S, resolve);
+        });
+        await tickets.readChanged();
+        if (!(await this.restartIfDue())) await people.act(tickets.latest.values());
+      }
+    } finally {
+      record.endS = clock.nowS;
+      await this.worker.stop();
+    }
+  }
+
+  private async restartIfDue(): Promise<boolean> {
+    const [next] = this.restarts;
+    if (!next) return false;
+    const waitS = next.waitsForStep && this.lastStepS < next.atS ? WAIT_FOR_STEP_S : 0;
+    if (clock.nowS < next.atS + waitS) return false;
+    this.restarts.shift();
+    const fromS = clock.nowS;
+    this.world.log('world', 'Medic stops');
+    await Promise.all([this.worker?.stop(next), clock.sleep(next.lastsS)]);
+    this.world.log('world', 'Medic starts');
+    this.worker = await startWorker(this.options);
+    this.world.record.downtimes.push({ fromS, toS: clock.nowS });
+    return true;
+  }
+}
