@@ -139,3 +139,8 @@ outage-after-a-dependent-service-has-paged:
   events:
     - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, check: process-running, lastsS: 420 }
     - { kind: fault, atS: 286, node: orders/app-1, cause: vendor, check: process-running, downstream: errors-high, lastsS: 420 }
+
+second-cause-beside-a-plan:
+  events:
+    - { kind: fault, atS: 227, node: ledger/web-1, cause: setting, check: process-running, lastsS: 420 }
+    - { kind: fault, atS: 252, node: ledger/web-1, cause: setting, alert: critical HighErrorRate /checkout, lastsS: 420 }

@@ -63,7 +63,7 @@ const toShownSections = (sections: readonly Section[]): readonly Section[] =>
   sections.filter(([, lines]) => lines.length > 0).map(markSectionLineBreaks);
 
 function buildDiagnosis(
-  { hypotheses }: Ticket,
+  { hypotheses, trail }: Ticket,
   summary: TicketSummary,
   symptom: readonly Section[],
   now?: Instant,
@@ -71,6 +71,8 @@ function buildDiagnosis(
   const { cause, facts, advice, alsoSupported, ruledOut, notChecked, repair, outcome } = summary;
   const unexplained = hypotheses.length > 0 ? ['no known cause matches'] : [];
   const suspected = cause?.certainty === 'suspected' ? [`possibly ${cause.claim}: ${cause.because}`] : [];
+  // The rules' other causes describe the fault that the plan repairs. A model's may be a second fault.
+  const isCoveredByPlan = repair && !trail.events.findLast((event) => event.type === 'thought')?.model;
   const name = (listed: ListedCause) => shortenCause(listed, cause);
   const evidence = facts.map(
     ({ text, quote, evidence: ids }) => `${[...ids, text].join(' ')}${quote ? `: ${quote}` : ''}`,
@@ -86,7 +88,7 @@ function buildDiagnosis(
     ['Alert', summary.alert],
     [
       'Also found',
-      repair || outcome ? [] : alsoSupported.map(({ claim, evidence: ids }) => `${ids.join(' ')} ${claim}`),
+      isCoveredByPlan || outcome ? [] : alsoSupported.map(({ claim, evidence: ids }) => `${ids.join(' ')} ${claim}`),
     ],
     [
       'Ruled out',
