@@ -10,7 +10,9 @@ import { getLatest } from '../../src/domain/episodes/episodes.js';
 import { msBetween } from '../../src/domain/ids.js';
 import type { ReturnedChange } from '../../src/domain/lasting/origin.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
+import { fingerprint } from '../../src/domain/monitor/violation.js';
 import {
+  isCheckSettled,
   isFailureSettled,
   isProbeSettled,
   judgeFailedRepair,
@@ -51,7 +53,7 @@ export async function verify(run: TicketRun): Promise<void> {
     isCauseOptional: getLastRepair(run)?.isOwnPlan,
     hasFailed: (samples) =>
       returned !== undefined ||
-      isProbeSettled(repair, samples, run.times.proof) ||
+      isUnchanged(run, repair, samples) ||
       (isFailureSettled(repair, samples, run.ticket) && hasPatch('verification-ends-early')),
     async takeSample(number, awaits) {
       const { probed, violations, ...sample } = await takeSample(run, `verify the repair: sample ${number}`, {
@@ -81,7 +83,7 @@ export async function verify(run: TicketRun): Promise<void> {
     ...(blockedBy && { blockedBy }),
   });
   if (result !== 'healthy') updateLastRepair(run, { verification: reason });
-  if (isProbeSettled(repair, sampled.samples, run.times.proof)) updateLastRepair(run, { isProbeUnchanged: true });
+  if (isUnchanged(run, repair, sampled.samples)) updateLastRepair(run, { isProbeUnchanged: true });
   const episode = run.ticket.episodes?.count;
   switch (result) {
     case 'healthy':
@@ -105,6 +107,13 @@ export async function verify(run: TicketRun): Promise<void> {
         ? handOverReturn(run, returned)
         : handleFailedVerification(run, verification, last.violations ?? []);
   }
+}
+
+/** Tickets without episodes waited for the deadline unless they had a probe, and their histories have to replay. */
+function isUnchanged(run: TicketRun, repair: RepairFacts, samples: readonly VerificationSample[]): boolean {
+  if (repair.hasProbe || !run.ticket.episodes) return isProbeSettled(repair, samples, run.times.proof);
+  const cause = getCauseBeingVerified(run);
+  return isCheckSettled(fingerprint(run.ticket.subject, cause.class, cause.target), samples, run.times.proof);
 }
 
 /** Asks whether something has undone the repair, once for each symptom that has begun since. */

@@ -112,3 +112,16 @@ export function isProbeSettled(
   if (!last || !row[0] || row.length < SAMPLES_TO_FAIL) return false;
   return msBetween(row[0].at, last.at) >= (isProbeDirect ? (SAMPLES_TO_FAIL - 1) * sampleMs : windowMs);
 }
+
+/** A check that is its own cause stands in for a probe. Waiting is pointless once it has not moved for half the deadline. */
+export function isCheckSettled(
+  check: string,
+  samples: readonly VerificationSample[],
+  { deadlineMs }: Pick<VerificationRule, 'deadlineMs'>,
+): boolean {
+  const last = samples.at(-1);
+  const isStill = ({ causeGone, broken, reason }: VerificationSample) =>
+    causeGone === 'no' && broken.includes(check) && reason === last?.reason;
+  const first = samples[samples.findLastIndex((sample) => !isStill(sample)) + 1];
+  return first !== undefined && last !== undefined && msBetween(first.at, last.at) >= deadlineMs / 2;
+}

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { showsEffectAtOnce } from '../../../../src/domain/diagnosis/probe.js';
 import {
+  isCheckSettled,
   isFailureSettled,
   isProbeSettled,
   judgeFailedRepair,
@@ -122,4 +123,19 @@ describe('a probe that still shows the fault', () => {
     );
     expect(last && Date.parse(last.at) / 1_000).toBe(second);
   });
+});
+
+it.each([
+  ['has not moved for half the deadline', ['1 of 2', '1 of 2', '1 of 2'], true],
+  ['has not had that long', ['1 of 2', '1 of 2'], false],
+  ['is moving', ['lag 9', 'lag 5', 'lag 5'], false],
+])('decides whether to stop waiting for a check that %s', (_, reasons, isSettled) => {
+  const samples = reasons.map((reason, at) => ({
+    at: new Date(at * 45_000).toISOString(),
+    causeGone: 'no',
+    broken: ['f'],
+    reason,
+  }));
+  expect(isCheckSettled('f', samples, { deadlineMs: 180_000 })).toBe(isSettled);
+  expect(isCheckSettled('another', samples, { deadlineMs: 180_000 })).toBe(false);
 });
