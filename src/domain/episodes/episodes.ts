@@ -42,8 +42,9 @@ export function openEpisodes(since: Instant, previousEnd?: Instant): Episodes {
 export const getEpisodes = (ticket: Ticket): Episodes =>
   ticket.episodes ?? openEpisodes(ticket.symptomLog?.reopenedAt ?? getIncidentStart(ticket));
 
-export const getStart = (symptoms: readonly Pick<Violation, 'since'>[], otherwise: Instant): Instant =>
-  symptoms.map(({ since }) => since).sort()[0] ?? otherwise;
+/** An alert's sender may have a fast clock, so the result is never after `now`. */
+export const getStart = (symptoms: readonly Pick<Violation, 'since'>[], now: Instant): Instant =>
+  [now, ...symptoms.map(({ since }) => since)].sort()[0] ?? now;
 
 /** Counts an episode that Medic noticed at `at`. The one before it ended at `previousEnd`. */
 export function countEpisode(
@@ -104,7 +105,8 @@ export function getGapEnd(ticket: Ticket): Instant {
 export function getProofEnd(ticket: Ticket, unknownGapMs: number): Instant | null {
   const { episodes, lastActAt, hypotheses, failingBeforePlan } = ticket;
   if (!episodes) return null;
-  const wasInGap = failingBeforePlan?.length === 0 && !listAllViolations(ticket).some(isAlert);
+  const wasInGap =
+    failingBeforePlan?.length === 0 && !listAllViolations(ticket).some((one) => isAlert(one) || one.unknown);
   const diagnosedMs = getSupportedHypothesis(hypotheses)?.returnsWithinMs ?? 0;
   const forMs = Math.max(diagnosedMs, GAP_FACTOR * episodes.longestGapMs || (wasInGap ? unknownGapMs : 0));
   const afterRepair = forMs > 0 && lastActAt ? addMs(lastActAt, forMs) : null;
