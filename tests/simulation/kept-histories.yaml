@@ -144,3 +144,8 @@ second-cause-beside-a-plan:
   events:
     - { kind: fault, atS: 227, node: ledger/web-1, cause: setting, check: process-running, lastsS: 420 }
     - { kind: fault, atS: 252, node: ledger/web-1, cause: setting, alert: critical HighErrorRate /checkout, lastsS: 420 }
+
+fault-stays-after-its-ticket-had-closed:
+  pageForAlerts: true
+  events:
+    - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /search, lastsS: 420, returns: { times: 1, afterS: 300 } }

@@ -154,6 +154,7 @@ describe('a symptom that flaps', () => {
       await Object.assign(service, SECOND_CAUSE).fail(0.1);
       expect((await service.show()).headline).toBe('the second cause');
       expect(service.pages).toEqual([expect.stringContaining('first cause'), expect.stringContaining('second cause')]);
+      expect((await service.show()).history).toContainEqual(expect.stringMatching(/^earlier, .*the first cause/));
       const input = { evidence: [{ id: 'e3' }, { id: 'e4' }], episode: { earlier: [{ cause: 'the first cause' }] } };
       expect(service.investigations[1]).toMatchObject(input);
     }));

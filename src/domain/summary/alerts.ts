@@ -13,17 +13,16 @@ interface ShownAlert extends AlertFacts {
   readonly evidence?: Evidence;
 }
 
-/** Lists a ticket's main alerts, each with the latest reading of its expression. */
+/** Lists a ticket's main alerts, each with the latest reading of its expression for the current diagnosis. */
 export function listShownAlerts(ticket: Ticket): ShownAlert[] {
   const violations = new Map(sortBySeverity(listAllViolations(ticket)).map((one) => [one.fingerprint, one]));
+  const current = ticket.evidence.slice(ticket.episodes?.investigation.evidence);
   return [...violations.values()]
     .flatMap(({ fingerprint, alert }) => {
       if (!alert) return [];
       // The first query is Medic's own. A model could repeat it with another expression.
-      const first = ticket.evidence.find((one) => one.alert?.fingerprint === fingerprint)?.call;
-      const evidence = ticket.evidence.findLast(
-        (one) => first && one.alert && one.call && isSameQuery(one.call, first),
-      );
+      const first = current.find((one) => one.alert?.fingerprint === fingerprint)?.call;
+      const evidence = current.findLast((one) => first && one.alert && one.call && isSameQuery(one.call, first));
       return { ...alert, name: alert.labels.alertname ?? 'unnamed', evidence };
     })
     .sort((a, b) => Number(!a.evidence) - Number(!b.evidence))

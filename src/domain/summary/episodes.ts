@@ -16,8 +16,10 @@ export const describeComparison = ({ likeness, why }: FaultComparison): string =
 export const describeEarlierEpisode = ({ ticket, since, cause, repair }: EarlierEpisode, now?: Instant): string =>
   `${ticket} at ${formatUtcTime(since, now)}: ${cause ?? 'no cause was found'}${repair ? ` (repair: ${repair})` : ''}`;
 
+const MAX_SHOWN = 2;
+
 /** Says how often the symptom has come back, and what the latest fresh evidence showed. */
-export function summariseEpisodes({ episodes, phase, violations }: Ticket, now?: Instant): readonly string[] {
+export function summariseEpisodes({ id, episodes, phase, violations }: Ticket, now?: Instant): readonly string[] {
   if (!episodes) return [];
   const { count, since, comparison, isUnchecked, skipped, longestGapMs } = episodes;
   const lines = count > 1 ? [`episode ${count} of this symptom began at ${formatUtcTime(since, now)}`] : [];
@@ -27,5 +29,7 @@ export function summariseEpisodes({ episodes, phase, violations }: Ticket, now?:
     lines.push(`what is new was not investigated, because ${comparison.limit}`);
   if (longestGapMs > 0 && violations.length === 0 && !isClosed(phase))
     lines.push('the symptom is flapping, so the ticket stays open until it has been gone for twice its longest gap');
-  return lines;
+  // Other tickets are listed with their post-mortems.
+  const own = count > 1 ? episodes.earlier.filter(({ ticket, cause }) => ticket === id && cause) : [];
+  return [...lines, ...own.slice(-MAX_SHOWN).map((one) => `earlier, in ${describeEarlierEpisode(one, now)}`)];
 }

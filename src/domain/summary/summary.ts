@@ -97,9 +97,15 @@ function describeReopening({ trail }: Ticket, now?: Instant): readonly string[] 
     : [];
 }
 
-function describeRelation({ trail }: Ticket): readonly string[] {
+function describeRelation({ trail, episodes, withheldPage, incident }: Ticket): readonly string[] {
   const last = trail.events.findLast((event) => event.type === 'related');
-  return last ? [last.text] : [];
+  const isOutdated =
+    last &&
+    last.at < (episodes?.restartedAt.at(-1) ?? '') &&
+    !withheldPage &&
+    !incident?.lead &&
+    !incident?.effects.length;
+  return last && !isOutdated ? [last.text] : [];
 }
 
 function selectImpact(ticket: Ticket, monitored?: ObservedImpact | null): ObservedImpact | null {
