@@ -58,13 +58,20 @@ it('keeps the routine lines that explain a fatal one', () => {
     '2026-01-02 03:04:05.102 UTC [7] FATAL:  could not load hba.conf',
   ];
   expect(selectSince(lines.join('\n'), '2026-01-02T03:04:00Z')).toEqual([
-    { text: lines[3], isFatal: true, context: `${lines[1]}\n${lines[2]}` },
+    {
+      text: lines[3],
+      isFatal: true,
+      atMs: Date.parse('2026-01-02T03:04:05.102Z'),
+      context: `${lines[1]}\n${lines[2]}`,
+    },
   ]);
 });
 
 it('never takes an error from before the failure for the fatal one', () => {
   const text = '2026-01-02 03:02:05.102 UTC [7] FATAL:  password authentication failed';
-  expect(selectSince(text, '2026-01-02T03:04:00Z')).toEqual([{ text, isFatal: false, isEarlier: true }]);
+  expect(selectSince(text, '2026-01-02T03:04:00Z')).toEqual([
+    { text, isFatal: false, isEarlier: true, atMs: Date.parse('2026-01-02T03:02:05.102Z') },
+  ]);
 });
 
 it.each([
