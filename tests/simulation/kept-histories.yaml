@@ -149,3 +149,15 @@ fault-stays-after-its-ticket-had-closed:
   pageForAlerts: true
   events:
     - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /search, lastsS: 420, returns: { times: 1, afterS: 300 } }
+
+fault-comes-and-goes-while-its-node-is-down:
+  events:
+    - { kind: approvers, atS: 0, lastsS: 690, mood: absent }
+    - { kind: fault, atS: 180, node: shop/app-1, cause: deadlock, check: process-running, lastsS: 1200 }
+    - { kind: fault, atS: 330, node: shop/app-1, cause: vendor, check: backend-lost, lastsS: 120, returns: { times: 2, afterS: 150 } }
+
+alert-returns-while-a-repair-waits-for-another:
+  events:
+    - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, alert: warning HighLatency /checkout, lastsS: 420, returns: { times: 1, afterS: 100 } }
+    - { kind: fault, atS: 300, node: shop/web-1, cause: vendor, alert: warning HighLatency /checkout/more, lastsS: 420 }
+    - { kind: fault, atS: 420, node: shop/web-1, cause: setting, check: backend-lost, lastsS: 420 }

@@ -68,8 +68,11 @@ export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<Ver
   const hasCheckFailed = () => run.ticket.violations.some((one) => !isAlert(one) && !known.has(one.fingerprint));
   const findNewAlert = () =>
     getNewSymptoms(run.ticket).find((one) => isAlert(one) && one.since > (run.ticket.lastActAt ?? ''));
+  const episode = run.ticket.episodes?.count;
+  const hasReturned = () => run.ticket.episodes?.count !== episode;
   const isInterrupted = () => run.stopRequest !== null || run.ticket.retryRequest !== undefined;
-  const isOver = () => isInterrupted() || !isFiring() || hasCheckFailed() || findNewAlert() !== undefined;
+  const isOver = () =>
+    isInterrupted() || !isFiring() || hasCheckFailed() || hasReturned() || findNewAlert() !== undefined;
 
   const leftMs = getWaitLeftMs(run);
   if (leftMs > 0 && !isOver()) {
@@ -86,6 +89,7 @@ export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<Ver
   if (newAlert) return run.transition('notBetter', `the repair stays in place; a new alert fired: ${newAlert.message}`);
   const left = listUnclearedAlerts(run.ticket);
   if (left.length === 0 || hasCheckFailed()) return;
+  if (hasReturned()) return run.transition('notBetter', 'the repair stays in place; a symptom came back');
   if (run.ticket.retryRequest) return run.transition('notBetter', describeWait(run));
   // The handover lists every alert, so none of them needs to reopen the ticket and page a second time.
   run.updateState({ symptomLog: markHandled(run.ticket, left) });

@@ -100,9 +100,11 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   }
 }
 
-/** A service's problems count as earlier ones until the ticket first acts on that service. */
+/** A service's problems count as earlier ones until the ticket first acts on it, and again in a new investigation. */
 function listBrokenBefore({ ticket }: TicketRun, own: readonly string[], elsewhere: readonly string[]): string[] {
-  const before = ticket.firstActAt ? ticket.brokenBefore : own;
+  const isNewInvestigation = (ticket.episodes?.restartedAt.at(-1) ?? '') > (ticket.lastActAt ?? '');
+  const known = isNewInvestigation ? [...new Set([...ticket.brokenBefore, ...own])] : ticket.brokenBefore;
+  const before = ticket.firstActAt ? known : own;
   const touched = listOtherServices(ticket.applied, ticket.subject);
   const isNew = (id: string) => !before.includes(id) && !touched.some((service) => id.startsWith(`${service}:`));
   return [...before, ...elsewhere.filter(isNew)];

@@ -15,6 +15,8 @@ import type { EarlierEpisode, Episodes } from './state.js';
 const DETECTION_MS = 60_000;
 /** A symptom is gone for good once it has been absent for this many times its longest gap. */
 const GAP_FACTOR = 2;
+/** A single return within this time suggests a fault that comes and goes. */
+export const QUICK_RETURN_MS = 10 * 60_000;
 const MAX_EARLIER = 5;
 
 export const getLatest = (first: Instant, ...others: readonly (Instant | null | undefined)[]): Instant =>
@@ -97,6 +99,21 @@ export function getGapEnd(ticket: Ticket): Instant {
 }
 
 /**
+ * A symptom that comes and goes on a stopped node starts no episode, but it may have a cause of its own. Returns when its
+ * absence stops being a mere gap. A return at the start of the outage, or after the repair, is only the node settling.
+ */
+function getGapEndWithinEpisode({ cleared, lastActAt }: Ticket, { since }: Episodes): Instant | undefined {
+  const ends = cleared.flatMap(({ violation, at }, index) => {
+    const before = cleared.slice(0, index).findLast((one) => one.violation.fingerprint === violation.fingerprint);
+    if (!before || !lastActAt || violation.since > lastActAt) return [];
+    const gapMs = msBetween(before.at, violation.since);
+    const isGap = msBetween(since, before.at) > SYMPTOM_WINDOW_MS && gapMs > 0 && gapMs < QUICK_RETURN_MS;
+    return isGap ? addMs(at, GAP_FACTOR * gapMs) : [];
+  });
+  return ends.sort().at(-1);
+}
+
+/**
  * Returns the time until which a repair cannot be told from a healthy gap. The gap is known from earlier episodes, or
  * from the diagnosis.
  *
@@ -110,7 +127,8 @@ export function getProofEnd(ticket: Ticket, unknownGapMs: number): Instant | nul
   const diagnosedMs = getSupportedHypothesis(hypotheses)?.returnsWithinMs ?? 0;
   const forMs = Math.max(diagnosedMs, GAP_FACTOR * episodes.longestGapMs || (wasInGap ? unknownGapMs : 0));
   const afterRepair = forMs > 0 && lastActAt ? addMs(lastActAt, forMs) : null;
-  return episodes.longestGapMs > 0 ? getLatest(getGapEnd(ticket), afterRepair) : afterRepair;
+  const gapEnd = episodes.longestGapMs > 0 ? getGapEnd(ticket) : getGapEndWithinEpisode(ticket, episodes);
+  return gapEnd ? getLatest(gapEnd, afterRepair) : afterRepair;
 }
 
 /** Checks whether a ticket's fault has come back before, so that a short healthy spell proves little. */

@@ -8,7 +8,7 @@ import { renewLimits } from '../ticket/reopening.js';
 import type { NewTicketInput, Ticket } from '../ticket/ticket.js';
 import { listAllViolations } from '../ticket/ticket.js';
 import { appendTimelineEvent, type TimelineEventData } from '../ticket/timeline.js';
-import { countEpisode, getEpisodes, getStart, listEarlierEpisodes, openEpisodes } from './episodes.js';
+import { countEpisode, getEpisodes, getStart, listEarlierEpisodes, openEpisodes, QUICK_RETURN_MS } from './episodes.js';
 import { MAX_INVESTIGATIONS } from './response.js';
 import type { Episodes, FaultComparison } from './state.js';
 
@@ -19,8 +19,6 @@ export const getLastEnd = ({ violations, cleared, restoredAt, proof, trail, open
   proof?.at ??
   trail.events.at(-1)?.at ??
   openedAt;
-
-const QUICK_RETURN_MS = 10 * 60_000;
 
 interface Return {
   readonly symptoms: readonly Violation[];
