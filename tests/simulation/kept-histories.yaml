@@ -128,7 +128,15 @@ useless-repair-of-a-fault-that-comes-and-goes:
 
 look-falls-into-a-short-gap:
   events:
-    - { kind: fault, atS: 184, node: shop/web-1, cause: deadlock, alert: critical HighErrorRate /search, lastsS: 120, returns: { times: 6, afterS: 45 } }
+    - {
+        kind: fault,
+        atS: 184,
+        node: shop/web-1,
+        cause: deadlock,
+        alert: critical HighErrorRate /search,
+        lastsS: 120,
+        returns: { times: 6, afterS: 45 },
+      }
 
 new-alert-beside-a-plan-that-nobody-can-approve:
   events:
@@ -138,26 +146,65 @@ new-alert-beside-a-plan-that-nobody-can-approve:
 outage-after-a-dependent-service-has-paged:
   events:
     - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, check: process-running, lastsS: 420 }
-    - { kind: fault, atS: 286, node: orders/app-1, cause: vendor, check: process-running, downstream: errors-high, lastsS: 420 }
+    - {
+        kind: fault,
+        atS: 286,
+        node: orders/app-1,
+        cause: vendor,
+        check: process-running,
+        downstream: errors-high,
+        lastsS: 420,
+      }
 
 second-cause-beside-a-plan:
   events:
     - { kind: fault, atS: 227, node: ledger/web-1, cause: setting, check: process-running, lastsS: 420 }
-    - { kind: fault, atS: 252, node: ledger/web-1, cause: setting, alert: critical HighErrorRate /checkout, lastsS: 420 }
+    - {
+        kind: fault,
+        atS: 252,
+        node: ledger/web-1,
+        cause: setting,
+        alert: critical HighErrorRate /checkout,
+        lastsS: 420,
+      }
 
 fault-stays-after-its-ticket-had-closed:
   pageForAlerts: true
   events:
-    - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /search, lastsS: 420, returns: { times: 1, afterS: 300 } }
+    - {
+        kind: fault,
+        atS: 180,
+        node: shop/web-1,
+        cause: vendor,
+        alert: critical HighErrorRate /search,
+        lastsS: 420,
+        returns: { times: 1, afterS: 300 },
+      }
 
 fault-comes-and-goes-while-its-node-is-down:
   events:
     - { kind: approvers, atS: 0, lastsS: 690, mood: absent }
     - { kind: fault, atS: 180, node: shop/app-1, cause: deadlock, check: process-running, lastsS: 1200 }
-    - { kind: fault, atS: 330, node: shop/app-1, cause: vendor, check: backend-lost, lastsS: 120, returns: { times: 2, afterS: 150 } }
+    - {
+        kind: fault,
+        atS: 330,
+        node: shop/app-1,
+        cause: vendor,
+        check: backend-lost,
+        lastsS: 120,
+        returns: { times: 2, afterS: 150 },
+      }
 
 alert-returns-while-a-repair-waits-for-another:
   events:
-    - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, alert: warning HighLatency /checkout, lastsS: 420, returns: { times: 1, afterS: 100 } }
+    - {
+        kind: fault,
+        atS: 180,
+        node: shop/web-1,
+        cause: vendor,
+        alert: warning HighLatency /checkout,
+        lastsS: 420,
+        returns: { times: 1, afterS: 100 },
+      }
     - { kind: fault, atS: 300, node: shop/web-1, cause: vendor, alert: warning HighLatency /checkout/more, lastsS: 420 }
     - { kind: fault, atS: 420, node: shop/web-1, cause: setting, check: backend-lost, lastsS: 420 }

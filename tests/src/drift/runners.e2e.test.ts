@@ -75,7 +75,7 @@ describeContainers('a container', () => {
       expect(process).toBe('failing');
       expect(differences.filter(({ kind }) => kind === 'file' || kind === 'unit')).toMatchObject([{ name: script }]);
       expect(errors).toEqual([
-        { source: 'container log', text: 'cannot load the module', isFatal: true },
+        { source: 'container log', text: 'cannot load the module', isFatal: true, at: expect.any(String) },
         { source: 'exit status', text: 'exited with status 3', isFatal: true },
       ]);
     } finally {
