@@ -11,8 +11,8 @@ import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import { getCheckScope, listSymptomKeys, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import { queryActivities } from '../activity-options.js';
 import { requireClearedAlerts } from './await-alerts.js';
-import { outlastGaps } from './episodes.js';
 import { escalate, returnToPerson } from './escalate.js';
+import { outlastGaps } from './outlast-gaps.js';
 import type { TicketRun } from './run.js';
 import { collectSamples, type SampledVerification } from './sampling.js';
 
