@@ -296,7 +296,7 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     phase: 'filed',
     recurrenceOf: input.recurrenceOf,
     flapping: input.flapping,
-    episodes: input.episodes,
+    ...(input.episodes && { episodes: input.episodes }),
     ...(input.returned && { returned: input.returned, origins: [input.returned] }),
     ...(admission.joinsIncidents && { incident: ALONE }),
     ...(admission.dependsOn && { dependsOn: admission.dependsOn }),
