@@ -37,9 +37,7 @@ export function redact(text: string, { known }: { readonly known: readonly strin
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const spans = listUnmasked(
       current,
-      (current.length <= MAX_CACHED_LENGTH ? findInShortText(current) : findSecrets(current)).concat(
-        values.flatMap((value) => findOccurrences(current, value)),
-      ),
+      findWithCache(current).concat(values.flatMap((value) => findOccurrences(current, value))),
     );
     if (spans.length === 0) return { text: current, redactions };
     redactions += spans.length;
@@ -64,11 +62,19 @@ export function listSecretValues(text: string): readonly string[] {
   );
 }
 
-/** Every sample and report repeats the same names and messages. A longer text is rarely seen twice. */
-const MAX_CACHED_LENGTH = 200;
-const findInQuoted = memoize((quoted: string) => findSecrets(JSON.parse(quoted)), 2_000);
-/** Quoting copies the text. A slice would keep the whole response that it came from in the cache. */
-const findInShortText = (text: string) => findInQuoted(JSON.stringify(text));
+const findInQuoted = (quoted: string) => findSecrets(JSON.parse(quoted));
+const CACHES = [
+  // Every sample and report repeats the same names and messages.
+  { maxLength: 200, find: memoize(findInQuoted, 2_000) },
+  // A ticket's texts are in each of its payloads, and a configuration file is in each snapshot of its node.
+  { maxLength: 32_768, find: memoize(findInQuoted, 200) },
+];
+
+function findWithCache(text: string): readonly Span[] {
+  const cache = CACHES.find(({ maxLength }) => text.length <= maxLength);
+  // Quoting copies the text. A slice would keep the whole response that it came from in the cache.
+  return cache ? cache.find(JSON.stringify(text)) : findSecrets(text);
+}
 
 /** How many levels of strings within strings are decoded. */
 const MAX_NESTING = 3;
