@@ -58,7 +58,8 @@ export async function startServicesMedic(
   {
     env,
     reasoner = { kind: 'rules' },
-  }: { readonly env: NodeJS.ProcessEnv; readonly reasoner?: FleetOptions['reasoner'] },
+    profile = 'fast',
+  }: { readonly env: NodeJS.ProcessEnv } & Partial<Pick<FleetOptions, 'reasoner' | 'profile'>>,
 ): Promise<ServicesMedic> {
   const [home, configFile] = [join(folder, 'home'), join(folder, 'medic.yaml')];
   const cli = (...args: string[]) => runCli(folder, env, args);
@@ -69,7 +70,7 @@ export async function startServicesMedic(
     configFile,
     subjects,
     reasoner,
-    profile: 'fast',
+    profile,
     temporal: null,
     ports: {},
     workerEnv: { ...process.env, ...env },

@@ -48,7 +48,8 @@ describeMachines('the service packs and Redis, with the real programs', () => {
     // The hosts get no permissions but those of the printed script.
     const { stdout: script } = await runCli(folder, {}, ['access', '--user', 'medic']);
     for (const machine of [1, 2, 3]) await hosts.run(machine, script);
-    medic = await startServicesMedic(folder, { env: { PATH: hosts.path } });
+    // The `fast` profile polls five times as often, which for four services leaves two slow cores no time for tickets.
+    medic = await startServicesMedic(folder, { env: { PATH: hosts.path }, profile: 'real' });
   }, 2 * START_TIMEOUT_MS);
 
   afterAll(async () => {
