@@ -208,3 +208,38 @@ alert-returns-while-a-repair-waits-for-another:
       }
     - { kind: fault, atS: 300, node: shop/web-1, cause: vendor, alert: warning HighLatency /checkout/more, lastsS: 420 }
     - { kind: fault, atS: 420, node: shop/web-1, cause: setting, check: backend-lost, lastsS: 420 }
+
+unrelated-alert-just-before-an-upstream-crash:
+  events:
+    - { kind: model, atS: 0, lastsS: 600, mood: hands-over }
+    - { kind: fault, atS: 207, node: shop/web-1, cause: release, alert: critical HighErrorRate /checkout, lastsS: 420 }
+    - { kind: fault, atS: 225, node: orders/app-1, cause: deadlock, check: process-running, lastsS: 420 }
+
+alert-of-a-second-cause-pauses-during-a-repair:
+  events:
+    - { kind: model, atS: 0, lastsS: 600, mood: slow }
+    - { kind: fault, atS: 191, node: shop/web-1, cause: deadlock, check: backend-lost, lastsS: 420 }
+    - {
+        kind: fault,
+        atS: 220,
+        node: shop/web-1,
+        cause: vendor,
+        alert: critical BackupTooOld /export,
+        lastsS: 60,
+        returns: { times: 2, afterS: 100 },
+      }
+    - { kind: restart, atS: 281, lastsS: 120 }
+
+new-outage-on-a-ticket-that-waits-as-an-effect:
+  events:
+    - { kind: model, atS: 300, lastsS: 720, mood: slow }
+    - {
+        kind: fault,
+        atS: 168,
+        node: orders/app-1,
+        cause: vendor,
+        check: process-running,
+        downstream: critical HighErrorRate /search,
+        lastsS: 720,
+      }
+    - { kind: fault, atS: 493, node: shop/web-1, cause: release, alert: critical HighErrorRate /checkout, lastsS: 420 }

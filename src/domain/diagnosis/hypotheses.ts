@@ -119,6 +119,10 @@ export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.conf
 export const hasIntermittentCause = (hypotheses: readonly Pick<Hypothesis, 'status' | 'returnsWithinMs'>[]): boolean =>
   hypotheses.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);
 
+export const hasSeveralCauses = (hypotheses: readonly Hypothesis[]): boolean =>
+  hypotheses.filter(({ status, isSymptom, cause }) => status === 'supported' && !isSymptom && cause.class !== 'alert')
+    .length > 1;
+
 /** Ranks by status (confirmed, supported, open) and then by confidence. Never returns a refuted one. */
 export function getLeadingHypothesis(hypotheses: readonly Hypothesis[]): Hypothesis | null {
   const rank = { confirmed: 0, supported: 1, open: 2, refuted: 3 } as const;

@@ -1,5 +1,5 @@
 import { formatCause } from '../diagnosis/cause.js';
-import { getSupportedHypothesis, hasIntermittentCause } from '../diagnosis/hypotheses.js';
+import { getSupportedHypothesis, hasIntermittentCause, hasSeveralCauses } from '../diagnosis/hypotheses.js';
 import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
 import { HOUR_MS } from '../dispatch/dispatcher.js';
 import { type Instant, msBetween } from '../ids.js';
@@ -118,14 +118,16 @@ function getGapEndWithinEpisode({ cleared, lastActAt }: Ticket, { since }: Episo
  * from the diagnosis.
  *
  * @param unknownGapMs - Applies if the checks already passed when the plan was made, so that their passing proves nothing.
+ *   Also applies if an alert may have a second cause, which the plan did not repair.
  */
 export function getProofEnd(ticket: Ticket, unknownGapMs: number): Instant | null {
   const { episodes, lastActAt, hypotheses, failingBeforePlan } = ticket;
   if (!episodes) return null;
-  const wasInGap =
-    failingBeforePlan?.length === 0 && !listAllViolations(ticket).some((one) => isAlert(one) || one.unknown);
+  const symptoms = listAllViolations(ticket);
+  const wasInGap = failingBeforePlan?.length === 0 && !symptoms.some((one) => isAlert(one) || one.unknown);
+  const mayBeInGap = wasInGap || (symptoms.length > 1 && symptoms.some(isAlert) && hasSeveralCauses(hypotheses));
   const diagnosedMs = getSupportedHypothesis(hypotheses)?.returnsWithinMs ?? 0;
-  const forMs = Math.max(diagnosedMs, GAP_FACTOR * episodes.longestGapMs || (wasInGap ? unknownGapMs : 0));
+  const forMs = Math.max(diagnosedMs, GAP_FACTOR * episodes.longestGapMs || (mayBeInGap ? unknownGapMs : 0));
   const afterRepair = forMs > 0 && lastActAt ? addMs(lastActAt, forMs) : null;
   const gapEnd = episodes.longestGapMs > 0 ? getGapEnd(ticket) : getGapEndWithinEpisode(ticket, episodes);
   return gapEnd ? getLatest(gapEnd, afterRepair) : afterRepair;

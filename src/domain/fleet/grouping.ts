@@ -1,8 +1,18 @@
 import { getTicketSubject, type Instant, msBetween, type TicketId } from '../ids.js';
 import { isMoreSevere, sortBySeverity } from '../monitor/violation.js';
 import { addMs } from '../ticket/waits.js';
-import { canWaitBehind, compareAsLead, findLink, getDistance, hasOwnFault, isDoubtful, isLeftOut } from './links.js';
+import {
+  canWaitBehind,
+  compareAsLead,
+  findLink,
+  getDistance,
+  hasLaterAlert,
+  hasOwnFault,
+  isDoubtful,
+  isLeftOut,
+} from './links.js';
 import type { Applicant, Effect, Member, Place, Wait } from './members.js';
+import { SIGNS } from './pages.js';
 import type { GateNews, GateState, Page } from './state.js';
 import { isQueued, listNextTurns } from './turns.js';
 
@@ -44,7 +54,8 @@ export function joinIncident(
   const { wait, hasWaited, turnAt } = members.get(ticket) ?? {};
   const known = { ...applicant, hasWaited, ...(applicant.stage === 'open' && { wait, turnAt }) };
   const isOverdue = known.wait && !known.hasRecovered && getDeadline(members, known, known.wait) <= now;
-  const isSeparate = known.wait && hasOwnFault(known, members.get(known.wait.behind), known.wait.link);
+  const isSeparate =
+    known.wait && (hasLaterAlert(known) || hasOwnFault(known, members.get(known.wait.behind), known.wait.link));
   const own = isOverdue || isSeparate ? release(known) : known;
   members.set(ticket, own);
   const linked = [...members.values()].filter((other) => findLink(own, other));
@@ -199,6 +210,10 @@ export function findIncidentPage(state: GateState, ticket: TicketId, now: Instan
     const isOlder =
       own.pagedAt !== undefined && page.since !== other.since && msBetween(page.since, own.since) > own.unitMs;
     if (isOlder) return false;
-    return link === 'upstream' || (link !== null && isRecent && !hasOwnFault(own, other, link));
+    if (link === 'upstream') return true;
+    // An alert that was already firing is no effect of this failure, so it has told no one of it.
+    const isEarlierAlert =
+      own.pagedAt !== undefined && page.signs.includes(SIGNS.leftToAlert) && page.since < own.since;
+    return link !== null && isRecent && !hasOwnFault(own, other, link) && !(isEarlierAlert && own.sign !== 'alert');
   });
 }

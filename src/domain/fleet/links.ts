@@ -74,6 +74,10 @@ export function hasOwnFault(own: Applicant, other: Applicant | undefined, link: 
   return link === 'host' && own.isStopped === true && !isOneEvent;
 }
 
+/** A critical alert that begins long after the ticket's first symptom may be an outage of its own. */
+export const hasLaterAlert = ({ since, pagedAt, unitMs }: Applicant): boolean =>
+  msBetween(since, pagedAt ?? since) > TOGETHER_UNITS * unitMs;
+
 /** A ticket needs a repair of its own if its peer or neighbour has none for it. */
 export function isLeftOut(own: Applicant, other: Applicant, link: Link): boolean {
   if (hasOwnFault(own, other, link)) return true;

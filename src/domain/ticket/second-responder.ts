@@ -1,3 +1,4 @@
+import { hasSeveralCauses } from '../diagnosis/hypotheses.js';
 import { type Instant, msBetween } from '../ids.js';
 import { isAlert, isUrgent, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { buildOverviewParts, formatSectionsAsText } from '../render/overview.js';
@@ -9,9 +10,11 @@ import { listAllViolations, type Ticket } from './ticket.js';
 
 /**
  * An alert waits for its `for`, so the checks of its own fault fail before it fires. A check that begins later than this
- * is news to whoever the alert paged. Tickets without episodes keep the limit with which their histories were recorded.
+ * is news to whoever the alert paged. No one has investigated an effect's alert, so it must not precede its cause.
  */
-const SAME_FAULT_MS = { current: 60_000, withoutEpisodes: 10 * 60_000 };
+const SAME_FAULT_MS = { own: 60_000, effect: 0 };
+/** The histories of tickets without episodes were recorded with these limits. */
+const SAME_FAULT_WITHOUT_EPISODES_MS = { own: 10 * 60_000, effect: 10 * 60_000 };
 const MAX_REFERENCES = 10;
 
 const findPagerDutyId = ({ invariant }: Violation): string | undefined =>
@@ -38,22 +41,19 @@ export function findAlertCover(ticket: Ticket): 'paged' | 'routed' | undefined {
   const symptoms = violations.length > 0 ? violations : listAllViolations(ticket);
   const effects = listWaitingEffects(ticket);
   const checks = symptoms.filter((one) => !isAlert(one));
-  const pagedAt = [
-    findLastAlertPage(symptoms),
+  const withinMs = ticket.episodes ? SAME_FAULT_MS : SAME_FAULT_WITHOUT_EPISODES_MS;
+  const covers = (at: Instant | null, ms: number) => at && checks.every(({ since }) => msBetween(at, since) <= ms);
+  const isOneEvent =
+    covers(findLastAlertPage(symptoms), withinMs.own) ||
     // Version 0.4 did not record when an effect's alert began, and its histories have to replay.
-    ...effects.map(({ isAlert, severity, pagedAt = isAlert && severity === 'critical' ? openedAt : null }) => pagedAt),
-  ];
-  const withinMs = ticket.episodes ? SAME_FAULT_MS.current : SAME_FAULT_MS.withoutEpisodes;
-  const isOneEvent = pagedAt.some((at) => at && checks.every(({ since }) => msBetween(at, since) <= withinMs));
-  if (isOneEvent && !(checks.length > 0 && hasSeveralCauses(ticket))) return 'paged';
+    effects.some(({ isAlert, severity, pagedAt = isAlert && severity === 'critical' ? openedAt : null }) =>
+      covers(pagedAt, withinMs.effect),
+    );
+  // With several causes, nothing shows that the alert is about the cause of the failing checks.
+  const mayBeUnrelated = checks.length > 0 && ticket.episodes && hasSeveralCauses(ticket.hypotheses);
+  if (isOneEvent && !mayBeUnrelated) return 'paged';
   return checks.length === 0 && effects.every((one) => one.isAlert) ? 'routed' : undefined;
 }
-
-/** Nothing then shows that the alert is about the cause of the failing checks. */
-const hasSeveralCauses = ({ episodes, hypotheses }: Ticket): boolean =>
-  episodes !== undefined &&
-  hypotheses.filter(({ status, isSymptom, cause }) => status === 'supported' && !isSymptom && cause.class !== 'alert')
-    .length > 1;
 
 export const listAlertReferences = (violations: readonly Violation[]): readonly AlertReference[] =>
   sortBySeverity(violations)
