@@ -154,12 +154,14 @@ describeMachines('the service packs and Redis, with the real programs', () => {
 
     await hosts.run(2, "echo 'bogus on;' > /etc/nginx/conf.d/typo.conf");
     await signal(2, 'nginx', 'KILL');
-    const { brief } = await medic.waitForTicket(
+    const { ticket, brief } = await medic.waitForTicket(
       'nginx',
       'the invalid configuration is escalated',
       ({ phase, belief }) => phase === 'escalated' && belief?.cause === 'config-invalid/web-2',
     );
     expect(brief).toContain(JSON.stringify('[emerg] unknown directive "bogus" in /etc/nginx/conf.d/typo.conf:1'));
+    // Another scenario's fault on this host would otherwise wait two minutes for this ticket.
+    expect(await medic.cli('ticket', 'close', ticket, '--reason', 'seen')).toMatchObject({ exitCode: 0 });
   }
 
   async function repairRedis() {
