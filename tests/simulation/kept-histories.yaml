@@ -243,3 +243,20 @@ new-outage-on-a-ticket-that-waits-as-an-effect:
         lastsS: 720,
       }
     - { kind: fault, atS: 493, node: shop/web-1, cause: release, alert: critical HighErrorRate /checkout, lastsS: 420 }
+
+upstream-alert-pauses-while-its-node-is-repaired:
+  events:
+    - { kind: model, atS: 0, lastsS: 330, mood: wrong-probe }
+    - {
+        kind: fault,
+        atS: 180,
+        node: orders/app-1,
+        cause: vendor,
+        check: process-running,
+        downstream: critical BackupTooOld /export,
+        lastsS: 120,
+        returns: { times: 3, afterS: 100 },
+      }
+    - { kind: fault, atS: 299, node: shop/web-1, cause: setting, check: process-running, lastsS: 420 }
+    - { kind: restart, atS: 325, lastsS: 10 }
+    - { kind: model, atS: 330, lastsS: 120, mood: useless }

@@ -22,9 +22,17 @@ export function canVerifyAgain(run: TicketRun): boolean {
   if (agentRun || repair?.end !== 'ran' || repair.number === reverifiedProposal || !isSoonAfterVerification(run))
     return false;
   if (proof?.blockedBy) return !listUnclearedAlerts(run.ticket).some(({ expired }) => expired);
+  if (run.ticket.episodes && isUnchangedSinceRollback(run)) return false;
   // The probe may only have lagged for longer than verification waited.
   if (repair.isProbeUnchanged) return true;
   return proof?.result === 'unhealthy' && proof.causeGone === true && hasPatch('late-recovery-is-verified');
+}
+
+/** A repair that harmed another service leaves no symptom on this ticket, so their absence is no recovery. */
+function isUnchangedSinceRollback({ ticket }: TicketRun): boolean {
+  const last = ticket.trail.events.findLast(({ type }) => type === 'moved' || type === 'cleared');
+  if (ticket.violations.length > 0) return false;
+  return last?.type === 'moved' && last.from === 'undoing' && last.to === 'escalated';
 }
 
 export function verifyAgain(run: TicketRun): void {

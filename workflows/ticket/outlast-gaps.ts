@@ -1,5 +1,5 @@
 import { condition } from '@temporalio/workflow';
-import { getEpisodes, getProofEnd } from '../../src/domain/episodes/episodes.js';
+import { getEpisodes, getProofEnd, hasComeBack } from '../../src/domain/episodes/episodes.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { formatUtcTime } from '../../src/domain/render/format-time.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
@@ -27,7 +27,9 @@ export async function outlastGaps(run: TicketRun): Promise<'proven' | 'waited' |
   const isOver = () => hasReturned() || run.stopRequest !== null || isRetryDue(run.ticket);
   await leaveGate(run);
   while (getEnd() > run.now() && !isOver()) {
-    const why = 'the symptom comes and goes, so it has to stay away for longer than it did before';
+    const why = hasComeBack(run.ticket)
+      ? 'the symptom comes and goes, so it has to stay away for longer than it did before'
+      : 'a symptom may only have paused, so it has to stay away for longer';
     run.recordEvent({ type: 'waited', why, until: getEnd() });
     run.publishStatus(`verifying until ${formatUtcTime(getEnd())}: ${why}`);
     await condition(isOver, msBetween(run.now(), getEnd()), { summary: why });

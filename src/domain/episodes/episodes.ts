@@ -104,10 +104,14 @@ export function getGapEnd(ticket: Ticket): Instant {
  */
 function getGapEndWithinEpisode({ cleared, lastActAt }: Ticket, { since }: Episodes): Instant | undefined {
   const ends = cleared.flatMap(({ violation, at }, index) => {
-    const before = cleared.slice(0, index).findLast((one) => one.violation.fingerprint === violation.fingerprint);
+    const earlier = cleared.slice(0, index).filter((one) => one.violation.fingerprint === violation.fingerprint);
+    const before = earlier.at(-1);
     if (!before || !lastActAt || violation.since > lastActAt) return [];
     const gapMs = msBetween(before.at, violation.since);
-    const isGap = msBetween(since, before.at) > SYMPTOM_WINDOW_MS && gapMs > 0 && gapMs < QUICK_RETURN_MS;
+    // A "different fault" may be one that the ticket had all along, beside the one that it repaired.
+    const keepsReturning = isAlert(violation) && earlier.length > 1;
+    const isGap =
+      (keepsReturning || msBetween(since, before.at) > SYMPTOM_WINDOW_MS) && gapMs > 0 && gapMs < QUICK_RETURN_MS;
     return isGap ? addMs(at, GAP_FACTOR * gapMs) : [];
   });
   return ends.sort().at(-1);
@@ -125,9 +129,11 @@ export function getProofEnd(ticket: Ticket, unknownGapMs: number): Instant | nul
   if (!episodes) return null;
   const symptoms = listAllViolations(ticket);
   const wasInGap = failingBeforePlan?.length === 0 && !symptoms.some((one) => isAlert(one) || one.unknown);
-  const mayBeInGap = wasInGap || (symptoms.length > 1 && symptoms.some(isAlert) && hasSeveralCauses(hypotheses));
+  const hasSecondCause = symptoms.length > 1 && symptoms.some(isAlert) && hasSeveralCauses(hypotheses);
   const diagnosedMs = getSupportedHypothesis(hypotheses)?.returnsWithinMs ?? 0;
-  const forMs = Math.max(diagnosedMs, GAP_FACTOR * episodes.longestGapMs || (mayBeInGap ? unknownGapMs : 0));
+  const measuredMs = GAP_FACTOR * episodes.longestGapMs;
+  const isGapUnknown = hasSecondCause || (wasInGap && measuredMs === 0);
+  const forMs = Math.max(diagnosedMs, measuredMs, isGapUnknown ? unknownGapMs : 0);
   const afterRepair = forMs > 0 && lastActAt ? addMs(lastActAt, forMs) : null;
   const gapEnd = episodes.longestGapMs > 0 ? getGapEnd(ticket) : getGapEndWithinEpisode(ticket, episodes);
   return gapEnd ? getLatest(gapEnd, afterRepair) : afterRepair;
