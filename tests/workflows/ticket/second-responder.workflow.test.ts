@@ -79,6 +79,16 @@ it.each([
     undefined,
   ],
   [
+    "a check that began a second after its effect's alert",
+    {
+      episodes: {},
+      hypotheses: [],
+      violations: [{ ...CHECK, since: '2026-01-01T00:00:01Z' }],
+      ...withEffect({ isAlert: true, pagedAt: '2026-01-01T00:00:00Z' }),
+    },
+    undefined,
+  ],
+  [
     'an urgent PagerDuty incident',
     { violations: [CHECK, { ...violation('alert:pagerduty-P1'), severity: 'high' }] },
     'paged',
