@@ -1,5 +1,6 @@
 import { activityInfo } from '@temporalio/activity';
 import pTimeout from 'p-timeout';
+import { type EarlierPage, FOLLOW_UP_MS } from '../src/domain/episodes/told.js';
 import { viewGate } from '../src/domain/fleet/gate.js';
 import { type Incident, toSigns } from '../src/domain/fleet/incident.js';
 import { claimPage, type PageClaim, SIGNS } from '../src/domain/fleet/pages.js';
@@ -15,7 +16,7 @@ import type { DispatcherPort, GatePort } from '../workflows/contract.js';
 import { getCurrentEventId } from './run-id.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
-type Notice = Omit<TicketNotice, 'incident' | 'isRepeat' | 'alertCover' | 'hasPagedBefore'> & {
+type Notice = Omit<TicketNotice, 'incident' | 'isRepeat' | 'alertCover' | 'earlierPage'> & {
   readonly isNoteOnly?: true;
 };
 type PageGate = Pick<GatePort, 'tell' | 'claimPage' | 'read'>;
@@ -36,12 +37,18 @@ const GATE_PATIENCE_MS = 90_000;
 const MAX_REMEMBERED_PAGES = 100;
 const EFFECT_TIMEOUT_MS = 3_000;
 
+const WITHOUT_PAGE: Readonly<Record<EarlierPage, string>> = {
+  'same-fault': 'still needs a person, and has paged for this before',
+  attended: `needs you again, and pages if nobody responds within ${FOLLOW_UP_MS / 60_000} minutes`,
+  denied: 'is left to you, because its plan was denied',
+};
+
 export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
   const { subjectContexts } = deps;
   const { remembering, standIn } = rememberPages(deps.gate);
   return {
     async notify(given) {
-      const { incident, isRepeat, alertCover: _alertCover, hasPagedBefore: _hasPagedBefore, ...notice } = given;
+      const { incident, isRepeat, alertCover: _alertCover, earlierPage: _earlierPage, ...notice } = given;
       const { attempt, scheduledTimestampMs } = activityInfo();
       const isGateLost = attempt > MAX_GATE_ATTEMPTS && deps.now() - scheduledTimestampMs > GATE_PATIENCE_MS;
       const gate = isGateLost ? standIn : remembering;
@@ -63,10 +70,7 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
           return { isLeftToAlert: true, related: 'Medic has paged no one, and leaves that to the alert.' };
         }
         case 'earlier-page':
-          await send({
-            kind: 'filed',
-            text: `${ticket} still needs a person, and has paged for this before\n\n${notice.text}`,
-          });
+          await send({ kind: 'filed', text: `${ticket} ${WITHOUT_PAGE[cover.why]}\n\n${notice.text}` });
           return {};
         case 'ticket': {
           const related = `${cover.ticket} has paged for the same incident, so this ticket pages no one.`;
@@ -85,16 +89,17 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
 }
 
 type Cover =
-  | { readonly by: 'alert' | 'earlier-page' | 'nobody' }
+  | { readonly by: 'alert' | 'nobody' }
+  | { readonly by: 'earlier-page'; readonly why: EarlierPage }
   | { readonly by: 'ticket'; readonly ticket: TicketId };
 
 /** Decides whether someone has already been told of this failure. Nothing else withholds a page. */
 async function findCover(deps: NotifyDeps, notice: TicketNotice): Promise<Cover> {
-  const { incident, alertCover, hasPagedBefore } = notice;
+  const { incident, alertCover, earlierPage } = notice;
   const isLeftToAlert = alertCover !== undefined && !(await deps.pagesForAlerts());
   // Neither an alert that may have paged no one, nor a page for an earlier episode, may stand for other tickets.
   if (isLeftToAlert && alertCover === 'routed') return { by: 'alert' };
-  if (hasPagedBefore && !isLeftToAlert) return { by: 'earlier-page' };
+  if (earlierPage && !isLeftToAlert) return { by: 'earlier-page', why: earlierPage };
   const other = incident?.page && (await claim(deps, notice, { ...incident, page: incident.page }, isLeftToAlert));
   if (isLeftToAlert) return { by: 'alert' };
   return other ? { by: 'ticket', ticket: other } : { by: 'nobody' };

@@ -28,6 +28,7 @@ import type { LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.j
 import type { ObservedRecovery } from '../src/domain/drift/recovery.js';
 import type { KnownFault } from '../src/domain/episodes/known-fault.js';
 import type { Episodes, FaultComparison } from '../src/domain/episodes/state.js';
+import type { EarlierPage } from '../src/domain/episodes/told.js';
 import type { Incident } from '../src/domain/fleet/incident.js';
 import type { Place, Presence } from '../src/domain/fleet/members.js';
 import type { SlotRequest } from '../src/domain/fleet/state.js';
@@ -183,8 +184,8 @@ export interface TicketNotice {
   readonly isRepeat?: boolean;
   /** Set on a handover of which the team's own alerts have told it. See `findAlertCover`. */
   readonly alertCover?: 'paged' | 'routed';
-  /** Set if the ticket has paged for an earlier episode of the same fault. */
-  readonly hasPagedBefore?: boolean;
+  /** Set if the ticket's own earlier page makes another needless. */
+  readonly earlierPage?: EarlierPage;
   readonly findings?: Notification['findings'];
 }
 

@@ -22,6 +22,7 @@ import {
   type DispatcherState,
   getMaintenanceState,
   isOutdated,
+  listLateSymptoms,
   listOpenTickets,
   pruneDispatcherState,
   summarizeReport,
@@ -163,18 +164,26 @@ async function refreshTickets(handling: ReportContext, report: Report): Promise<
 }
 
 /**
- * Records that a ticket has closed. If it closed as a duplicate, its violations move to the original ticket. If the
- * original has closed too, the violations are reassigned when the monitor's next report arrives.
+ * Records that a ticket has closed, and assigns anew the violations that came too late for it. If it closed as a
+ * duplicate, its violations move to the original ticket. If the original has closed too, they are reassigned when the
+ * monitor's next report arrives.
  */
 async function handleClosure(handling: ReportContext, closure: TicketClosed): Promise<void> {
-  const { get, update } = handling.context;
-  const violations = get().tickets.find(({ id }) => id === closure.ticket)?.active ?? [];
+  const { get, update, subject } = handling.context;
+  const { ticket, at, duplicateOf } = closure;
+  const violations = get().tickets.find(({ id }) => id === ticket)?.active ?? [];
+  const late = listLateSymptoms(get(), closure);
+  if (late.length > 0) update((state) => updateTicket(state, ticket, (open) => withoutViolations(open, late)));
   update((dispatcher) => closeTicket(dispatcher, closure));
-  if (closure.wasEffect) update((dispatcher) => uncountTicket(dispatcher, closure.ticket));
-  const other = listOpenTickets(get()).find(({ id }) => id === closure.duplicateOf);
-  if (!other || violations.length === 0) return;
-  const dispatch = { attach: [{ ticket: other.id, violations }], open: [], clear: [] };
-  await applyDispatch(handling, { dispatch, at: closure.at });
+  if (closure.wasEffect) update((dispatcher) => uncountTicket(dispatcher, ticket));
+  const other = listOpenTickets(get()).find(({ id }) => id === duplicateOf);
+  if (other && violations.length > 0) {
+    const dispatch = { attach: [{ ticket: other.id, violations }], open: [], clear: [] };
+    await applyDispatch(handling, { dispatch, at });
+  } else if (late.length > 0) {
+    const report = { subject, watch: ticket, seq: 0, at, active: late, suspect: [], judged: [] };
+    await applyDispatch(handling, { dispatch: correlate(get().tickets, report), at });
+  }
 }
 
 async function applyDispatch(

@@ -23,6 +23,9 @@ export const instant = (epochMs: number): Instant => new Date(epochMs).toISOStri
 /** Milliseconds from `from` to `to`; negative when `to` is earlier. */
 export const msBetween = (from: Instant, to: Instant): number => Date.parse(to) - Date.parse(from);
 
+export const getLatest = (first: Instant, ...others: readonly (Instant | null | undefined)[]): Instant =>
+  others.reduce<Instant>((latest, at) => (at && at > latest ? at : latest), first);
+
 /** Returns the service name in a ticket ID, such as `tikv` for `tikv/42`. */
 export const getTicketSubject = (ticket: TicketId): string => ticket.slice(0, ticket.lastIndexOf('/'));
 

@@ -260,3 +260,100 @@ upstream-alert-pauses-while-its-node-is-repaired:
     - { kind: fault, atS: 299, node: shop/web-1, cause: setting, check: process-running, lastsS: 420 }
     - { kind: restart, atS: 325, lastsS: 10 }
     - { kind: model, atS: 330, lastsS: 120, mood: useless }
+
+outage-as-a-ticket-closes:
+  events:
+    - {
+        kind: fault,
+        atS: 188,
+        lastsS: 120,
+        node: shop/web-1,
+        cause: vendor,
+        check: backend-lost,
+        returns: { times: 1, afterS: 45 },
+      }
+    - { kind: fault, atS: 602, lastsS: 420, node: shop/web-1, cause: vendor, check: errors-high }
+
+new-alert-beside-an-unanswered-plan:
+  pageForAlerts: true
+  events:
+    - { kind: approvers, atS: 0, lastsS: 900, mood: absent }
+    - { kind: fault, atS: 180, lastsS: 600, node: shop/web-1, cause: setting, check: errors-high }
+    - { kind: fault, atS: 232, lastsS: 420, node: shop/web-1, cause: vendor, alert: critical BackupTooOld /export }
+
+new-alert-while-a-plan-is-frozen:
+  events:
+    - { kind: freeze, atS: 150, lastsS: 500, service: shop }
+    - { kind: fault, atS: 180, lastsS: 420, node: shop/app-1, cause: release, alert: critical HighErrorRate /checkout }
+    - { kind: fault, atS: 204, lastsS: 420, node: shop/app-1, cause: vendor, alert: critical HighErrorRate /search }
+
+fault-ends-while-a-second-plan-waits:
+  events:
+    - { kind: model, atS: 0, lastsS: 200, mood: useless }
+    - { kind: fault, atS: 180, lastsS: 330, node: shop/web-1, cause: release, check: backend-lost }
+    - { kind: approvers, atS: 260, lastsS: 2100, mood: absent }
+
+alert-pauses-while-medic-is-down:
+  events:
+    - { kind: model, atS: 0, lastsS: 600, mood: useless }
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 120,
+        node: shop/web-1,
+        cause: vendor,
+        alert: critical HighErrorRate /search,
+        returns: { times: 2, afterS: 100 },
+      }
+    - { kind: restart, atS: 200, lastsS: 210 }
+
+alert-comes-and-goes-beside-a-repair:
+  events:
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 60,
+        node: shop/web-1,
+        cause: vendor,
+        alert: critical HighErrorRate /search,
+        returns: { times: 2, afterS: 100 },
+      }
+    - { kind: fault, atS: 300, lastsS: 100, node: shop/web-1, cause: setting, alert: critical HighErrorRate /checkout }
+
+flapping-fault-outruns-its-approvals:
+  pageForAlerts: true
+  events:
+    - {
+        kind: fault,
+        atS: 196,
+        lastsS: 45,
+        node: shop/web-1,
+        cause: deadlock,
+        check: backend-lost,
+        alert: critical HighErrorRate /checkout,
+        returns: { times: 2, afterS: 300 },
+      }
+
+denial-needs-no-further-page:
+  limits: { pages: 1 }
+  events:
+    - { kind: approvers, atS: 0, lastsS: 600, mood: deny }
+    - { kind: fault, atS: 180, lastsS: 300, node: shop/web-1, cause: release, check: errors-high }
+
+new-alert-beside-a-change-that-is-back:
+  events:
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 120,
+        node: shop/web-1,
+        cause: release,
+        check: errors-high,
+        returns: { times: 3, afterS: 100 },
+      }
+    - { kind: fault, atS: 404, lastsS: 600, node: shop/web-1, cause: vendor, alert: warning HighLatency /checkout }
+
+new-alert-outlasts-the-repaired-one:
+  events:
+    - { kind: fault, atS: 180, lastsS: 420, node: shop/web-1, cause: setting, alert: critical BackupTooOld /export }
+    - { kind: fault, atS: 190, lastsS: 480, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /search }

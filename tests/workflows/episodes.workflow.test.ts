@@ -54,6 +54,10 @@ async function withService({ ruling, symptom = violation() }, work) {
       for (let done = 0; done < count; done += 1) await service.fail(2).then(() => service.recover(3));
     },
     handle: (number = 1) => client.workflow.getHandle(ticketWorkflowId(`tikv/${number}`)),
+    async decide(answer) {
+      const { proposal, basisHash } = (await service.show()).pending;
+      await service.handle().signal(MESSAGES.decide, { proposal: proposal.id, basisHash, answer, by: 'ana', note: '' });
+    },
     async show(number = 1) {
       const ticket = fromStoredTicket(await service.handle(number).query(QUERIES.ticket));
       return { ...ticket, ...summariseTicket(ticket) };
@@ -166,16 +170,35 @@ describe('a symptom that flaps', () => {
     withService({ ruling: 'needs-approval' }, async (service) => {
       await service.flap(2);
       await service.fail(1);
-      const { proposal, basisHash } = (await service.show()).pending;
-      await service
-        .handle()
-        .signal(MESSAGES.decide, { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: '' });
+      await service.decide('approve');
       await service.recover(4);
       expect([(await service.show()).phase, service.calls.acts]).toEqual(['verifying', 1]);
       await (returns ? service.fail(3) : service.wait(3));
       expect((await service.show()).phase).toBe(phase);
     }),
   );
+});
+
+describe('a further request, just after a person has answered', () => {
+  const deny = (service) => service.decide('deny').then(() => service.wait(0.5));
+
+  it('pages only once it has gone unanswered for two minutes', () =>
+    withService({ ruling: 'needs-approval' }, async (service) => {
+      await service.fail(1);
+      await deny(service);
+      expect([(await service.show()).phase, service.pages.length]).toEqual(['awaiting-approval', 1]);
+      await service.wait(2);
+      expect(service.pages).toEqual([expect.anything(), expect.stringContaining('Plan #2')]);
+      await service.wait(20);
+      expect(service.pages).toHaveLength(2);
+    }));
+
+  it('pages at once if it is about another cause', () =>
+    withService({ ruling: 'needs-approval' }, async (service) => {
+      await service.fail(1);
+      await deny(Object.assign(service, SECOND_CAUSE));
+      expect(service.pages).toEqual([expect.stringContaining('first cause'), expect.stringContaining('second cause')]);
+    }));
 });
 
 describe('a symptom that stays', () => {

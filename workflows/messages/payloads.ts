@@ -153,6 +153,7 @@ export const violation = objectOf<Violation>({
   causedBy: optional(text),
   measure: optional(text),
   measuredAt: optional(time),
+  firedAgainAt: optional(time),
   unknown: optional(flag),
   expired: optional(flag),
   node: optional(text),
@@ -213,6 +214,7 @@ export const closed = objectOf<TicketClosed>({
   target: nullable(text),
   duplicateOf: optional(text),
   wasEffect: optional(flag),
+  standing: optional(texts),
 });
 
 export const reopened = objectOf<TicketReopened>({ ticket, openedAt: time });

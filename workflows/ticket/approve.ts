@@ -11,12 +11,12 @@ import { amendPending } from './amend.js';
 import { authoriseAmendment } from './authorise-amendment.js';
 import { authoriseDecision, formatApprovers, getDecisionDetails } from './authorise-decision.js';
 import { escalate } from './escalate.js';
-import { canAutoClose, hasMessage } from './idle.js';
+import { hasMessage } from './idle.js';
 import type { Inbox } from './inbox.js';
 import { notify } from './notify.js';
 import { dropProposal, updateProposalRecord } from './pending.js';
-import { looksFixedByHand } from './recovery.js';
 import type { TicketRun } from './run.js';
+import { needsNoRepair } from './symptom-free.js';
 import { waitForPerson } from './wait-for-person.js';
 
 /**
@@ -115,8 +115,6 @@ async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
     `#${number} ${title}: approved by ${formatApprovers(run)} (${count}); needs another approver`,
   );
 }
-
-const needsNoRepair = (run: TicketRun): boolean => canAutoClose(run) || looksFixedByHand(run);
 
 const hasResponse = ({ decision, amendment }: Inbox): boolean => decision !== null || amendment !== null;
 

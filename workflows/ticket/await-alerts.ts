@@ -2,7 +2,7 @@ import { condition } from '@temporalio/workflow';
 import { msBetween } from '../../src/domain/ids.js';
 import { isAlert, type Violation } from '../../src/domain/monitor/violation.js';
 import { describeUnclearedAlerts, listUnclearedAlerts, REPAIRED_NOT_VERIFIED } from '../../src/domain/ticket/alerts.js';
-import { getNewSymptoms, markHandled } from '../../src/domain/ticket/reopening.js';
+import { getNewSymptoms, listUnseenSymptoms, markHandled, queueSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { VerificationSample } from '../../src/domain/ticket/verification.js';
 import { hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
@@ -67,7 +67,8 @@ export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<Ver
   const isFiring = () => run.ticket.violations.some(isAlert);
   const hasCheckFailed = () => run.ticket.violations.some((one) => !isAlert(one) && !known.has(one.fingerprint));
   const findNewAlert = () =>
-    getNewSymptoms(run.ticket).find((one) => isAlert(one) && one.since > (run.ticket.lastActAt ?? ''));
+    getNewSymptoms(run.ticket).find((one) => isAlert(one) && one.since > (run.ticket.lastActAt ?? '')) ??
+    findOutlastingAlert(run);
   const episode = run.ticket.episodes?.count;
   const hasReturned = () => run.ticket.episodes?.count !== episode;
   const isInterrupted = () => run.stopRequest !== null || run.ticket.retryRequest !== undefined;
@@ -86,6 +87,7 @@ export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<Ver
 
   if (run.stopRequest) return;
   const newAlert = findNewAlert();
+  if (newAlert && run.ticket.episodes) run.updateState(queueSymptoms(run.ticket, [newAlert]));
   if (newAlert) return run.transition('notBetter', `the repair stays in place; a new alert fired: ${newAlert.message}`);
   const left = listUnclearedAlerts(run.ticket);
   if (left.length === 0 || hasCheckFailed()) return;
@@ -96,6 +98,18 @@ export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<Ver
   await escalate(run, describeWait(run));
 }
 
+/** In stability windows. Alerts of one fault resolve at different times. */
+const OUTLAST_WINDOWS = 2;
+
+/** Finds an alert that the diagnosis never saw, and that fires on although those that it saw have resolved. */
+function findOutlastingAlert(run: TicketRun): Violation | undefined {
+  const { episodes, violations, cleared } = run.ticket;
+  const unseen = listUnseenSymptoms(run.ticket);
+  const last = cleared.findLast(({ violation }) => isAlert(violation));
+  if (!episodes || !last || unseen.length < violations.length) return undefined;
+  return msBetween(last.at, run.now()) >= OUTLAST_WINDOWS * run.times.stabilityMs ? unseen.find(isAlert) : undefined;
+}
+
 interface AlertWait {
   readonly leftMs: number;
   readonly isOver: () => boolean;
@@ -104,13 +118,14 @@ interface AlertWait {
 
 /** Returns true if the wait ended because the alerts' expressions no longer match. */
 async function watchAlerts(run: TicketRun, { leftMs, isOver, takeSample }: AlertWait): Promise<boolean> {
-  const everyMs = takeSample ? POLL_SAMPLES * run.times.proof.sampleMs : leftMs;
+  const isPolling = takeSample || run.ticket.episodes;
+  const everyMs = isPolling ? POLL_SAMPLES * run.times.proof.sampleMs : leftMs;
   for (let waitMs = leftMs; waitMs > 0; waitMs = getWaitLeftMs(run)) {
     const isWoken = await condition(isOver, Math.min(waitMs, everyMs), {
       summary: 'waiting for the alerts to resolve',
     });
-    if (isWoken || !takeSample) break;
-    if (showsAllOver(await takeSample(), listUnclearedAlerts(run.ticket))) return true;
+    if (isWoken || !isPolling || (run.ticket.episodes && isOver())) break;
+    if (takeSample && showsAllOver(await takeSample(), listUnclearedAlerts(run.ticket))) return true;
   }
   return false;
 }

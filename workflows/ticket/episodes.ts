@@ -1,13 +1,14 @@
 import { CancellationScope, condition, isCancellation } from '@temporalio/workflow';
-import {
-  foldRepeats,
-  getEpisodes,
-  getGapEnd,
-  hasInvestigated,
-  isBetweenEpisodes,
-} from '../../src/domain/episodes/episodes.js';
+import { foldRepeats, getEpisodes, hasInvestigated } from '../../src/domain/episodes/episodes.js';
+import { getGapEnd, isBetweenEpisodes } from '../../src/domain/episodes/gaps.js';
 import { describeKnownFault } from '../../src/domain/episodes/known-fault.js';
-import { chooseResponse, getLookStart, getNextLook, recordComparison } from '../../src/domain/episodes/response.js';
+import {
+  chooseResponse,
+  getLookStart,
+  getNextLook,
+  isWaitingForPerson,
+  recordComparison,
+} from '../../src/domain/episodes/response.js';
 import type { Episodes } from '../../src/domain/episodes/state.js';
 import { getPageExpiry } from '../../src/domain/episodes/told.js';
 import { type Instant, msBetween } from '../../src/domain/ids.js';
@@ -33,7 +34,7 @@ interface Duty {
 
 const DUTIES: readonly Duty[] = [
   { summary: 'waiting to check that the fault is still the same', getTime: getNextLook, perform: lookAgain },
-  { summary: 'waiting to see whether this episode outlasts the others', getTime: getPageExpiry, perform: pageAgain },
+  { summary: 'waiting to see whether a further page is needed', getTime: getPageExpiry, perform: pageAgain },
   {
     summary: 'waiting to see whether the symptom comes back',
     getTime: (ticket) => (isBetweenEpisodes(ticket) ? getGapEnd(ticket) : null),
@@ -97,7 +98,10 @@ export async function lookAgain(run: TicketRun): Promise<void> {
   const before = getEpisodes(run.ticket);
   if (phase === 'investigating' && !hasInvestigated(run.ticket)) return updateEpisodes(run, { isUnchecked: undefined });
   const isOvertaken = () =>
-    run.ticket.phase !== phase || run.ticket.turn !== turn || getEpisodes(run.ticket).count !== before.count;
+    run.ticket.phase !== phase ||
+    run.ticket.turn !== turn ||
+    getEpisodes(run.ticket).count !== before.count ||
+    (phase === 'remediating' && !isWaitingForPerson(run.ticket));
   let answer = await compareFault(run);
   if (!before.isUnchecked && chooseResponse(run.ticket, answer, run.now()).kind !== 'keep') {
     const isOver = () => isOvertaken() || run.ticket.violations.length === 0;
@@ -122,13 +126,13 @@ export async function lookAgain(run: TicketRun): Promise<void> {
 
 async function pageAgain(run: TicketRun): Promise<void> {
   const { id, pending, brief } = run.ticket;
-  const since = formatUtcTime(getEpisodes(run.ticket).since);
+  const { told, since, count } = getEpisodes(run.ticket);
+  const state = count > 1 ? `has been failing again since ${formatUtcTime(since)}` : 'still needs a person';
   const request = pending ? `Plan #${pending.proposal.number} ${pending.proposal.title} awaits approval.` : brief;
-  const { told } = getEpisodes(run.ticket);
-  await notify(run, 'ask a person for help: the fault is back and has not cleared', {
+  await notify(run, 'ask a person for help: the last page no longer covers this', {
     kind: pending ? 'needs-you' : 'escalated',
-    text: `${id} has been failing again since ${since}: ${getHeadline(run.ticket)}\n\n${request}`,
+    text: `${id} ${state}: ${getHeadline(run.ticket)}\n\n${request}`,
   });
-  // An alert or another ticket covers this episode instead.
-  if (getEpisodes(run.ticket).told === told) updateEpisodes(run, { told: undefined });
+  // An alert, another ticket or a person's denial covers this instead.
+  if (getPageExpiry(run.ticket) && getEpisodes(run.ticket).told === told) updateEpisodes(run, { told: undefined });
 }

@@ -1,3 +1,4 @@
+import { filterGaps } from '../../src/domain/episodes/gaps.js';
 import { describeReturn, type ReturnedChange } from '../../src/domain/lasting/origin.js';
 import { renderHandoffSummary } from '../../src/domain/render/report.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
@@ -28,7 +29,9 @@ export function returnToPerson(run: TicketRun): void {
 
 /** Hands over a fault whose repair something has undone. Its steps are no longer in effect, so none is rolled back. */
 export function handOverReturn(run: TicketRun, returned: ReturnedChange): Promise<void> {
-  const { episodes, proposals } = run.ticket;
+  const { episodes, proposals, violations } = run.ticket;
+  // These symptoms were away only because of the repair.
+  const gaps = filterGaps(episodes?.gaps, (_, key) => violations.every(({ fingerprint }) => fingerprint !== key));
   const repair = proposals.findLast(({ end }) => end === 'ran');
   if (episodes)
     run.updateState({
@@ -38,7 +41,7 @@ export function handOverReturn(run: TicketRun, returned: ReturnedChange): Promis
       permits: [],
       proof: null,
       proposals: proposals.map((plan) => (plan === repair ? { ...plan, note: 'the repair did not last' } : plan)),
-      episodes: { ...episodes, isUnchecked: undefined, longestGapMs: 0 },
+      episodes: { ...episodes, isUnchecked: undefined, gaps },
     });
   return escalate(run, `${describeReturn(returned)}. The same repair would not last`);
 }

@@ -12,6 +12,7 @@ import { bookkeepingActivities } from '../activity-options.js';
 import type { StepContext, StepResult } from './execute-once.js';
 import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
+import { needsNoRepair } from './symptom-free.js';
 
 /*
  * The ticket's side of the fleet's gate. Everything that older histories lack follows from a recorded answer that has
@@ -127,22 +128,16 @@ async function waitForTurn(
   const isQueued = ahead !== undefined;
   const isFirstStep = ref.step === 1 && !undoes;
   const findWithdrawal = () => {
-    const { retryRequest, violations, agentRun, pending } = run.ticket;
+    const { retryRequest, violations, agentRun, pending, episodes } = run.ticket;
     if (run.stopRequest) return `${run.stopRequest.by} asked to ${run.stopRequest.kind} the ticket`;
     if (isFirstStep && retryRequest) return 'a person ran `medic retry`, which withdrew the plan';
+    if (!isFirstStep || pending?.ran) return null;
     // A freeze can last long, and a new symptom must not wait for its end to be investigated.
-    if (
-      run.ticket.episodes &&
-      isFirstStep &&
-      !isQueued &&
-      !pending?.ran &&
-      !isBehindStoppedNode(run) &&
-      !isSameFaultWorse(run.ticket)
-    )
+    if (episodes?.due) return 'the evidence changed while the plan waited to run';
+    if (episodes && !isQueued && !isBehindStoppedNode(run) && !isSameFaultWorse(run.ticket))
       return 'a new symptom appeared while the plan waited to run';
-    const hasRecovered =
-      isQueued && isFirstStep && !pending?.ran && !agentRun && hadSymptoms && violations.length === 0;
-    return hasRecovered ? 'all symptoms cleared while the plan waited for its turn' : null;
+    const isOver = isQueued ? violations.length === 0 : episodes !== undefined && needsNoRepair(run);
+    return isOver && !agentRun && hadSymptoms ? 'all symptoms cleared while the plan waited for its turn' : null;
   };
   const started = run.now();
   const { gateRetryMs } = run.times;

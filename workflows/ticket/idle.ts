@@ -1,32 +1,20 @@
 import { condition } from '@temporalio/workflow';
 import { hasIntermittentCause } from '../../src/domain/diagnosis/hypotheses.js';
-import { isBetweenEpisodes } from '../../src/domain/episodes/episodes.js';
+import { isBetweenEpisodes } from '../../src/domain/episodes/gaps.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { describeUnclearedAlerts, listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeRemoval, listRemovedNodes, REMOVAL_ADVICE } from '../../src/domain/ticket/gone-nodes.js';
-import { getManualWork, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
+import { hasRecoveredAfterRepair, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
 import { FLAP_WINDOW_MS, hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import { hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './inbox.js';
 import { canVerifyAgain, isSoonAfterVerification, verifyAgain } from './late-recovery.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
-import { looksFixedByHand, startRecoveryCheck } from './recovery.js';
+import { startRecoveryCheck } from './recovery.js';
 import type { TicketRun } from './run.js';
+import { canAutoClose, looksFixedByHand } from './symptom-free.js';
 import { waitForPerson } from './wait-for-person.js';
-
-/** True if no symptoms remain, neither Medic nor a person worked on it, and nothing suggests that they will return. */
-export const canAutoClose = (run: TicketRun): boolean => {
-  const { violations, firstActAt, hypotheses, phase } = run.ticket;
-  if (phase === 'escalated' && listRemovedNodes(run.ticket).length > 0) return false;
-  return (
-    violations.length === 0 &&
-    firstActAt === null &&
-    !hasIntermittentCause(hypotheses) &&
-    !isBetweenEpisodes(run.ticket) &&
-    !getManualWork(run.ticket, run.now())
-  );
-};
 
 export const hasMessage = (run: TicketRun, inbox: Inbox): boolean =>
   run.stopRequest !== null ||
@@ -73,7 +61,8 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
 /** There is nothing to investigate in the gap between two episodes. Returns whether the ticket waited. */
 export async function waitOutGap(run: TicketRun, inbox: Inbox): Promise<boolean> {
   const { firstActAt, hypotheses } = run.ticket;
-  if (!isBetweenEpisodes(run.ticket) || firstActAt || hasIntermittentCause(hypotheses)) return false;
+  const isLeftAlone = firstActAt ? hasRecoveredAfterRepair(run.ticket) : !hasIntermittentCause(hypotheses);
+  if (!isBetweenEpisodes(run.ticket) || !isLeftAlone) return false;
   const started = run.now();
   if (isPlaceOutdated(run)) await updatePlace(run);
   run.publishStatus('all symptoms have cleared; waiting to see whether they come back');

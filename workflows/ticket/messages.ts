@@ -4,6 +4,7 @@ import { validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import { getEpisodes, noteSymptoms } from '../../src/domain/episodes/episodes.js';
+import { noteUnseenGaps } from '../../src/domain/episodes/gaps.js';
 import type { GateNews } from '../../src/domain/fleet/state.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
 import { type StoredTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
@@ -219,7 +220,10 @@ const getStopPriority = ({ kind, kill, undo }: StopRequest): number =>
 
 function handleViolationUpdate(run: TicketRun, { at, added, cleared, refreshed, mergeInto }: ViolationUpdate): void {
   if (mergeInto) return requestMerge(run, mergeInto);
+  // The dispatcher gives these to another ticket, once it hears that this one has closed without them.
+  if (!run.openPhase && run.ticket.episodes && added.length > 0) return;
   if (refreshed) {
+    run.updateState({ episodes: noteUnseenGaps(run.ticket, refreshed) });
     run.updateState(refreshSymptoms(run.ticket, refreshed));
     if (run.openPhase) run.publishSymptoms();
     return;

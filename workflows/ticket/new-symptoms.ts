@@ -1,5 +1,6 @@
 import { patched, upsertSearchAttributes } from '@temporalio/workflow';
 import { formatTarget } from '../../src/domain/diagnosis/cause.js';
+import { toSymptomKey } from '../../src/domain/dispatch/dispatcher.js';
 import { isLeftToPerson } from '../../src/domain/episodes/reopen.js';
 import {
   beginInvestigation,
@@ -139,7 +140,7 @@ async function startOver(run: TicketRun, { change, limit }: Restart, allowance: 
 export function createSymptomNotifier(run: TicketRun): (kind: NoticeKind) => Promise<void> {
   const notified = new Set<string>();
   return async (kind) => {
-    const keys = getNewSymptoms(run.ticket).map(({ fingerprint, severity }) => `${fingerprint} ${severity}`);
+    const keys = getNewSymptoms(run.ticket).map(toSymptomKey);
     if (keys.every((key) => notified.has(key))) return;
     for (const key of keys) notified.add(key);
     await announce(run, kind, `has a ${describeNewSymptoms(run.ticket)}`);

@@ -1,4 +1,4 @@
-import { describePage, hasPagedBefore } from '../../src/domain/episodes/told.js';
+import { describePage, findEarlierPage } from '../../src/domain/episodes/told.js';
 import { describeIncident } from '../../src/domain/fleet/incident.js';
 import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { isPage } from '../../src/domain/ticket/notification.js';
@@ -13,7 +13,7 @@ type Notice = Pick<TicketNotice, 'kind' | 'text' | 'to'>;
 /**
  * Sends a notice about the ticket. The fleet's gate withholds a page if another ticket has paged for the same fault.
  * In place of each reminder, the ticket then offers that page again. A page is also withheld if an alert covers it,
- * or if the ticket has paged for an earlier episode of the same fault. `findCover` in activities/notify.ts decides.
+ * or if the ticket's own earlier page does. `findCover` in activities/notify.ts decides.
  *
  * @param summary - The activity's row in the Temporal UI.
  */
@@ -30,15 +30,18 @@ export async function notify(run: TicketRun, summary: string, given: Notice): Pr
   const incident = agentRun ? undefined : describeIncident(run.ticket, mayBeShared);
   const alertCover = notice.kind === 'escalated' && !given.to ? cover : undefined;
   const findings = given.to ? undefined : describeFindings(run.ticket, notice.kind);
-  const isKnown = mayBeShared && hasPagedBefore(run.ticket, notice.kind, run.now());
+  const earlierPage = mayBeShared ? findEarlierPage(run.ticket, notice.kind, run.now()) : undefined;
   const answer = await bookkeepingActivities.notify.executeWithOptions({ summary }, [
-    { ticket, ...notice, severity, incident, alertCover, findings, hasPagedBefore: isKnown },
+    { ticket, ...notice, severity, incident, alertCover, findings, earlierPage },
   ]);
   if (!mayBeShared) return;
   const { coveredBy, isLeftToAlert } = answer ?? {};
   const { episodes } = run.ticket;
-  if (episodes && !isKnown && !coveredBy && !isLeftToAlert)
-    run.updateState({ episodes: { ...episodes, told: describePage(run.ticket, notice.kind, run.now()) } });
+  if (episodes && !coveredBy && !isLeftToAlert) {
+    const told = earlierPage ? episodes.told : describePage(run.ticket, notice.kind, run.now());
+    const followUpAt = earlierPage === 'attended' ? run.now() : undefined;
+    run.updateState({ episodes: { ...episodes, told: told && { ...told, followUpAt } } });
+  }
   const page = { kind: notice.kind, text: notice.text, ...(isLeftToAlert && { isLeftToAlert }) };
   run.updateState({ withheldPage: coveredBy || isLeftToAlert ? page : undefined });
   const former = withheldPage?.isLeftToAlert ? 'alert covers this ticket' : 'other ticket covers this one';

@@ -1,5 +1,6 @@
 import { condition } from '@temporalio/workflow';
-import { getEpisodes, getProofEnd, hasComeBack } from '../../src/domain/episodes/episodes.js';
+import { getEpisodes, hasComeBack } from '../../src/domain/episodes/episodes.js';
+import { getProofEnd } from '../../src/domain/episodes/gaps.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { formatUtcTime } from '../../src/domain/render/format-time.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';

@@ -5,7 +5,6 @@ import {
   getLastDiagnosis,
   getLastRecovery,
   getManualWork,
-  mayBeFixedByHand,
 } from '../../src/domain/ticket/manual-fix.js';
 import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import { getCheckScope, listSymptomKeys, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
@@ -15,9 +14,6 @@ import { escalate, returnToPerson } from './escalate.js';
 import { outlastGaps } from './outlast-gaps.js';
 import type { TicketRun } from './run.js';
 import { collectSamples, type SampledVerification } from './sampling.js';
-
-export const looksFixedByHand = (run: TicketRun): boolean =>
-  run.ticket.violations.length === 0 && mayBeFixedByHand(run.ticket, run.now());
 
 /** Starts to verify a recovery that did not result from a repair by Medic. */
 export function startRecoveryCheck(run: TicketRun): void {
@@ -72,7 +68,8 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
     return handleRelapse(run, verification);
   }
   run.updateState({ proof: { result, causeGone, at: run.now() }, hypotheses, brief: null, taken: undefined });
-  if (!work) return run.transition('recoveryProven', 'the service recovered after the escalation');
+  const after = getRecoveryCheckOrigin(run) === 'escalated' ? 'after the escalation' : 'without a further repair';
+  if (!work) return run.transition('recoveryProven', `the service recovered ${after}`);
   run.updateState({ fixedBy: work });
   run.recordEvent({ type: 'fixed', by: work.by, note: work.note });
   run.transition('fixedByHand', describeManualFix(work));
@@ -80,6 +77,6 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
 
 async function handleRelapse(run: TicketRun, { reason, samples }: SampledVerification): Promise<void> {
   if (getRecoveryCheckOrigin(run) === 'escalated') return returnToPerson(run);
-  if (samples.at(-1)?.healthy === 'no') return run.transition('notBetter', reason);
+  if (samples.at(-1)?.healthy === 'no' || run.ticket.episodes?.isUnchecked) return run.transition('notBetter', reason);
   await escalate(run, `the recovery could not be verified: ${reason}`);
 }

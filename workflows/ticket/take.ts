@@ -13,8 +13,8 @@ import type { Inbox } from './inbox.js';
 import { isHistoryTooLong } from './next-run.js';
 import { notify } from './notify.js';
 import { dropProposal } from './pending.js';
-import { looksFixedByHand } from './recovery.js';
 import type { StopRequest, TicketRun } from './run.js';
+import { looksFixedByHand } from './symptom-free.js';
 
 /** Also drops any pending proposal, releases the lease and announces the new owner. */
 export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest): Promise<void> {

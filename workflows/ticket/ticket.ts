@@ -7,6 +7,7 @@ import {
   isCancellation,
 } from '@temporalio/workflow';
 import { describeRecurrence } from '../../src/domain/diagnosis/memory.js';
+import { toSymptomKey } from '../../src/domain/dispatch/dispatcher.js';
 import { describeSkip, TOO_MANY_TICKETS } from '../../src/domain/episodes/response.js';
 import { buildOverview, formatSectionsAsText } from '../../src/domain/render/overview.js';
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
@@ -14,7 +15,7 @@ import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { resumeTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { getHeadline } from '../../src/domain/summary/diagnosis.js';
 import { isInquiry } from '../../src/domain/ticket/inquiry.js';
-import { describeManualFix, findLastHandover } from '../../src/domain/ticket/manual-fix.js';
+import { describeManualFix, findLastHandover, hasRecoveredAfterRepair } from '../../src/domain/ticket/manual-fix.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
 import { isRetryDue } from '../../src/domain/ticket/retry.js';
 import { getTicketTarget, listAllViolations, openTicket } from '../../src/domain/ticket/ticket.js';
@@ -30,9 +31,10 @@ import { followEpisodes, lookAgain } from './episodes.js';
 import { escalate, handOverReturn } from './escalate.js';
 import { evaluateProposal } from './evaluate-policy.js';
 import { leaveGateIfDone, releaseTicketLease } from './gate.js';
-import { tryAutoClose, waitOutGap, waitWhileEscalated } from './idle.js';
+import { checkLastingRecovery, hasMessage, tryAutoClose, waitOutGap, waitWhileEscalated } from './idle.js';
 import type { Inbox } from './inbox.js';
 import { createInquiryStages } from './inquiry.js';
+import { canVerifyAgain } from './late-recovery.js';
 import { merge } from './merge.js';
 import { registerHandlers } from './messages.js';
 import { mustReopen, reopen } from './new-symptoms.js';
@@ -42,10 +44,11 @@ import { proposeOwnPlan } from './own-plan.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
 import { dropQueries } from './query.js';
 import { draftTicketPostMortem, recallPastIncidents } from './recall.js';
-import { getRecoveryCheckOrigin, looksFixedByHand, startRecoveryCheck, verifyRecovery } from './recovery.js';
+import { getRecoveryCheckOrigin, startRecoveryCheck, verifyRecovery } from './recovery.js';
 import { remediate } from './remediate.js';
 import { applyRetry } from './retry.js';
 import { type StopRequest, TicketRun } from './run.js';
+import { looksFixedByHand } from './symptom-free.js';
 import { assignToPerson, monitorWhileTaken } from './take.js';
 import { runTurn } from './turn.js';
 import { shouldStopUndo, undo } from './undo.js';
@@ -197,9 +200,12 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
 }
 
 async function investigate(run: TicketRun, inbox: Inbox): Promise<void> {
+  const isHinted = inbox.hinted;
   inbox.hinted = false;
   if (looksFixedByHand(run)) return startRecoveryCheck(run);
   if (run.ticket.episodes && (await waitOutGap(run, inbox))) return;
+  const hasRecovered = () => hasRecoveredAfterRepair(run.ticket) && !canVerifyAgain(run);
+  if (hasRecovered() && !isHinted && !hasMessage(run, inbox)) return checkLastingRecovery(run, inbox, hasRecovered);
   if ((await tryAutoClose(run, inbox)) || (await waitForUpstream(run, inbox))) return;
   if (run.ticket.incident) {
     if (await waitForLead(run, inbox)) return;
@@ -250,6 +256,7 @@ async function finish(run: TicketRun): Promise<TicketResult> {
     at: run.now(),
     fingerprints: listAllViolations(ticket).map((v) => v.fingerprint),
     target: getTicketTarget(ticket),
+    standing: ticket.episodes && ticket.violations.map(toSymptomKey),
     ...(ticket.duplicateOf && { duplicateOf: ticket.duplicateOf }),
     ...(ticket.incident?.lead && { wasEffect: true }),
   };

@@ -6,8 +6,7 @@ import { confirmCause, restoreHypothesis } from '../../src/domain/diagnosis/hypo
 import { showsEffectAtOnce } from '../../src/domain/diagnosis/probe.js';
 import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { buildDiffCall } from '../../src/domain/drift/comparison.js';
-import { getLatest } from '../../src/domain/episodes/episodes.js';
-import { msBetween } from '../../src/domain/ids.js';
+import { getLatest, msBetween } from '../../src/domain/ids.js';
 import type { ReturnedChange } from '../../src/domain/lasting/origin.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { fingerprint } from '../../src/domain/monitor/violation.js';

@@ -1,10 +1,11 @@
 import { condition } from '@temporalio/workflow';
 import { msBetween } from '../../src/domain/ids.js';
-import { canAutoClose, hasMessage } from './idle.js';
+import { hasMessage } from './idle.js';
 import type { Inbox } from './inbox.js';
 import { notify } from './notify.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
 import type { TicketRun } from './run.js';
+import { canAutoClose } from './symptom-free.js';
 
 /** Records that the ticket has become an effect, or is one no longer. Returns the text, or `null` if neither is new. */
 export function recordLead(run: TicketRun): string | null {

@@ -78,6 +78,8 @@ export function applyAlertReport(tracker: AlertTracker, { subject, firing, over 
     targets.add(violation.target);
     if (!known || isMoreSevere(violation.severity, known.violation.severity))
       next.set(violation.fingerprint, { violation: kept, keys: known?.keys ?? [] });
+    else if (hasFiredAgain(known, key, violation))
+      next.set(violation.fingerprint, { ...known, violation: { ...known.violation, firedAgainAt: violation.since } });
     getKeys(violation.fingerprint).add(key);
   }
   for (const { key, fingerprint: print } of over) getKeys(print).delete(key);
@@ -88,6 +90,12 @@ export function applyAlertReport(tracker: AlertTracker, { subject, firing, over 
   }
   return { ...tracker, firing: next };
 }
+
+/** The replicas of a Prometheus server disagree on an alert's start by up to an evaluation interval. */
+const SAME_START_MS = 60_000;
+
+const hasFiredAgain = ({ violation: known, keys }: FiringGroup, key: string, { since }: Violation): boolean =>
+  keys.length === 1 && keys[0] === key && msBetween(known.firedAgainAt ?? known.since, since) > SAME_START_MS;
 
 export interface AlertBatch {
   readonly before: AlertTracker;

@@ -1,7 +1,7 @@
 import type { UserMessage } from '../approval/approval.js';
 import type { Instant, Target, TicketId } from '../ids.js';
 import { msBetween } from '../ids.js';
-import type { Report } from '../monitor/violation.js';
+import type { Report, Violation } from '../monitor/violation.js';
 import { isAboutRisk } from './cause-groups.js';
 import type { OpenTicket } from './correlation.js';
 import { type MaintenanceState, NO_MAINTENANCE } from './maintenance.js';
@@ -163,6 +163,16 @@ export interface TicketClosure {
   readonly duplicateOf?: TicketId;
   /** Set if it ended as an effect of another ticket. It then does not count towards the limit on tickets. */
   readonly wasEffect?: true;
+  /** The symptoms that it had when it closed, from `toSymptomKey`. Older versions omit this field. */
+  readonly standing?: readonly string[];
+}
+
+export const toSymptomKey = ({ fingerprint, severity }: Violation): string => `${fingerprint} ${severity}`;
+
+/** Lists the symptoms that reached a ticket, or got worse, after it had decided to close. No one has looked at them. */
+export function listLateSymptoms({ tickets }: DispatcherState, { ticket, standing }: TicketClosure): Violation[] {
+  const { active = [] } = tickets.find(({ id }) => id === ticket) ?? {};
+  return standing ? active.filter((one) => !standing.includes(toSymptomKey(one))) : [];
 }
 
 /**

@@ -7,8 +7,8 @@ const MAX_REFRESH_MS = 15 * 60_000;
 
 /**
  * Lists the failing health checks on open tickets whose measured values or cause have changed. A changed cause is
- * always listed. Changed values are listed about once a minute at first, and less often as the ticket gets older,
- * because each update adds to the Temporal histories of both the dispatcher and the ticket.
+ * always listed, and so is an alert that has begun anew. Changed values are listed about once a minute at first, and
+ * less often as the ticket gets older, because each update adds to the Temporal histories of both the dispatcher and the ticket.
  */
 export function listRefreshes(
   tickets: readonly OpenTicket[],
@@ -21,8 +21,11 @@ export function listRefreshes(
     const isDue = known.every(({ measuredAt = openedAt }) => msBetween(measuredAt, at) >= intervalMs);
     const violations = known.flatMap((before) => {
       const now = reported.get(before.fingerprint);
-      const isChanged = now && (now.causedBy !== before.causedBy || (isDue && now.message !== before.message));
-      return isChanged ? [{ ...before, message: now.message, causedBy: now.causedBy, measuredAt: at }] : [];
+      if (!now) return [];
+      const { message, causedBy, firedAgainAt } = now;
+      const isChanged =
+        causedBy !== before.causedBy || firedAgainAt !== before.firedAgainAt || (isDue && message !== before.message);
+      return isChanged ? [{ ...before, message, causedBy, firedAgainAt, measuredAt: at }] : [];
     });
     return violations.length > 0 ? [{ ticket: id, violations }] : [];
   });

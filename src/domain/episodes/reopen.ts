@@ -1,6 +1,6 @@
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
 import { ALONE } from '../fleet/members.js';
-import type { Instant } from '../ids.js';
+import { type Instant, msBetween } from '../ids.js';
 import { describeReturn, type ReturnedChange } from '../lasting/origin.js';
 import { findWorst, isMoreSevere, type Violation } from '../monitor/violation.js';
 import type { Limits } from '../ticket/limits.js';
@@ -8,7 +8,8 @@ import { renewLimits } from '../ticket/reopening.js';
 import type { NewTicketInput, Ticket } from '../ticket/ticket.js';
 import { listAllViolations } from '../ticket/ticket.js';
 import { appendTimelineEvent, type TimelineEventData } from '../ticket/timeline.js';
-import { countEpisode, getEpisodes, getStart, listEarlierEpisodes, openEpisodes, QUICK_RETURN_MS } from './episodes.js';
+import { countEpisode, getEpisodes, getStart, listEarlierEpisodes, openEpisodes } from './episodes.js';
+import { addGap, getLongestGapMs, QUICK_RETURN_MS } from './gaps.js';
 import { MAX_INVESTIGATIONS } from './response.js';
 import type { Episodes, FaultComparison } from './state.js';
 
@@ -46,7 +47,10 @@ export function followTicket(
   };
   if (comparison.likeness === 'different') return { episodes: fresh, reopens: false };
 
-  const counted = countEpisode(before, symptoms, end, at);
+  const gapMs = msBetween(end, at);
+  const longestMs = Math.max(gapMs, getLongestGapMs(before));
+  const gaps = symptoms.reduce((known, one) => addGap(known, one, longestMs), before.gaps);
+  const counted = countEpisode({ ...before, gaps }, symptoms, end, at);
   const isResolved = ticket.phase === 'resolved';
   const isKnown = ({ fingerprint, severity }: Violation) =>
     !isMoreSevere(severity, ticket.severity) &&
@@ -56,14 +60,12 @@ export function followTicket(
   const reopens = isResolved ? isUndone || hasRelapsed : hasCleared && (isUndone || symptoms.every(isKnown));
   if (reopens && before.restartedAt.length < MAX_INVESTIGATIONS.perTicket) {
     const told = before.told && !isResolved ? ({ ...before.told, isClosed: true } as const) : undefined;
-    const undone = isUndone && { isUnchecked: undefined, comparison: fresh.comparison, longestGapMs: 0 };
+    const undone = isUndone && { isUnchecked: undefined, comparison: fresh.comparison, gaps: undefined };
     return { episodes: { ...counted, due: undefined, told, ...undone }, reopens };
   }
   // One late return may be bad luck. A quick or second one shows that the fault comes and goes.
-  const comesAndGoes =
-    comparison.likeness !== 'unknown' && (before.count > 1 || counted.longestGapMs < QUICK_RETURN_MS);
-  const longestGapMs = comesAndGoes ? counted.longestGapMs : 0;
-  return { episodes: { ...fresh, count: counted.count, longestGapMs }, reopens: false };
+  const comesAndGoes = comparison.likeness !== 'unknown' && (before.count > 1 || longestMs < QUICK_RETURN_MS);
+  return { episodes: { ...fresh, count: counted.count, gaps: comesAndGoes ? gaps : undefined }, reopens: false };
 }
 
 /** True from the return of a change until a person asks Medic to try again. */

@@ -1,13 +1,14 @@
 import { isAboutRisk } from '../dispatch/cause-groups.js';
 import { HOUR_MS } from '../dispatch/dispatcher.js';
-import { type Instant, msBetween } from '../ids.js';
+import { getLatest, type Instant, msBetween } from '../ids.js';
 import type { ReturnedChange } from '../lasting/origin.js';
 import { describeInterruptedPlan } from '../render/next-commands.js';
 import type { Limits } from '../ticket/limits.js';
 import { discardDiagnosis, getNewSymptoms, renewLimits } from '../ticket/reopening.js';
 import type { PendingProposal, Ticket } from '../ticket/ticket.js';
 import { addMs } from '../ticket/waits.js';
-import { getCauseKey, getEpisodes, getErrorsFrom, getLatest, getStart, listEarlierEpisodes } from './episodes.js';
+import { getCauseKey, getEpisodes, getErrorsFrom, getStart, listEarlierEpisodes } from './episodes.js';
+import { filterGaps, getLongestGapMs, QUICK_RETURN_MS } from './gaps.js';
 import type { DatedComparison, EpisodeResponse, Episodes, FaultComparison } from './state.js';
 
 const MINUTE_MS = 60_000;
@@ -30,8 +31,16 @@ const LOOK_INTERVAL_MS = { afterChange: 30_000, least: 5 * MINUTE_MS, most: 15 *
 const RECENT_ERRORS_MS = 2 * MINUTE_MS;
 const OVERDUE_MS = { least: 10 * MINUTE_MS, afterClosing: 5 * MINUTE_MS };
 
-export const isWaitingForPerson = ({ phase }: Ticket): boolean =>
-  phase === 'escalated' || phase === 'awaiting-approval';
+export const isWaitingForPerson = (ticket: Ticket): boolean =>
+  ticket.phase === 'escalated' || ticket.phase === 'awaiting-approval' || isPlanHeld(ticket);
+
+/** A freeze or a maintenance window can keep a plan from starting for as long as an approver can. */
+function isPlanHeld({ phase, pending, trail }: Ticket): boolean {
+  if (phase !== 'remediating' || pending?.ran) return false;
+  const move = trail.events.findLastIndex(({ type }) => type === 'moved');
+  const answers = trail.events.slice(move).filter((event) => event.type === 'gate');
+  return answers.length > 0 && answers.every(({ granted }) => !granted);
+}
 
 /** Returns when a waiting ticket has to read fresh evidence, or `null` if it has no reason to. */
 export function getNextLook(ticket: Ticket): Instant | null {
@@ -62,7 +71,7 @@ export function getOverdueTime({ since, longestMs, told }: Episodes): Instant {
 
 /** Checks whether the symptom has come and gone, and is doing nothing else now. */
 export const isFlapping = ({ episodes, violations }: Ticket, at: Instant): boolean =>
-  episodes !== undefined && episodes.longestGapMs > 0 && (violations.length === 0 || at < getOverdueTime(episodes));
+  episodes !== undefined && getLongestGapMs(episodes) > 0 && (violations.length === 0 || at < getOverdueTime(episodes));
 
 /** Says why the ticket must not begin another investigation now, whatever the evidence. */
 export function findRateLimit(ticket: Ticket, at: Instant): string | undefined {
@@ -151,19 +160,25 @@ function findDoubtLimit(ticket: Ticket, likeness: FaultComparison['likeness'], a
   return `Medic has investigated this symptom ${inDoubt + 1} times, and nothing shows a different fault`;
 }
 
-/** A different fault has no history of coming and going, and nobody has been told of one that followed a recovery. */
+/** No page has been about a fault that is new. */
+const outdate = ({ told }: Episodes): Episodes['told'] => told && { ...told, isOutdated: true };
+
+/**
+ * A different fault has no history of its own, and nobody has been told of one that followed a recovery. Short gaps are
+ * kept, because the fault that comes and goes may still be there beside it.
+ */
+const forgetFault = ({ gaps }: Episodes): Pick<Episodes, 'longestMs' | 'gaps'> => ({
+  longestMs: 0,
+  gaps: filterGaps(gaps, (gapMs) => gapMs < QUICK_RETURN_MS),
+});
+
 export function recordComparison(episodes: Episodes, comparison: DatedComparison): Episodes {
   const checked = { ...episodes, isUnchecked: undefined, comparison };
   // While investigations are skipped, the same old evidence is compared each time, so it is news only once.
   if (comparison.likeness !== 'different' || (episodes.skipped && episodes.comparison?.likeness === 'different'))
     return checked;
-  return {
-    ...checked,
-    longestMs: 0,
-    longestGapMs: 0,
-    inDoubt: 0,
-    told: episodes.isUnchecked ? undefined : episodes.told,
-  };
+  const told = episodes.isUnchecked ? outdate(episodes) : episodes.told;
+  return { ...checked, ...forgetFault(episodes), inDoubt: 0, told };
 }
 
 /**
@@ -190,7 +205,7 @@ export function beginInvestigation(ticket: Ticket, at: Instant, allowance: Limit
     return {
       ...discarded,
       returned: undefined,
-      episodes: { ...next, comparison: undefined, inDoubt: 0, told: undefined, investigation: same },
+      episodes: { ...next, comparison: undefined, inDoubt: 0, told: outdate(episodes), investigation: same },
     };
   }
   const isDifferent = !due || comparison?.likeness === 'different';
@@ -204,7 +219,7 @@ export function beginInvestigation(ticket: Ticket, at: Instant, allowance: Limit
     evidence: ticket.evidence.map((one) => ({ ...one, head: '', tail: '' })),
     episodes: {
       ...next,
-      ...(!due && { comparison: undefined, told: undefined, longestMs: 0, longestGapMs: 0 }),
+      ...(!due && { comparison: undefined, told: outdate(episodes), ...forgetFault(episodes) }),
       inDoubt: isDifferent ? 0 : inDoubt + 1,
       investigation: {
         errorsFrom: due?.errorsFrom ?? getErrorsFrom(episodes),
@@ -232,7 +247,7 @@ export function skipInvestigation(ticket: Ticket, limit: string, at: Instant, al
       isUnchecked: undefined,
       skipped: limit,
       earlier,
-      told: episodes.due && episodes.told,
+      told: episodes.due ? episodes.told : outdate(episodes),
     },
   };
 }

@@ -39,8 +39,10 @@ export interface EarlierEpisode {
   readonly repair?: string;
 }
 
-/** The ticket's latest page. */
+/** What a ticket's pages have said. */
 export interface Told {
+  /** The symptoms, causes and handovers that any of them reported. The other fields describe the latest. */
+  readonly topics: readonly string[];
   readonly at: Instant;
   readonly severity: Severity;
   /** From `getCauseKey`. */
@@ -48,6 +50,10 @@ export interface Told {
   readonly wasApproval: boolean;
   /** Set if people have been told since then that the fault was over. */
   readonly isClosed?: true;
+  /** Set if a different fault has followed. */
+  readonly isOutdated?: true;
+  /** When the ticket asked again without a page, because a person had just answered. */
+  readonly followUpAt?: Instant;
 }
 
 /** The investigation that a ticket's diagnosis comes from. */
@@ -62,16 +68,19 @@ export interface Investigation {
   readonly replaced?: string;
 }
 
+/** The longest time in milliseconds for which each symptom was away before it came back, by fingerprint. */
+export type Gaps = Readonly<Record<string, number>>;
+
 /** An episode is one continuous period in which a symptom is present. */
 export interface Episodes {
   /** The number of the latest episode. It includes those of an earlier ticket for the same fault. */
   readonly count: number;
   readonly since: Instant;
   readonly previousEnd?: Instant;
-  /** The longest finished episode of the current fault, and the longest time between two of them. */
+  /** The longest finished episode of the current fault. */
   readonly longestMs: number;
-  readonly longestGapMs: number;
-  /** Set once the symptoms have stayed away for longer than that gap explains. */
+  readonly gaps?: Gaps;
+  /** Set once the symptoms have stayed away for longer than their gaps explain. */
   readonly hasEnded?: true;
   /** Set from the return of a symptom until fresh evidence has been read. */
   readonly isUnchecked?: true;

@@ -123,6 +123,8 @@ export interface Violation extends CheckFailure {
   readonly unknown?: true;
   /** Set on a cleared alert that Medic dropped because of its age, without having seen it end. */
   readonly expired?: true;
+  /** The latest start of an alert that has begun anew, although Medic did not see it end. */
+  readonly firedAgainAt?: Instant;
   /** Set only by version 0.4, on an alert that kept ending and firing again. */
   readonly isFlapping?: true;
   /** Set if the target was one of the service's nodes when the violation was reported. */

@@ -1,4 +1,4 @@
-import { getGapEnd, isBetweenEpisodes } from '../episodes/episodes.js';
+import { getGapEnd, isBetweenEpisodes } from '../episodes/gaps.js';
 import { isAwaitingAlerts } from '../ticket/alerts.js';
 import type { Ticket } from '../ticket/ticket.js';
 

@@ -1,7 +1,10 @@
+import { getLongestGapMs } from '../episodes/gaps.js';
 import type { EarlierEpisode, FaultComparison, Likeness } from '../episodes/state.js';
 import type { Instant } from '../ids.js';
+import { formatViolationName } from '../monitor/violation.js';
 import { formatUtcTime } from '../render/format-time.js';
 import { isClosed } from '../ticket/phases.js';
+import { listUnseenSymptoms } from '../ticket/reopening.js';
 import type { Ticket } from '../ticket/ticket.js';
 
 const VERDICTS: Readonly<Record<Likeness, string>> = {
@@ -19,17 +22,23 @@ export const describeEarlierEpisode = ({ ticket, since, cause, repair }: Earlier
 const MAX_SHOWN = 2;
 
 /** Says how often the symptom has come back, and what the latest fresh evidence showed. */
-export function summariseEpisodes({ id, episodes, phase, violations }: Ticket, now?: Instant): readonly string[] {
+export function summariseEpisodes(ticket: Ticket, now?: Instant): readonly string[] {
+  const { id, episodes, phase, violations, returned } = ticket;
   if (!episodes) return [];
-  const { count, since, comparison, isUnchecked, skipped, longestGapMs } = episodes;
-  const lines = count > 1 ? [`episode ${count} of this symptom began at ${formatUtcTime(since, now)}`] : [];
+  const { count, since, comparison, isUnchecked, skipped } = episodes;
+  // An overview shows only the first lines, and must not drop what was left uninvestigated.
+  const lines: string[] = [];
+  const unseen = returned && !isClosed(phase) ? listUnseenSymptoms(ticket).map(formatViolationName) : [];
+  if (unseen.length > 0)
+    lines.push(`not investigated, as the change that is back may be the cause: ${unseen.join(', ')}`);
+  if (comparison?.limit && !isUnchecked && !skipped)
+    lines.push(`newer errors or changes were not investigated, because ${comparison.limit}`);
+  if (count > 1) lines.push(`episode ${count} of this symptom began at ${formatUtcTime(since, now)}`);
   if (comparison && !isUnchecked && (count > 1 || comparison.likeness !== 'unknown'))
     lines.push(`looked again at ${formatUtcTime(comparison.at, now)}: ${describeComparison(comparison)}`);
-  if (comparison?.limit && !isUnchecked && !skipped)
-    lines.push(`what is new was not investigated, because ${comparison.limit}`);
-  if (longestGapMs > 0 && violations.length === 0 && !isClosed(phase))
+  if (getLongestGapMs(episodes) > 0 && violations.length === 0 && !isClosed(phase))
     lines.push('the symptom is flapping, so the ticket stays open until it has been gone for twice its longest gap');
   // Other tickets are listed with their post-mortems.
-  const own = count > 1 ? episodes.earlier.filter(({ ticket, cause }) => ticket === id && cause) : [];
+  const own = count > 1 ? episodes.earlier.filter((one) => one.ticket === id && one.cause) : [];
   return [...lines, ...own.slice(-MAX_SHOWN).map((one) => `earlier, in ${describeEarlierEpisode(one, now)}`)];
 }

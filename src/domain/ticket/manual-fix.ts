@@ -46,6 +46,16 @@ export function hasRecoveredUnattended(ticket: Ticket): boolean {
   return recoveredAt > escalatedAt && recoveredAt !== failedRecovery && formatManualRollback(leftOver) === '';
 }
 
+/**
+ * Checks whether the symptoms have cleared since Medic found that its repair had not been enough. A ticket without
+ * episodes left that for the reasoner to notice, and its history has to replay.
+ */
+export function hasRecoveredAfterRepair(ticket: Ticket): boolean {
+  const verdict = ticket.trail.events.findLast((event) => event.type === 'moved' && event.from === 'verifying');
+  if (!ticket.episodes || !verdict || ticket.pending?.ran) return false;
+  return getLastRecovery(ticket) > verdict.at && hasRecoveredUnattended(ticket);
+}
+
 /** Returns the ticket's latest transition to the `escalated` phase. */
 export const findLastHandover = ({ trail }: Ticket) =>
   trail.events.findLast(

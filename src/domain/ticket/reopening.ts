@@ -28,6 +28,10 @@ const getLog = ({ symptomLog }: Ticket): SymptomLog => symptomLog ?? EMPTY_LOG;
 
 export const getNewSymptoms = (ticket: Ticket): readonly Violation[] => getLog(ticket).unhandled;
 
+/** Lists the standing symptoms that joined without an investigation, and that no other symptom explains. */
+export const listUnseenSymptoms = (ticket: Ticket): readonly Violation[] =>
+  ticket.violations.filter(({ fingerprint, causedBy }) => !causedBy && !getLog(ticket).handled[fingerprint]);
+
 /** A known symptom is new again if fresh evidence calls for a response. */
 export const hasNewSymptoms = (ticket: Ticket): boolean =>
   getNewSymptoms(ticket).length > 0 || ticket.episodes?.due !== undefined;

@@ -51,12 +51,12 @@ it('gives a different fault the earlier one as context, and none of its log line
 });
 
 it('knows the gap of a fault that returns soon after a repair, or after two repairs', () => {
-  expect(follow({ phase: 'resolved' }).episodes).toMatchObject({ count: 2, longestGapMs: 240_000 });
+  expect(follow({ phase: 'resolved' }).episodes).toMatchObject({ count: 2, gaps: { [SYMPTOM.fingerprint]: 240_000 } });
   const longAgo = { phase: 'resolved', cleared: [{ violation: SYMPTOM, at: at(-11) }] };
-  expect(follow(longAgo).episodes.longestGapMs).toBe(0);
-  expect(follow({ ...longAgo, episodes: { ...openEpisodes(at(-20)), count: 2 } }).episodes.longestGapMs).toBe(
-    1_200_000,
-  );
+  expect(follow(longAgo).episodes.gaps).toBeUndefined();
+  expect(follow({ ...longAgo, episodes: { ...openEpisodes(at(-20)), count: 2 } }).episodes.gaps).toEqual({
+    [SYMPTOM.fingerprint]: 1_200_000,
+  });
 });
 
 it.each([
