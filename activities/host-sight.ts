@@ -21,6 +21,9 @@ export function listPlaces({ hostSettings, physicalMachines }: HostAccess, host:
 
 const indexes = new WeakMap<SubjectContexts, ReadonlyMap<string, readonly { readonly resident: Resident }[]>>();
 
+/** Call it whenever one of the contexts is replaced. */
+export const forgetResidents = (contexts: SubjectContexts): void => void indexes.delete(contexts);
+
 function indexResidents(contexts: SubjectContexts) {
   const entries = [...contexts.values()].flatMap((context) =>
     (context.hostSettings ?? []).flatMap(({ name: host, address }) => {

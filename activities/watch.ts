@@ -9,7 +9,6 @@ import {
   INITIAL_WATCH_STATE,
   listCurrentViolations,
   listUnconfirmedViolations,
-  type WatchFindings,
 } from '../src/domain/monitor/watch-state.js';
 import type { Pacer, Priority } from '../src/host/pacer.js';
 import { listMissingSources } from '../src/subject/coverage.js';
@@ -28,11 +27,6 @@ export interface WatchDeps extends ReporterDeps {
   readonly heartbeatMs?: number;
   /** Delays samples while the worker is overloaded. If omitted, each sample starts when it is due. */
   readonly pacer?: Pacer;
-  /**
-   * Returns the number of times that this worker has been presumed dead. When the number changes, running `watch`
-   * activities stop, because another worker may have taken over their services.
-   */
-  readonly countLapses?: () => number;
   readonly onResults?: (context: SubjectContext, state: unknown, results: readonly CheckResult[]) => void;
   /** Called if the next sample, or the quick ones that confirm a definite failure, would open a ticket. */
   readonly onTicketDue?: (context: SubjectContext, state: unknown, suspects: readonly Violation[]) => void;
@@ -47,9 +41,14 @@ export interface SampleGaps {
 }
 
 export interface WatchShare {
-  /** Records that this worker is monitoring a service. Returns a function to call when it stops. */
-  begin(subject: string): () => void;
-  isOverloaded(): boolean;
+  /** Returns the monitoring queue of the service's owner, if that is another worker. */
+  findOtherQueue(subject: string): string | undefined;
+  /** Records that this worker is monitoring a service. Resolves once the service's context has its stored state. */
+  begin(subject: string): Promise<{
+    /** True once the service has another owner, or its context has to be opened again. */
+    isOver(): boolean;
+    end(isCancelled: boolean): Promise<void>;
+  }>;
 }
 
 /** After this many samples, the monitor starts a new activity, which picks up the worker's current code. */
@@ -57,6 +56,8 @@ const SAMPLES_PER_WATCH = 600;
 /** Ends a `watch` activity before its one-hour timeout, even if samples are delayed. */
 const MAX_WATCH_MS = 50 * 60_000;
 const HEARTBEATS_PER_TIMEOUT = 5;
+/** Two workers can disagree on an owner for a moment, and must not pass its monitor back and forth in a tight loop. */
+const PASS_ON_MS = 1_000;
 
 /**
  * Creates `watch`, the polling activity of the monitor workflow. A new run does not know which checks were failing
@@ -64,11 +65,16 @@ const HEARTBEATS_PER_TIMEOUT = 5;
  * the same deduplication key (fingerprint) and joins its existing ticket.
  */
 export function createWatchActivities(deps: WatchDeps): WatchActivities {
-  const memories = new Map<string, SubjectMemory>();
+  const memories = new WeakMap<SubjectContext['observer'], SubjectMemory>();
   const newestAttemptMs = new Map<string, number>();
   return {
     async watch({ subject }) {
-      const context = getSubjectContext(deps.subjectContexts, subject);
+      const { share } = deps;
+      const passOn = () => {
+        const watchQueue = share?.findOtherQueue(subject);
+        return watchQueue ? { watchQueue } : undefined;
+      };
+      if (passOn()) return Context.current().sleep(PASS_ON_MS).then(passOn);
       // If this worker's heartbeat timeout differs from the monitor workflow's, return the worker's value so that the
       // workflow uses it from now on. The workflow may have been started by an earlier worker with another setting.
       const { heartbeatMs } = deps;
@@ -76,19 +82,20 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
         return { heartbeatMs };
       // Detect locally whether a newer attempt has replaced this one. Temporal reports that only in the response to the
       // next heartbeat, which can be minutes away.
-      const [attemptMs, lapses] = [Context.current().info.currentAttemptScheduledTimestampMs, deps.countLapses?.()];
+      const attemptMs = Context.current().info.currentAttemptScheduledTimestampMs;
       newestAttemptMs.set(subject, Math.max(attemptMs, newestAttemptMs.get(subject) ?? 0));
-      const isReplaced = () => newestAttemptMs.get(subject) !== attemptMs || deps.countLapses?.() !== lapses;
-      const memory = memories.get(subject) ?? { histories: {}, uncleared: new Map() };
-      memories.set(subject, memory);
+      const isReplaced = () => newestAttemptMs.get(subject) !== attemptMs;
+      const tenure = await share?.begin(subject);
       const stop = startHeartbeat((heartbeatMs ?? 5_000) / HEARTBEATS_PER_TIMEOUT);
-      const end = deps.share?.begin(subject);
       try {
-        await watchSubject(deps, context, { memory, isReplaced });
-        return undefined;
+        const context = getSubjectContext(deps.subjectContexts, subject);
+        const memory = memories.get(context.observer) ?? { histories: {}, uncleared: new Map() };
+        memories.set(context.observer, memory);
+        await watchSubject(deps, context, { memory, isReplaced, isOver: () => tenure?.isOver() ?? false });
+        return passOn();
       } finally {
         stop();
-        end?.();
+        await tenure?.end(getCancellationSignal().aborted);
       }
     },
   };
@@ -103,7 +110,7 @@ interface SubjectMemory extends ReportMemory {
 async function watchSubject(
   deps: WatchDeps,
   subjectContext: SubjectContext,
-  { memory, isReplaced }: { readonly memory: SubjectMemory; readonly isReplaced: () => boolean },
+  { memory, isReplaced, isOver }: { readonly memory: SubjectMemory } & Record<'isReplaced' | 'isOver', () => boolean>,
 ): Promise<void> {
   const { sampleMs, graceSamples, confirmMs } = subjectContext.watch;
   const context = Context.current();
@@ -113,6 +120,7 @@ async function watchSubject(
   for (let count = 0; count < SAMPLES_PER_WATCH && deps.now() < endMs; count += 1) {
     await waitForTurn(deps, sample?.isSuspect ? 'confirmation' : 'sample');
     if (isReplaced()) throw new Error('a newer attempt of this monitor activity has taken over');
+    if (isOver()) return;
     const began = deps.now();
     sample = await takeSample();
     for (let taken = 1; confirmMs && taken < graceSamples && sample.toConfirm.length > 0; taken += 1) {
@@ -120,7 +128,6 @@ async function watchSubject(
       await waitForTurn(deps, 'confirmation');
       sample = await takeSample(sample.toConfirm);
     }
-    if (hasNoViolations(sample.findings) && deps.share?.isOverloaded()) return;
     await context.sleep(Math.max(0, began + sampleMs - deps.now()));
   }
 }
@@ -142,7 +149,6 @@ function waitForTurn({ pacer }: WatchDeps, priority: Priority): Promise<void> | 
 }
 
 interface Sample {
-  readonly findings: WatchFindings;
   /** True if a check is failing within its grace period and nothing is reported, so there is no ticket yet. */
   readonly isSuspect: boolean;
   /**
@@ -202,7 +208,6 @@ function createSampler(deps: WatchDeps, subjectContext: SubjectContext, memory: 
     )
       deps.onTicketDue?.(subjectContext, clusterState, unconfirmed);
     return {
-      findings,
       isSuspect: unconfirmed.length > 0 && findings.active.length === 0,
       toConfirm: definite.map(({ fingerprint }) => fingerprint),
     };
@@ -223,9 +228,3 @@ const collectSampleGaps = (checks: readonly CheckResult[], sources: readonly Mis
     missingSources: sources.map(({ name }) => name),
   },
 });
-
-/**
- * Checks that there are no active or suspected violations. Only then can the service safely move to another worker,
- * because the new worker restarts the count of failing samples from zero.
- */
-const hasNoViolations = ({ active, suspect }: WatchFindings): boolean => active.length + suspect.length === 0;

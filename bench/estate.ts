@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -8,21 +9,23 @@ import { parseArgs } from 'node:util';
 import { parseSubject } from '../app/config/subject.js';
 import { getMeasuredCommit } from '../app/eval/commit.js';
 import type { HealthyWorker } from '../src/telemetry/server.js';
+import { measureLoss } from './estate/lost-worker.js';
 import { type SimulatedHost, startSimulatedHosts, UNITS } from './estate/simulated-hosts.js';
 import { listProcessGroupPids, readTotalProcessCost } from './process-cost.js';
 import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
 
 /*
- * Measures one worker that monitors healthy hosts with five services each. The worker, Temporal, the port probes and
- * the processes that the worker starts are real. `ssh` and the hosts are simulated, so the figures leave out OpenSSH's
- * own CPU and memory.
+ * Measures workers that monitor healthy hosts with five services each. The workers, Temporal, the port probes and the
+ * processes that the workers start are real. `ssh` and the hosts are simulated, so the figures leave out OpenSSH's own
+ * CPU and memory.
  *
- *     node dist/bench/estate.js  # 20 hosts, then 200
- *     node dist/bench/estate.js --hosts 200 --warm-seconds 300 --seconds 60
+ *     node dist/bench/estate.js  # one worker with 20 hosts, then with 200
+ *     node dist/bench/estate.js --hosts 200 --workers 1,4 --warm-seconds 300 --seconds 60
  *
  * The measurement starts when every node has a snapshot, or after `--warm-seconds`. If `snapshotsAtStart` is below
- * `services`, it includes start-up work. Prints a line of JSON for each size. Exits with 1 if a ticket opened, a process
- * died, or a host did not have exactly one connection throughout, apart from its renewal.
+ * `services`, it includes start-up work. Several workers are compared with the first number given, and then one of them
+ * is lost. Prints a line of JSON for each run. Exits with 1 if a ticket opened, a process died, a host did not have
+ * exactly one connection throughout, apart from its renewal, or a service moved without need.
  */
 
 const SAMPLE_MS = 5_000;
@@ -31,6 +34,7 @@ const { PATH } = process.env;
 const { values } = parseArgs({
   options: {
     hosts: { type: 'string', default: '20,200' },
+    workers: { type: 'string', default: '1' },
     'warm-seconds': { type: 'string', default: '50' },
     seconds: { type: 'string', default: '20' },
   },
@@ -50,14 +54,14 @@ async function startService({ address }: SimulatedHost, at: number, unit: string
   };
 }
 
-async function measureSize(count: number) {
+async function measureSize(count: number, workers: number) {
   const folder = mkdtempSync(join(tmpdir(), 'medic-estate-'));
   const { hosts, close } = await startSimulatedHosts(count, folder);
   process.env.PATH = `${folder}:${PATH}`;
   const services = await Promise.all(hosts.flatMap((host, at) => UNITS.map((unit) => startService(host, at, unit))));
   const subjects = services.map(({ subject }) => subject);
   const died: string[] = [];
-  const fleet = await startWorkerFleet({ folder, subjects, workers: 1, report: ({ name }) => died.push(name) });
+  const fleet = await startWorkerFleet({ folder, subjects, workers, report: ({ name }) => died.push(name) });
   try {
     const countSnapshots = () =>
       readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => /snapshots\/.*\.gz$/.test(path))
@@ -69,22 +73,34 @@ async function measureSize(count: number) {
       loginsPerHostAtStart: round(sum(hosts.map(({ logins }) => logins)) / count),
     };
     const measured = await measure(fleet, hosts);
-    const { links = {} } = (await (await fetch(new URL('/healthz', fleet.metricsUrls[0]))).json()) as HealthyWorker;
+    const links: NonNullable<HealthyWorker['links']>[string][] = [];
+    for (const url of fleet.metricsUrls)
+      links.push(
+        ...Object.values(((await (await fetch(new URL('/healthz', url))).json()) as HealthyWorker).links ?? {}),
+      );
+    const storedMiB = measureStorage(join(folder, workers > 1 ? 'store' : 'worker-1'));
+    const [ownProblems, processesThatDied] = [fleet.listOwnProblems(), [...died]];
+    const loss = workers > 1 ? await measureLoss(fleet) : undefined;
     const { count: tickets } = await fleet.client.workflow.count('WorkflowType = "ticket"');
     return {
       hosts: count,
       services: subjects.length,
+      workers,
       commit: getMeasuredCommit(),
       ...atStart,
       ...measured,
       dependencies: {
-        learned: sum(Object.values(links).map((one) => one.dependencies.length)),
+        learned: sum(links.map((one) => one.dependencies.length)),
         of: subjects.length - UNITS.length,
       },
       tickets,
-      ownProblems: fleet.listOwnProblems(),
-      processesThatDied: died,
-      holds: measured.hostsWithOneConnection === count && tickets === 0 && died.length === 0,
+      storedMiB,
+      loss,
+      ownProblems,
+      processesThatDied,
+      holds:
+        measured.hostsWithOneConnection === count &&
+        tickets + processesThatDied.length + (loss?.othersThatMoved ?? 0) === 0,
     };
   } finally {
     await fleet.stop();
@@ -94,16 +110,29 @@ async function measureSize(count: number) {
   }
 }
 
-async function measure({ processes, metricsUrls: [url = ''] }: WorkerFleet, hosts: readonly SimulatedHost[]) {
+/** Returns the size of each of a store's folders. */
+const measureStorage = (store: string) =>
+  Object.fromEntries(
+    readdirSync(store).map((name) => [
+      name,
+      round(Number.parseInt(String(execFileSync('du', ['-sb', join(store, name)])), 10) / 2 ** 20),
+    ]),
+  );
+
+async function measure({ processes, metricsUrls, countActions }: WorkerFleet, hosts: readonly SimulatedHost[]) {
   // A command that the worker has just forked is briefly in its group.
   const groups = Object.entries(processes).map(([name, leader]) => ({ name, pids: listProcessGroupPids(leader) }));
   await pause(500);
   for (const group of groups)
     group.pids = listProcessGroupPids(processes[group.name] ?? 0).filter((pid) => group.pids.includes(pid));
-  const read = async () => {
+  const countSamples = async (url: string) => {
     const counts = (await (await fetch(url)).text()).matchAll(/^medic_observations_total\S+ (\S+)/gm);
+    return sum([...counts].map(([, count]) => Number(count)));
+  };
+  const read = async () => {
     return {
-      samples: sum([...counts].map(([, count]) => Number(count))),
+      actions: await countActions(),
+      samples: await Promise.all(metricsUrls.map(countSamples)),
       commands: sum(hosts.map(({ commands }) => commands)),
       logins: hosts.map(({ logins }) => logins),
       costs: groups.map(({ name, pids }) => ({ name, ...readTotalProcessCost(pids) })),
@@ -115,6 +144,8 @@ async function measure({ processes, metricsUrls: [url = ''] }: WorkerFleet, host
   const after = await read();
   const tookMs = after.atMs - before.atMs;
   const logins = after.logins.map((total, at) => total - (before.logins[at] ?? 0));
+  const samples = after.samples.map((total, at) => total - (before.samples[at] ?? 0));
+  const cpuMs = after.costs.map(({ name, cpuMs: total }, at) => ({ name, ms: total - (before.costs[at]?.cpuMs ?? 0) }));
   return {
     seconds: Math.round(tookMs / 1_000),
     hostsWithOneConnection: hosts.filter(
@@ -122,20 +153,26 @@ async function measure({ processes, metricsUrls: [url = ''] }: WorkerFleet, host
     ).length,
     newLogins: sum(logins),
     commandsPerHostMinute: round((60_000 * (after.commands - before.commands)) / tookMs / hosts.length),
-    samplesOfThoseDue: round((SAMPLE_MS * (after.samples - before.samples)) / tookMs / hosts.length / UNITS.length),
-    percentOfOneCore: Object.fromEntries(
-      after.costs.map(({ name, cpuMs }, at) => [
-        name,
-        round((100 * (cpuMs - (before.costs[at]?.cpuMs ?? 0))) / tookMs),
-      ]),
-    ),
+    samplesOfThoseDue: round((SAMPLE_MS * sum(samples)) / tookMs / hosts.length / UNITS.length),
+    samplesPerSecond: samples.map((one) => round((1_000 * one) / tookMs)),
+    workerCpuMsPerSample: round(sum(cpuMs.map(({ name, ms }) => (name === 'temporal' ? 0 : ms))) / sum(samples)),
+    temporalActionsPerSecond: round((1_000 * (after.actions - before.actions)) / tookMs),
+    percentOfOneCore: Object.fromEntries(cpuMs.map(({ name, ms }) => [name, round((100 * ms) / tookMs)])),
     memoryMiB: Object.fromEntries(after.costs.map(({ name, rssBytes }) => [name, Math.round(rssBytes / 2 ** 20)])),
     machineLoad1: loadavg()[0],
   };
 }
 
 for (const count of values.hosts.split(',').map(Number)) {
-  const result = await measureSize(count);
-  process.stdout.write(`${JSON.stringify(result)}\n`);
-  if (!result.holds) process.exitCode = 1;
+  let first: Awaited<ReturnType<typeof measureSize>> | undefined;
+  for (const workers of values.workers.split(',').map(Number)) {
+    const result = await measureSize(count, workers);
+    const againstFirst = first && {
+      busiestWorkersSamples: round(Math.max(...result.samplesPerSecond) / Math.max(...first.samplesPerSecond)),
+      cpuPerSample: round(result.workerCpuMsPerSample / first.workerCpuMsPerSample),
+    };
+    first ??= result;
+    process.stdout.write(`${JSON.stringify({ ...result, againstFirst })}\n`);
+    if (!result.holds) process.exitCode = 1;
+  }
 }

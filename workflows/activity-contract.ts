@@ -44,7 +44,7 @@ import type { AppliedStep, TicketSettings, Upstream } from '../src/domain/ticket
 import type { SymptomKey, TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { Restart } from '../src/domain/ticket/timeline.js';
 import type { AwaitedRecovery, VerificationRule, VerificationSample } from '../src/domain/ticket/verification.js';
-import type { CampaignTally, Decision, TicketTimes } from './contract.js';
+import type { CampaignTally, Decision, MonitorInput, TicketTimes } from './contract.js';
 
 /**
  * The activity interfaces that workflows call. This file contains only types, shared by workflows, activities and the
@@ -58,7 +58,21 @@ export interface WatchActivities {
    * results to the workflow that opens tickets, both periodically and when they change. If the worker's configured
    * heartbeat timeout differs from this activity's, returns the configured one for later `watch` activities to use.
    */
-  watch(input: { readonly subject: string }): Promise<{ readonly heartbeatMs: number } | undefined>;
+  watch(input: {
+    readonly subject: string;
+  }): Promise<Partial<Pick<MonitorInput, 'heartbeatMs' | 'watchQueue'>> | undefined>;
+}
+
+export interface RelayedWebhook {
+  /** The name under which one worker owns the handling of alerts. */
+  readonly subject: string;
+  /** The webhook's content, in the evidence store. */
+  readonly sha256: string;
+}
+
+export interface WebhookActivities {
+  /** Returns the answer for the webhook's sender. */
+  receiveWebhook(input: RelayedWebhook): Promise<object>;
 }
 
 /** The activity whose heartbeats show that a worker is alive. It completes when the worker shuts down. */

@@ -30,7 +30,9 @@ import type {
   ReasonerActivities,
   TrialActivities,
   WatchActivities,
+  WebhookActivities,
 } from './activity-contract.js';
+import { onOwner } from './on-owner.js';
 
 /**
  * Activity proxies, grouped by how they handle failure. This is the only place that sets activity timeouts and retries.
@@ -39,15 +41,19 @@ import type {
 
 const USUAL_TASK_TIMEOUT_MS = 10_000;
 
+const proxyOwned = <A>(options: ActivityOptions) => onOwner(proxyActivities<A>(options));
+
 /**
  * A worker with many services gives its workflows a longer task timeout, because many tickets at once slow it down.
  * Their activities then use `whenBusy` too: an attempt that times out is repeated, which slows the worker further.
  */
 function proxyWithPatience<A>(options: ActivityOptions, whenBusy: ActivityOptions) {
   const patient = proxyActivities<A>({ ...options, ...whenBusy });
-  return new Proxy(proxyActivities<A>(options), {
-    get: (usual, name) => Reflect.get(workflowInfo().taskTimeoutMs > USUAL_TASK_TIMEOUT_MS ? patient : usual, name),
-  });
+  return onOwner(
+    new Proxy(proxyActivities<A>(options), {
+      get: (usual, name) => Reflect.get(workflowInfo().taskTimeoutMs > USUAL_TASK_TIMEOUT_MS ? patient : usual, name),
+    }),
+  );
 }
 
 /** Configuration and bookkeeping. These activities are short and idempotent, and nothing can proceed without them. */
@@ -63,15 +69,21 @@ export const authoriseActivities = proxyActivities<AuthoriseActivities>({
 });
 
 /** Runbooks and post-mortems are helpful but optional, so nothing waits long for them. */
-export const memoryActivities = proxyActivities<MemoryActivities>({
+export const memoryActivities = proxyOwned<MemoryActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
 });
 
 /** If the gate does not answer, the ticket goes on by itself. */
-export const incidentActivities = proxyActivities<IncidentActivities>({
+export const incidentActivities = proxyOwned<IncidentActivities>({
   startToCloseTimeout: '20s',
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
+});
+
+/** The sender is waiting, and sends the webhook again if this fails. */
+export const webhookActivities = proxyOwned<WebhookActivities>({
+  startToCloseTimeout: '20s',
+  retry: { initialInterval: '500ms', maximumAttempts: 3 },
 });
 
 /** Retries stop after two minutes and the workflow tries again later, so a failure never blocks spending. */
@@ -124,7 +136,7 @@ export const examineActivities = proxyActivities<ExamineActivities>({
 export const policyActivities = proxyWithPatience<PolicyActivities>(HOST_READ_OPTIONS, { heartbeatTimeout: '20s' });
 
 /** For a plan that contains a source code patch. The patch's tests run as part of the activity. */
-const patchPolicyActivities = proxyActivities<PolicyActivities>({
+const patchPolicyActivities = proxyOwned<PolicyActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '10m',
 });
@@ -137,7 +149,7 @@ export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof pol
  * investigation round can need up to fourteen calls. Retries are limited so that the ticket reports a model outage
  * instead of waiting indefinitely.
  */
-export const reasonerActivities = proxyActivities<ReasonerActivities>({
+export const reasonerActivities = proxyOwned<ReasonerActivities>({
   startToCloseTimeout: '30m',
   heartbeatTimeout: '10s',
   retry: { initialInterval: '2s', maximumInterval: '1m', maximumAttempts: MAX_REASONER_ATTEMPTS },
@@ -152,14 +164,14 @@ const ACTION_MARGIN_MS = 30_000;
  * because with Temporal's default it would continue while the command is still running.
  */
 export const createActionActivities = (timeoutMs: number) =>
-  proxyActivities<ActionActivities>({
+  proxyOwned<ActionActivities>({
     startToCloseTimeout: timeoutMs + ACTION_MARGIN_MS,
     heartbeatTimeout: '4s',
     cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
     retry: { maximumAttempts: 1 },
   });
 
-/** The activity runs for as long as the monitor workflow. Heartbeats detect a dead worker within seconds. */
+/** The activity runs for as long as the monitor workflow, on the task queue of the service's owner. */
 export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
   proxyActivities<WatchActivities>({
     taskQueue,

@@ -54,6 +54,7 @@ export const WORKFLOWS = {
   notice: 'notice',
   campaign: 'campaign',
   workerHeartbeat: 'workerHeartbeat',
+  relay: 'relay',
 } as const;
 
 /** `watch` has its own queue, so that a busy worker never blocks monitoring. */
@@ -94,7 +95,15 @@ export interface WorkerHeartbeatInput {
   readonly taskQueue: string;
   /** Time without a heartbeat after which the worker counts as lost. */
   readonly timeoutMs: number;
+  /** Other workers read this from the history. Omitted up to version 0.4. */
+  readonly roster?: Roster;
 }
+
+/** The subjects that a worker can own, in groups that must have one owner. */
+export type Roster = readonly (readonly string[])[];
+
+/** The type of failure with which a worker refuses an activity. Its detail is the task queue of the service's owner. */
+export const NOT_OWNER = 'NotOwner';
 
 export interface DispatcherInput {
   readonly subject: string;
@@ -366,7 +375,7 @@ export interface DispatcherHolds {
   readonly back: boolean;
 }
 
-export const MEMO_KEYS = { ticket: 'row', desk: 'holds' } as const;
+export const MEMO_KEYS = { ticket: 'row', desk: 'holds', worker: 'member' } as const;
 
 /** Result of the `trail(after)` query, which is the events with a higher sequence number. */
 export type TimelineQueryResult = readonly TimelineEvent[];

@@ -60,6 +60,7 @@ import {
 } from './maintenance.js';
 import { createMemoWriter } from './memo.js';
 import { DISPATCHER_LISTS, dropLeftovers } from './messages/leftovers.js';
+import { followOwner } from './on-owner.js';
 import { restartClosed, startTicket } from './reopen-ticket.js';
 import { signalWorkflow } from './signal-workflow.js';
 
@@ -136,6 +137,7 @@ async function handleReport(handling: ReportContext, message: DispatcherReport):
       maintenance: followSilences(getMaintenanceState(state), silences, now()),
     }));
   if (isDuplicateReport(context, message)) return;
+  followOwner(context.subject, message.ownerQueue);
   const report = deferDisturbances(context.get(), filterSuppressedViolations(context, message), now());
   await refreshTickets(handling, report);
   const dispatch = correlate(context.get().tickets, report, getCorrelationRules());

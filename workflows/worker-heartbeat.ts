@@ -3,8 +3,8 @@ import { catchActivityFailure, createHeartbeatActivities } from './activity-opti
 import type { WorkerHeartbeatInput } from './contract.js';
 
 /**
- * Runs the activity through which a worker sends a single heartbeat on behalf of all its monitors. Once that activity
- * has ended, other workers take over the monitors. Those workers check the activity's state directly, so a takeover
+ * Runs the activity through which a worker sends a single heartbeat on behalf of all its services. Once that activity
+ * has ended, other workers take over the services. Those workers check the activity's state directly, so a takeover
  * never has to wait for Temporal to run this workflow's code.
  */
 export async function workerHeartbeat({ worker, taskQueue, timeoutMs }: WorkerHeartbeatInput): Promise<void> {

@@ -4,6 +4,7 @@ import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
 import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/lease.js';
 import { countActionRuns } from '../../src/domain/dispatch/lease.js';
+import type { DispatcherReport } from '../../src/domain/dispatch/silence.js';
 import { getActionSubject, instant, parseTicketId, type TicketId } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import {
@@ -44,6 +45,8 @@ export interface DispatcherClientOptions {
   readonly firstNumber: (subject: string) => Promise<number>;
   /** The workflow task timeout of a new dispatcher, which its tickets inherit. */
   readonly taskTimeoutMs?: number;
+  /** Returns the task queue of a service's owner, if there may be several workers. */
+  readonly getOwnerQueue?: (subject: string) => string | undefined;
   readonly now: () => number;
 }
 
@@ -59,6 +62,7 @@ export function createDispatcherClient({
   recurrenceMs,
   firstNumber,
   taskTimeoutMs,
+  getOwnerQueue,
   now,
 }: DispatcherClientOptions): DispatcherPort {
   const handle = (subject: string) => client.workflow.getHandle(getDispatcherId(subject));
@@ -67,7 +71,8 @@ export function createDispatcherClient({
 
   return {
     read,
-    async report(report: Report) {
+    async report(given: Report) {
+      const report: DispatcherReport = { ...given, ownerQueue: getOwnerQueue?.(given.subject) };
       const isSent = await handle(report.subject)
         .signal(MESSAGES.report, report)
         .then(() => true, nullIfNotFound);

@@ -4,7 +4,7 @@ import { negateVerdict, type Verdict } from '../../src/domain/monitor/reading.js
 import { listRemainingSteps, type StepObservation, type StuckTicket } from '../../src/domain/ticket/stuck.js';
 import type { ActionInput, ActionOutcome, StepReconciliation } from '../../workflows/activity-contract.js';
 import type { TicketInput } from '../../workflows/contract.js';
-import { decodePayload, type HistoryEvent, readActivityOutcome } from '../replay/whatif/recorded-run.js';
+import { decodePayload, type HistoryEvent, readActivityOutcome, wasRedirected } from '../replay/whatif/recorded-run.js';
 import { fetchHistory } from './history.js';
 
 /**
@@ -42,6 +42,7 @@ function listObservations(events: readonly HistoryEvent[]): StepObservation[] {
     if (name !== 'act' && name !== 'settle') return [];
     const ref = decodePayload<Pick<ActionInput, 'proposal' | 'step' | 'try' | 'plan'>>(scheduled?.input?.payloads?.[0]);
     const end = results.get(Number(eventId));
+    if (wasRedirected(end)) return [];
     const result =
       end?.kind === 'completed' ? decodePayload<ActionOutcome | StepReconciliation>(end.result) : undefined;
     const done = didTakeEffect(result);

@@ -1,4 +1,4 @@
-import { ActivityNotFoundError, ApplicationFailure, type Client } from '@temporalio/client';
+import type { Client } from '@temporalio/client';
 import proto from '@temporalio/proto';
 import pLimit from 'p-limit';
 import { type Instant, instant } from '../../src/domain/ids.js';
@@ -30,25 +30,6 @@ export const readWatchers = async (client: Client, taskQueue: string): Promise<r
 export function findWatchers(client: Client, subjects: readonly string[]): Promise<readonly Watcher[]> {
   const turns = pLimit(MAX_CONCURRENCY);
   return allSettled(subjects.map((subject) => turns(() => findWatcher(client, subject))));
-}
-
-/** Marks a worker's `watch` activities for these services as failed, so that Temporal retries them on any worker. */
-export async function releaseMonitors(
-  client: Client,
-  { worker, subjects }: { readonly worker: string; readonly subjects: readonly string[] },
-): Promise<void> {
-  const turns = pLimit(MAX_CONCURRENCY);
-  const release = async (subject: string) => {
-    try {
-      const watch = await findPendingWatch(client, subject);
-      if (watch?.state !== STARTED || watch.lastWorkerIdentity !== worker) return;
-      const failure = ApplicationFailure.retryable(`the worker ${worker} is no longer running this monitor`);
-      await client.activity.fail({ workflowId: getMonitorId(subject), activityId: watch.activityId ?? '' }, failure);
-    } catch (error) {
-      if (!(error instanceof ActivityNotFoundError)) throw error;
-    }
-  };
-  await allSettled(subjects.map((subject) => turns(() => release(subject))));
 }
 
 const findPendingWatch = async (client: Client, subject: string) =>

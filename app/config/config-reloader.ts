@@ -19,6 +19,9 @@ export async function reloadMedicConfig(file: string | null, known?: Known): Pro
   return config;
 }
 
+/** Makes the next reload parse medic.yaml, because something that it refers to has changed. */
+export const forgetMedicConfig = (): void => parsed.clear();
+
 export interface ConfigReloaderOptions {
   readonly file: string | null;
   readonly warn: (why: string) => void;

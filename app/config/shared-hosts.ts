@@ -39,7 +39,9 @@ const InventorySection = HostEntry.pick({ environment: true, access: true, auton
 
 export const ESTATE_FIELDS = {
   environment: Environment.optional().describe('The environment of the hosts and services that name none.'),
-  inventory: InventorySection.optional().describe('An Ansible inventory, and settings for its hosts. Read at startup.'),
+  inventory: InventorySection.optional().describe(
+    'An Ansible inventory, which Medic follows while it runs. The settings for its hosts are read at startup.',
+  ),
   hosts: z
     .array(HostEntry)
     .check(crossCheck(checkUniqueNames))

@@ -4,6 +4,7 @@ import { describeRestartWarnings, type RestartWarning } from '../../src/domain/l
 import type { NodeStatus, ObservedImpact } from '../../src/domain/monitor/health.js';
 import { type CheckResult, isFullyEvaluated } from '../../src/domain/monitor/violation.js';
 import { assessImpact, listNodeStatuses, type Sample } from '../../src/subject/health.js';
+import type { NodePlaces } from './node-places.js';
 
 export interface TimedSample extends Sample<unknown> {
   readonly at: number;
@@ -36,10 +37,23 @@ export interface CheckStatus {
   readonly unknownOn: readonly string[];
 }
 
-/** The latest sample of each service that this worker monitors. Nothing is derived from it until someone asks. */
+/** A sample as the service's owner publishes it for the other workers. */
+export interface PublishedSample extends Pick<TimedSample, 'at' | 'sampleMs'> {
+  readonly described: Omit<ServiceState, 'sampledAt'>;
+  readonly health: ServiceHealth;
+  readonly risks: readonly string[];
+  readonly places: NodePlaces;
+}
+
+/** The latest sample of each service, from this worker or another. Nothing is derived from it until someone asks. */
 export interface LatestSamples {
   readonly names: readonly string[];
   record(subject: string, sample: TimedSample): void;
+  /** Takes another worker's sample, unless a later one is known. */
+  adopt(subject: string, sample: PublishedSample): void;
+  /** Each of these returns the latest sample, however old, if it is of that kind. */
+  getOwn(subject: string): TimedSample | undefined;
+  getPublished(subject: string): PublishedSample | undefined;
   describe(subject: string, now: number): ServiceState;
   /** Returns `null` if there is no recent sample. */
   inspect(subject: string, now: number): ServiceHealth | null;
@@ -51,7 +65,7 @@ export const MAX_SAMPLE_AGE = 12;
 const MAX_LISTED_FAILURES = 20;
 
 export function createLatestSamples(names: readonly string[]): LatestSamples {
-  const latest = new Map<string, TimedSample>();
+  const latest = new Map<string, TimedSample | PublishedSample>();
   const findRecent = (subject: string, now: number) => {
     const sample = latest.get(subject);
     return sample && now - sample.at <= MAX_SAMPLE_AGE * sample.sampleMs ? sample : null;
@@ -59,24 +73,47 @@ export function createLatestSamples(names: readonly string[]): LatestSamples {
   return {
     names,
     record: (subject, sample) => void latest.set(subject, sample),
+    adopt(subject, sample) {
+      if (sample.at > (latest.get(subject)?.at ?? 0)) latest.set(subject, sample);
+    },
+    getOwn(subject) {
+      const sample = latest.get(subject);
+      return sample && 'results' in sample ? sample : undefined;
+    },
+    getPublished(subject) {
+      const sample = latest.get(subject);
+      return sample && 'places' in sample ? sample : undefined;
+    },
     describe(subject, now) {
       const at = latest.get(subject)?.at;
       const sampledAt = at === undefined ? null : instant(at);
       const sample = findRecent(subject, now);
-      if (sample) return { ...describeSample(sample), sampledAt };
+      if (sample) return { ...('places' in sample ? sample.described : describeSample(sample)), sampledAt };
       return { state: 'unknown', sampledAt, summary: [], failing: [], unknownChecks: [], passingChecks: 0 };
     },
     inspect(subject, now) {
       const sample = findRecent(subject, now);
-      return sample && inspectSample(sample);
+      return sample && ('places' in sample ? sample.health : inspectSample(sample));
     },
     listRisks(subject, now) {
-      const { results = [], warnings = [] } = findRecent(subject, now) ?? {};
-      const risks = results.flatMap(({ broken }) => broken.flatMap(({ risk, message }) => (risk ? message : [])));
-      return [...describeRestartWarnings(warnings), ...risks];
+      const sample = findRecent(subject, now);
+      return !sample ? [] : 'places' in sample ? sample.risks : listRisks(sample);
     },
   };
 }
+
+export const summariseSample = (sample: TimedSample): Omit<PublishedSample, 'places'> => ({
+  at: sample.at,
+  sampleMs: sample.sampleMs,
+  described: describeSample(sample),
+  health: inspectSample(sample),
+  risks: listRisks(sample),
+});
+
+const listRisks = ({ results, warnings = [] }: TimedSample): readonly string[] => [
+  ...describeRestartWarnings(warnings),
+  ...results.flatMap(({ broken }) => broken.flatMap(({ risk, message }) => (risk ? message : []))),
+];
 
 const hasResult = (result: CheckResult, state: unknown): boolean =>
   isFullyEvaluated(result) && !lacksAllData(state, result.invariant);

@@ -1,5 +1,6 @@
 import type { SubjectContexts } from '../../activities/subject-context.js';
 import { type AlertEstate, type AlertMatcher, indexHosts } from '../../src/domain/dispatch/resolve-alert.js';
+import { memoizeByObject } from '../../src/domain/memoize.js';
 import { type Estate, planImplicitSubjects } from '../config/implicit-subjects.js';
 
 /** Without `contexts`, the nodes of services are unknown, so an alert about one resolves to its host. */
@@ -12,8 +13,11 @@ export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new
     const units = [config.name, ...declared, ...onHosts].map((unit) => unit.replace(/\.service$/, ''));
     services.set(config.name, { units, environment: config.environment, kubernetes: config.kubernetes });
   }
-  for (const [name, { findNodeAt, subject }] of contexts)
+  for (const [name, { subject }] of contexts) {
+    // A service's context is replaced when it changes owner.
+    const findNodeAt = (address: string) => contexts.get(name)?.findNodeAt?.(address) ?? null;
     services.set(name, { ...services.get(name), findNodeAt, alertNames: subject.alertNames });
+  }
   const hosts = estate.hosts.map((host) => ({
     // A container can have the address of the machine that runs it.
     names: [host.name, host.alias, ...(host.container ? [] : [host.address, host.ssh?.address])].flatMap(
@@ -30,4 +34,10 @@ export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new
     catchAll: placeOther().subject,
     severities: estate.severities,
   };
+}
+
+/** Like `buildAlertEstate`, for settings whose `hosts` are replaced when the inventory changes. */
+export function followAlertEstate(settings: Estate, contexts: SubjectContexts): AlertEstate {
+  const build = memoizeByObject((_: Estate['hosts']) => buildAlertEstate(settings, contexts));
+  return new Proxy(build(settings.hosts), { get: (_, key) => Reflect.get(build(settings.hosts), key) });
 }

@@ -3,6 +3,7 @@ import { bodyLimit } from 'hono/body-limit';
 import pTimeout from 'p-timeout';
 import { parseWebhookInBatches } from '../../src/agents/events/alertmanager.js';
 import { decodeText } from '../../src/config/decode-text.js';
+import type { Alert } from '../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type ListeningServer, serve } from '../../src/util/http-server.js';
 import { type AlertReceivers, receiveAlerts } from './deliver-alerts.js';
@@ -17,6 +18,8 @@ export interface IntakeOptions extends AlertReceivers {
   /** Reads the expected bearer token, once for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
   readonly known: readonly string[];
+  /** Takes the alerts of a webhook. If omitted, this process delivers them. */
+  readonly receive?: (alerts: readonly Alert[], receivers: AlertReceivers) => Promise<object>;
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
   /** Stores a GitHub webhook that cannot be delivered now. If omitted, the request fails. */
@@ -101,7 +104,7 @@ async function handleAlerts(body: Buffer, options: IntakeOptions): Promise<Respo
   const { alerts, truncated } = read;
   if (truncated > 0) options.log('the sender left alerts out of a webhook because of its `max_alerts`', { truncated });
   try {
-    return reply(200, await receiveAlerts(alerts, options));
+    return reply(200, await (options.receive ?? receiveAlerts)(alerts, options));
   } catch (error) {
     options.log('failed to send alerts to the workflow that opens tickets', { error: String(error) });
     return refuse(503, "Medic's workflow for opening tickets is unreachable; retry the request");

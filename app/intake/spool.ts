@@ -26,6 +26,12 @@ const MAX_MESSAGES = 1_000;
 /** A message that is still undeliverable after this time is dropped, so that it cannot block later messages forever. */
 const MAX_AGE_MS = 24 * 3_600_000;
 
+/** Makes a JSON webhook safe to store. */
+export const maskMessage = (message: IntakeMessage, secrets: KnownSecrets): IntakeMessage => ({
+  ...message,
+  text: JSON.stringify(maskSecrets(parseJsonOrUndefined(message.text) ?? null, secrets)),
+});
+
 export function openSpool({ home, known, now, log }: SpoolOptions): Spool {
   const files = openFolder(home);
   const list = async () => (await files.list(FOLDER)).filter((name) => FILE_NAME.test(name)).sort();
@@ -33,8 +39,7 @@ export function openSpool({ home, known, now, log }: SpoolOptions): Spool {
     async add(message) {
       if ((await list()).length >= MAX_MESSAGES)
         throw new Error(`the retry queue is full: ${MAX_MESSAGES} messages are already waiting`);
-      const text = JSON.stringify(maskSecrets(parseJsonOrUndefined(message.text) ?? null, { known }));
-      await files.write(`${FOLDER}/${now()}-${randomUUID()}.json`, JSON.stringify({ ...message, text }));
+      await files.write(`${FOLDER}/${now()}-${randomUUID()}.json`, JSON.stringify(maskMessage(message, { known })));
     },
     async drain(deliver) {
       for (const name of await list()) {

@@ -81,6 +81,8 @@ export interface ActivityDeps {
   readonly metrics: Metrics;
   readonly selfMonitor: SelfMonitor;
   readonly share: WatchShare;
+  /** Returns the task queue of a service's owner, if there may be several workers. */
+  readonly getOwnerQueue: (subject: string) => string | undefined;
   readonly readAhead: QueryDeps['readAhead'];
   readonly areTicketsLate: () => boolean;
   /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
@@ -100,7 +102,10 @@ interface DiagnosisDeps
   extends Pick<ActivityDeps, 'settings' | 'client' | 'subjectContexts' | 'evidence' | 'archive' | 'secrets' | 'now'>,
     Pick<ActivityDeps, 'getConfig' | 'getKnowledgeFolder'>,
     Partial<
-      Pick<ActivityDeps, 'health' | 'log' | 'metrics' | 'agents' | 'settingsTracker' | 'areTicketsLate' | 'readAhead'>
+      Pick<
+        ActivityDeps,
+        'health' | 'log' | 'metrics' | 'agents' | 'settingsTracker' | 'areTicketsLate' | 'readAhead' | 'getOwnerQueue'
+      >
     > {
   readonly dispatcher: Pick<DispatcherPort, 'listOpenTickets' | 'countRecentRuns'> &
     Partial<Pick<DispatcherPort, 'read'>>;
@@ -168,6 +173,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
           agent: agent.name,
           limits: agent.limits,
           promptInputs,
+          ownerQueue: deps.getOwnerQueue?.(subject),
           temporalUi: {
             command: MEDIC,
             options,
@@ -283,7 +289,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
 export function createWatchQueueActivities(
   deps: ActivityDeps,
   latest: { readonly coverage: Map<string, Coverage>; readonly sampledMs: Map<string, number> },
-  pacing: Pick<WatchDeps, 'heartbeatMs' | 'pacer' | 'countLapses'>,
+  pacing: Pick<WatchDeps, 'heartbeatMs' | 'pacer'>,
 ): WatchActivities {
   const { subjectContexts, dispatcher, share, health, metrics, log, readAhead, now } = deps;
   const queryDeps = { ...buildSharedDeps(deps).queryDeps, readAhead };

@@ -1,31 +1,79 @@
-import { repeat } from '../../src/util/pause.js';
+import { openHomeStore } from '../../src/evidence/home.js';
+import { keepTrying, repeat } from '../../src/util/pause.js';
 import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
+import { locateNodes } from '../health/node-places.js';
+import { createHealthExchange } from '../health/shared-health.js';
 import type { Components } from './components.js';
 import { keepHostSnapshots, listHostSnapshotFolders } from './host-snapshots.js';
+import { createLearnedFileExchange } from './learned-files.js';
 import { createMonitorReconciler } from './monitors.js';
 import { enforceRetention } from './retention.js';
 import type { WorkerRuntime } from './runtime.js';
 import { createSilenceSync, SILENCE_POLL_MS } from './silences.js';
 
 const RECONCILE_INTERVAL_MS = 60_000;
+const EXCHANGE_INTERVAL_MS = 10_000;
 
 /** Starts the worker's periodic jobs. Resolves once `stopped` is aborted and all of them have ended. */
-export function startBackgroundTasks(
-  { settings, tickets, log, warn, now }: WorkerRuntime,
-  { subjects, activityDeps, monitoring }: Components,
-  stopped: AbortSignal,
-): Promise<unknown> {
+export function startBackgroundTasks(runtime: WorkerRuntime, components: Components, stopped: AbortSignal) {
+  const { settings, tickets, log, warn, now } = runtime;
+  const { subjects, activityDeps, monitoring, fleet, inventory } = components;
   const { settingsTracker, health, getConfig } = activityDeps;
-  const { monitors, selfMonitor, loadBalancer, store } = monitoring;
+  const { monitors, selfMonitor, store } = monitoring;
+  const { owners, isOnDuty, isShared } = fleet;
   const reconcile = createMonitorReconciler(monitors);
-  const tryReconcile = () => reconcile().catch((error) => warn(`failed to look for removed services: ${error}`));
-  const reconciling = monitors.isOnlyWorker ? tryReconcile() : repeat(RECONCILE_INTERVAL_MS, stopped, tryReconcile);
-  const loops = [selfMonitor, settingsTracker, loadBalancer, health, store].map((each) => each?.run(stopped));
+  const tryReconcile = async () =>
+    isOnDuty() && reconcile().catch((error) => warn(`failed to look for removed services: ${error}`));
   const getRetention = async () => (await getConfig()).retention;
-  const folders = [...subjects, ...listHostSnapshotFolders(settings)];
-  const retention = enforceRetention({ ...settings, subjects: folders, tickets, getRetention, now }, log, stopped);
-  const readHolds = () => readDispatchersWithHolds(activityDeps.client);
-  // Shutdown does not wait for an Alertmanager that is slow to answer.
-  void repeat(SILENCE_POLL_MS, stopped, createSilenceSync({ ...activityDeps, readHolds, warn }));
-  return Promise.all([keepHostSnapshots(activityDeps, stopped), reconciling, ...loops, retention]);
+  const listFolders = () => [...subjects, ...listHostSnapshotFolders(settings)];
+  const getRetentionOptions = () =>
+    isOnDuty() ? { ...settings, subjects: listFolders(), tickets, getRetention, now } : null;
+  // Shutdown does not wait for an Alertmanager or an inventory that is slow to answer.
+  void followSilences(runtime, components, stopped);
+  void inventory.run(stopped);
+  return Promise.all([
+    keepHostSnapshots(activityDeps, (subject) => owners.isOwn(subject), stopped),
+    monitors.isOnlyWorker ? tryReconcile() : repeat(RECONCILE_INTERVAL_MS, stopped, tryReconcile),
+    ...[selfMonitor, settingsTracker, health, store].map((each) => each?.run(stopped)),
+    enforceRetention(getRetentionOptions, log, stopped),
+    isShared && exchangeWithPeers(runtime, components, stopped),
+  ]);
+}
+
+function exchangeWithPeers({ settings, warn }: WorkerRuntime, components: Components, stopped: AbortSignal) {
+  const { activityDeps, fleet, tenures } = components;
+  const deps = { ...activityDeps, ...fleet, settings, objects: openHomeStore(settings.home) };
+  const exchanges = Object.entries({
+    "the services' health": createHealthExchange({
+      ...deps,
+      latest: deps.health.latest,
+      isWatching: tenures.isWatching,
+    }),
+    'post-mortems and playbooks': createLearnedFileExchange(deps),
+  });
+  return Promise.all(
+    exchanges.map(([what, exchange]) =>
+      keepTrying(EXCHANGE_INTERVAL_MS, stopped, exchange, ({ message }) =>
+        warn(`cannot share ${what} with the other workers: ${message}`),
+      ),
+    ),
+  );
+}
+
+/** Begins afresh whenever this worker comes on duty, or the hosts change. */
+function followSilences({ settings, client, warn }: WorkerRuntime, components: Components, stopped: AbortSignal) {
+  const { activityDeps, fleet } = components;
+  const { health, subjectContexts } = activityDeps;
+  const readHolds = () => readDispatchersWithHolds(client);
+  const findPlaces = (subject: string) => {
+    const [own, context] = [health.latest.getOwn(subject), subjectContexts.get(subject)];
+    return own && context ? locateNodes(context, own.state) : health.latest.getPublished(subject)?.places;
+  };
+  let current: { readonly hosts: unknown; readonly sync: () => Promise<void> } | undefined;
+  return repeat(SILENCE_POLL_MS, stopped, async () => {
+    if (current?.hosts !== settings.hosts || !fleet.isOnDuty()) current = undefined;
+    if (!fleet.isOnDuty()) return;
+    current ??= { hosts: settings.hosts, sync: createSilenceSync({ ...activityDeps, readHolds, findPlaces, warn }) };
+    await current.sync();
+  });
 }

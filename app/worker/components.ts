@@ -5,7 +5,7 @@ import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
 import { readSecret, type SecretSource } from '../../src/config/secret-source.js';
 import type { OpenTicket } from '../../src/domain/dispatch/correlation.js';
 import { DEFAULT_FLEET_LIMITS } from '../../src/domain/fleet/state.js';
-import { openHomeStore } from '../../src/evidence/home.js';
+import { getSharedStoreLocation, openHomeStore } from '../../src/evidence/home.js';
 import { findLastSettingChange } from '../../src/knowledge/setting-history.js';
 import type { Delivery } from '../../src/notify/post.js';
 import { cacheBriefly } from '../../src/util/cache-briefly.js';
@@ -15,10 +15,15 @@ import { createGateClient } from '../client/gate-client.js';
 import { createOutbox } from '../client/outbox.js';
 import { createConfigReloader } from '../config/config-reloader.js';
 import { createHealthLog } from '../health/health-log.js';
+import { findPlacedNode } from '../health/node-places.js';
 import type { ActivityDeps } from './activities.js';
 import { openAgentReasoners } from './agent-reasoners.js';
+import { openInventoryWatch } from './inventory-watch.js';
 import { openJsonStore } from './json-store.js';
 import { createMonitoring } from './monitoring.js';
+import { createClaims } from './owners/claims.js';
+import { openFleet } from './owners/fleet.js';
+import { Tenures } from './owners/tenures.js';
 import { announceWarnings, reportReturnedChanges } from './restart-notices.js';
 import type { WorkerRuntime } from './runtime.js';
 import { createSettingsTracker } from './settings-tracker.js';
@@ -40,13 +45,14 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
   const { secrets, failStartup, log, warn, now } = runtime;
   const { main } = getTaskQueues(settings.taskQueue);
   const reasonerDeps = { evidence, budget: budget.port, secrets, now, files: settings, claude: settings.claude };
-  const {
-    subjectContexts,
-    graphs,
-    close: closeSubjectContexts,
-  } = await openSubjectContexts(settings, {
+  const contexts = await openSubjectContexts(settings, {
     ...reasonerDeps,
     ...substitutes,
+    isShared: getSharedStoreLocation(settings.home) !== null,
+    findNodeElsewhere(subject, address): string | undefined {
+      const places = health.latest.getPublished(subject)?.places;
+      return places && findPlacedNode(places, address);
+    },
     async onWarnings(update): Promise<void> {
       const repairs = subjectContexts.get(update.subject)?.fileRepairs;
       await reportReturnedChanges(update, { repairs, dispatcher: activityDeps.dispatcher, now });
@@ -60,6 +66,7 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     env: process.env,
     warn,
   }).catch(failStartup);
+  const { subjectContexts, graphs } = contexts;
   const subjects = [...subjectContexts.keys()];
   metrics.registerSubjects(subjects);
   const getConfig = createConfigReloader({ file: settings.configFile, warn: (why) => log.error(why) });
@@ -82,12 +89,37 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     taskQueue: main,
     limits: cacheBriefly(async () => (await getConfig()).repairs ?? DEFAULT_FLEET_LIMITS, LIMITS_CACHE_MS, now),
   });
-  const { heartbeatIntervalMs } = await getConfig();
-  const monitoring = createMonitoring(runtime, { subjectContexts, outbox, heartbeatIntervalMs });
+  const health = createHealthLog({
+    objects: openHomeStore(settings.home),
+    subjects: subjects.toSorted(),
+    secrets,
+    areTicketsLate,
+    now,
+    warn,
+  });
+  const { heartbeatIntervalMs, inventoryPath } = await getConfig();
+  const fleet = await openFleet(runtime, subjects, heartbeatIntervalMs).catch(failStartup);
+  const { owners } = fleet;
+  const tenures = new Tenures({ ...fleet, ...contexts, onChange: metrics.setWatched, warn, now });
+  const { isWatching } = tenures;
+  const inventory = await openInventoryWatch({
+    settings,
+    inventoryPath,
+    async onChange(changed) {
+      contexts.followHosts();
+      for (const subject of changed) await tenures.renew(subject);
+      log.info({ hosts: settings.hosts.length, changed }, 'the hosts of the inventory have changed');
+    },
+  });
+  const inventoryCheck = inventory.check;
+  const monitoring = createMonitoring(runtime, { subjectContexts, outbox, fleet, health, isWatching, inventoryCheck });
+  const claim = createClaims({ ...fleet, client, taskQueue: settings.taskQueue, subjects, isWatching, warn, now });
+  const getOwnerQueue = (subject: string) => (fleet.isShared ? owners.getQueues(subject).main : undefined);
   const getKnowledgeFolder = async () =>
     resolveKnowledgeFolder(await getConfig(), { ...settings, otherwise: settings.knowledgeDir });
   const settingsTracker = createSettingsTracker({
     subjectContexts,
+    isOwn: (subject) => owners.isOwn(subject),
     now,
     getStateStore: (subject) => openJsonStore(settings.stateDir, `settings/${subject}.json`),
     describeLastChange: async (setting) => findLastSettingChange(await getKnowledgeFolder(), setting),
@@ -103,14 +135,6 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     log,
     now,
   });
-  const health = createHealthLog({
-    objects: openHomeStore(settings.home),
-    subjects: subjects.toSorted(),
-    secrets,
-    areTicketsLate,
-    now,
-    warn,
-  });
   const activityDeps: ActivityDeps = {
     readAhead: new ReadAhead(now),
     health,
@@ -120,7 +144,8 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     gate,
     outbox,
     selfMonitor: monitoring.selfMonitor,
-    share: monitoring.loadBalancer,
+    share: tenures,
+    getOwnerQueue,
     areTicketsLate,
     getConfig,
     getKnowledgeFolder,
@@ -133,6 +158,7 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
       recurrenceMs: (subject) => getSubjectContext(subjectContexts, subject).watch.recurrenceMs,
       firstNumber: archive.nextNumber,
       taskTimeoutMs: getWorkflowTaskTimeoutMs(subjects.length),
+      getOwnerQueue,
       now,
     }),
     evidence,
@@ -142,5 +168,17 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     log,
     now,
   };
-  return { subjects, graphs, activityDeps, gate, monitoring, closeSubjectContexts };
+  return {
+    subjects,
+    graphs,
+    activityDeps,
+    gate,
+    monitoring,
+    fleet,
+    tenures,
+    inventory,
+    /** Announces this worker, and keeps the monitors of its services running, until `signal` aborts. */
+    own: (signal: AbortSignal) => owners.run(signal, () => void claim()),
+    closeSubjectContexts: contexts.close,
+  };
 }

@@ -12,7 +12,7 @@ import { openJsonStore } from './json-store.js';
 import type { WorkerSettings } from './settings.js';
 
 const MIN_INTERVAL_MS = 3_600_000;
-/** Lengthens the interval in a large estate, to 17 hours for 2,000 hosts. */
+/** Lengthens the interval in a large estate, to 17 hours for 2,000 hosts on one worker. */
 const INTERVAL_PER_HOST_MS = 30_000;
 /** Lets the alerts that are already firing arrive first. */
 const FIRST_ROUND_MS = 20_000;
@@ -31,13 +31,17 @@ const getPendingName = (subject: string): string => `${subject}.pending`;
 export const listHostSnapshotFolders = (settings: WorkerSettings): string[] =>
   listHosts(settings).flatMap(({ name }) => [name, getPendingName(name)]);
 
-/** Visits the known hosts, one at a time. Their snapshots are all that they cost until an alert fires. */
-export async function keepHostSnapshots(deps: ActivityDeps, signal: AbortSignal): Promise<void> {
+/** Visits the known hosts that this worker owns, one at a time. Their snapshots are all that they cost until an alert fires. */
+export async function keepHostSnapshots(
+  deps: ActivityDeps,
+  isOwn: (subject: string) => boolean,
+  signal: AbortSignal,
+): Promise<void> {
   const { settings, subjectContexts, dispatcher, secrets, log, now } = deps;
-  const hosts = listHosts(settings);
-  const intervalMs = Math.max(MIN_INTERVAL_MS, hosts.length * INTERVAL_PER_HOST_MS);
-  for (let waitMs = FIRST_ROUND_MS; hosts.length > 0 && !signal.aborted; waitMs = ROUND_PAUSE_MS) {
+  for (let waitMs = FIRST_ROUND_MS; !signal.aborted; waitMs = ROUND_PAUSE_MS) {
     await pause(waitMs, signal);
+    const hosts = listHosts(settings).filter(({ name }) => isOwn(name));
+    const intervalMs = Math.max(MIN_INTERVAL_MS, hosts.length * INTERVAL_PER_HOST_MS);
     for (const host of hosts) {
       // A host is not known to be healthy while its alerts cannot be read.
       const isBlind = deps.selfMonitor.list().some(({ about }) => about === 'alerts');

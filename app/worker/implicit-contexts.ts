@@ -1,7 +1,6 @@
 import { listNeighbourData } from '../../activities/host-access.js';
-import { surveyHosts } from '../../activities/host-sight.js';
+import { forgetResidents, surveyHosts } from '../../activities/host-sight.js';
 import type { SubjectContext, SubjectContexts } from '../../activities/subject-context.js';
-import type { ToolsConfig } from '../../src/config/tools.js';
 import { describeAccess } from '../../src/host/access.js';
 import { type DriftDeps, openDrift } from '../../src/lasting/open-drift.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
@@ -20,14 +19,17 @@ import type { openSight } from './sight.js';
 
 type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> &
   Pick<DriftDeps, 'objects' | 'limit' | 'warn'> &
-  Pick<SubjectContext, 'watch' | 'times'> & { readonly env: Env; readonly addSight: ReturnType<typeof openSight> };
+  Pick<SubjectContext, 'watch' | 'times'> & {
+    readonly env: Env;
+    readonly addSight: ReturnType<typeof openSight>['add'];
+  };
 
 /** Lists only the declared services. An implicit subject is found by name, and opened when it is first needed. */
 export class EstateContexts extends Map<string, SubjectContext> {
-  readonly #implicit: ReadonlyMap<string, ImplicitSubject>;
+  #implicit: ReadonlyMap<string, ImplicitSubject>;
   readonly #opened = new Map<string, SubjectContext>();
   /** Hosts share their tools, because an MCP server may be a process. */
-  readonly #tools = new Map<ToolsConfig, readonly Tool[]>();
+  readonly #tools = new Map<string, readonly Tool[]>();
 
   constructor(
     private readonly settings: WorkerSettings,
@@ -47,6 +49,20 @@ export class EstateContexts extends Map<string, SubjectContext> {
     return super.get(name) ?? this.#opened.get(name);
   }
 
+  override set(name: string, context: SubjectContext): this {
+    forgetResidents(this);
+    return super.set(name, context);
+  }
+
+  /** A host that has left the inventory stays known by name, so that its open tickets can end. */
+  followHosts(findOtherHosts: ReturnType<typeof openSight>['findOtherHosts']): void {
+    this.#implicit = new Map([...this.#implicit, ...planImplicitSubjects(this.settings).byName]);
+    // An implicit subject holds no connection of its own, and its tools are kept.
+    this.#opened.clear();
+    for (const [name, context] of this)
+      if (context.environment) this.set(name, { ...context, otherHosts: findOtherHosts(context.environment) });
+  }
+
   async close(): Promise<void> {
     await Promise.all([...this.values(), ...this.#opened.values()].map(({ observer }) => observer.close()));
   }
@@ -57,9 +73,9 @@ export class EstateContexts extends Map<string, SubjectContext> {
     const { open: own, isClosed } = openImplicitSubject(implicit, this, deps);
     const hosts = implicit.host ? [implicit.host] : [];
     const tools =
-      this.#tools.get(implicit.tools) ??
+      this.#tools.get(JSON.stringify(implicit.tools)) ??
       openTools(implicit.tools, deps.env, { own: { name, environment }, all: settings.subjects });
-    this.#tools.set(implicit.tools, tools);
+    this.#tools.set(JSON.stringify(implicit.tools), tools);
     const access = { name: 'access', promptContext: isClosed ? undefined : describeAccess(hosts) };
     const compared = openDrift(attach(own, { contribution: access }), { ...deps, onWarnings: undefined });
     const open = deps.addSight(attachTools(compared, tools), { environment, hosts, private: isClosed });

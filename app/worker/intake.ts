@@ -30,34 +30,39 @@ import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
 import { getTicketHandle, hasEnded } from '../client/open-run.js';
 import type { Estate } from '../config/implicit-subjects.js';
-import { buildAlertEstate } from '../intake/alert-estate.js';
+import { followAlertEstate } from '../intake/alert-estate.js';
 import { type AlertExpiry, createAlertExpiry } from '../intake/alert-expiry.js';
 import { createAlertPoller, listAlerts } from '../intake/alert-poller.js';
 import { createAlertTracker, listTrackedAlerts } from '../intake/alert-tracker.js';
 import { type AlertReceivers, deliverAlerts, receiveAlerts } from '../intake/deliver-alerts.js';
+import type { IntakeMessage } from '../intake/intake-message.js';
 import { listAlertSources } from '../intake/list-alerts.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
-import { openSpool } from '../intake/spool.js';
+import { maskMessage, openSpool } from '../intake/spool.js';
 import { openJsonStore } from './json-store.js';
 import { createRouting, filterServiceAlerts, type Routing, type RoutingDeps } from './routing.js';
+import type { Webhook, WebhookRelay } from './webhook-relay.js';
 
 /** Maximum number of CI runs stored per GitHub workflow and branch. */
 const MAX_RUNS = 50;
 /** Interval at which ended alerts are cleared and stored webhooks are retried. */
 const UPKEEP_INTERVAL_MS = 60_000;
 const POLL_INTERVAL_MS = 15_000;
+const OBSERVE_TIMEOUT_MS = 4_000;
 
-export interface OpenIntakeOptions extends Estate {
+export interface OpenIntakeOptions {
+  /** Its hosts follow the inventory. */
+  readonly estate: Estate;
   readonly intake: IntakeConfig | null;
   /** Absolute path of the home directory, where firing alerts are stored. */
   readonly home: string;
   readonly client: Client;
   readonly pollsAlerts?: boolean;
-  readonly polling: {
-    /** One of several workers polls. It does no harm if two do so during a takeover. */
-    isOwnTurn(): Promise<boolean>;
-    readonly setProblem: (problem: SelfProblem | null) => void;
-  };
+  /** One of several workers handles all alerts. It does no harm if two do so during a takeover. */
+  readonly isOnDuty: () => boolean;
+  readonly isOwn: (subject: string) => boolean;
+  readonly relay: WebhookRelay;
+  readonly setPollProblem: (problem: SelfProblem | null) => void;
   readonly web?: { readonly url: string };
   readonly waits: AgentRunDeps['getWaitTimeouts'];
   readonly deploys: RoutingDeps['loadDeployRules'];
@@ -70,8 +75,8 @@ export interface OpenIntakeOptions extends Estate {
 
 /** Receives webhooks and polls alerts, as far as either is configured. Throws `MEDIC_PORT_TAKEN`. */
 export async function openIntake(options: OpenIntakeOptions): Promise<Pick<ListeningServer, 'close'> | null> {
-  const { intake, home, polling, log, now } = options;
-  const sources = listAlertSources(options).filter(({ kind }) => options.pollsAlerts || kind === 'alertmanager');
+  const { intake, home, isOnDuty, relay, setPollProblem, log, now } = options;
+  const sources = listAlertSources(options.estate).filter(({ kind }) => options.pollsAlerts || kind === 'alertmanager');
   const isPolling = options.pollsAlerts && sources.length > 0;
   if (!intake && !isPolling) return null;
   const { known } = options.evidence;
@@ -80,11 +85,21 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Pick<Liste
   const expiry = await openExpiry(options, delivery, list);
   const receivers = { ...delivery, recordAlerts: expiry.record };
   const spool = openSpool({ home, known, now, log: receivers.log });
+  const receiveHere = (webhook: Webhook) =>
+    'alerts' in webhook ? receiveAlerts(webhook.alerts, receivers) : receivers.deliver(webhook.message);
+  relay.receive = receiveHere;
+  // A file starts an agent's run, which any worker can do.
+  const deliver = (message: IntakeMessage) =>
+    isOnDuty() || message.from === 'file'
+      ? receiveHere({ message })
+      : relay.send({ message: maskMessage(message, { known }) });
   const server =
     intake &&
     (await startIntake({
       ...intake.listen,
       ...receivers,
+      receive: (alerts) => (isOnDuty() ? receiveHere({ alerts }) : relay.send({ alerts })),
+      deliver,
       token: () => readSecret(intake.token, process.env),
       signers: buildSigners(intake),
       known,
@@ -99,17 +114,17 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Pick<Liste
       await receivers.filterServiceAlerts(alerts.filter((one) => !getReasonToIgnore(rateAlert(one, receivers.estate)))),
       receivers,
     );
-  const poll = createAlertPoller({ list, receive, sweep, setProblem: polling.setProblem, known, now });
+  const poll = createAlertPoller({ list, receive, sweep, setProblem: setPollProblem, known, now });
   const stopped = new AbortController();
   const warn = (error: unknown) =>
     log.warn({ error: String(error) }, 'a periodic task of the intake failed and will be retried');
   const every = (ms: number, chore: () => Promise<unknown>) =>
     void repeat(ms, stopped.signal, () => chore().catch(warn));
-  every(UPKEEP_INTERVAL_MS, () => spool.drain(receivers.deliver));
+  every(UPKEEP_INTERVAL_MS, () => spool.drain(deliver));
   // Some services know their nodes only after their first sample.
-  const readyAtMs = now() + (options.subjects.length > 0 ? POLL_INTERVAL_MS / 2 : 0);
-  if (isPolling) every(POLL_INTERVAL_MS, async () => now() >= readyAtMs && (await polling.isOwnTurn()) && poll());
-  else every(UPKEEP_INTERVAL_MS, sweep);
+  const readyAtMs = now() + (options.estate.subjects.length > 0 ? POLL_INTERVAL_MS / 2 : 0);
+  if (isPolling) every(POLL_INTERVAL_MS, async () => now() >= readyAtMs && isOnDuty() && poll());
+  else every(UPKEEP_INTERVAL_MS, async () => isOnDuty() && sweep());
   return {
     async close() {
       stopped.abort();
@@ -128,8 +143,8 @@ function buildReceivers(options: OpenIntakeOptions) {
     report: (subject, alertUpdate) => dispatcher.report(buildAlertReport(subject, alertUpdate, now())),
     storeAlertList: (lines) => storeAlertLines(lines, options),
   });
-  const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));
-  const estate = buildAlertEstate(options, subjectContexts);
+  const report = async (alerts: AlertReport) => take(await retargetAlerts(alerts, options));
+  const estate = followAlertEstate(options.estate, subjectContexts);
   const routing = buildRouting(options, async (alert) => {
     const { reports, ...rest } = groupAlertsBySubject([alert], estate);
     for (const each of reports) await report(each);
@@ -216,9 +231,15 @@ function buildRouting(
 }
 
 /** Some alerts name the component that reported the problem, not the broken one. Fingerprints are unchanged. */
-function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): AlertReport {
-  const resolveTarget = subjectContexts.get(alerts.subject)?.getAlertTarget;
+async function retargetAlerts(
+  alerts: AlertReport,
+  { subjectContexts, isOwn }: OpenIntakeOptions,
+): Promise<AlertReport> {
+  const { getAlertTarget: resolveTarget, observer } = subjectContexts.get(alerts.subject) ?? {};
   if (!resolveTarget) return alerts;
+  // The answer depends on the service's latest state, which only its owner has without asking.
+  if (alerts.firing.length > 0 && !isOwn(alerts.subject))
+    await observer?.observe('vitals', AbortSignal.timeout(OBSERVE_TIMEOUT_MS)).catch(() => null);
   const withResolvedTarget = (violation: Violation): Violation => ({ ...violation, target: resolveTarget(violation) });
   return {
     ...alerts,

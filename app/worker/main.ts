@@ -3,9 +3,8 @@ import { parseArgs } from 'node:util';
 import { dieWithParent, waitForRelease } from '../instance/process/die-with-parent.js';
 import { startBackgroundTasks } from './background-tasks.js';
 import { openComponents } from './components.js';
-import { startMonitors } from './monitors.js';
 import { protectConfiguredFiles } from './protected-files.js';
-import { connectQueues, createMainWorker, createWatchWorker } from './queues.js';
+import { connectQueues, createWorkers } from './queues.js';
 import { openWorkerRuntime } from './runtime.js';
 import { startHealthServer, startIntakeServer, startListServer, startWebServer } from './servers.js';
 import { readWorkerSettings } from './settings.js';
@@ -29,26 +28,28 @@ const components = await openComponents(runtime, stopped.signal);
 const queues = await connectQueues(runtime);
 // Import the web server only if it is enabled. The import is awaited later, so that it overlaps with worker start-up.
 const webModule = settings.web && import('../web/server.js');
-const mainWorker = await createMainWorker(runtime, components, queues);
+const workers = await createWorkers(runtime, components, queues);
 const web = await startWebServer(runtime, components, queues, webModule);
-const { watchWorker, heartbeat } = await createWatchWorker(runtime, components, queues, mainWorker.options.identity);
 const lists = await startListServer(runtime, components);
 const intake = await startIntakeServer(runtime, components);
 // The parent process reports the worker as up as soon as /healthz responds, so every step that can fail startup must
 // come before this one.
 const server = await startHealthServer(runtime, components);
 
-const running = Promise.all([mainWorker.run(), watchWorker.run()]);
-// Start the heartbeats before the monitors, because starting hundreds of monitors takes longer than the heartbeat
-// timeout.
-const heartbeats = heartbeat?.run(stopped.signal);
-await startMonitors(components.monitoring.monitors);
-runtime.log.info({ address: settings.address, queue: mainWorker.options.taskQueue }, 'worker is up');
+// The other workers take over as soon as the monitors have stopped, while this one lets its last activities finish.
+const unwatched = new AbortController();
+const running = Promise.all([
+  workers.main.run(),
+  workers.own?.run(),
+  workers.watch.run().finally(() => unwatched.abort()),
+  components.own(unwatched.signal),
+]);
+runtime.log.info({ address: settings.address, queue: workers.main.options.taskQueue }, 'worker is up');
 const backgroundTasks = startBackgroundTasks(runtime, components, stopped.signal);
 await running;
 
 stopped.abort();
-await Promise.all([backgroundTasks, heartbeats]);
+await backgroundTasks;
 await queues.tracer?.close();
 await components.activityDeps.slack?.close();
 await intake?.close();

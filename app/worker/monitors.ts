@@ -1,12 +1,11 @@
 import type { Client } from '@temporalio/client';
-import pLimit from 'p-limit';
 import { getTicketSubject, isImplicitSubject } from '../../src/domain/ids.js';
 import { buildProblem } from '../../src/domain/monitor/self-monitor.js';
 import { getMonitorId, getTaskQueues, WORKFLOWS } from '../../workflows/contract.js';
 import { listSubjects } from '../client/dispatcher-states.js';
 import { listRunningIds, nullIfNotFound } from '../client/open-run.js';
 import { toTicketId } from '../client/stuck-workflows.js';
-import { findWatchers, listMonitoredSubjects } from '../client/watchers.js';
+import { listMonitoredSubjects } from '../client/watchers.js';
 import type { SelfCheck } from './self-monitor.js';
 
 export interface MonitorsOptions {
@@ -14,46 +13,26 @@ export interface MonitorsOptions {
   /** The prefix of the instance's task queues. */
   readonly taskQueue: string;
   readonly subjects: readonly string[];
-  readonly heartbeatMs: number;
   /** False if other workers may have services that this one does not. */
   readonly isOnlyWorker: boolean;
+  /** Checks whether any live worker has a service in its medic.yaml. */
+  readonly hasOwner: (subject: string) => boolean;
   readonly onStopped: (subject: string) => void;
   readonly now: () => number;
 }
 
-/** Starting hundreds of monitors one at a time is slow on a busy server. */
-const MAX_CONCURRENT_STARTS = 16;
-/** A worker that has a service takes its monitor within seconds, so this allows for a restart of that worker. */
+/** Allows for a restart of the only worker that has a service. */
 const UNCLAIMED_MS = 5 * 60_000;
 
-export async function startMonitors({ client, taskQueue, subjects, heartbeatMs }: MonitorsOptions): Promise<void> {
-  const { main, watch } = getTaskQueues(taskQueue);
-  await pLimit(MAX_CONCURRENT_STARTS).map(subjects, (subject) =>
-    client.workflow.start(WORKFLOWS.patrol, {
-      workflowId: getMonitorId(subject),
-      taskQueue: main,
-      args: [{ subject, watchQueue: watch, heartbeatMs }],
-      workflowIdConflictPolicy: 'USE_EXISTING',
-      staticSummary: `monitor for ${subject}`,
-    }),
-  );
-}
-
 /**
- * Creates a function that stops the monitors of services that no worker has, and starts those of this worker's services
- * if another worker has stopped them. A service's dispatcher stays, with its freezes and ticket numbers.
+ * Creates a function that stops the monitors of services that no worker has. A service's dispatcher stays, with its
+ * freezes and ticket numbers.
  */
 export function createMonitorReconciler(options: MonitorsOptions): () => Promise<void> {
-  const { client, taskQueue, subjects, isOnlyWorker, onStopped, now } = options;
+  const { client, taskQueue, isOnlyWorker, hasOwner, onStopped, now } = options;
   let unclaimedMs: ReadonlyMap<string, number> = new Map();
   return async () => {
-    const monitored = await listMonitoredSubjects(client, taskQueue);
-    const missing = isOnlyWorker ? [] : subjects.filter((subject) => !monitored.includes(subject));
-    await startMonitors({ ...options, subjects: missing });
-    const others = monitored.filter((subject) => !subjects.includes(subject));
-    const unclaimed = isOnlyWorker
-      ? others
-      : (await findWatchers(client, others)).flatMap(({ subject, by }) => (by === null ? subject : []));
+    const unclaimed = (await listMonitoredSubjects(client, taskQueue)).filter((subject) => !hasOwner(subject));
     unclaimedMs = new Map(unclaimed.map((subject) => [subject, unclaimedMs.get(subject) ?? now()]));
     for (const [subject, sinceMs] of unclaimedMs) {
       if (!isOnlyWorker && now() - sinceMs < UNCLAIMED_MS) continue;

@@ -8,8 +8,8 @@ import { getTemporalProxy, getTemporalSecurity } from '../client/temporal-env.js
 import { createMainActivities, createWatchQueueActivities } from './activities.js';
 import type { Components } from './components.js';
 import { guardWorker, readHistoriesFrom } from './guarded-worker.js';
-import { registerWorker } from './heartbeat.js';
 import { createNarrativeSink } from './narrative-sink.js';
+import { redirectToOwners } from './owners/redirect.js';
 import { createFailureRedactor } from './redact-failures.js';
 import type { WorkerRuntime } from './runtime.js';
 import {
@@ -27,10 +27,11 @@ import { readWorkflowBundle } from './workflow-bundle.js';
 // Time that running activities get to finish at shutdown. It is long enough to run the longest action and report its
 // result. When the whole of Medic is stopped, the parent process does not wait this long.
 const SHUTDOWN_GRACE_MS = 35_000;
+const SHUTDOWN = { shutdownGraceTime: SHUTDOWN_GRACE_MS, shutdownForceTime: SHUTDOWN_GRACE_MS + 10_000 };
 
 export type QueueConnection = Awaited<ReturnType<typeof connectQueues>>;
 
-/** Opens the connection, payload codec and tracer that the Temporal workers of both task queues share. */
+/** Opens the connection, payload codec and tracer that the Temporal workers of all task queues share. */
 export async function connectQueues({ settings, client, secrets, log }: WorkerRuntime) {
   const native = await NativeConnection.connect({
     address: settings.address,
@@ -53,18 +54,52 @@ export async function connectQueues({ settings, client, secrets, log }: WorkerRu
   return { native, tracer, common, encryptingCodec: hasKeys ? codec : undefined };
 }
 
-/** Creates the Temporal worker for all workflows, and for every activity except `watch`. */
-export function createMainWorker(
+/** Creates the activities of the main queue and of this worker's own, and `watch`, which has a third queue. */
+export function createActivities({ pacer }: WorkerRuntime, { activityDeps, monitoring, fleet, tenures }: Components) {
+  const { owners, relay, isShared, heartbeatMs } = fleet;
+  const all = { ...createMainActivities(activityDeps), ...relay.activities };
+  return {
+    main: isShared ? redirectToOwners(all, { owners, tenures, subjectContexts: activityDeps.subjectContexts }) : all,
+    watch: createWatchQueueActivities(activityDeps, monitoring, { heartbeatMs, pacer }),
+  };
+}
+
+/**
+ * Creates the Temporal workers: `main` for the workflows and for the activities that any worker can run, `watch` for the
+ * monitors of this worker's services, and `own`, if there may be several workers, for those services' tickets.
+ */
+export async function createWorkers(runtime: WorkerRuntime, components: Components, queues: QueueConnection) {
+  const { subjects, fleet } = components;
+  const { common } = queues;
+  const activities = createActivities(runtime, components);
+  const own = fleet.owners.getQueues();
+  return {
+    main: await createMainWorker(runtime, components, queues, activities.main),
+    watch: await Worker.create({
+      ...common,
+      ...watchSlots(subjects.length),
+      maxHeartbeatThrottleInterval: HEARTBEAT_SHARE * fleet.heartbeatMs,
+      taskQueue: own.watch,
+      activities: activities.watch,
+    }),
+    own: fleet.isShared
+      ? await Worker.create({ ...common, ...SHUTDOWN, taskQueue: own.main, activities: activities.main })
+      : undefined,
+  };
+}
+
+function createMainWorker(
   { settings, client, metrics, bundlePath }: WorkerRuntime,
   { subjects, activityDeps }: Components,
   { common, tracer }: QueueConnection,
+  activities: object,
 ) {
   const countEvent = createEventCounter(metrics);
   return guardWorker(readHistoriesFrom(client)).create({
     ...common,
     taskQueue: getTaskQueues(settings.taskQueue).main,
     workflowBundle: readWorkflowBundle(bundlePath),
-    activities: createMainActivities(activityDeps),
+    activities,
     sinks: createNarrativeSink((ticket, event, began, run) => {
       countEvent(ticket, event, began);
       tracer?.onTicketEvent(ticket, event, began, run);
@@ -74,44 +109,6 @@ export function createMainWorker(
     maxConcurrentWorkflowTaskExecutions: getWorkflowTaskSlots(subjects.length),
     maxCachedWorkflows: getWorkflowCacheSize(subjects.length),
     stickyQueueScheduleToStartTimeout: getStickyTimeoutMs(subjects.length),
-    shutdownGraceTime: SHUTDOWN_GRACE_MS,
-    shutdownForceTime: SHUTDOWN_GRACE_MS + 10_000,
+    ...SHUTDOWN,
   });
-}
-
-/** Creates the Temporal worker for the `watch` activity, and registers its monitors' heartbeat under `identity`. */
-export async function createWatchWorker(
-  { settings, client, pacer, warn, failStartup }: WorkerRuntime,
-  { subjects, activityDeps, monitoring }: Components,
-  { common }: QueueConnection,
-  identity: string,
-) {
-  const { sharesHeartbeat, timeoutMs, heartbeatMs, loadBalancer, coverage, sampledMs } = monitoring;
-  const heartbeat = sharesHeartbeat
-    ? await registerWorker({
-        client,
-        taskQueue: settings.taskQueue,
-        worker: identity,
-        timeoutMs,
-        subjects,
-        isWatchedHere: loadBalancer.has,
-        warn,
-      }).catch(failStartup)
-    : undefined;
-  const watchWorker = await Worker.create({
-    ...common,
-    ...watchSlots(subjects.length),
-    maxHeartbeatThrottleInterval: HEARTBEAT_SHARE * heartbeatMs,
-    taskQueue: getTaskQueues(settings.taskQueue).watch,
-    activities: createWatchQueueActivities(
-      activityDeps,
-      { coverage, sampledMs },
-      {
-        heartbeatMs,
-        pacer,
-        countLapses: heartbeat?.countLapses,
-      },
-    ),
-  });
-  return { watchWorker, heartbeat };
 }

@@ -20,10 +20,17 @@ export interface RetentionOptions {
 const FIRST_RUN_AFTER_MS = 60_000;
 const RUN_INTERVAL_MS = 6 * 3_600_000;
 
-export async function enforceRetention(options: RetentionOptions, log: Logger, signal: AbortSignal): Promise<void> {
+/** @param getOptions - Returns `null` while this is another worker's job. */
+export async function enforceRetention(
+  getOptions: () => RetentionOptions | null,
+  log: Logger,
+  signal: AbortSignal,
+): Promise<void> {
   for (let waitMs = FIRST_RUN_AFTER_MS; ; waitMs = RUN_INTERVAL_MS) {
     await pause(waitMs, signal);
     if (signal.aborted) return;
+    const options = getOptions();
+    if (!options) continue;
     try {
       const removed = await removeExpiredData(options);
       if (removed.evidence + removed.snapshots > 0)

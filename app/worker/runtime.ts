@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { MetricsBuffer, Runtime } from '@temporalio/worker';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -14,6 +15,7 @@ import { connectClient } from '../client/connection.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
 import { listOwnSecrets } from '../config/claude.js';
 import { assertHistoriesReplay } from './open-histories.js';
+import { hashText } from './owners/assignment.js';
 import type { WorkerSettings } from './settings.js';
 import { saveAndThrowStartError } from './start-error.js';
 import { createTaskDelays } from './task-delays.js';
@@ -63,6 +65,8 @@ export async function openWorkerRuntime(settings: WorkerSettings) {
   const evidence = createFileStore({ home: settings.home });
   return {
     settings,
+    /** The name outlasts a restart, so that the worker gets its own services back. */
+    worker: { identity: client.options.identity, name: hashText(`${hostname()} ${settings.home}`) },
     now,
     secrets,
     log,

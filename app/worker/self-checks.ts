@@ -8,7 +8,6 @@ import {
 } from '../../src/domain/monitor/self-monitor.js';
 import { describePollingDelay, type Pacer } from '../../src/host/pacer.js';
 import { findFullDisk } from '../instance/home-disk.js';
-import type { FleetView } from './fleet-view.js';
 import type { SelfCheck } from './self-monitor.js';
 import type { TaskDelays } from './task-delays.js';
 
@@ -69,10 +68,10 @@ export function checkOwnPolling(sampledMs: Map<string, number>, now: () => numbe
   };
 }
 
-export const checkFleetPolling = (fleet: FleetView, subjects: number): SelfCheck => ({
+export const checkFleetPolling = (listUnwatched: () => Promise<readonly string[]>, subjects: number): SelfCheck => ({
   about: 'watch',
   scope: 'fleet',
-  find: async () => buildUnmonitoredProblem(await fleet.listUnwatched(), subjects),
+  find: async () => buildUnmonitoredProblem(await listUnwatched(), subjects),
 });
 
 /** Queries Temporal only after a new workflow task failure, or while a workflow is known to be stuck. */

@@ -47,19 +47,23 @@ export function startListServer({ settings, client, tickets }: WorkerRuntime, { 
 }
 
 /** The intake's code is loaded only if webhooks or polling are configured. */
-export async function startIntakeServer(runtime: WorkerRuntime, { activityDeps, monitoring }: Components) {
+export async function startIntakeServer(runtime: WorkerRuntime, { activityDeps, monitoring, fleet }: Components) {
   const { settings, client, evidence, secrets, failStartup, log, now } = runtime;
   const { getConfig, subjectContexts, dispatcher } = activityDeps;
   if (!settings.intake && !settings.pollsAlerts) return null;
   const { openIntake } = await import('./intake.js');
   return openIntake({
     ...settings,
+    estate: settings,
     client,
     waits: async () => ({ ...settings.waits, ...(await getConfig()).waits }),
     deploys: async () => listMeasurableDeploys(await getConfig()),
     subjectContexts,
     dispatcher,
-    polling: monitoring.alertPolling,
+    isOnDuty: fleet.isOnDuty,
+    isOwn: (subject) => fleet.owners.isOwn(subject),
+    relay: fleet.relay,
+    setPollProblem: monitoring.setPollProblem,
     evidence: { store: evidence, known: secrets },
     log,
     now,
@@ -67,9 +71,9 @@ export async function startIntakeServer(runtime: WorkerRuntime, { activityDeps, 
 }
 
 /** Serves /healthz and /metrics. */
-export function startHealthServer(runtime: WorkerRuntime, { subjects, graphs, monitoring }: Components) {
+export function startHealthServer(runtime: WorkerRuntime, { subjects, graphs, monitoring, tenures }: Components) {
   const { settings, metrics, isTooBusy, slowdown, failStartup } = runtime;
-  const { selfMonitor, coverage, loadBalancer } = monitoring;
+  const { selfMonitor, coverage } = monitoring;
   return startTelemetryServer({
     registry: metrics.registry,
     port: settings.metricsPort,
@@ -83,7 +87,7 @@ export function startHealthServer(runtime: WorkerRuntime, { subjects, graphs, mo
         .map(getProblemTitle)[0],
       problems: selfMonitor.list(),
       watched: Object.fromEntries(subjects.map((subject) => [subject, metrics.lastObserved(subject)])),
-      coverage: Object.fromEntries([...coverage].filter(([subject]) => loadBalancer.has(subject))),
+      coverage: Object.fromEntries([...coverage].filter(([subject]) => tenures.isWatching(subject))),
       estate: settings.labDir === null ? describeEstate(settings) : undefined,
       links: Object.fromEntries([...graphs].map(([subject, graph]) => [subject, graph.describe(subject)])),
     }),

@@ -10,6 +10,8 @@ export interface SettingsTrackerOptions {
   readonly getStateStore: (subject: string) => SubjectStateStore;
   /** Describes who changed a setting, or returns `null` if that is unknown. */
   readonly describeLastChange: (setting: string) => Promise<string | null>;
+  /** If given, only this worker's own services are polled. */
+  readonly isOwn?: (subject: string) => boolean;
   readonly now: () => number;
 }
 
@@ -39,6 +41,7 @@ export function createSettingsTracker({
   subjectContexts,
   getStateStore,
   describeLastChange,
+  isOwn = () => true,
   now,
 }: SettingsTrackerOptions): SettingsTracker {
   async function pollSettings(subject: string): Promise<readonly NonDefaultSetting[]> {
@@ -60,7 +63,7 @@ export function createSettingsTracker({
     listNonDefault: (subject) => pollSettings(subject).catch(() => []),
     run: (signal) =>
       repeat(POLL_INTERVAL_MS, signal, async () => {
-        for (const subject of subjectContexts.keys()) await pollSettings(subject).catch(() => []);
+        for (const subject of subjectContexts.keys()) if (isOwn(subject)) await pollSettings(subject).catch(() => []);
       }),
   };
 }

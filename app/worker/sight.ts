@@ -26,7 +26,6 @@ const ESTATE: Contribution<unknown> = {
 type Viewer = Pick<FleetSubject, 'hosts' | 'private'> & { readonly environment?: string };
 type Sighted = OpenSubject & Pick<SubjectContext, 'isPrivate' | 'hostSettings' | 'otherHosts'>;
 
-/** Returns a function that gives a service its view of the environment. One that is alone there gets no new API. */
 export function openSight({ subjects, hosts }: Pick<WorkerSettings, 'subjects' | 'hosts'>, env: Env) {
   const used = new Set(subjects.flatMap((one) => one.hosts.map(getMachineAddress)));
   const unused = hosts.filter((host) => host.transport !== 'none' && !used.has(getMachineAddress(host)));
@@ -38,11 +37,16 @@ export function openSight({ subjects, hosts }: Pick<WorkerSettings, 'subjects' |
       physicalMachines: mapPhysicalMachines(list),
     });
 
-  return (open: OpenSubject, config?: Viewer): Sighted => {
+  const findOtherHosts = (environment = '') => byEnvironment.get(environment);
+
+  /** Gives a service its view of the environment. One that is alone there gets no new API. */
+  function add(open: OpenSubject, config?: Viewer): Sighted {
     if (!config) return open;
-    const otherHosts = byEnvironment.get(config.environment ?? '');
+    const otherHosts = findOtherHosts(config.environment);
     const isVisible = (one: FleetSubject) => one !== config && one.environment === config.environment && !one.private;
     const subject = otherHosts || subjects.some(isVisible) ? extendService(open.subject, ESTATE) : open.subject;
     return { ...open, subject, otherHosts, hostSettings: config.hosts, isPrivate: config.private };
-  };
+  }
+
+  return { add, findOtherHosts };
 }

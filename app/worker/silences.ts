@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import * as z from 'zod';
-import type { SubjectContext, SubjectContexts } from '../../activities/subject-context.js';
+import { getSubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
 import type { WebTool } from '../../src/config/tools.js';
 import { getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import { type AlertEstate, resolveAlert } from '../../src/domain/dispatch/resolve-alert.js';
@@ -15,6 +15,7 @@ import { cacheBriefly } from '../../src/util/cache-briefly.js';
 import { groupBy } from '../../src/util/group-by.js';
 import type { NamedDispatcher } from '../client/dispatcher-states.js';
 import { type Estate, planImplicitSubjects } from '../config/implicit-subjects.js';
+import { locateNodes, type NodePlaces } from '../health/node-places.js';
 import { buildAlertEstate } from '../intake/alert-estate.js';
 import { fetchAlerts } from '../intake/list-alerts.js';
 import {
@@ -32,6 +33,8 @@ export interface SilenceDeps {
   readonly dispatcher: { report(report: DispatcherReport): Promise<void> };
   /** Reads the dispatchers that may have windows from before this worker started. */
   readonly readHolds: () => Promise<readonly NamedDispatcher[]>;
+  /** Returns a service's nodes from its owner's latest sample. Without one, the service is read. */
+  readonly findPlaces?: (subject: string) => NodePlaces | undefined;
   readonly secrets: readonly string[];
   readonly warn: (why: string) => void;
   readonly now: () => number;
@@ -173,25 +176,31 @@ async function findScopes(
   });
 }
 
-function listWatched({ settings, subjectContexts, now }: SilenceDeps, { findHost }: AlertEstate): Watched[] {
+function listWatched(
+  { settings, subjectContexts, findPlaces, now }: SilenceDeps,
+  { findHost }: AlertEstate,
+): Watched[] {
   const fewAtOnce = pLimit(8);
   const listHostNames = (...names: (string | undefined)[]) => [
     ...new Set(names.flatMap((name) => (name ? [name, ...(findHost(name)?.names ?? [])] : []))),
   ];
 
-  async function readNodes(context: SubjectContext): Promise<SilencedNode[]> {
-    const { subject, observer, physicalMachines, getStatusAddress } = context;
-    const state = await observer.observe('vitals', AbortSignal.timeout(OBSERVE_TIMEOUT_MS));
-    return (subject.nodes?.(state) ?? []).map(({ name, parameters: { host, hostname, address } }) => {
+  async function readNodes(service: string): Promise<SilencedNode[]> {
+    const context = getSubjectContext(subjectContexts, service);
+    const { observer, physicalMachines } = context;
+    const { nodes } =
+      findPlaces?.(service) ??
+      locateNodes(context, await observer.observe('vitals', AbortSignal.timeout(OBSERVE_TIMEOUT_MS)));
+    return nodes.map(({ name, host, hostname, pod, address, statusAddress }) => {
       const place = hostname ?? host ?? name;
       const residents = [...subjectContexts.values()].filter((one) => one.findNodeAt?.(place));
       return {
         name,
         host,
-        pod: subject.getParameters?.(state, name).pod,
+        pod,
         hostNames: listHostNames(host, hostname, host && physicalMachines?.get(host)),
-        addresses: [address, getStatusAddress?.(name)],
-        isAlone: residents.length === 1 && residents[0] === context,
+        addresses: [address, statusAddress],
+        isAlone: residents.length === 1 && residents[0]?.subject.name === service,
       };
     });
   }
@@ -202,7 +211,7 @@ function listWatched({ settings, subjectContexts, now }: SilenceDeps, { findHost
     let nodes: readonly SilencedNode[] | null = null;
     // A service that is down for the maintenance may be unable to list its nodes.
     const refresh = async () => {
-      const read = await fewAtOnce(readNodes, context).catch(() => []);
+      const read = await fewAtOnce(readNodes, name).catch(() => []);
       if (read.length > 0) nodes = read;
       return nodes;
     };

@@ -35,9 +35,8 @@ export function getHeartbeatTimeoutMs(subjects: number, intervalMs?: number): nu
 export const HEARTBEAT_SHARE = 0.6;
 
 /**
- * Heartbeat timeout of each monitor when the worker sends one shared heartbeat for all of them. The timeout can be
- * long, because the shared heartbeat detects a lost worker. A monitor then sends its own heartbeats only to find out
- * whether it was cancelled.
+ * Heartbeat timeout of each monitor. It can be long, because the worker's own heartbeat shows when it is lost, and a
+ * worker that starts replaces its monitors. A monitor sends heartbeats only to find out whether it was cancelled.
  */
 export const BACKSTOP_HEARTBEAT_TIMEOUT_MS = 500_000;
 

@@ -1,7 +1,8 @@
+import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 import { listNeighbourData } from '../../activities/host-access.js';
-import type { SubjectContext } from '../../activities/subject-context.js';
+import { getSubjectContext, type SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
 import { openConsole } from '../../src/checks/console/open.js';
 import { formatMistake, listInlinePlaybooks } from '../../src/checks/definition.js';
@@ -9,6 +10,7 @@ import { openChecks } from '../../src/checks/open.js';
 import { openQueries } from '../../src/checks/queries/open.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
 import type { OpenTicket } from '../../src/domain/dispatch/correlation.js';
+import type { Target } from '../../src/domain/ids.js';
 import { DEFAULT_WATCH, type WatchTimings } from '../../src/domain/profile.js';
 import type { DependencyGraph } from '../../src/drift/connections/graph.js';
 import { openHomeStore } from '../../src/evidence/home.js';
@@ -27,6 +29,7 @@ import type { KnownType } from '../../src/subject-type/type.js';
 import { attachTools } from '../../src/tools/contribution.js';
 import { getSubjectTools, openTools } from '../../src/tools/open.js';
 import type { Env } from '../../src/util/env.js';
+import { pause } from '../../src/util/pause.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import type { TicketTimes } from '../../workflows/contract.js';
 import { loadSubjectChecks } from '../config/checks.js';
@@ -48,14 +51,32 @@ export interface OpenSubjectContexts {
   readonly subjectContexts: ReadonlyMap<string, SubjectContext>;
   /** The graph of each configured service's environment, by service. */
   readonly graphs: ReadonlyMap<string, DependencyGraph>;
+  /** Replaces a service's context with one that has its current settings and stored state. */
+  reopen(subject: string, opening: Opening): Promise<void>;
+  /** Takes in the hosts that the settings now have. A service whose own hosts have changed must also be reopened. */
+  followHosts(): void;
   close(): Promise<void>;
 }
+
+export interface Opening {
+  /** Given for the service's owner. With a shared store, a context without it only reads what the owner has stored. */
+  readonly mayWrite?: () => Promise<boolean>;
+  /** How many services share the polling budgets. Defaults to all. */
+  readonly watched?: number;
+}
+
+/** Lets the activities that use a replaced context finish. */
+const CLOSE_DELAY_MS = 60_000;
 
 type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly env: Env;
   readonly warn: (why: string) => void;
   /** Set for an on-demand investigation, as opposed to continuous monitoring. See `OpenDeps`. */
   readonly isOnDemand?: true;
+  /** Set if several workers use the store, so that only a service's owner may write its state. */
+  readonly isShared?: boolean;
+  /** Finds a node of a service that another worker monitors. */
+  readonly findNodeElsewhere?: (subject: string, address: string) => Target | undefined;
   readonly pacer?: Pacer;
   /** Takes the place of the configured services' transports. */
   readonly openHosts?: typeof openHosts;
@@ -73,8 +94,8 @@ const limitSnapshots = pLimit(2);
 export async function openSubjectContexts(settings: WorkerSettings, deps: Deps): Promise<OpenSubjectContexts> {
   const { stateDir, profile, labDir, subjects } = settings;
   const { env, warn, snapshotDir = stateDir } = deps;
-  const watched = subjects.length;
-  const addSight = openSight(settings, env);
+  let sight = openSight(settings, env);
+  const addSight: typeof sight.add = (...args) => sight.add(...args);
   const shareReads = createLoginPool();
   const dependencies = openDependencies(subjects, { ...deps, stateDir: snapshotDir });
   const subjectContexts = new EstateContexts(settings, {
@@ -87,27 +108,41 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   });
   const openMemory = (name: string) => openJsonStore(stateDir, `${name}.json`);
 
-  async function openLab(dir: string): Promise<SubjectContext> {
+  /** Opens the state that a context keeps a copy of. A write is skipped unless the context is that of the owner. */
+  function openOwnState({ mayWrite, watched = subjects.length }: Opening) {
+    const guard = <S extends { write(...args: never[]): Promise<void> }>(store: S): S => ({
+      ...store,
+      write: async (...args: never[]) => ((await (mayWrite?.() ?? !deps.isShared)) ? store.write(...args) : undefined),
+    });
+    const objects = openHomeStore(snapshotDir);
+    // Only monitoring writes healthy snapshots. Any worker may store how a node looked during a fault.
+    return { watched, objects: mayWrite ? guard(objects) : objects, open: (name: string) => guard(openMemory(name)) };
+  }
+  type OwnState = ReturnType<typeof openOwnState>;
+
+  async function openLab(dir: string, state: OwnState): Promise<SubjectContext> {
     const type = await detectLabType(dir);
-    return buildContext(type, await type.openLab(dir, { ...deps, profile }));
+    return buildContext(type, await type.openLab(dir, { ...deps, profile }), state);
   }
 
-  async function openConfigured(config: FleetSubject): Promise<SubjectContext> {
+  async function openConfigured(config: FleetSubject, state: OwnState): Promise<SubjectContext> {
     const type = getSubjectType(config.type);
-    const memory = openMemory(`subjects/${config.name}`);
-    const podMemory = openMemory(`subjects/${config.name}.pods`);
-    const objects = openHomeStore(snapshotDir);
+    const { objects, watched } = state;
+    const memory = state.open(`subjects/${config.name}`);
+    const podMemory = state.open(`subjects/${config.name}.pods`);
     const hosts = (deps.openHosts ?? openHosts)(listGrantedHosts(config), env);
     shareReads(config.hosts, hosts);
-    return buildContext(
-      type,
-      await type.open(config, { ...deps, profile, memory, podMemory, objects, watched, hosts }),
-      config,
-    );
+    const own = await type.open(config, { ...deps, profile, memory, podMemory, objects, watched, hosts });
+    return buildContext(type, own, state, config);
   }
 
   /** Adds the contributions that any service can have, in this order. Those that are not configured are left out. */
-  async function attachAll(type: KnownType, own: OpenSubject, config?: FleetSubject): Promise<OpenSubject> {
+  async function attachAll(
+    type: KnownType,
+    own: OpenSubject,
+    state: OwnState,
+    config?: FleetSubject,
+  ): Promise<OpenSubject> {
     const { name } = own.subject;
     const common = { ...deps, stateDir, watch: type.watch[profile], hosts: config?.hosts ?? [] };
 
@@ -116,10 +151,10 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     const reading = { ...common, prometheus: config?.tools?.prometheus, self: buildSelfScope(settings) };
     let open = await openChecks(own, checks, {
       ...reading,
-      memory: openMemory(`subjects/${name}.checks`),
-      historyMemory: openMemory(`subjects/${name}.past`),
+      memory: state.open(`subjects/${name}.checks`),
+      historyMemory: state.open(`subjects/${name}.past`),
       listTickets: deps.listTicketsOf?.bind(null, name),
-      watched,
+      watched: state.watched,
     });
     open = openQueries(open, checks, reading);
     open = openConsole(open, checks.console, common.hosts);
@@ -128,7 +163,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
 
     const source = config ? config.source : own.source;
     const key = `source/${name}`;
-    if (source) open = await openSource(open, source, { ...common, dir: join(stateDir, key), memory: openMemory(key) });
+    if (source) open = await openSource(open, source, { ...common, dir: join(stateDir, key), memory: state.open(key) });
 
     const playbooks = { type: type.name, folder: config?.playbooks, inline: listInlinePlaybooks(checks) };
     open = await attachPlaybooks(open, playbooks, common);
@@ -139,13 +174,13 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     open = openDrift(open, {
       ...common,
       interval,
-      objects: openHomeStore(snapshotDir),
+      objects: state.objects,
       limit: limitSnapshots,
       lookNextDoor:
         graph &&
         ((host, since, ownRead) => lookNextDoor(subjectContexts, graph, { service: name, host, since }, ownRead)),
-      memory: openMemory(`subjects/${name}.warnings`),
-      restartMemory: openMemory(`subjects/${name}.restarts`),
+      memory: state.open(`subjects/${name}.warnings`),
+      restartMemory: state.open(`subjects/${name}.restarts`),
       onWarnings: async (warnings, before) => deps.onWarnings?.({ subject: name, warnings, before }),
     });
 
@@ -172,8 +207,13 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     });
   }
 
-  async function buildContext(type: KnownType, own: OpenSubject, config?: FleetSubject): Promise<SubjectContext> {
-    const open = addSight(await attachAll(type, own, config), config);
+  async function buildContext(
+    type: KnownType,
+    own: OpenSubject,
+    state: OwnState,
+    config?: FleetSubject,
+  ): Promise<SubjectContext> {
+    const open = addSight(await attachAll(type, own, state, config), config);
     const { subject, hosts } = open;
     const watch = type.watch[profile];
     const folder = getPlaybookFolder(settings.home, config?.playbooks);
@@ -185,8 +225,10 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       ...open,
       reasoner: isLive ? tryPlaybooksFirst(chosen, { subject, load, warn }) : chosen,
       watch,
+      findNodeAt: (address) => deps.findNodeElsewhere?.(subject.name, address) ?? open.findNodeAt?.(address) ?? null,
       environment: config?.environment,
-      listNeighbourData: (host, signal) => listNeighbourData(contexts, { service: subject.name, host }, signal),
+      listNeighbourData: (host, signal) =>
+        listNeighbourData([...subjectContexts.values()], { service: subject.name, host }, signal),
       learning: { type: type.name, folder },
       configuredHosts: config?.hosts.flatMap(({ name, address }) => [name, address]),
       machines: new Map(config?.hosts.map((host) => [host.name, getMachineAddress(host)])),
@@ -196,12 +238,39 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     };
   }
 
-  const contexts = await Promise.all([...(labDir === null ? [] : [openLab(labDir)]), ...subjects.map(openConfigured)]);
-  for (const context of contexts) subjectContexts.set(context.subject.name, dependencies.attach(context));
+  const add = (context: SubjectContext) => subjectContexts.set(context.subject.name, dependencies.attach(context));
+  const first = openOwnState({});
+  const opening = subjects.map((config) => openConfigured(config, first));
+  for (const context of await Promise.all([...(labDir === null ? [] : [openLab(labDir, first)]), ...opening]))
+    add(context);
+
+  const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
+  const replaced = new Set<Promise<unknown>>();
+  const inTurn = pLimit(1);
+  async function reopen(name: string, state: OwnState): Promise<void> {
+    const config = settings.subjects.find((one) => one.name === name);
+    const before = getSubjectContext(subjectContexts, name);
+    add(await (config ? openConfigured(config, state) : openLab(labDir ?? '', state)));
+    const closed = pause(CLOSE_DELAY_MS, closing.signal)
+      .then(() => before.observer.close())
+      .catch((error: Error) => warn(`failed to close the earlier connections of ${name}: ${error.message}`))
+      .finally(() => replaced.delete(closed));
+    replaced.add(closed);
+  }
+
   return {
     subjectContexts,
     graphs: dependencies.graphs,
-    close: async () => void (await Promise.all([dependencies.close(), subjectContexts.close()])),
+    reopen: (name, given) => inTurn(reopen, name, openOwnState(given)),
+    followHosts() {
+      sight = openSight(settings, env);
+      subjectContexts.followHosts(sight.findOtherHosts);
+    },
+    async close() {
+      closing.abort();
+      await Promise.all([dependencies.close(), subjectContexts.close(), ...replaced]);
+    },
   };
 }
 

@@ -11,13 +11,15 @@ export interface HistoryKeeperDeps {
   readonly historyMemory?: SubjectStateStore;
   /** Lists the service's open tickets, and those that were closed while their checks still fail. */
   readonly listTickets?: () => Promise<readonly OpenTicket[]>;
+  /** Set if another worker may take the service over without notice. The windows of passing checks are then stored too. */
+  readonly isShared?: boolean;
   readonly now: () => number;
   readonly warn: (why: string) => void;
 }
 
 const Stored = z.object({ atMs: z.number(), terms: z.array(StoredTerm) });
 
-const SAVE_INTERVAL_MS = { failing: 60_000, passing: 5 * 60_000 };
+const SAVE_INTERVAL_MS = { least: 30_000, failing: 60_000, passing: 5 * 60_000 };
 /** A worker that has not monitored the service for this long reads what the one that does has stored. */
 const MONITORING_MS = 30_000;
 const TICKETS_INTERVAL_MS = 60_000;
@@ -28,6 +30,7 @@ export class HistoryKeeper {
   #saved = { atMs: Number.NEGATIVE_INFINITY, version: 0, isFailing: false, isEmpty: true };
   #sampledAtMs = Number.NEGATIVE_INFINITY;
   #askedAtMs = Number.NEGATIVE_INFINITY;
+  #beganAtMs: number | undefined;
   #loading: Promise<void> | undefined;
   #saving: Promise<void> | undefined;
   #hasLoaded = false;
@@ -52,10 +55,19 @@ export class HistoryKeeper {
   /** Call it after each of the monitor's samples. */
   onSample(): void {
     this.#sampledAtMs = this.deps.now();
+    this.#saving ??= this.#store(() => this.#saveIfDue().then(() => this.#releaseAccepted()));
+  }
+
+  async saveAll(): Promise<void> {
+    await this.#saving;
+    this.#saving = this.#store(() => this.#save(true));
+    await this.#saving;
+  }
+
+  #store(work: () => Promise<void>): Promise<void> | undefined {
     // What could not be read must not be overwritten.
-    if (!this.#hasLoaded) return;
-    this.#saving ??= this.#saveIfDue()
-      .then(() => this.#releaseAccepted())
+    if (!this.#hasLoaded) return undefined;
+    return work()
       .catch((error: Error) => this.deps.warn(`cannot store the past values of the checks: ${error.message}`))
       .finally(() => {
         this.#saving = undefined;
@@ -83,9 +95,17 @@ export class HistoryKeeper {
   }
 
   async #saveIfDue(): Promise<void> {
+    const { version, atMs, isFailing } = this.#saved;
+    this.#beganAtMs ??= this.deps.now();
+    // While the past is short, each sample adds much to it, so the interval grows with it.
+    const intervalMs = Math.min(atMs - this.#beganAtMs, SAVE_INTERVAL_MS[isFailing ? 'failing' : 'passing']);
+    const isDue = this.deps.now() - atMs >= Math.max(SAVE_INTERVAL_MS.least, intervalMs);
+    if (isDue || version !== this.history.version) await this.#save(this.deps.isShared ?? false);
+  }
+
+  async #save(hasAllWindows: boolean): Promise<void> {
     const [atMs, { version }, last] = [this.deps.now(), this.history, this.#saved];
-    if (version === last.version && atMs - last.atMs < SAVE_INTERVAL_MS[last.isFailing ? 'failing' : 'passing']) return;
-    const terms = structuredClone(this.history.save());
+    const terms = structuredClone(this.history.save(hasAllWindows));
     const isEmpty = terms.length === 0;
     if (!isEmpty || !last.isEmpty) await this.deps.historyMemory?.write({ atMs, terms });
     this.#saved = { atMs, version, isEmpty, isFailing: terms.some(({ isTrue }) => isTrue) };

@@ -114,12 +114,23 @@ export class CheckHistory {
       }
   }
 
-  /** Returns what must outlast this process: the past that checks compare with, and every window of a failing check. */
-  save(): readonly StoredTerm[] {
+  /**
+   * Returns what must outlast this process: the past that checks compare with, and every window of a failing check.
+   *
+   * @param hasAllWindows - Adds the windows of passing checks, as far as there is room.
+   */
+  save(hasAllWindows = false): readonly StoredTerm[] {
     let seriesLeft = MAX_STORED_SERIES;
-    return [...this.#byCheck].flatMap(([check, histories]) => {
+    const checks = [...this.#byCheck].map(([check, histories]) => {
       const isAnyTrue = [...histories.values()].some(({ isTrue }) => isTrue);
-      const kept = isAnyTrue ? [...new Set(check.when.terms)] : listReferenceTerms(check);
+      const needed = isAnyTrue ? [...new Set(check.when.terms)] : listReferenceTerms(check);
+      return { check, histories, isAnyTrue, kept: needed };
+    });
+    const others = (hasAllWindows ? checks : []).map((one) => ({
+      ...one,
+      kept: [...new Set(one.check.when.terms)].filter((term) => !one.kept.includes(term)),
+    }));
+    return [...checks, ...others].flatMap(({ check, histories, isAnyTrue, kept }) => {
       return kept.flatMap((term) =>
         [...histories].flatMap(([node, { terms, isTrue = isAnyTrue }]) => {
           const state = terms.get(term);

@@ -57,6 +57,7 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
       open.onSample?.(state, results);
       monitor.keeper.onSample();
     },
+    saveHistory: () => monitor.keeper.saveAll(),
     close: () => Promise.all([monitor.close(), monitor.keeper.close()]),
   });
 }

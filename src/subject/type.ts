@@ -87,6 +87,8 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   endpoints(): Readonly<Record<string, string>>;
   /** Receives each of the monitor's samples with its check results. It must return at once. */
   onSample?(state: P, results: readonly CheckResult[]): void;
+  /** Stores the time windows of all checks, for whoever opens the service next. It never throws. */
+  saveHistory?(): Promise<void>;
   /** Returns a costly query's latest response, if it is no older than the policy allows a cluster state to be. */
   recallResponse?(call: HttpCall): HttpResult | null;
   /** The names of the declared queries. */

@@ -10,3 +10,18 @@ export async function repeat(everyMs: number, signal: AbortSignal, work: () => P
     await pause(everyMs, signal);
   }
 }
+
+/** Like `repeat`, for work that can fail for a long time. Only the first of several failures in a row is reported. */
+export function keepTrying(
+  everyMs: number,
+  signal: AbortSignal,
+  work: () => Promise<void>,
+  report: (error: Error) => void,
+) {
+  let isFailing = false;
+  return repeat(everyMs, signal, async () => {
+    const failure = await work().catch((error: Error) => error);
+    if (failure && !isFailing && !signal.aborted) report(failure);
+    isFailing = failure !== undefined;
+  });
+}

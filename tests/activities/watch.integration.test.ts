@@ -147,20 +147,22 @@ describe('the watch activity', () => {
     );
   });
 
-  it('ends once its worker has been considered lost', async () => {
-    let lapses = 0;
+  it('passes the monitor on once its service has another owner, after it has ended its own part', async () => {
+    const calls: string[] = [];
+    const isLost = () => calls.includes('sample');
     const { watch } = createWatchActivities({
       subjectContexts: createSubjectContexts({ on: true, serial: 's' }),
       dispatcher: { report: async () => {} } as unknown as DispatcherPort,
       now: Date.now,
-      countLapses: () => lapses,
-      onSample: () => {
-        lapses += 1;
+      share: {
+        findOtherQueue: () => (isLost() ? 'other' : undefined),
+        begin: async () => ({ isOver: isLost, end: async () => void calls.push('end') }),
       },
+      onSample: () => calls.push('sample'),
       warn: () => {},
     });
-    await expect(new MockActivityEnvironment().run(() => watch({ subject: 'lamp' }))).rejects.toThrow('taken over');
-    expect(lapses).toBe(1);
+    expect(await new MockActivityEnvironment().run(() => watch({ subject: 'lamp' }))).toEqual({ watchQueue: 'other' });
+    expect(calls).toEqual(['sample', 'end']);
   });
 
   it('resends a report that the dispatcher did not receive', async () => {

@@ -1,11 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { readWatchers } from '../../app/client/watchers.js';
 import { TASK_QUEUE } from '../../app/instance/start-worker.js';
 import { type SyntheticCluster, startSyntheticCluster } from '../../bench/synthetic-cluster.js';
 import { createCommandRunner } from '../app/cli/command-runner.js';
+import { findFreePort } from '../support/free-port.js';
 import { type S3Server, startSeaweedFs } from '../support/seaweedfs.js';
 import { withTemporalServer } from '../support/temporal-server.js';
 import { until } from '../support/until.js';
@@ -13,104 +16,167 @@ import { startTestWorker, type TestWorker } from '../support/workers.js';
 
 /** Maximum time for other workers to take over the services that a lost worker was monitoring. */
 const TAKEOVER_WAIT = { deadlineMs: 30_000, everyMs: 250 };
+const LONG_WAIT = { deadlineMs: 180_000, everyMs: 1_000 };
+const SERVICES = ['c0', 'c1', 'proxy'];
+const TOKEN = 'the-token-of-the-test-intake';
+
+/** Stands in for `ssh`, and runs each command on this machine. */
+const SSH = `#!/bin/sh
+while [ "$1" != -- ]; do [ "$1" = -G ] && exit; shift; done
+shift 2
+cd "$(dirname "$0")" && HOME=$PWD exec setsid --wait sh -c "$*"
+`;
 
 const server = withTemporalServer();
 const medic = createCommandRunner(['tickets', 'show', 'status']);
 const originalEnv = { ...process.env };
 const folder = mkdtempSync(join(tmpdir(), 'medic-workers-'));
-const workers: TestWorker[] = [];
+const [identity, repairs] = [join(folder, 'lead.json'), join(folder, 'repairs')];
+/** Only a worker that knows the pool's past can tell that a server is missing. */
+const pool = { hasLostServer: false };
+const proxy = createServer((_, response) =>
+  response.end(JSON.stringify({ ready: pool.hasLostServer && !existsSync(repairs) ? 1 : 2 })),
+);
+const workers: Worker[] = [];
 let store: S3Server;
 let clusters: readonly SyntheticCluster[];
+let config: object;
+
+type Worker = TestWorker & { readonly web: number; readonly intake: number };
 
 /** Starts one of several workers, as if on its own machine. */
-function start(name: string): TestWorker {
-  const env = { ...store.keys, TEMPORAL_ADDRESS: server.address };
+async function start(name: string): Promise<Worker> {
+  const [web, intake, file] = [await findFreePort(), await findFreePort(), join(folder, `${name}.yaml`)];
+  const ports = { web: { listen: web }, intake: { listen: intake, token: { env: 'TOKEN' } } };
+  writeFileSync(file, JSON.stringify({ ...config, ...ports }));
+  const env = { ...store.keys, TEMPORAL_ADDRESS: server.address, TOKEN, PATH: `${folder}:${process.env.PATH}` };
   const storeUrl = `s3://medic/workers?endpoint=${store.endpoint}`;
-  const worker = startTestWorker(name, { folder, config: join(folder, 'medic.yaml'), store: storeUrl, env });
+  const worker = { ...startTestWorker(name, { folder, config: file, store: storeUrl, env }), web, intake };
   workers.push(worker);
+  const isUp = () => {
+    const log = readFileSync(join(folder, `${name}.log`), 'utf8');
+    if (/^MEDIC_/m.test(log)) throw new Error(log);
+    return worker.isUp() || undefined;
+  };
+  await until(`${name} to be up`, isUp, LONG_WAIT);
   return worker;
 }
 
-/** Every assignment of a service to a worker seen so far. Each entry names the worker, service and start time. */
-const seenAssignments = new Set<string>();
-const countAssignments = (worker: TestWorker) =>
-  [...seenAssignments].filter((watch) => watch.startsWith(worker.identity())).length;
+/** Returns each service's worker, once all are monitored by one of `live`. */
+const waitForOwners = (live: readonly Worker[], options = TAKEOVER_WAIT) =>
+  until(
+    'every service to be monitored',
+    async () => {
+      const watchers = await readWatchers(server.connected.client, TASK_QUEUE).catch(() => []);
+      const owners = watchers.map(({ subject, by }) => [subject, live.find((one) => by?.startsWith(one.identity()))]);
+      return owners.filter(([, owner]) => owner).length === SERVICES.length ? Object.fromEntries(owners) : undefined;
+    },
+    options,
+  );
 
-/** Resolves once this worker monitors every service. */
-const waitForAllWatchedBy = (worker: TestWorker, options = TAKEOVER_WAIT) => {
-  let seen: unknown;
-  const pollWatchers = async () => {
-    const watchers = await readWatchers(server.connected.client, TASK_QUEUE);
-    seen = watchers;
-    for (const { by, subject, since } of watchers) seenAssignments.add(`${by} ${subject} ${since}`);
-    const isAll = watchers.length === clusters.length && watchers.every(({ by }) => by?.startsWith(worker.identity()));
-    return isAll || undefined;
+async function waitForText(what: RegExp, read: () => Promise<string>): Promise<void> {
+  let seen = '';
+  const isThere = async () => {
+    seen = await read().catch(String);
+    return what.test(seen) || undefined;
   };
-  return until('one worker watches everything', () => pollWatchers().catch(() => undefined), {
-    ...options,
-    seen: () => seen,
-  });
-};
+  await until(String(what), isThere, { ...LONG_WAIT, seen: () => seen });
+}
+
+const run = async ({ home }: Worker, ...words: string[]) => (await medic(...words, '--home', home)).out.join('\n');
+
+const readStates = async ({ web }: Worker) =>
+  [...(await (await fetch(`http://127.0.0.1:${web}/api/v1/subjects`)).text()).matchAll(/"state":\s*"(\w+)"/g)]
+    .map(([, state]) => state)
+    .join(' ');
 
 beforeAll(async () => {
   [store, clusters] = await Promise.all([
     startSeaweedFs(),
-    Promise.all([0, 1, 2].map((id) => startSyntheticCluster({ id, stores: 3, regions: 10 }))),
+    Promise.all([0, 1].map((id) => startSyntheticCluster({ id, stores: 3, regions: 10 }))),
+    once(proxy.listen(0, '127.0.0.1'), 'listening'),
   ]);
   Object.assign(process.env, store.keys);
-  const subjects = clusters.map(({ endpoint }, id) => ({
-    name: `c${id}`,
-    type: 'tikv',
-    environment: 'production',
-    pd: { endpoints: [endpoint] },
-  }));
-  writeFileSync(join(folder, 'medic.yaml'), JSON.stringify({ version: 1, subjects }));
+  const playbooks = join(folder, 'playbooks');
+  mkdirSync(playbooks);
+  writeFileSync(join(folder, 'ssh'), SSH, { mode: 0o755 });
+  const step = {
+    run: `echo ran >> ${repairs}`,
+    describe: 'add a server',
+    stops: false,
+    undo: { needless: 'harmless' },
+  };
+  const about = { title: 'add a server', refutedBy: 'all servers are ready', effect: 'none', risk: 'none' };
+  const playbook = { version: 1, name: 'add', ...about, subjects: ['service'], cures: ['server-lost'], steps: [step] };
+  writeFileSync(join(playbooks, 'add.yaml'), JSON.stringify(playbook));
+  const { out, err } = await medic('auth', 'create-identity', '--name', 'lead', '--file', identity);
+  const check = { id: 'server-lost', title: '{{node}} has lost a server', severity: 'high' };
+  config = {
+    version: 1,
+    people: [{ name: 'lead', key: /ed25519:[\w-]+/.exec([...out, ...err].join())?.[0], roles: ['lead'] }],
+    roles: { lead: { approve: ['reversible'], subjects: ['all'] } },
+    subjects: [
+      ...clusters.map(({ endpoint }, id) => ({ name: `c${id}`, type: 'tikv', pd: { endpoints: [endpoint] } })),
+      {
+        name: 'proxy',
+        type: 'service',
+        autonomy: 'ask',
+        playbooks,
+        hosts: [{ name: 'proxy-1', address: '127.0.0.1', transport: 'ssh' }],
+        port: proxy.address().port,
+        minUp: 0,
+        sources: { pool: { http: 'http://{{address}}/' } },
+        checks: [{ ...check, when: "peak(pool.ready, '24h') > pool.ready" }],
+      },
+    ].map((subject) => ({ ...subject, environment: 'production' })),
+  };
 }, 240_000);
 
 afterAll(async () => {
   await Promise.all(workers.map((worker) => worker.stop()));
   for (const cluster of clusters) cluster.close();
+  proxy.close();
   await store.stop();
   process.env = originalEnv;
   rmSync(folder, { recursive: true, force: true });
 }, 60_000);
 
-describe('several workers', () => {
-  it('monitor each service once, take over from a lost worker, and ignore late reports from a frozen one', async () => {
-    const first = start('first');
-    await waitForAllWatchedBy(first, { deadlineMs: 120_000, everyMs: 250 });
-    clusters[0]?.killLastStore();
-    const second = start('second');
-    await until('the second is up', () => (second.isUp() ? true : undefined), { deadlineMs: 120_000 });
-    const findTicketLine = async () =>
-      (await medic('tickets', '--home', second.home)).out.find((line) => line.startsWith('c0/1'));
-    await until('a ticket', findTicketLine, { deadlineMs: 60_000, everyMs: 500 });
+it('carries a standing fault and its pending approval past a killed and a frozen worker, and repairs it once', async () => {
+  const both = await Promise.all([start('first'), start('second')]);
+  for (const worker of both) await waitForText(/^healthy healthy healthy$/, () => readStates(worker));
+  clusters[0]?.killLastStore();
+  pool.hasLostServer = true;
+  await waitForText(/proxy\/1.*(approval|NEEDS YOU)/i, () => run(both[0], 'tickets'));
 
-    first.signal('SIGKILL');
-    await waitForAllWatchedBy(second);
-    const third = start('third');
-    const shown = await until(
-      'the ticket goes on without the first worker',
-      async () => {
-        const { out } = await medic('show', 'c0/1', '--home', second.home);
-        return out.join('\n').includes('NEEDS YOU') ? out : undefined;
-      },
-      { deadlineMs: 90_000, everyMs: 1_000 },
-    );
-    expect(shown.join('\n')).toContain('c0/1');
-    expect(readdirSync(second.home)).not.toContain('evidence');
+  // Only one of them handles alerts, so the other has to pass its webhook on.
+  for (const { intake } of both) {
+    const labels = { alertname: `Via${intake}`, severity: 'critical', service: 'c1' };
+    const { status } = await fetch(`http://127.0.0.1:${intake}/intake/alertmanager`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${TOKEN}`, 'content-type': 'application/json' },
+      body: JSON.stringify({ version: '4', alerts: [{ status: 'firing', labels, startsAt: new Date() }] }),
+    });
+    expect(status).toBe(200);
+  }
+  for (const { intake } of both) await waitForText(RegExp(`Via${intake}`), () => run(both[0], 'show', 'c1/1'));
 
-    await until('the third is up', () => (third.isUp() ? true : undefined), { deadlineMs: 120_000 });
-    const whileAwake = countAssignments(second);
-    second.signal('SIGSTOP');
-    await waitForAllWatchedBy(third);
-    expect(countAssignments(second) - whileAwake).toBeLessThanOrEqual(1);
-    second.signal('SIGCONT');
-    const { out: status } = await medic('status', '--home', third.home);
-    expect(status.filter((line) => /^c\d\t/.test(line))).toEqual(
-      clusters.map((_, id) => expect.stringContaining(`c${id}\tmonitored by ${third.identity()}`)),
-    );
-    const { out: tickets } = await medic('tickets', '--all', '--home', third.home);
-    expect(tickets.filter((line) => /^c\d\//.test(line))).toHaveLength(1);
-  }, 600_000);
-});
+  const { proxy: killed } = await waitForOwners(both);
+  const [survivor] = both.filter((one) => one !== killed);
+  killed.signal('SIGKILL');
+  await waitForOwners([survivor]);
+  const third = await start('third');
+  await waitForText(/NEEDS YOU/, () => run(survivor, 'show', 'c0/1'));
+  expect(readdirSync(survivor.home)).not.toContain('evidence');
+
+  await waitForOwners([survivor, third]);
+  survivor.signal('SIGSTOP');
+  await waitForOwners([third]);
+  expect((await run(third, 'status')).match(RegExp(`\tmonitored by ${third.identity()}`, 'g'))).toHaveLength(3);
+  survivor.signal('SIGCONT');
+
+  expect(existsSync(repairs)).toBe(false);
+  await run(third, 'approve', 'proxy/1', '--reason', 'it is still missing', '--identity', identity);
+  await waitForText(/proxy\/1.*resolved/, () => run(third, 'tickets', '--all'));
+  expect(readFileSync(repairs, 'utf8')).toBe('ran\n');
+  expect((await run(third, 'tickets', '--all')).match(/^(c0|proxy)\/\d+/gm)?.sort()).toEqual(['c0/1', 'proxy/1']);
+}, 900_000);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { type AlertKind, type Fault, getEndS, type History, type HistoryEvent } from './history.js';
-import { NODES } from './world/estate.js';
+import { getNode, NODES } from './world/estate.js';
 
 /** Medic sees the healthy state for this long before the first event. */
 const LEAD_IN_S = 180;
@@ -110,8 +110,34 @@ const histories = fc
     return { pageForAlerts, events: events.sort((a, b) => a.atS - b.atS) };
   });
 
-export const generateHistory = (seed: number): History =>
-  fc.sample(histories, { seed, numRuns: 1, unbiased: true })[0]!;
+/** The upset at each position accompanies the fault at that position. */
+const fleets = sometimes(
+  40,
+  fc.record({
+    workers: oneOf(1, 2, 2, 3, 4, 5),
+    upsets: fc.array(
+      fc.record({
+        kind: oneOf('worker'),
+        what: oneOf('joins', 'stops', 'is-killed', 'is-cut-off'),
+        atS: fc.integer({ min: -20, max: 300 }),
+        lastsS: oneOf(60, 120, 300),
+        waitsForStep: sometimes(30, oneOf(true)),
+      }),
+      { minLength: 2, maxLength: 4 },
+    ),
+  }),
+);
+
+export function generateHistory(seed: number): History {
+  const [history, fleet] = fc.sample(fc.tuple(histories, fleets), { seed, numRuns: 1, unbiased: true })[0]!;
+  if (!fleet) return history;
+  const faults = history.events.filter((event) => event.kind === 'fault').slice(0, fleet.upsets.length);
+  const upsets = faults.map(({ atS, node }, at): HistoryEvent => {
+    const upset = fleet.upsets[at]!;
+    return { ...upset, atS: atS + upset.atS, service: getNode(node).service };
+  });
+  return { ...history, workers: fleet.workers, events: [...history.events, ...upsets].sort((a, b) => a.atS - b.atS) };
+}
 
 const OPTIONAL_KEYS = ['returns', 'undoneAfterS', 'downstream', 'alert', 'check', 'isKilled', 'waitsForStep'];
 
@@ -129,6 +155,7 @@ export async function shrink(history: History, stillFails: (candidate: History) 
   const idleS = (best.events.find(({ atS }) => atS > 0)?.atS ?? 0) - LEAD_IN_S;
   if (idleS > 0) await attempt({ events: best.events.map((one) => ({ ...one, atS: Math.max(0, one.atS - idleS) })) });
   if (best.pageForAlerts) await attempt({ pageForAlerts: undefined });
+  if (best.workers && !best.events.some(({ kind }) => kind === 'worker')) await attempt({ workers: undefined });
   for (const at of best.events.keys())
     for (const key of OPTIONAL_KEYS) {
       const simpler = { ...best.events[at]!, [key]: undefined };

@@ -4,6 +4,8 @@ import { getNode, type NodeId, SERVICE_NAMES, type ServiceName } from './world/e
 export interface History {
   /** Set if alerts reach only Medic. Otherwise, a critical alert pages someone by itself. */
   readonly pageForAlerts?: boolean;
+  /** How many workers start with a shared store. Without it, there is one worker, as with `medic start`. */
+  readonly workers?: number;
   readonly events: readonly HistoryEvent[];
 }
 
@@ -45,6 +47,13 @@ export type Circumstance = Timed &
     | { readonly kind: 'model'; readonly mood: ModelMood }
     /** With `waitsForStep`, Medic stops in the middle of its next step, if one starts within five minutes. */
     | { readonly kind: 'restart'; readonly isKilled?: boolean; readonly waitsForStep?: boolean }
+    /** A new worker joins for good, or the one that monitors `service` is away for a time. */
+    | {
+        readonly kind: 'worker';
+        readonly what: 'joins' | 'stops' | 'is-killed' | 'is-cut-off';
+        readonly service?: ServiceName;
+        readonly waitsForStep?: boolean;
+      }
   );
 
 /** The word that stands for a fault in logs, and in what the model says. It has no digits, which a comparison may mask. */
@@ -69,7 +78,7 @@ export function getEndS(event: HistoryEvent): number {
 export function listServices({ events }: History): ServiceName[] {
   const involved = events.flatMap((event) => {
     if (event.kind === 'model' && event.mood === 'blames-neighbour') return ['orders', 'ledger'];
-    if ('service' in event) return event.service;
+    if ('service' in event) return event.service ?? [];
     return 'node' in event ? getNode(event.node).service : [];
   });
   return SERVICE_NAMES.filter((name) => name === 'shop' || involved.includes(name));
@@ -81,6 +90,7 @@ const formatSpan = (seconds: number) => (seconds % 60 === 0 ? `${seconds / 60} m
 
 export const describeHistory = (history: History): string[] => [
   ...(history.pageForAlerts ? ['alerts reach only Medic'] : []),
+  ...(history.workers ? [`workers with a shared store: ${history.workers}`] : []),
   ...history.events.map((event) => `${formatTime(event.atS)} ${describeEvent(history, event)}`),
 ];
 
@@ -106,6 +116,9 @@ export function describeEvent(history: History, event: HistoryEvent): string {
     case 'approvers':
     case 'model':
       return `${event.kind}: ${event.mood}, ${span}`;
+    case 'worker':
+      if (event.what === 'joins') return 'a worker joins';
+      return `the worker of ${event.service} ${event.what.replaceAll('-', ' ')} ${span}${event.waitsForStep ? ', in the next step' : ''}`;
     case 'restart':
       return `Medic is ${event.isKilled ? 'killed' : 'stopped'} ${span}${event.waitsForStep ? ', in its next step' : ''}`;
   }

@@ -357,3 +357,29 @@ new-alert-outlasts-the-repaired-one:
   events:
     - { kind: fault, atS: 180, lastsS: 420, node: shop/web-1, cause: setting, alert: critical BackupTooOld /export }
     - { kind: fault, atS: 190, lastsS: 480, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /search }
+
+no-service-moves-in-two-quiet-hours:
+  workers: 4
+  events:
+    - { kind: deploy, atS: 60, node: ledger/web-1 }
+    - { kind: fault, atS: 7200, node: orders/app-1, cause: release, check: errors-high, lastsS: 420 }
+  repairs: 1
+
+a-standing-fault-outlasts-each-loss-of-its-worker:
+  workers: 3
+  events:
+    - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, check: backend-lost, lastsS: 1200 }
+    - { kind: worker, what: is-killed, service: shop, atS: 240, lastsS: 120 }
+    - { kind: worker, what: is-cut-off, service: shop, atS: 480, lastsS: 120 }
+    - { kind: worker, what: stops, service: shop, atS: 720, lastsS: 120 }
+    - { kind: worker, what: joins, atS: 900, lastsS: 0 }
+
+a-peak-outlasts-a-restart-in-the-first-minutes:
+  events:
+    - { kind: restart, atS: 170, lastsS: 120 }
+    - { kind: fault, atS: 180, node: shop/web-1, cause: vendor, check: backend-lost, lastsS: 720 }
+
+an-alert-that-joins-a-plan-is-said-to-be-uninvestigated:
+  events:
+    - { kind: fault, atS: 180, node: shop/web-1, cause: deadlock, check: backend-lost, lastsS: 100 }
+    - { kind: fault, atS: 209, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /checkout, lastsS: 420 }

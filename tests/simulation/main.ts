@@ -80,7 +80,8 @@ async function printShrunk(trial: Trial, violations: readonly Breach[]): Promise
   });
   printFailure('Shrunk:', short, [violation]);
   const events = short.events.map((event) => `    - ${stringify(event, { collectionStyle: 'flow', lineWidth: 0 })}`);
-  console.log(`To keep it:\n${short.pageForAlerts ? '  pageForAlerts: true\n' : ''}  events:\n${events.join('')}`);
+  const keys = (['pageForAlerts', 'workers'] as const).map((key) => (short[key] ? `  ${key}: ${short[key]}\n` : ''));
+  console.log(`To keep it:\n${keys.join('')}  events:\n${events.join('')}`);
 }
 
 const totals = { passed: 0, failed: 0, seconds: 0, faults: 0, repairs: 0, tickets: 0 };

@@ -57,6 +57,10 @@ export interface Step {
 export class RunRecord {
   readonly spells: Spell[] = [];
   readonly downtimes: Period[] = [];
+  /** A worker left or came. Without a name, all did. */
+  readonly fleetChanges: { readonly atS: number; readonly worker?: string }[] = [];
+  /** A worker began to monitor a service that was not its own before. */
+  readonly watches: { readonly atS: number; readonly service: string; readonly worker: string }[] = [];
   readonly freezes: (Period & { readonly service: ServiceName })[] = [];
   readonly views: TicketView[] = [];
   readonly notices: (TicketEvent & { readonly kind: string; readonly text: string })[] = [];

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BOUNDS } from './checker/bounds.js';
 import { isOpen } from './checker/facts.js';
+import { Fleet, type Upset } from './fleet.js';
 import { describeEvent, getEndS, type History, listServices } from './history.js';
 import { clock } from './platform/clock.js';
 import { beginHistory } from './platform/install.js';
 import { SimulatedTemporal } from './platform/temporal.js';
 import { RunRecord } from './record.js';
 import { TicketReader } from './ticket-reader.js';
-import { startWorker, type Worker, type WorkerOptions } from './worker.js';
 import { buildMedicYaml, NODES } from './world/estate.js';
 import { SimulatedHost } from './world/host.js';
 import { createHttpServers } from './world/http.js';
@@ -41,15 +41,14 @@ export async function runHistory(history: History): Promise<RunRecord> {
 }
 
 class Run {
-  private readonly options: WorkerOptions;
-  private readonly restarts;
-  private worker: Worker | undefined;
+  private readonly fleet: Fleet;
+  private readonly upsets: Upset[];
   private lastStepS = -Infinity;
   private endRound = () => {};
 
   constructor(
     private readonly world: World,
-    temporal: SimulatedTemporal,
+    private readonly temporal: SimulatedTemporal,
     folder: string,
   ) {
     const { history, modelCalls } = world.record;
@@ -63,12 +62,10 @@ class Run {
     const hosts = new Map<string, SimulatedHost>(
       NODES.map(({ host }) => [host, new SimulatedHost(world, host, onStep)]),
     );
-    this.restarts = history.events.filter((event) => event.kind === 'restart');
-    this.options = {
-      home: join(folder, 'home'),
+    this.upsets = history.events.filter((event) => event.kind === 'restart' || event.kind === 'worker');
+    this.fleet = new Fleet(world, folder, {
       configFile,
       temporal,
-      log: (line) => world.log('worker', line.trim()),
       createSubstitutes: (stopped) => ({
         openHosts: (listed) => new Map(listed.map(({ name }) => [name, hosts.get(name)!.connect(stopped)])),
         createModel: ({ rules }) =>
@@ -78,48 +75,42 @@ class Run {
             onCall: (ticket, isFirstLook) => modelCalls.push({ atS: clock.nowS, ticket, isFirstLook }),
           }),
       }),
-    };
+    });
   }
 
   async play(): Promise<void> {
-    const { world, options } = this;
+    const { world, temporal, fleet } = this;
     const { record } = world;
     const { history } = record;
-    const tickets = new TicketReader(options.temporal, record, options.home);
-    const people = new People(world, options.temporal.connect());
+    const tickets = new TicketReader(temporal, record, fleet.openHome());
+    const people = new People(world, temporal.connect());
     const faultsEndS = Math.max(0, ...history.events.filter(({ kind }) => kind === 'fault').map(getEndS)) + 60;
     const lastS = Math.max(0, ...history.events.filter((one) => !('mood' in one)).map(getEndS)) + BOUNDS.settledWithinS;
     for (const event of history.events)
       record.log.push({ atS: event.atS, source: 'history', text: describeEvent(history, event) });
     world.schedule();
-    this.worker = await startWorker(options);
+    await fleet.startAll();
     try {
       while (clock.nowS < ([...tickets.latest.values()].some(isOpen) ? lastS : faultsEndS)) {
         await new Promise<void>((resolve) => {
           this.endRound = resolve;
           clock.at(clock.nowS + ROUND_S, resolve);
         });
-        await tickets.readChanged();
-        if (!(await this.restartIfDue())) await people.act(tickets.latest.values());
+        if (fleet.isUp) await tickets.readChanged();
+        if (!(await this.upsetIfDue()) && fleet.isUp) await people.act(tickets.latest.values());
       }
     } finally {
       record.endS = clock.nowS;
-      await this.worker.stop();
+      await fleet.stopAll();
     }
   }
 
-  private async restartIfDue(): Promise<boolean> {
-    const [next] = this.restarts;
+  private async upsetIfDue(): Promise<boolean> {
+    const [next] = this.upsets;
     if (!next) return false;
     const waitS = next.waitsForStep && this.lastStepS < next.atS ? WAIT_FOR_STEP_S : 0;
-    if (clock.nowS < next.atS + waitS) return false;
-    this.restarts.shift();
-    const fromS = clock.nowS;
-    this.world.log('world', 'Medic stops');
-    await Promise.all([this.worker?.stop(next), clock.sleep(next.lastsS)]);
-    this.world.log('world', 'Medic starts');
-    this.worker = await startWorker(this.options);
-    this.world.record.downtimes.push({ fromS, toS: clock.nowS });
+    if (clock.nowS < next.atS + waitS || !(await this.fleet.apply(next))) return false;
+    this.upsets.shift();
     return true;
   }
 }

@@ -196,6 +196,7 @@ export const report = objectOf<DispatcherReport>({
   cleared: optional(texts),
   expired: optional(texts),
   silences: optional(listOf(silence)),
+  ownerQueue: optional(text),
 });
 
 export const sighting = objectOf<ViolationUpdate>({

@@ -22,6 +22,7 @@ import { getTicketTarget, listAllViolations, openTicket } from '../../src/domain
 import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import type { TicketInput, TicketResult } from '../contract.js';
 import { getDispatcherId, MESSAGES, type TicketClosed } from '../contract.js';
+import { followOwner } from '../on-owner.js';
 import { hasPatch, recordBaseline } from '../patches.js';
 import { signalWorkflow } from '../signal-workflow.js';
 import { AGENT_RUN_STAGES } from './agent-run.js';
@@ -71,6 +72,7 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
 
 export async function ticket(input: TicketInput): Promise<TicketResult> {
   recordBaseline();
+  followOwner(input.filing.subject, input.admission.ownerQueue);
   const state = input.carried ? resumeTicket(input.carried.ticket) : openTicket(input.filing, input.admission);
   const run = new TicketRun(
     input.errand ? { ...state, agentRun: input.errand } : state,

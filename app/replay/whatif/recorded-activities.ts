@@ -1,7 +1,13 @@
 import { serializeCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { ActionInput, ActionOutcome } from '../../../workflows/activity-contract.js';
-import { type ActivityOutcome, decodePayload, type RecordedRun, readActivityOutcome } from './recorded-run.js';
+import {
+  type ActivityOutcome,
+  decodePayload,
+  type RecordedRun,
+  readActivityOutcome,
+  wasRedirected,
+} from './recorded-run.js';
 
 export interface RecordedActivity {
   /** ID of the history event that scheduled the activity. It is unique only within one workflow run. */
@@ -64,4 +70,4 @@ export function listRecordedActivities(scripts: readonly RecordedRun[]): Recorde
 
 /** Checks whether an action may have run. Only a refusal guarantees that it did not. */
 export const hasRun = (activity: Pick<RecordedActivity, 'outcome'>): boolean =>
-  getActivityResult<ActionOutcome>(activity)?.outcome !== 'refused';
+  !wasRedirected(activity.outcome) && getActivityResult<ActionOutcome>(activity)?.outcome !== 'refused';

@@ -30,6 +30,7 @@ import {
   NO_EXECUTED_CALLS,
   type RecordedActivity,
 } from './recorded-activities.js';
+import { wasRedirected } from './recorded-run.js';
 import type { ReevaluateRequest, ReevaluateResult } from './reevaluate.js';
 import type { ReplacedEvidence } from './replace-evidence.js';
 import {
@@ -115,7 +116,7 @@ class RecordedResponder {
    * `deps.thinker` then decides whether to reuse it.
    */
   private getRecordedResult({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
-    if (!recorded) return null;
+    if (!recorded || wasRedirected(recorded)) return recorded;
     if (name === 'think' && recorded.kind !== 'completed') return null;
     const then = this.deps.facts.find((fact) => fact.run === run && fact.id === recorded.of);
     return then && isSameRequest(name, input, then.input) ? recorded : null;

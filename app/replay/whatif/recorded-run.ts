@@ -1,6 +1,7 @@
 import { defaultPayloadConverter } from '@temporalio/common';
 import type { temporal } from '@temporalio/proto';
 import { MedicError } from '../../../src/domain/errors.js';
+import { NOT_OWNER } from '../../../workflows/contract.js';
 import type { History } from '../../client/history.js';
 
 export type HistoryEvent = NonNullable<History['events']>[number];
@@ -136,6 +137,14 @@ function readPatchIds({ markerRecordedEventAttributes: marker }: HistoryEvent): 
 export type ActivityOutcome =
   | { readonly kind: 'completed'; readonly of: number; readonly result: Payload | null }
   | { readonly kind: 'failed' | 'cancelled'; readonly of: number; readonly cause: temporal.api.failure.v1.IFailure };
+
+/** Checks whether an attempt never began, and was sent to another worker instead (workflows/on-owner.ts). */
+export const wasRedirected = (outcome: ActivityOutcome | null | undefined): boolean =>
+  outcome?.kind === 'failed' &&
+  (outcome.cause.applicationFailureInfo?.type === NOT_OWNER ||
+    outcome.cause.timeoutFailureInfo?.timeoutType === TIMEOUT_TYPE_SCHEDULE_TO_START);
+
+const TIMEOUT_TYPE_SCHEDULE_TO_START = 2;
 
 export function readActivityOutcome(event: HistoryEvent): ActivityOutcome | null {
   const completed = event.activityTaskCompletedEventAttributes;

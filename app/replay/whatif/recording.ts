@@ -8,7 +8,7 @@ import type { ActionInput, ReasonerActivities } from '../../../workflows/activit
 import type { TicketInput } from '../../../workflows/contract.js';
 import { loadEarlierHistories, parseHistory } from '../../client/history.js';
 import { getActivityResult, hasRun, listRecordedActivities, type RecordedActivity } from './recorded-activities.js';
-import { decodePayload, parseRecordedRun, type RecordedRun } from './recorded-run.js';
+import { decodePayload, parseRecordedRun, type RecordedRun, wasRedirected } from './recorded-run.js';
 
 export interface Recording {
   /** Oldest first. A ticket that waits for a long time has several runs, because of Continue-As-New. */
@@ -61,7 +61,7 @@ export interface RecordedReasonerCall {
 
 export const listReasonerCalls = ({ facts }: Recording): RecordedReasonerCall[] =>
   facts
-    .filter(({ name }) => name === 'think')
+    .filter(({ name, outcome }) => name === 'think' && !wasRedirected(outcome))
     .map((activity) => ({
       input: activity.input as RecordedReasonerCall['input'],
       thought: getActivityResult<ReasonerResult>(activity) ?? null,

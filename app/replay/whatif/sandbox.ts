@@ -50,6 +50,7 @@ export interface SandboxFactory {
 }
 
 export interface SandboxOptions {
+  readonly taskQueue?: string;
   readonly workflowType: string;
   readonly workflowId: string;
   readonly runId: string;
@@ -139,14 +140,15 @@ const buildInitializeJob = ({ workflowType, workflowId, runId, input, startedAt 
   startTime: msToTs(startedAt),
 });
 
-function buildWorkflowInfo({ workflowType, workflowId, runId, startedAt }: SandboxOptions): WorkflowInfo {
+function buildWorkflowInfo(options: SandboxOptions): WorkflowInfo {
+  const { workflowType, workflowId, runId, startedAt, taskQueue = 'whatif' } = options;
   return {
     workflowType,
     workflowId,
     runId,
     searchAttributes: {},
     typedSearchAttributes: new TypedSearchAttributes(),
-    taskQueue: 'whatif',
+    taskQueue,
     namespace: 'default',
     firstExecutionRunId: runId,
     startTime: new Date(startedAt),

@@ -22,4 +22,6 @@ export interface Silence extends SilenceScope {
 export interface DispatcherReport extends Report {
   /** All the active silences that match the service. Such a report carries nothing else. */
   readonly silences?: readonly Silence[];
+  /** The task queue of the service's owner. Set only if there may be several workers. */
+  readonly ownerQueue?: string;
 }

@@ -8,6 +8,7 @@
  * - `stalled`: some tickets have a task that does not start or succeed.
  * - `watch`: some services are not polled.
  * - `alerts`: the team's alerts cannot be polled.
+ * - `inventory`: the inventory cannot be read, or lists no hosts.
  * - `snapshots`: some healthy nodes cannot be recorded.
  * - `removed`: some open tickets belong to a service that is no longer configured.
  */
@@ -19,6 +20,7 @@ export type SelfProblemKind =
   | 'stalled'
   | 'watch'
   | 'alerts'
+  | 'inventory'
   | 'snapshots'
   | 'removed';
 
@@ -82,6 +84,7 @@ export const NOTICE_RULES: Readonly<Record<SelfProblemKind, NoticeRule>> = {
   watch: { severity: 'high', explainedBy: ['disk', 'overload'] },
   snapshots: { severity: 'medium', patienceMs: 300_000, explainedBy: ['disk', 'store', 'overload'] },
   alerts: { severity: 'medium', patienceMs: 120_000 },
+  inventory: { severity: 'medium', patienceMs: 120_000 },
   removed: { severity: 'medium' },
 };
 

@@ -23,14 +23,16 @@ const MAX_SHOWN = 2;
 
 /** Says how often the symptom has come back, and what the latest fresh evidence showed. */
 export function summariseEpisodes(ticket: Ticket, now?: Instant): readonly string[] {
-  const { id, episodes, phase, violations, returned } = ticket;
+  const { id, episodes, phase, violations, returned, turn } = ticket;
   if (!episodes) return [];
   const { count, since, comparison, isUnchecked, skipped } = episodes;
   // An overview shows only the first lines, and must not drop what was left uninvestigated.
   const lines: string[] = [];
-  const unseen = returned && !isClosed(phase) ? listUnseenSymptoms(ticket).map(formatViolationName) : [];
-  if (unseen.length > 0)
-    lines.push(`not investigated, as the change that is back may be the cause: ${unseen.join(', ')}`);
+  const isDiagnosed = turn > 0 && phase !== 'investigating';
+  const unseen =
+    (returned || isDiagnosed) && !isClosed(phase) ? listUnseenSymptoms(ticket).map(formatViolationName) : [];
+  const why = returned ? 'the change that is back may be the cause' : 'it began after the diagnosis';
+  if (unseen.length > 0) lines.push(`not investigated, as ${why}: ${unseen.join(', ')}`);
   if (comparison?.limit && !isUnchecked && !skipped)
     lines.push(`newer errors or changes were not investigated, because ${comparison.limit}`);
   if (count > 1) lines.push(`episode ${count} of this symptom began at ${formatUtcTime(since, now)}`);

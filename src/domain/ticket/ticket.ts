@@ -251,6 +251,8 @@ export interface TicketSettings {
   readonly causes: readonly string[];
   /** Set for a service in medic.yaml, whose tickets the gate groups into incidents. */
   readonly joinsIncidents?: true;
+  /** The task queue of the service's owner at that time. Set only if there may be several workers. */
+  readonly ownerQueue?: string;
   /** Recorded only by version 0.3. */
   readonly dependsOn?: readonly string[];
   /** The deployment-specific parts of the model's prompt. Missing in tickets from older versions. */

@@ -46,34 +46,17 @@ describe("a worker's view of the fleet", () => {
         const reportedLists: (readonly string[])[] = [];
         const clock = { now: 1_000_000 };
         const subjects = ['east', 'west'];
-        const view = createFleetView({
+        const listUnwatched = createFleetView({
           client: temporal.client,
           subjects,
-          isWatchedHere: () => false,
+          isSampled: () => false,
           now: () => clock.now,
           onUnwatched: (alone) => reportedLists.push(alone),
         });
-        expect(await view.isFleetMonitor()).toBe(false);
-        expect(await view.listUnwatched()).toEqual([]);
+        expect(await listUnwatched()).toEqual([]);
         clock.now += 50_000;
-        expect(await view.listUnwatched()).toEqual(['west']);
-        expect(reportedLists).toEqual([[], [], ['west']]);
-      }),
-    60_000,
-  );
-
-  it(
-    'makes every worker responsible for reporting while the first service is unmonitored',
-    () =>
-      withMonitors(async () => {
-        const view = createFleetView({
-          client: temporal.client,
-          subjects: ['west', 'east'],
-          isWatchedHere: () => false,
-          now: Date.now,
-          onUnwatched: () => {},
-        });
-        expect(await view.isFleetMonitor()).toBe(true);
+        expect(await listUnwatched()).toEqual(['west']);
+        expect(reportedLists).toEqual([[], ['west']]);
       }),
     60_000,
   );

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { listMonitoredSubjects } from '../../../app/client/watchers.js';
-import { checkRemovedServices, createMonitorReconciler, startMonitors } from '../../../app/worker/monitors.js';
+import { checkRemovedServices, createMonitorReconciler } from '../../../app/worker/monitors.js';
 import { checkStalledTickets } from '../../../app/worker/stalled-tickets.js';
 import { buildTicketStartOptions } from '../../../workflows/ticket-start.js';
 import { withTemporal } from '../../support/temporal.js';
@@ -9,7 +9,7 @@ import { ticketInput } from '../../workflows/ticket-double.js';
 
 const temporal = withTemporal();
 
-function createWorker(taskQueue: string, subjects: string[], isOnlyWorker: boolean) {
+function createWorker(taskQueue: string, subjects: string[], isOnlyWorker: boolean, others: string[] = []) {
   const [clock, stopped] = [{ nowMs: 1 }, [] as string[]];
   const { client } = temporal;
   const now = () => clock.nowMs;
@@ -18,11 +18,16 @@ function createWorker(taskQueue: string, subjects: string[], isOnlyWorker: boole
     taskQueue,
     subjects,
     isOnlyWorker,
-    heartbeatMs: 5_000,
+    hasOwner: (subject: string) => [...subjects, ...others].includes(subject),
     onStopped: stopped.push.bind(stopped),
     now,
   };
   return { clock, stopped, options, reconcile: createMonitorReconciler(options) };
+}
+
+async function startMonitors(taskQueue: string, subjects: string[]): Promise<void> {
+  for (const subject of subjects)
+    await temporal.client.workflow.start('patrol', { workflowId: `patrol/${subject}`, taskQueue, args: [{ subject }] });
 }
 
 const waitForMonitors = (queue: string, expected: string[]) =>
@@ -35,7 +40,7 @@ it('stops the monitor of a removed service, and names its open ticket', async ()
   const { client } = temporal;
   const input = ticketInput();
   const { id, subject } = input.filing;
-  await startMonitors(createWorker('alone', ['kept', subject], true).options);
+  await startMonitors('alone', ['kept', subject]);
   await client.workflow.start('desk', { workflowId: `desk/${subject}`, taskQueue: 'alone' });
   await client.workflow.start('ticket', {
     workflowId: `ticket/${id}`,
@@ -63,16 +68,21 @@ it('stops the monitor of a removed service, and names its open ticket', async ()
   expect(await findStalled(120_000)).toMatchObject({ about: 'stalled', of: [id] });
 });
 
-it("leaves another worker's service alone until nobody has taken it for minutes, and that worker starts it again", async () => {
-  const [east, west] = [createWorker('shared', ['east'], false), createWorker('shared', ['east', 'west'], false)];
-  await startMonitors(west.options);
+it("leaves another worker's service alone until that worker has been gone for minutes", async () => {
+  const others = ['west'];
+  const east = createWorker('shared', ['east'], false, others);
+  await startMonitors('shared', ['east', 'west']);
   await waitForMonitors('shared', ['east', 'west']);
-  await east.reconcile();
+  const reconcileAfter = (ms: number) => {
+    east.clock.nowMs += ms;
+    return east.reconcile();
+  };
+  await reconcileAfter(0);
+  await reconcileAfter(300_000);
+  others.pop();
+  await reconcileAfter(0);
   expect(east.stopped).toEqual([]);
-  east.clock.nowMs += 300_000;
-  await east.reconcile();
+  await reconcileAfter(300_000);
   expect(east.stopped).toEqual(['west']);
   await waitForMonitors('shared', ['east']);
-  await west.reconcile();
-  await waitForMonitors('shared', ['east', 'west']);
 });

@@ -2,6 +2,7 @@ import type { RunRecord } from '../record.js';
 import { BOUNDS, type Costs } from './bounds.js';
 import { checkSteps } from './consent.js';
 import type { Breach } from './facts.js';
+import { checkOwners } from './owners.js';
 import { checkCosts, checkOutages } from './paging.js';
 import { checkCurrentCauses, checkEndings, checkInvestigations, checkRecoveries } from './truth.js';
 
@@ -14,6 +15,7 @@ export const PROMISES: Readonly<Record<string, (record: RunRecord, limits: Costs
   'unsafe-step': checkSteps,
   unbounded: checkCosts,
   unsettled: checkEndings,
+  'unstable-owner': checkOwners,
 };
 
 /** Returns the first violation of each kind, such as `unheard/no-page`. A run that crashed is not judged further. */

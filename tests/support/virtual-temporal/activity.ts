@@ -6,6 +6,7 @@ import {
   ensureApplicationFailure,
   msToNumber,
   TimeoutFailure,
+  type TimeoutType,
 } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
@@ -26,8 +27,8 @@ export interface VirtualWorker {
 /** What an activity needs from the run that scheduled it. */
 interface ActivityOwner {
   readonly execution: { readonly workflowId: string; readonly runId: string };
-  readonly worker: VirtualWorker | undefined;
   readonly server: { track(work: Promise<void>): void };
+  findActivityWorker(taskQueue?: string | null): VirtualWorker | undefined;
 }
 
 const logger = new DefaultLogger('ERROR');
@@ -38,6 +39,10 @@ const toFailure = (error: unknown) => defaultFailureConverter.errorToFailure(err
 export class VirtualActivity {
   /** The next attempt, while the activity waits for it. */
   nextAttempt: Alarm | undefined;
+  /** True while no worker polls the activity's task queue. */
+  isWaiting = false;
+  /** The worker of the latest attempt. */
+  worker: VirtualWorker | undefined;
   private running: MockActivityEnvironment | undefined;
   private attempt = 0;
   private heartbeatDetails: unknown;
@@ -46,36 +51,50 @@ export class VirtualActivity {
 
   constructor(
     private readonly run: ActivityOwner,
-    private readonly command: NonNullable<Command['scheduleActivity']>,
-    private readonly resolve: (resolution: Resolution) => void,
+    readonly command: NonNullable<Command['scheduleActivity']>,
+    readonly resolve: (resolution: Resolution) => void,
   ) {}
 
   start(): void {
-    this.nextAttempt = undefined;
-    const activities = this.run.worker?.activities;
-    if (activities) this.run.server.track(this.runAttempt(activities));
+    const { run, command } = this;
+    const worker = run.findActivityWorker(command.taskQueue);
+    if (!worker?.activities && this.isWaiting) return;
+    [this.worker, this.nextAttempt, this.isWaiting] = [worker, undefined, !worker?.activities];
+    if (worker?.activities) run.server.track(this.runAttempt(worker.activities));
+    else if (protoTimeToMs(command.scheduleToStartTimeout))
+      this.timeOutAfter('SCHEDULE_TO_START', command.scheduleToStartTimeout);
+  }
+
+  /** A heartbeat from a client that polls for the activity itself. */
+  beat(): void {
+    this.isWaiting = false;
+    this.timeOutAfter('HEARTBEAT', this.command.heartbeatTimeout);
+  }
+
+  private timeOutAfter(type: TimeoutType, timeout: Parameters<typeof protoTimeToMs>[0]): void {
+    const fire = () => {
+      [this.nextAttempt, this.isWaiting] = [undefined, false];
+      const failure = new TimeoutFailure('timed out', undefined, type);
+      if (this.worker && type !== 'SCHEDULE_TO_START') this.retryOrFail(failure);
+      else this.resolve({ kind: 'failed', cause: toFailure(failure) });
+    };
+    this.nextAttempt = { dueAtMs: Date.now() + protoTimeToMs(timeout), fire };
   }
 
   cancel(): void {
-    this.isCancelled = true;
-    this.nextAttempt = undefined;
+    [this.isCancelled, this.isWaiting, this.nextAttempt] = [true, false, undefined];
     if (this.running) this.running.cancel();
     else this.resolve({ kind: 'cancelled', cause: toFailure(new CancelledFailure('CANCELLED')) });
   }
 
-  /** Ignores the running attempt's result, as if its worker had died. It times out, at the latest after `withinMs`. */
-  loseWorker(withinMs = Infinity): void {
+  /** Ignores the running attempt's result, and lets it time out. Returns the attempt, which is still running. */
+  loseWorker(): MockActivityEnvironment | undefined {
     const { running, command } = this;
-    if (!running) return;
+    if (!running) return undefined;
     this.running = undefined;
-    running.removeAllListeners('heartbeat').cancel('WORKER_SHUTDOWN');
-    const heartbeatMs = protoTimeToMs(command.heartbeatTimeout);
-    const timeoutMs = heartbeatMs || protoTimeToMs(command.startToCloseTimeout ?? command.scheduleToCloseTimeout);
-    const fire = () => {
-      this.nextAttempt = undefined;
-      this.retryOrFail(new TimeoutFailure('timed out', undefined, heartbeatMs ? 'HEARTBEAT' : 'START_TO_CLOSE'));
-    };
-    this.nextAttempt = { dueAtMs: Date.now() + Math.min(withinMs, timeoutMs), fire };
+    if (protoTimeToMs(command.heartbeatTimeout)) this.timeOutAfter('HEARTBEAT', command.heartbeatTimeout);
+    else this.timeOutAfter('START_TO_CLOSE', command.startToCloseTimeout ?? command.scheduleToCloseTimeout);
+    return running.removeAllListeners('heartbeat');
   }
 
   private async runAttempt(activities: object): Promise<void> {
@@ -113,7 +132,7 @@ export class VirtualActivity {
   private retryOrFail(error: unknown): void {
     if (this.isCancelled && error instanceof CancelledFailure)
       return this.resolve({ kind: 'cancelled', cause: toFailure(error) });
-    this.run.worker?.onActivityError?.(error);
+    this.worker?.onActivityError?.(error);
     const failure = ensureApplicationFailure(error);
     const dueAtMs = this.getRetryTimeMs(failure);
     const cause = error instanceof TimeoutFailure ? error : failure;

@@ -26,7 +26,7 @@ const { UPDATE_WORKFLOW_EXECUTION_LIFECYCLE_STAGE_COMPLETED: COMPLETED } =
 /** A real client waits for a result without a limit. This one gives up just before the test times out. */
 const LONG_WAIT = { deadlineMs: 110_000 };
 
-const grpcError = (code: status, details: string) =>
+export const grpcError = (code: status, details: string) =>
   Object.assign(new Error(details), { code, details, metadata: new Metadata() });
 
 function needsRealServer(what: string): never {
@@ -38,7 +38,8 @@ export function createVirtualClient(server: VirtualServer, adapt = (handlers: Ha
   const workflowService = new Proxy(adapt(createHandlers(server)), {
     get: (handlers, name) => Reflect.get(handlers, name) ?? (() => needsRealServer(String(name))),
   });
-  const connection = { workflowService, plugins: [], withDeadline: (_: unknown, call: () => unknown) => call() };
+  const callNow = (_: unknown, call: () => unknown) => call();
+  const connection = { workflowService, plugins: [], withDeadline: callNow, withAbortSignal: callNow };
   return new Client({ connection: connection as unknown as ConnectionLike });
 }
 

@@ -31,7 +31,7 @@ interface RunServer {
   readonly maxHistoryEvents: number;
   tick(): number;
   track(work: Promise<void>): Promise<void>;
-  findWorker(options: RunOptions): VirtualWorker | undefined;
+  findWorker(options: RunOptions, activityQueue?: string): VirtualWorker | undefined;
   findOpen(workflowId?: string | null): VirtualRun | undefined;
   start(options: RunOptions): VirtualRun | undefined;
   addRun(options: RunOptions): VirtualRun;
@@ -95,6 +95,10 @@ export class VirtualRun {
 
   get worker() {
     return this.server.findWorker(this.options);
+  }
+
+  findActivityWorker(taskQueue?: string | null) {
+    return this.server.findWorker(this.options, taskQueue || this.options.taskQueue);
   }
 
   /** Queues jobs for the next workflow task, and starts that task if there is a worker. */

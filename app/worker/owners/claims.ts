@@ -1,0 +1,86 @@
+import type { Client } from '@temporalio/client';
+import pLimit from 'p-limit';
+import {
+  getMonitorId,
+  getTaskQueues,
+  getWorkerHeartbeatId,
+  type MonitorInput,
+  WORKFLOWS,
+} from '../../../workflows/contract.js';
+import { findWatchers } from '../../client/watchers.js';
+import type { Owners } from './owners.js';
+
+export interface ClaimOptions {
+  readonly client: Client;
+  /** The prefix of the instance's task queues. */
+  readonly taskQueue: string;
+  readonly subjects: readonly string[];
+  readonly heartbeatMs: number;
+  readonly owners: Pick<Owners, 'all' | 'peers' | 'name' | 'isOwn' | 'getQueues'>;
+  readonly isWatching: (subject: string) => boolean;
+  readonly warn: (message: string) => void;
+  readonly now: () => number;
+}
+
+/** Starting hundreds of monitors one at a time is slow on a busy server. */
+const MAX_CONCURRENT_STARTS = 16;
+/** A monitor that is on its way gets this long. The time doubles with each claim, so that a slow server can catch up. */
+const PATIENCE_MS = { first: 20_000, most: 5 * 60_000 };
+
+/**
+ * Creates a function that starts the monitors of this worker's services on its own task queue, in place of any that are
+ * there. It leaves a live worker time to hand a service over, because that worker first stores what it knows.
+ */
+export function createClaims(options: ClaimOptions): () => Promise<void> {
+  const { client, taskQueue, subjects, heartbeatMs, owners, isWatching, warn, now } = options;
+  /** Who was last known to have each service. */
+  let holders: Map<string, string> | undefined;
+  let awaited = new Map<string, number>();
+  let [arrivedAtMs, patienceMs, isClaiming] = [0, PATIENCE_MS.first, false];
+
+  async function claim(subject: string): Promise<void> {
+    if (!owners.isOwn(subject) || isWatching(subject)) return;
+    const input: MonitorInput = { subject, watchQueue: owners.getQueues().watch, heartbeatMs };
+    await client.workflow.start(WORKFLOWS.patrol, {
+      workflowId: getMonitorId(subject),
+      taskQueue: getTaskQueues(taskQueue).main,
+      args: [input],
+      workflowIdConflictPolicy: 'TERMINATE_EXISTING',
+      staticSummary: `monitor for ${subject}`,
+    });
+    holders?.set(subject, owners.name);
+    awaited.set(subject, now());
+  }
+
+  async function readHolders(): Promise<Map<string, string>> {
+    const own = owners.peers.length > 0 ? subjects.filter((subject) => owners.isOwn(subject)) : [];
+    const findName = (by: string) => owners.peers.find(({ heartbeat }) => heartbeat === getWorkerHeartbeatId(by))?.name;
+    return new Map((await findWatchers(client, own)).map(({ subject, by }) => [subject, findName(by ?? '') ?? '']));
+  }
+
+  async function listDue(): Promise<string[]> {
+    const known = holders ?? (await readHolders());
+    holders = known;
+    const live = new Set([owners.name, ...owners.peers.map(({ name }) => name)]);
+    const missing = subjects.filter((subject) => owners.isOwn(subject) && !isWatching(subject));
+    if ([...awaited.keys()].some(isWatching)) arrivedAtMs = now();
+    awaited = new Map(missing.map((subject) => [subject, awaited.get(subject) ?? now()]));
+    for (const subject of subjects) if (!awaited.has(subject)) known.set(subject, owners.all.get(subject) ?? '');
+    const late = missing.filter((subject) => now() - Math.max(arrivedAtMs, awaited.get(subject) ?? 0) >= patienceMs);
+    if (late.length > 0) patienceMs = Math.min(PATIENCE_MS.most, 2 * patienceMs);
+    if (missing.length === 0) patienceMs = PATIENCE_MS.first;
+    return [...new Set([...missing.filter((subject) => !live.has(known.get(subject) ?? '')), ...late])];
+  }
+
+  return async () => {
+    if (isClaiming) return;
+    isClaiming = true;
+    const limit = pLimit(MAX_CONCURRENT_STARTS);
+    const report = (error: unknown) => warn(`failed to start a monitor, which will be tried again: ${error}`);
+    const due = (await listDue().catch(report)) ?? [];
+    const results = await Promise.allSettled(due.map((subject) => limit(claim, subject)));
+    isClaiming = false;
+    const failed = results.find((result) => result.status === 'rejected');
+    if (failed) report(failed.reason);
+  };
+}

@@ -1,0 +1,87 @@
+import type { Client, WorkflowExecutionDescription } from '@temporalio/client';
+import { defaultPayloadConverter } from '@temporalio/common';
+import { memoizeByObject } from '../../../src/domain/memoize.js';
+import {
+  getTaskQueues,
+  getWorkerHeartbeatId,
+  MEMO_KEYS,
+  type Roster,
+  WORKFLOWS,
+  type WorkerHeartbeatInput,
+} from '../../../workflows/contract.js';
+import { listRunningIds, nullIfNotFound } from '../../client/open-run.js';
+import { hashText, type Member } from './assignment.js';
+
+/** The memo of a heartbeat workflow. A roster can be large, so it is read only if its hash is a new one. */
+interface MemberMemo {
+  readonly name: string;
+  readonly roster: string;
+}
+
+export const describeMember = memoizeByObject(
+  ({ name, roster }: Member): MemberMemo => ({ name, roster: hashText(JSON.stringify(roster)) }),
+);
+
+export interface PeerOptions {
+  readonly client: Client;
+  readonly taskQueue: string;
+  readonly worker: string;
+  readonly getMember: () => Member;
+}
+
+/** Creates a function that lists the other workers whose heartbeats are arriving. It needs no workflow code to run. */
+export function createPeerReader({ client, taskQueue, worker, getMember }: PeerOptions): () => Promise<Member[]> {
+  // A list of workflows can lag, so a peer stays in this set until it has been seen to be lost.
+  const heartbeats = new Set<string>();
+  let known = new Map<string, Member>();
+
+  async function readPeer(workflowId: string): Promise<Member | null> {
+    const described = await client.workflow.getHandle(workflowId).describe().catch(nullIfNotFound);
+    if (!described || (await isLost(client, described))) {
+      heartbeats.delete(workflowId);
+      return null;
+    }
+    // Up to version 0.4, a worker had no memo, and owned nothing.
+    const memo = described.memo?.[MEMO_KEYS.worker] as MemberMemo | undefined;
+    const self = getMember();
+    if (!memo || memo.name === self.name) return null;
+    const alike = [self, ...known.values()].filter((one) => describeMember(one).roster === memo.roster);
+    const same = alike.find(({ heartbeat }) => heartbeat === workflowId);
+    return (
+      same ?? {
+        name: memo.name,
+        heartbeat: workflowId,
+        roster: alike[0]?.roster ?? (await readRoster(client, described)),
+      }
+    );
+  }
+
+  return async () => {
+    for (const id of await listRunningIds(client, WORKFLOWS.workerHeartbeat, getTaskQueues(taskQueue).main))
+      heartbeats.add(id);
+    heartbeats.delete(getWorkerHeartbeatId(worker));
+    const peers = await Promise.all([...heartbeats].sort().map(readPeer));
+    known = new Map(peers.flatMap((peer) => (peer ? [[peer.name, peer]] : [])));
+    return [...known.values()];
+  };
+}
+
+const readEvents = async (client: Client, { workflowId, runId }: WorkflowExecutionDescription) =>
+  (await client.workflow.getHandle(workflowId, runId).fetchHistory()).events ?? [];
+
+async function isLost(client: Client, described: WorkflowExecutionDescription): Promise<boolean> {
+  if (described.status.name !== 'RUNNING') return true;
+  if (described.raw.pendingActivities?.length) return false;
+  // The heartbeat activity has either ended or not been scheduled yet. The history shows which.
+  return (await readEvents(client, described)).some(
+    (event) => event.activityTaskTimedOutEventAttributes ?? event.activityTaskCompletedEventAttributes,
+  );
+}
+
+async function readRoster(client: Client, described: WorkflowExecutionDescription): Promise<Roster> {
+  const [started] = await readEvents(client, described);
+  let payloads = started?.workflowExecutionStartedEventAttributes?.input?.payloads ?? [];
+  for (const codec of client.options.loadedDataConverter.payloadCodecs.toReversed())
+    payloads = await codec.decode(payloads);
+  return (payloads[0] && defaultPayloadConverter.fromPayload<WorkerHeartbeatInput>(payloads[0]).roster) ?? [];
+}
