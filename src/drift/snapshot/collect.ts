@@ -137,6 +137,13 @@ export function describeIdentity({ name, host, runner, addresses }: NodeDescript
   return { name, host, ...(runner.kind === 'unknown' ? {} : { runner: runner.name }), ...Object.fromEntries(parts) };
 }
 
+/** With hundreds of keys, `Object.fromEntries` takes quadratic time. An object without a prototype starts as a hash table. */
+function indexFacts(facts: readonly Fact[]): Snapshot['facts'] {
+  const byKey = Object.create(null);
+  for (const [kind, name, value] of facts) byKey[getDifferenceKey({ kind, name })] = value;
+  return Object.setPrototypeOf(byKey, Object.prototype);
+}
+
 function buildSnapshot(
   node: NodeDescription,
   {
@@ -206,7 +213,7 @@ function buildSnapshot(
       addresses,
     },
     logFiles: records.names('log'),
-    facts: Object.fromEntries(facts.map(([kind, name, value]) => [getDifferenceKey({ kind, name }), value])),
+    facts: indexFacts(facts),
     lines: { ...contents.lines, ...definition?.lines },
     ...(definition && { container: definition.container }),
     inodes,
