@@ -18,8 +18,11 @@ export interface Pacer {
 /** Returns the total time that the event loop has spent working and waiting, in ms. */
 export type LoadMeter = () => { readonly active: number; readonly idle: number };
 
-/** Event loop utilisation above which routine polling is delayed. */
-const MAX_UTILIZATION = 0.7;
+/**
+ * Event loop utilisation above which routine polling is delayed. It is higher than the use of CPU, because it includes
+ * the time for which the loop is blocked, as when it starts a process.
+ */
+const MAX_UTILIZATION = 0.85;
 /** Bounds the budget of spare event loop time, which grows while the loop is idle and shrinks while busy. */
 const SPARE_MS = { min: -200, max: 20 };
 /** These polls start under any load, so that polling never stops and small deployments are never delayed. */

@@ -96,7 +96,8 @@ export function createPoller(options: PollerOptions): Poller {
 
   function requestRead(polled: PolledSource, slot: Slot, read: SlotRead, isUrgent: boolean): void {
     const start = () => {
-      const intervalMs = isUrgent || !slot.reading ? undefined : slot.dueAtMs - slot.reading.atMs;
+      // A first read is a routine one too, which needs no process of its own.
+      const intervalMs = isUrgent ? undefined : slot.reading ? slot.dueAtMs - slot.reading.atMs : 0;
       slot.inProgress ??= polled.queue(() => readIntoSlot(polled, slot, { ...read, intervalMs }, options));
     };
     if (isUrgent || !pacer) start();

@@ -49,7 +49,7 @@ export function createCertificateReader({ open, sources, env, now }: CodedReader
     if (isPlain || PLAIN_PORTS.includes(port)) return false;
     const host = open.hosts.get(node.host);
     if (!host) return null;
-    const request = { timeoutMs: HOST_QUERY_TIMEOUT_MS, maxBytes: 0, canShareConnection: true };
+    const request = { timeoutMs: HOST_QUERY_TIMEOUT_MS, maxBytes: 0, canShareConnection: true, isPeriodic: true };
     const { outcome } = await runAndCollect(host, { ...request, command: buildCertificateSearch(node) }, signal);
     return outcome.exitCode === 0 || ([1, 2].includes(outcome.exitCode ?? -1) ? false : null);
   }
