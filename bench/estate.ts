@@ -73,11 +73,13 @@ async function measureSize(count: number, workers: number) {
       loginsPerHostAtStart: round(sum(hosts.map(({ logins }) => logins)) / count),
     };
     const measured = await measure(fleet, hosts);
-    const links: NonNullable<HealthyWorker['links']>[string][] = [];
-    for (const url of fleet.metricsUrls)
-      links.push(
-        ...Object.values(((await (await fetch(new URL('/healthz', url))).json()) as HealthyWorker).links ?? {}),
-      );
+    // Each worker also knows what the others have learned.
+    const learned = new Set<string>();
+    for (const url of fleet.metricsUrls) {
+      const { links = {} } = (await (await fetch(new URL('/healthz', url))).json()) as HealthyWorker;
+      for (const [name, { dependencies }] of Object.entries(links))
+        for (const { service } of dependencies) learned.add(`${name} ${service}`);
+    }
     const storedMiB = measureStorage(join(folder, workers > 1 ? 'store' : 'worker-1'));
     const [ownProblems, processesThatDied] = [fleet.listOwnProblems(), [...died]];
     const loss = workers > 1 ? await measureLoss(fleet) : undefined;
@@ -90,7 +92,7 @@ async function measureSize(count: number, workers: number) {
       ...atStart,
       ...measured,
       dependencies: {
-        learned: sum(links.map((one) => one.dependencies.length)),
+        learned: learned.size,
         of: subjects.length - UNITS.length,
       },
       tickets,

@@ -22,8 +22,8 @@ export interface ClaimOptions {
   readonly now: () => number;
 }
 
-/** Starting hundreds of monitors one at a time is slow on a busy server. */
-const MAX_CONCURRENT_STARTS = 16;
+/** Starting hundreds of monitors one at a time is slow, but many at once would hold up the workers' heartbeats. */
+const MAX_CONCURRENT_STARTS = 6;
 /** A monitor that is on its way gets this long. The time doubles with each claim, so that a slow server can catch up. */
 const PATIENCE_MS = { first: 20_000, most: 5 * 60_000 };
 

@@ -27,7 +27,10 @@ interface Tenure {
   isOver: boolean;
 }
 
-/** A context is opened again once the worker's number of services has changed by this factor. */
+/**
+ * A context is opened again once the worker's number of services has changed by this factor. That waits for the monitor's
+ * next activity, because a worker that has just gained services has no time to spare.
+ */
 const MAX_SHARE_DRIFT = 1.5;
 const RETRY_MS = 30_000;
 
@@ -63,7 +66,8 @@ export class Tenures implements WatchShare {
   async begin(subject: string) {
     this.#countAttempts(subject, 1);
     const before = this.#tenures.get(subject);
-    const tenure = before && !this.#isOutdated(before) ? before : this.#take(subject, before);
+    const tenure =
+      before && !this.#isOutdated(before) && !this.#hasDrifted(before) ? before : this.#take(subject, before);
     await tenure.opened;
     return {
       isOver: () => this.#isOutdated(tenure) || !this.options.owners.isOwn(subject),
@@ -89,11 +93,14 @@ export class Tenures implements WatchShare {
     return { term, watched, opened: Promise.resolve(), renewAtMs: Number.POSITIVE_INFINITY, isOver: false };
   }
 
-  #isOutdated({ term, watched, renewAtMs, isOver }: Tenure): boolean {
+  #isOutdated({ term, renewAtMs, isOver }: Tenure): boolean {
     const { owners, isShared, now } = this.options;
-    if (isOver || now() >= renewAtMs) return true;
-    const drift = Math.max(1, this.#countOwn(owners.all)) / watched;
-    return isShared && (term !== owners.term || drift >= MAX_SHARE_DRIFT || drift <= 1 / MAX_SHARE_DRIFT);
+    return isOver || now() >= renewAtMs || (isShared && term !== owners.term);
+  }
+
+  #hasDrifted({ watched }: Tenure): boolean {
+    const drift = Math.max(1, this.#countOwn(this.options.owners.all)) / watched;
+    return this.options.isShared && Math.max(drift, 1 / drift) >= MAX_SHARE_DRIFT;
   }
 
   #take(subject: string, before: Tenure | undefined): Tenure {
