@@ -6,15 +6,12 @@ const MAX_POLLER_AGE_MS = 75_000;
 /** Values of `temporal.api.enums.v1.TaskQueueType`. */
 const TASK_QUEUE_TYPES = { workflows: 1, activities: 2 } as const;
 
-export const countPollers = async (...query: Parameters<typeof listPollers>): Promise<number> =>
-  (await listPollers(...query)).length;
-
-/** Lists the workers that poll a task queue. The Temporal server answers this without involving the workers. */
-export async function listPollers(
+/** Counts the workers that poll a task queue. The Temporal server answers this without involving the workers. */
+export async function countPollers(
   client: Client,
   queue: string,
   type: keyof typeof TASK_QUEUE_TYPES,
-): Promise<readonly string[]> {
+): Promise<number> {
   const { pollers } = await client.workflowService.describeTaskQueue({
     namespace: client.options.namespace,
     taskQueue: { name: queue },
@@ -23,5 +20,5 @@ export async function listPollers(
   const there = (pollers ?? []).filter(
     ({ lastAccessTime }) => Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1_000 < MAX_POLLER_AGE_MS,
   );
-  return [...new Set(there.map(({ identity }) => identity ?? ''))].sort();
+  return new Set(there.map(({ identity }) => identity)).size;
 }

@@ -21,6 +21,8 @@ export function createTaskDelays(taskQueue: string, now: () => number): TaskDela
   const parts = new Map(
     [RUNNING, TASK_QUEUED, ACTIVITY_QUEUED].map((name) => [name, [] as { atMs: number; delayMs: number }[]]),
   );
+  // With several workers, most of a ticket's activities use the queue of its service's owner.
+  const isForTickets = (queue: string) => queue.replace(/-worker-\w+$/, '') === taskQueue;
   let tasks = 0;
   let measured = { atMs: 0, delayMs: 0 };
 
@@ -31,7 +33,7 @@ export function createTaskDelays(taskQueue: string, now: () => number): TaskDela
   }
 
   function measure(): number {
-    // Starting many monitors is slow too, but only tickets and their opening run activities on this queue.
+    // Starting many monitors is slow too, but only tickets and their opening run activities on these queues.
     if (getMedianMs(ACTIVITY_QUEUED) === undefined) return 0;
     const totalMs = [...parts.keys()].reduce((sum, name) => sum + (getMedianMs(name) ?? 0), 0);
     return totalMs < LATE_STEP_MS ? 0 : totalMs;
@@ -40,7 +42,7 @@ export function createTaskDelays(taskQueue: string, now: () => number): TaskDela
   return {
     record({ metric, value, attributes }) {
       const part = parts.get(metric.name);
-      if (!part || attributes.task_queue !== taskQueue) return;
+      if (!part || !isForTickets(String(attributes.task_queue))) return;
       tasks += 1;
       if (part.push({ atMs: now(), delayMs: 1_000 * value }) > TASKS_PER_PART.most) part.shift();
     },

@@ -18,6 +18,8 @@ it('measures the delay of steps only while tickets run, and forgets it', () => {
   expect(measureAfter('workflow_task_schedule_to_start', 2)).toBe(0);
   expect(measureAfter('workflow_task_execution', 1)).toBe(0);
   expect(measureAfter('activity_schedule_to_start', 9, { task_queue: 'medic-watch' })).toBe(0);
+  expect(measureAfter('activity_schedule_to_start', 9, { task_queue: 'medic-worker-0a-watch' })).toBe(0);
+  expect(measureAfter('activity_schedule_to_start', 1, { task_queue: 'medic-worker-0a' })).toBe(4_000);
   expect(measureAfter('activity_schedule_to_start', 1)).toBe(4_000);
   now += 45_000;
   expect(delays.getDelayMs()).toBe(0);
