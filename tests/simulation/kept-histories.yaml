@@ -383,3 +383,29 @@ an-alert-that-joins-a-plan-is-said-to-be-uninvestigated:
   events:
     - { kind: fault, atS: 180, node: shop/web-1, cause: deadlock, check: backend-lost, lastsS: 100 }
     - { kind: fault, atS: 209, node: shop/web-1, cause: vendor, alert: critical HighErrorRate /checkout, lastsS: 420 }
+
+a-setting-that-keeps-coming-back-stops-paging:
+  events:
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 60,
+        node: shop/web-1,
+        cause: setting,
+        check: process-running,
+        returns: { times: 6, afterS: 100 },
+      }
+
+an-alert-that-returns-during-verification-is-looked-at:
+  events:
+    - { kind: model, mood: useless, atS: 150, lastsS: 120 }
+    - {
+        kind: fault,
+        atS: 180,
+        lastsS: 60,
+        node: shop/app-1,
+        cause: release,
+        alert: warning HighLatency /checkout,
+        returns: { times: 1, afterS: 45 },
+      }
+    - { kind: fault, atS: 574, lastsS: 420, node: shop/app-1, cause: release, alert: warning HighLatency /checkout }

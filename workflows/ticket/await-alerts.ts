@@ -70,7 +70,11 @@ export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<Ver
     getNewSymptoms(run.ticket).find((one) => isAlert(one) && one.since > (run.ticket.lastActAt ?? '')) ??
     findOutlastingAlert(run);
   const episode = run.ticket.episodes?.count;
-  const hasReturned = () => run.ticket.episodes?.count !== episode;
+  const hasReturned = () => {
+    const { episodes, lastActAt } = run.ticket;
+    // The episode may have begun while the repair was being verified, before this wait.
+    return episodes?.count !== episode || (episodes?.isUnchecked === true && episodes.since > (lastActAt ?? ''));
+  };
   const isInterrupted = () => run.stopRequest !== null || run.ticket.retryRequest !== undefined;
   const isOver = () =>
     isInterrupted() || !isFiring() || hasCheckFailed() || hasReturned() || findNewAlert() !== undefined;

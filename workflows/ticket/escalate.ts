@@ -29,9 +29,11 @@ export function returnToPerson(run: TicketRun): void {
 
 /** Hands over a fault whose repair something has undone. Its steps are no longer in effect, so none is rolled back. */
 export function handOverReturn(run: TicketRun, returned: ReturnedChange): Promise<void> {
-  const { episodes, proposals, violations } = run.ticket;
-  // These symptoms were away only because of the repair.
-  const gaps = filterGaps(episodes?.gaps, (_, key) => violations.every(({ fingerprint }) => fingerprint !== key));
+  const { episodes, proposals, violations, trail } = run.ticket;
+  // Unless they had cleared by themselves, these symptoms were away only because of the repair.
+  const move = trail.events.findLast((event) => event.type === 'moved');
+  const isKept = (key: string) => move?.from === 'self-cleared' || violations.every((one) => one.fingerprint !== key);
+  const gaps = filterGaps(episodes?.gaps, (_, key) => isKept(key));
   const repair = proposals.findLast(({ end }) => end === 'ran');
   if (episodes)
     run.updateState({

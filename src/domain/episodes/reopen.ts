@@ -60,7 +60,9 @@ export function followTicket(
   const reopens = isResolved ? isUndone || hasRelapsed : hasCleared && (isUndone || symptoms.every(isKnown));
   if (reopens && before.restartedAt.length < MAX_INVESTIGATIONS.perTicket) {
     const told = before.told && !isResolved ? ({ ...before.told, isClosed: true } as const) : undefined;
-    const undone = isUndone && { isUnchecked: undefined, comparison: fresh.comparison, gaps: undefined };
+    // A gap that a repair caused says nothing about the fault's own rhythm.
+    const ownGaps = isResolved ? undefined : counted.gaps;
+    const undone = isUndone && { isUnchecked: undefined, comparison: fresh.comparison, gaps: ownGaps };
     return { episodes: { ...counted, due: undefined, told, ...undone }, reopens };
   }
   // One late return may be bad luck. A quick or second one shows that the fault comes and goes.
