@@ -4,7 +4,9 @@ import type { WorkerFleet } from '../worker-fleet.js';
 const GIVE_UP_MS = 120_000;
 
 async function listWatched(url: string): Promise<string[]> {
-  const lines = (await (await fetch(url)).text()).matchAll(/^medic_watched_since_seconds\{subject="([^"]+)"/gm);
+  // A busy worker may close an idle connection just as it is reused.
+  const response = await fetch(url, { headers: { connection: 'close' } });
+  const lines = (await response.text()).matchAll(/^medic_watched_since_seconds\{subject="([^"]+)"/gm);
   return [...lines].map(([, subject = '']) => subject);
 }
 
