@@ -7,7 +7,7 @@ import { describeFileVersion, getForgottenFile } from '../../src/knowledge/folde
 import { writeUserFile } from '../../src/knowledge/write-user-file.js';
 import { getDraftsFolder, getPlaybookFolder } from '../../src/playbooks/folder.js';
 import { isPlaybookFile } from '../../src/playbooks/load.js';
-import { hashText } from './owners/assignment.js';
+import { hashText } from '../../src/util/hash-text.js';
 import type { WorkerSettings } from './settings.js';
 
 export interface LearnedFilesOptions {

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import type { Change } from '../domain/changes/change.js';
@@ -12,6 +11,7 @@ import type { SelfScope } from '../policy/classifiers/self.js';
 import { type ChangeAction, getTargetNode } from '../subject/action.js';
 import { findAction, isChangeDraft } from '../subject/plan.js';
 import type { OpenSubject } from '../subject/type.js';
+import { hashText } from '../util/hash-text.js';
 import { findHostData, guardData, type HostData } from './data-dirs.js';
 import { readComparison, restoresHealthyValue } from './healthy-state.js';
 import { buildObjectStep } from './object-step.js';
@@ -186,7 +186,7 @@ async function prepareChange(
     dataByHost.set(host.name, await findHostData({ ...open, observer: comparisons }, host, here, signal));
   const found = needsData ? dataByHost.get(host.name) : undefined;
   const data = found ? guardData(found, change) : { dataDirs: [], hasUnknownData: false };
-  const id = createHash('sha256').update(`${planId} ${index}`).digest('hex').slice(0, 12);
+  const id = hashText(`${planId} ${index}`);
   const listOnHost = (changes: readonly (PreparedChange | undefined)[]) =>
     changes.flatMap((one) => (one && getHostInput(one)) ?? []).filter(({ site }) => site.host === host.name);
   const request: HostChangeRequest = {

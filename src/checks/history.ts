@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { CLUSTER, type Target } from '../domain/ids.js';
 import { memoizeByObject } from '../domain/memoize.js';
+import { hashText } from '../util/hash-text.js';
 import type { Check } from './definition.js';
 import type { Term } from './expression/scope.js';
 import { type HistoryBudget, MAX_HISTORY_SERIES, truncateWindow } from './expression/window.js';
@@ -36,9 +36,7 @@ export const listReferenceTerms = memoizeByObject(({ when }: Check): readonly Te
 );
 
 /** Includes a hash of the condition, so that editing the condition resets what is stored about the check. */
-export const getCheckKey = memoizeByObject(
-  ({ id, when }: Check): string => `${id} ${createHash('sha256').update(when.text).digest('hex').slice(0, 12)}`,
-);
+export const getCheckKey = memoizeByObject(({ id, when }: Check): string => `${id} ${hashText(when.text)}`);
 
 const Time = z.number().nullable();
 const Track = z.object({

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 import { MedicError } from '../domain/errors.js';
 import type { TicketId } from '../domain/ids.js';
@@ -12,6 +11,7 @@ import {
   type RatingRequest,
 } from '../domain/ticket/rating.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
+import { hashText } from '../util/hash-text.js';
 import type { ObjectStore } from './object-store.js';
 import { type OnUnreadable, skipUnreadable } from './unreadable-record.js';
 
@@ -92,8 +92,7 @@ export function openRatings(objects: ObjectStore): Ratings {
 }
 
 /** A page or a message carries this ID, so that a rating applies only to the diagnosis that the person saw. */
-export const getDiagnosisId = (diagnosis: RatedDiagnosis): string =>
-  createHash('sha256').update(getDiagnosisKey(diagnosis)).digest('hex').slice(0, 12);
+export const getDiagnosisId = (diagnosis: RatedDiagnosis): string => hashText(getDiagnosisKey(diagnosis));
 
 /** Throws `MEDIC_RATING_REFUSED`. */
 export async function rateTicket(

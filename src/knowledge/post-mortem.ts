@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
 import { getPolicyActionName } from '../domain/approval/proposal.js';
 import { formatCause } from '../domain/diagnosis/cause.js';
@@ -16,6 +15,7 @@ import { describeManualFix } from '../domain/ticket/manual-fix.js';
 import { getIncidentStart, getTicketTarget, listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
 import { listClientSummaries } from '../domain/ticket/timeline.js';
+import { hashText } from '../util/hash-text.js';
 import { findUnsupportedClaims, statesCause } from './claims.js';
 import { EMPTY_SECTION } from './document.js';
 
@@ -69,8 +69,7 @@ export const getDraftName = ({ id, openedAt }: Pick<Ticket, 'id' | 'openedAt'>):
   `post-mortems/${openedAt.slice(0, 10)}-${id.replace('/', '-')}`;
 
 /** Hashes a draft's text, so that later edits can be detected. */
-export const hashDraft = (body: string): string =>
-  createHash('sha256').update(body.replace(/\s+/g, ' ').trim()).digest('hex').slice(0, 12);
+export const hashDraft = (body: string): string => hashText(body.replace(/\s+/g, ' ').trim());
 
 /** Medic's draft must cite evidence for every cause, as human authors must. A failure indicates a bug. */
 function assertClaimsSupported(ticket: Ticket, body: string): void {

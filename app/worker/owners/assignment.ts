@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import type { HostSettings } from '../../../src/host/settings.js';
 import { groupBy } from '../../../src/util/group-by.js';
+import { hashText } from '../../../src/util/hash-text.js';
 import type { Roster } from '../../../workflows/contract.js';
 import { mapPhysicalMachines } from '../../config/hosts.js';
 import { type Estate, planImplicitSubjects } from '../../config/implicit-subjects.js';
@@ -13,8 +13,6 @@ export interface Member {
   readonly heartbeat: string;
   readonly roster: Roster;
 }
-
-export const hashText = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
 
 interface Placed {
   readonly name: string;
@@ -64,8 +62,8 @@ export function buildRoster(estate: Estate, others: readonly string[]): Roster {
 }
 
 /** Names the jobs that one worker does for all those with the same services, such as polling Alertmanager. */
-export const getDutyName = ({ subjects, tools }: Estate, store: string): string =>
-  `duty.${hashText(toCanonicalJson([store, subjects.map(({ name }) => name).sort(), tools?.alertmanager?.url ?? '']))}`;
+export const getDutyName = ({ subjects, tools }: Estate, scope: string): string =>
+  `duty.${hashText(toCanonicalJson([scope, subjects.map(({ name }) => name).sort(), tools?.alertmanager?.url ?? '']))}`;
 
 /**
  * Gives each subject to one of the workers that have it, by rendezvous hashing. All workers reach the same result without

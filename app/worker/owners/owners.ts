@@ -56,13 +56,12 @@ export class Owners {
     return getTaskQueues(isOnlyWorker ? taskQueue : `${taskQueue}-worker-${this.#owners.get(subject) ?? this.name}`);
   }
 
-  /** Checks whether `term` goes on. While Temporal cannot be reached, that is not known, so this waits. */
+  /** Checks whether `term` goes on, for a worker with a shared store. While Temporal cannot be reached, that is not known, so this waits. */
   async confirm(term: number): Promise<boolean> {
     const never = new AbortController().signal;
     const isOver = () => this.#hasLeft || term !== this.term;
-    while (!this.options.isOnlyWorker && !isOver() && !this.#heartbeat.isConfirmed)
-      await pause(CONFIRMATION_POLL_MS, never);
-    return this.options.isOnlyWorker || !isOver();
+    while (!isOver() && !this.#heartbeat.isConfirmed) await pause(CONFIRMATION_POLL_MS, never);
+    return !isOver();
   }
 
   /** Call it once before the worker takes any task. Throws if Temporal does not answer. */

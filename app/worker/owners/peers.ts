@@ -1,6 +1,7 @@
 import type { Client, WorkflowExecutionDescription } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
 import { memoizeByObject } from '../../../src/domain/memoize.js';
+import { hashText } from '../../../src/util/hash-text.js';
 import {
   getTaskQueues,
   getWorkerHeartbeatId,
@@ -10,7 +11,7 @@ import {
   type WorkerHeartbeatInput,
 } from '../../../workflows/contract.js';
 import { listRunningIds, nullIfNotFound } from '../../client/open-run.js';
-import { hashText, type Member } from './assignment.js';
+import type { Member } from './assignment.js';
 
 /** The memo of a heartbeat workflow. A roster can be large, so it is read only if its hash is a new one. */
 interface MemberMemo {

@@ -12,7 +12,7 @@ export interface RedirectOptions {
 
 /**
  * Makes activities refuse the work of another worker's service before they do anything, and name that worker's task
- * queue. A new owner names its own until it has the service's state. workflows/on-owner.ts passes the service as a
+ * queue. A new owner names its own until it monitors the service. workflows/on-owner.ts passes the service as a
  * second argument, and follows the answer.
  */
 export function redirectToOwners<A extends object>(

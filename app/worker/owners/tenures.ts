@@ -55,7 +55,7 @@ export class Tenures implements WatchShare {
 
   isWatching = (subject: string): boolean => this.#attempts.has(subject);
 
-  /** False from the moment that a service becomes this worker's, until its stored state is being used. */
+  /** False from the moment that a service becomes this worker's, until its monitor has begun here. */
   isHeld = (subject: string): boolean => this.#tenures.has(subject);
 
   findOtherQueue(subject: string): string | undefined {
