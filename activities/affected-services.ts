@@ -1,4 +1,5 @@
 import { findHostData } from '../src/changes/data-dirs.js';
+import { listDisruptedMembers } from '../src/changes/effects.js';
 import { readComparison } from '../src/changes/healthy-state.js';
 import { listPlacements } from '../src/changes/placement.js';
 import { cacheResponses } from '../src/changes/prepare.js';
@@ -14,7 +15,6 @@ import {
   type ServiceManager,
 } from '../src/domain/changes/prepared.js';
 import type { ShellCall } from '../src/domain/diagnosis/query.js';
-import { listDisruptedMembers } from '../src/policy/changes/disruption.js';
 import { findDataDestruction } from '../src/policy/classifiers/data-guard.js';
 import { isWithin } from '../src/policy/classifiers/paths.js';
 import type { SelfScope } from '../src/policy/classifiers/self.js';

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { HostChangeInput } from '../src/changes/commands.js';
 import { type Effect, readEffect } from '../src/changes/inspect.js';
-import { isSameValue, readSetting } from '../src/changes/service-changes.js';
+import type { HostChangeInput } from '../src/changes/kinds/kind.js';
+import { isSameValue, readSetting } from '../src/changes/kinds/settings.js';
 import { getHostInput } from '../src/changes/step.js';
 import type { Step } from '../src/domain/approval/proposal.js';
 import type { Host } from '../src/host/host.js';

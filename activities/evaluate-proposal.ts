@@ -1,5 +1,6 @@
 import { draftToManualStep, toManualStep } from '../src/changes/by-hand.js';
 import { discoverDataGuard } from '../src/changes/data-dirs.js';
+import { removesBlock } from '../src/changes/effects.js';
 import { onlyRestoresHealthyValues } from '../src/changes/healthy-state.js';
 import { prepareChanges } from '../src/changes/prepare.js';
 import {
@@ -13,7 +14,6 @@ import {
 import { listOtherServices, listServiceFacts } from '../src/domain/approval/services.js';
 import { getActionSubject, type TicketId } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
-import { removesBlock } from '../src/policy/changes/disruption.js';
 import type { Refusal } from '../src/policy/changes/refusal.js';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { combineStepEvaluations, evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';

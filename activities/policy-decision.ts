@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { disruptsNoMember } from '../src/changes/effects.js';
 import { getChangeFacts } from '../src/changes/verify-step.js';
 import type { Agent } from '../src/domain/agents/agent.js';
 import type { PolicyDecision, PolicyDecisionKind, Step } from '../src/domain/approval/proposal.js';
@@ -10,7 +11,6 @@ import { type Instant, instant, msBetween } from '../src/domain/ids.js';
 import { MAX_STATE_AGE_SAMPLES } from '../src/domain/profile.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
 import type { ApprovalRequest, Authority } from '../src/policy/authority.js';
-import { disruptsNoMember } from '../src/policy/changes/disruption.js';
 import type { SelfScope } from '../src/policy/classifiers/self.js';
 import type { StepPolicyInput } from '../src/policy/evaluate.js';
 import type { PlanRequests } from '../src/policy/plan-approvals.js';

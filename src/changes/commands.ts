@@ -1,33 +1,15 @@
 import { dirname } from 'node:path/posix';
-import type { ChangedUnit, ChangeSite, HostChange } from '../domain/changes/prepared.js';
+import type { ChangedUnit, ChangeSite } from '../domain/changes/prepared.js';
 import { getEffectiveOperation, isPathChange } from '../domain/changes/prepared.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { chainCommands, quote, quoteIfNeeded } from '../util/quote.js';
-import { buildContainerPart, buildRecreatePart } from './scripts/containers.js';
+import type { HostChangeInput, PlacedChange } from './kinds/kind.js';
+import { getHostKind } from './kinds.js';
 import { buildDescribePart } from './scripts/describe-path.js';
-import {
-  buildCreateDirectoryPart,
-  buildCreateFilePart,
-  buildEditPart,
-  buildRestorePart,
-  SYMLINK_PART,
-} from './scripts/files.js';
 import { buildScript, formatVariables, type ScriptPart } from './scripts/frame.js';
 import { buildIdentityPart } from './scripts/identity.js';
-import { buildMemoryPart } from './scripts/memory.js';
-import { buildMountPart } from './scripts/mounts.js';
-import { MOVE_PART } from './scripts/move.js';
-import { buildEntryPart, buildInterfacePart, buildSysctlPart, buildTableOwnerPart } from './scripts/network.js';
 import { buildPathPart } from './scripts/paths.js';
-import { buildAttributePart, buildModePart, buildOwnerPart, OWNER_ACCESS_PART } from './scripts/permissions.js';
-import { buildSignalPart } from './scripts/signal.js';
-import { buildLimitPart, buildManagerPart, buildUnitPart } from './scripts/units.js';
-
-export interface HostChangeInput {
-  readonly change: HostChange;
-  readonly site: ChangeSite;
-  readonly before: string | null;
-}
+import { buildManagerPart } from './scripts/units.js';
 
 export interface InspectOptions {
   /**
@@ -44,7 +26,8 @@ export function buildInspectCall(input: HostChangeInput, { isDeferred, origin = 
   const parts = [...listParts(input, 'inspect', isDeferred), ...listIdentityParts(input)];
   const { change } = input;
   if (isPathChange(change)) parts.push(buildDescribePart(origin));
-  if (change.kind === 'network' && change.table.startsWith('nft')) parts.push(buildTableOwnerPart(change));
+  const own = getHostKind(change).inspection?.(change);
+  if (own) parts.push(own);
   return buildCall(input, 'inspect', parts);
 }
 
@@ -97,7 +80,7 @@ function listParts(input: HostChangeInput, action: string, isDeferred = false): 
     { variables, functions: '' },
     ...(isPathChange(change) ? [buildPathPart(change, site)] : []),
     ...(site.unit ? [buildManagerPart(site.unit, needsSudo(site, site.unit) && !runsAsRoot(input))] : []),
-    buildKindPart(change, site),
+    getHostKind(change).script(change, site),
   ];
 }
 
@@ -112,53 +95,8 @@ const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => s
  * Checks whether the change's whole script runs under `sudo`. A script that controls a node's own systemd unit calls
  * `sudo` for individual commands instead, so that the sudoers file needs to allow only those commands.
  */
-export function runsAsRoot({ change, site }: Pick<HostChangeInput, 'change' | 'site'>): boolean {
-  if ((change.kind !== 'control-unit' && change.kind !== 'set-memory-limit') || !site.unit || site.recreation)
+export function runsAsRoot({ change, site }: PlacedChange): boolean {
+  if (!getHostKind(change).sudoCommand || !site.unit || site.recreation)
     return site.sudo && site.unit?.manager !== 'systemd-user';
   return needsSudo(site, site.unit) && site.unit.member === null;
-}
-
-function buildKindPart(change: HostChange, site: ChangeSite): ScriptPart {
-  switch (change.kind) {
-    case 'edit-file':
-      return buildEditPart(change);
-    case 'restore-file':
-      return buildRestorePart(site);
-    case 'create-file':
-      return buildCreateFilePart(change);
-    case 'create-directory':
-      return buildCreateDirectoryPart(change);
-    case 'move':
-      return MOVE_PART;
-    case 'set-symlink':
-      return SYMLINK_PART;
-    case 'set-owner':
-      return buildOwnerPart(change);
-    case 'set-mode':
-      return buildModePart(change);
-    case 'grant-owner-access':
-      return OWNER_ACCESS_PART;
-    case 'set-attribute':
-      return buildAttributePart(change);
-    case 'mount':
-      return buildMountPart(change);
-    case 'control-unit':
-      return change.recreate
-        ? buildRecreatePart(change.recreate.file, site)
-        : buildUnitPart(getEffectiveOperation(change, site), site);
-    case 'set-process-limit':
-      return buildLimitPart(change);
-    case 'signal-process':
-      return buildSignalPart(change, site);
-    case 'set-memory-limit':
-      return buildMemoryPart(change);
-    case 'set-container':
-      return buildContainerPart(change);
-    case 'network':
-      return buildEntryPart(change);
-    case 'set-interface':
-      return buildInterfacePart(change);
-    case 'set-sysctl':
-      return buildSysctlPart(change);
-  }
 }

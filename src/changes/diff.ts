@@ -1,9 +1,6 @@
-import type { TextEdit } from '../domain/changes/change.js';
-import { getEffectiveOperation, isRecursive } from '../domain/changes/prepared.js';
-import { isAcceptRule } from '../policy/changes/disruption.js';
-import type { HostChangeInput } from './commands.js';
-import type { Inspection } from './inspect.js';
-import { padMode } from './scripts/files.js';
+import { isRecursive } from '../domain/changes/prepared.js';
+import { type HostChangeInput, type Inspection, NOT_YET_KNOWN } from './kinds/kind.js';
+import { getHostKind } from './kinds.js';
 
 /** Any file content in the diff comes from the proposed change, never from the file on the host. */
 export function buildDiff(input: HostChangeInput, inspection: Inspection): readonly string[] {
@@ -34,78 +31,9 @@ function describeSkipped({ site, before }: HostChangeInput, { skipped }: Inspect
   ];
 }
 
-/** The resulting state, as the host would report it. `null` unless the change simply sets a value. */
-export function getWantedState({ change }: Pick<HostChangeInput, 'change'>): string | null {
-  switch (change.kind) {
-    case 'set-symlink':
-      return change.to;
-    case 'set-owner':
-      return change.owner;
-    case 'set-mode':
-      return padMode(change.mode);
-    case 'grant-owner-access':
-      return 'restricted entries: 0';
-    case 'set-attribute':
-      return change.on ? 'set' : 'clear';
-    case 'set-process-limit':
-    case 'set-interface':
-      return change.value;
-    case 'set-container':
-      return change.property.startsWith('Network.') ? `connected, with the aliases: ${change.value}` : change.value;
-    case 'set-memory-limit':
-      return `${change.bytes} bytes`;
-    case 'set-sysctl':
-      return `= ${change.value}`;
-    default:
-      return null;
-  }
+function listChangedLines(input: HostChangeInput, inspection: Inspection): readonly string[] {
+  const { change, before } = input;
+  const kind = getHostKind(change);
+  const states = [before ?? NOT_YET_KNOWN, kind.wanted?.(change) ?? ''];
+  return kind.show?.(input, inspection) ?? [states.map((state) => state.replace(/^= /, '')).join(' → ')];
 }
-
-function listChangedLines(input: HostChangeInput, { lines, entry }: Inspection): readonly string[] {
-  const { change, site, before } = input;
-  const prior = before ?? 'determined by the earlier steps';
-  switch (change.kind) {
-    case 'edit-file':
-      return change.edits.flatMap((edit, index) => formatEdit(edit, lines.get(index)));
-    case 'restore-file':
-      return [`owner ${site.restored?.owner}, mode ${site.restored?.mode}`];
-    case 'create-file':
-      return prefixLines('+', change.content.replace(/\n$/, ''));
-    case 'create-directory':
-      return [];
-    case 'move':
-      return [
-        ...(change.to === undefined ? [`it is kept as ${site.folder}/kept`] : []),
-        ...(change.to === undefined || site.copiedKib === undefined
-          ? []
-          : [
-              `${Math.ceil(site.copiedKib / 1024)} MiB is copied to another file system and verified, then the original is deleted`,
-            ]),
-      ];
-    case 'control-unit': {
-      const isOnlyStarted = change.operation !== getEffectiveOperation(change, site);
-      const state = /start|stop/.test(change.operation) ? site.unit?.status : prior;
-      return [`${site.unit?.name} is ${state}${isOnlyStarted ? ', so it will be started instead of restarted' : ''}`];
-    }
-    case 'network': {
-      if (change.operation === 'delete') return [`- ${entry ?? change.entry}`];
-      const isFirewall = change.table === 'iptables' || change.table === 'nftables';
-      return [
-        `+ ${change.entry}${isFirewall ? ` (${isAcceptRule(change.entry) ? 'first' : 'last'} in its chain)` : ''}`,
-      ];
-    }
-    case 'mount':
-      return [`now: ${prior}`];
-    default:
-      return [[prior, getWantedState(input)].map((value) => value?.replace(/^= /, '')).join(' → ')];
-  }
-}
-
-export const formatEdit = (edit: TextEdit, line: string | undefined): readonly string[] => [
-  ...(edit.old === '' ? ['at the end:'] : line === undefined ? [] : [`line ${line}:`]),
-  ...prefixLines('-', edit.old),
-  ...prefixLines('+', edit.new),
-];
-
-const prefixLines = (sign: string, text: string): readonly string[] =>
-  text === '' ? [] : text.split('\n').map((line) => `${sign} ${line}`);

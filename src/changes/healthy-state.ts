@@ -6,13 +6,13 @@ import {
   buildLoneDiffCall,
   type Comparison,
   type Difference,
-  type FactKind,
   parseComparisonBody,
 } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
-import { listAddedLines } from '../policy/changes/executed-text.js';
 import { isWithin } from '../policy/classifiers/paths.js';
 import type { OpenSubject } from '../subject/type.js';
+import type { Differences } from './kinds/kind.js';
+import { CHANGE_KINDS } from './kinds.js';
 
 type Observer = OpenSubject['observer'];
 type Paths = Partial<Pick<ChangeSite, 'realPath' | 'realTo' | 'dataDirs'>>;
@@ -41,71 +41,15 @@ export const listHealthyLines = (change: Change, site: Paths, differences: reado
 
 /** True only if the change does nothing but revert one of the node's `differences`. */
 export function restoresHealthyValue(change: Change, site: Paths, differences: readonly Difference[]): boolean {
-  const has = (kind: FactKind, name: string, value: string | null) =>
-    differences.some((one) => one.kind === kind && one.name === name && one.healthy === value);
-  // Lists the differences under `path` that a recursive owner or permission change could revert. This applies only
-  // within a data directory, where all files should have the same owner.
-  const listBelow = (kind: FactKind, path: string) =>
-    site.dataDirs?.some((directory) => isWithin(path, directory))
-      ? differences.filter((one) => one.kind === kind && isWithin(one.name, path))
-      : [];
-  const own = listAtPath(change, site, differences);
-  switch (change.kind) {
-    case 'edit-file':
-    case 'create-file': {
-      const healthy = listHealthyLines(change, site, differences);
-      return (
-        own.some(({ kind, hunks }) => kind === 'file' || hunks) &&
-        listAddedLines(change).every((line) => healthy.includes(line))
-      );
-    }
-    case 'restore-file':
-    case 'restore-object':
-      return true;
-    case 'move':
-      return change.to === undefined
-        ? own.length > 0 ||
-            differences.some(({ filledBy }) => filledBy?.isNewAndClosed && filledBy.path === change.path)
-        : differences.some(({ name, movedTo }) => name === change.to && movedTo === change.path);
-    case 'set-symlink':
-      return own.some(({ healthy }) => healthy === `symlink to ${change.to}`);
-    case 'set-owner':
-      return (
-        has('owner', change.path, change.owner) ||
-        (change.recursive && listBelow('owner', change.path).some(({ healthy }) => healthy === change.owner))
-      );
-    case 'set-mode':
-      return own.some(({ kind, healthy }) => kind === 'mode' && Number(healthy) === Number(change.mode));
-    case 'grant-owner-access':
-      return listBelow('mode', change.path).length > 0;
-    case 'create-directory':
-    case 'set-attribute':
-    case 'mount':
-      return own.length > 0;
-    case 'network':
-      return has(change.table, change.entry.trim(), change.operation === 'add' ? 'present' : null);
-    case 'set-interface':
-      return has('interface', `${change.device} ${change.setting}`, change.value);
-    case 'set-sysctl':
-      return has('sysctl', change.name, change.value);
-    case 'set-process-limit':
-      return has('limit', change.resource, change.value);
-    case 'set-container':
-      return has('unit', change.property, change.value);
-    case 'set-memory-limit':
-      return has('unit', 'Memory', String(change.bytes));
-    case 'set-service-setting':
-      return has('setting', change.name, change.value);
-    case 'control-unit':
-    case 'signal-process':
-    case 'admin-call':
-    case 'run-operation':
-    case 'run-statement':
-    case 'patch-object':
-    case 'scale':
-    case 'restart-rollout':
-      return false;
-  }
+  const found: Differences = {
+    all: differences,
+    own: listAtPath(change, site, differences),
+    healthyLines: listHealthyLines(change, site, differences),
+    dataDirs: site.dataDirs ?? [],
+    has: (kind, name, value) =>
+      differences.some((one) => one.kind === kind && one.name === name && one.healthy === value),
+  };
+  return CHANGE_KINDS[change.kind].restoresHealthy?.(change, found) === true;
 }
 
 /**

@@ -1,35 +1,8 @@
-import type { ChangedUnit } from '../domain/changes/prepared.js';
 import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
-import { CONTENT_KINDS, type ContentKind } from '../policy/changes/file-history.js';
-import { buildInspectCall, buildStatusCall, type HostChangeInput, type InspectOptions } from './commands.js';
-
-/** The host's state before a change. Fields that the inspection script did not print are omitted. */
-export interface Inspection {
-  readonly journal?: string;
-  readonly realPath?: string;
-  readonly realTo?: string;
-  readonly aliases: readonly string[];
-  readonly toAliases: readonly string[];
-  readonly identity?: string;
-  /** What the path holds, and for a new link, what its target holds. */
-  readonly content?: ContentKind;
-  readonly toContent?: ContentKind;
-  /** The first 11 files that a recursive change will leave alone. */
-  readonly skipped: readonly string[];
-  /** The data directories and the targets of links in them, with symbolic links resolved. */
-  readonly dataDirs: readonly string[];
-  /** The unit's primary name, if the change used an alias. */
-  readonly unit?: string;
-  readonly status?: ChangedUnit['status'];
-  readonly state?: string;
-  readonly copiedKib?: number;
-  /** The route, firewall rule or other network table entry to delete, exactly as the host prints it. */
-  readonly entry?: string;
-  /** The line at which each edit starts, by the edit's index. */
-  readonly lines: ReadonlyMap<number, string>;
-  readonly problem: string | null;
-}
+import { CONTENT_KINDS } from '../policy/changes/file-history.js';
+import { buildInspectCall, buildStatusCall, type InspectOptions } from './commands.js';
+import type { HostChangeInput, Inspection } from './kinds/kind.js';
 
 const INSPECT_TIMEOUT_MS = 20_000;
 const STATUS_TIMEOUT_MS = 8_000;

@@ -1,5 +1,4 @@
 import type { Step } from '../domain/approval/proposal.js';
-import { getEffectiveOperation } from '../domain/changes/prepared.js';
 import type { Call, ShellCall } from '../domain/diagnosis/query.js';
 import { isGranted, isLimited } from '../host/access.js';
 import type { Host } from '../host/host.js';
@@ -9,12 +8,13 @@ import { parseCommand } from '../policy/classify.js';
 import { isLiteral } from '../policy/shell/words.js';
 import { getProgramName } from '../policy/shell/wrappers.js';
 import { quote, quoteIfNeeded } from '../util/quote.js';
-import { type HostChangeInput, runsAsRoot } from './commands.js';
+import { runsAsRoot } from './commands.js';
+import type { PlacedChange } from './kinds/kind.js';
+import { getHostKind } from './kinds.js';
 import { getHostInput } from './step.js';
 
 type Hosts = ReadonlyMap<string, Host>;
 type Words = readonly string[];
-type PlacedChange = Pick<HostChangeInput, 'change' | 'site'>;
 
 const ROOT_SHELL: Words = ['bash'];
 
@@ -74,15 +74,6 @@ function parseNeeds(command: string): Needs {
   return { sudo, doesMore };
 }
 
-const OPPOSITES = {
-  start: 'stop',
-  stop: 'start',
-  enable: 'disable',
-  disable: 'enable',
-  mask: 'unmask',
-  unmask: 'mask',
-};
-
 function getNeeds(step: Step, call: ShellCall): Needs {
   if (step.runsAs) return { sudo: [ROOT_SHELL], doesMore: false };
   const input = step.change && getHostInput(step.change);
@@ -92,14 +83,8 @@ function getNeeds(step: Step, call: ShellCall): Needs {
   const sudo = site.validation && !isUndo ? [...parseNeeds(site.validation).sudo] : [];
   // A script that runs as root has already done so, to inspect the host.
   if (!site.sudo || !site.unit || runsAsRoot(input)) return { sudo, doesMore: false };
-  const { manager, name } = site.unit;
-  if (change.kind === 'set-memory-limit') sudo.push([manager, 'update', '--memory', String(change.bytes), name]);
-  if (change.kind === 'control-unit') {
-    const operation = getEffectiveOperation(change, site);
-    const verb = isUndo && operation !== 'restart' ? OPPOSITES[operation] : operation;
-    const unit = /start|stop/.test(verb) ? name.replace(/\.service$/, '') : name;
-    sudo.push(manager === 'systemd' ? ['systemctl', verb, unit] : [manager, verb, name]);
-  }
+  const own = getHostKind(change).sudoCommand?.(input, site.unit, isUndo);
+  if (own) sudo.push(own);
   return { sudo, doesMore: false };
 }
 

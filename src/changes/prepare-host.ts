@@ -10,23 +10,24 @@ import {
 import type { Difference } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import type { Host } from '../host/host.js';
-import { canCutOffHost, mayDisturbTraffic } from '../policy/changes/disruption.js';
 import { addsExecutedText, type ChangedFile, holdsProgram } from '../policy/changes/executed-text.js';
 import { predictContent, traceFile } from '../policy/changes/file-history.js';
-import { checkHostChange } from '../policy/changes/guard.js';
 import { type Refusal, reject } from '../policy/changes/refusal.js';
 import { SECRET_PATTERNS } from '../policy/classifiers/restricted-paths.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
-import type { HostChangeInput, InspectOptions } from './commands.js';
+import type { InspectOptions } from './commands.js';
 import { dependsOn, predictStatus } from './dependencies.js';
-import { buildDiff, getWantedState } from './diff.js';
+import { buildDiff } from './diff.js';
+import { canCutOffHost, checkHostChange } from './effects.js';
 import {
   type HealthyComparison,
   listHealthyLines,
   restoresHealthyValue,
   returnsFolderToService,
 } from './healthy-state.js';
-import { type Inspection, inspectChange } from './inspect.js';
+import { inspectChange } from './inspect.js';
+import type { HostChangeInput, Inspection, PlacedChange } from './kinds/kind.js';
+import { getHostKind } from './kinds.js';
 import { checkChangeLevel, checkRootShell } from './permission.js';
 import { buildHostStep } from './step.js';
 
@@ -60,8 +61,7 @@ export interface HostChangeRequest {
 export async function prepareHostChange(request: HostChangeRequest, signal?: AbortSignal): Promise<Step | Refusal> {
   const { change, target, host, data, folder, earlier, self } = request;
   const limits = { self, confinedTo: host.control?.confinedTo };
-  const unit = findUnit(request, change.kind === 'control-unit' ? change.unit : undefined);
-  if (change.kind === 'set-process-limit' && !unit) return reject(`${target} has no known systemd unit`);
+  const unit = findUnit(request, 'unit' in change ? change.unit : undefined);
   const named: ChangeSite = {
     host: host.name,
     sudo: host.control?.sudo ?? false,
@@ -125,12 +125,12 @@ async function chooseSkipped({
  * risky if it could disrupt the host's network traffic, or adds code or commands to a file.
  */
 async function compareWithHealthy(
-  file: ChangedFile,
+  file: ChangedFile & PlacedChange,
   before: string | null,
   { earlier, applied = [], appliedBefore = [], getComparison = getNoComparison }: HostChangeRequest,
 ): Promise<Pick<ChangeSite, 'addsCode' | 'restoresHealthy'>> {
   const { change, site } = file;
-  if (mayDisturbTraffic(change, before))
+  if (getHostKind(change).mayDisturbTraffic?.(change, before))
     return restoresHealthyValue(change, site, (await getComparison()).differences) ? { restoresHealthy: true } : {};
   const addsCode = (differences: readonly Difference[]) =>
     addsExecutedText(file, [...appliedBefore, ...applied, ...earlier], {
@@ -144,7 +144,7 @@ function findProblem(input: HostChangeInput, { skipped }: Inspection): string | 
   const { change, site, before } = input;
   if (before === '' || (change.kind === 'control-unit' && !site.unit?.status))
     return 'the current state cannot be read';
-  if (before === null || before !== getWantedState(input)) return null;
+  if (before === null || before !== getHostKind(change).wanted?.(change)) return null;
   return skipped.length > 0
     ? `only keys or files with hard links elsewhere would change, such as ${skipped[0]}: an operator must do this manually`
     : 'the requested value is already set: leave this step out';
@@ -155,8 +155,7 @@ const withSuffix = (name: string): string =>
 
 /** If the change names no unit, the target's own unit is used. */
 function findUnit({ change, target, host, units }: HostChangeRequest, named?: string): ChangedUnit | undefined {
-  if (!['control-unit', 'set-process-limit', 'set-memory-limit', 'set-container'].includes(change.kind))
-    return undefined;
+  if (!getHostKind(change).actsOnUnit) return undefined;
   const manager = host.control?.manager ?? 'systemd';
   const isSystemd = manager.startsWith('systemd');
   const [member, name] =
@@ -173,8 +172,7 @@ function completeSite(draft: ChangeSite, inspection: Inspection, request: HostCh
   const { journal, realPath, realTo, aliases, toAliases } = inspection;
   const named = draft.unit?.member === null && inspection.unit ? findUnit(request, inspection.unit) : draft.unit;
   const status = predictStatus({ ...draft, unit: named }, earlier) ?? inspection.status;
-  const isRestart =
-    change.kind === 'control-unit' && change.operation === 'restart' && !change.recreate && status === 'running';
+  const isActivation = getHostKind(change).activatesFiles?.(change, status);
   const activates = [...applied, ...earlier]
     .filter((other) => isPathChange(other.change))
     .map(({ site }) => basename(site.folder));
@@ -188,7 +186,7 @@ function completeSite(draft: ChangeSite, inspection: Inspection, request: HostCh
     ...(toAliases.length > 0 && { toAliases }),
     ...(named && { unit: { ...named, ...(status && { status }) } }),
     ...(named && earlier.some((other) => ['move', 'mount'].includes(other.change.kind)) && { followsMove: true }),
-    ...(isRestart && activates.length > 0 && { activates, reapplies: true }),
+    ...(isActivation && activates.length > 0 && { activates, reapplies: true }),
   };
   return canCutOffHost(change, site) ? { ...site, confirmSeconds } : site;
 }

@@ -12,7 +12,7 @@ import { isWithin } from '../policy/classifiers/paths.js';
 import type { OpenSubject } from '../subject/type.js';
 import { planComposeEdits } from './compose-edits.js';
 import { type ComposeSurvey, type ComposeTarget, readComposeFile, surveyCompose } from './compose-survey.js';
-import { formatEdit } from './diff.js';
+import { formatEdit } from './kinds/files.js';
 import { checkChangeLevel } from './permission.js';
 import { type HostChangeRequest, prepareHostChange } from './prepare-host.js';
 
@@ -69,9 +69,7 @@ async function planContent(
   }
   const text = await readComposeFile(target);
   const pieces = text.ok ? planComposeEdits(target.file, text.value, edits) : text;
-  return pieces.ok
-    ? success({ pieces: pieces.value, diff: edits.flatMap((edit) => formatEdit(edit, undefined)) })
-    : pieces;
+  return pieces.ok ? success({ pieces: pieces.value, diff: edits.flatMap((edit) => formatEdit(edit)) }) : pieces;
 }
 
 /** Env files are found by their names in the project's text, so one may belong to something else on the machine. */

@@ -9,9 +9,9 @@ import {
 import { shortenLine } from '../domain/drift/recorded.js';
 import type { Target } from '../domain/ids.js';
 import { MASK, redact } from '../domain/text/redact.js';
-import { checkHostChange } from '../policy/changes/guard.js';
 import { forbidSelf, type Refusal, reject } from '../policy/changes/refusal.js';
 import { buildInspectCall } from './commands.js';
+import { checkHostChange } from './effects.js';
 import { runReport } from './inspect.js';
 import { checkChangeLevel, checkRootShell } from './permission.js';
 import type { HostChangeRequest } from './prepare-host.js';

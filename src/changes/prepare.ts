@@ -14,16 +14,15 @@ import type { OpenSubject } from '../subject/type.js';
 import { hashText } from '../util/hash-text.js';
 import { findHostData, guardData, type HostData } from './data-dirs.js';
 import { readComparison, restoresHealthyValue } from './healthy-state.js';
+import { ChangeSchema, getServiceKind } from './kinds.js';
 import { buildObjectStep } from './object-step.js';
-import { addValidation } from './operation.js';
 import { listPlacements } from './placement.js';
 import { type HostChangeRequest, prepareHostChange } from './prepare-host.js';
 import { prepareRecreate } from './prepare-recreate.js';
 import { prepareRestore } from './prepare-restore.js';
 import { prepareSignal } from './prepare-signal.js';
-import { ChangeSchema } from './schema.js';
-import { prepareServiceChange } from './service-changes.js';
 import { getHostInput } from './step.js';
+import { addValidation } from './validation.js';
 
 /**
  * Maximum size of a step's command. Linux limits an argument to 128 KiB, and the command grows when it is quoted inside
@@ -159,7 +158,11 @@ async function prepareChange(
   { target, index, earlier, state, dataByHost, comparisons, action }: PlanProgress,
   { open, planId, journalDir, applied = [], appliedBefore = [], self, secrets, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
-  if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target, earlier }, signal);
+  if (isServiceChange(change)) {
+    const [kind, at] = [getServiceKind(change), { ...open, state, target, earlier }];
+    const before = (await kind.readBefore?.(change, at, signal)) ?? { value: null };
+    return 'code' in before ? before : kind.build(change, before.value, at);
+  }
   if (isObjectChange(change)) {
     const sites = earlier.flatMap((step) => step.change?.object ?? []);
     const prepared = await open.objectChanges?.prepare(change, {

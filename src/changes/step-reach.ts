@@ -1,8 +1,8 @@
 import type { Step, StepPolicyDecision } from '../domain/approval/proposal.js';
 import { type ChangeSite, getEffectiveOperation, type PreparedChange } from '../domain/changes/prepared.js';
-import { listDisruptedMembers } from '../policy/changes/disruption.js';
 import { type ClassificationRules, classify } from '../policy/classify.js';
 import { findUnitControls, type UnitControl } from '../policy/unit-commands.js';
+import { listDisruptedMembers } from './effects.js';
 
 /** What a step stops, as far as the step itself shows. */
 export interface StepReach {

@@ -7,12 +7,14 @@ import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { ChangeFacts } from '../policy/changes/classify-change.js';
 import type { OpenSubject } from '../subject/type.js';
-import { buildReleasedPrefix, type HostChangeInput } from './commands.js';
+import { buildReleasedPrefix } from './commands.js';
+import { getKindRules } from './effects.js';
+import type { HostChangeInput } from './kinds/kind.js';
+import { findOperation } from './kinds/operations.js';
+import { isVettedSetting } from './kinds/settings.js';
+import { ChangeSchema, getServiceKind } from './kinds.js';
 import { buildObjectStep } from './object-step.js';
-import { findOperation } from './operation.js';
 import { listPlacements } from './placement.js';
-import { ChangeSchema } from './schema.js';
-import { buildServiceStep, isVettedSetting } from './service-changes.js';
 import { buildHostStep, getHostInput } from './step.js';
 
 /**
@@ -55,6 +57,7 @@ export function getChangeFacts(open: Open, state: unknown, step: Step, prepared:
   const host = site && open.hosts.get(site.host);
   const effect = prepared.object?.[prepared.isRollback ? 'undo' : 'apply'];
   return {
+    kind: getKindRules(prepared),
     isDerived: ChangeSchema.safeParse(change).success && isDerived(open, state, step, prepared),
     neighbours: listPlacements(open, state).flatMap((placement) => (placement.host === host ? [placement.node] : [])),
     unlisted: listUnlistedNodes(open, state, change),
@@ -84,7 +87,7 @@ function isDerived(open: Open, state: unknown, step: Step, prepared: PreparedCha
   const host = input && open.hosts.get(input.site.host);
   if (host && input.site.sudo !== (host.control?.sudo ?? false)) return false;
   const expected = isServiceChange(change)
-    ? buildServiceStep(change, before, { ...open, state, target: node })
+    ? getServiceKind(change).build(change, before, { ...open, state, target: node })
     : prepared.object
       ? buildObjectStep(prepared, prepared.object, node)
       : input && buildHostStep(input, node, diff);

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import * as z from 'zod';
-import { ChangeSchema } from '../changes/schema.js';
+import { ChangeSchema } from '../changes/kinds.js';
 import type { Amendment } from '../domain/approval/amendment.js';
 import type { StepDraft } from '../domain/approval/proposal.js';
 import { describeChange } from '../domain/changes/describe.js';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ChangeSchema } from '../changes/schema.js';
+import { ChangeSchema } from '../changes/kinds.js';
 import { isCauseClassName } from '../domain/diagnosis/cause.js';
 import { MAX_PROBE_TEXT_LENGTH } from '../domain/diagnosis/probe.js';
 import { Duration } from './duration.js';

@@ -1,4 +1,4 @@
-import { ChangeSchema } from '../changes/schema.js';
+import { ChangeSchema } from '../changes/kinds.js';
 import type { PlaybookProbe } from '../config/playbook.js';
 import type { StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';

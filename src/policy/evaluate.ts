@@ -20,7 +20,6 @@ import { buildApprovalFacts, buildChangeFacts, describeQuorumMargin } from './ap
 import { decideApproval } from './approve.js';
 import { getBlastRadius } from './blast-radius.js';
 import { type ChangeFacts, classifyChange } from './changes/classify-change.js';
-import { removesBlock } from './changes/disruption.js';
 import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './classifier.js';
 import { type Classification, type ClassificationRules, classify, parseCommand } from './classify.js';
 import { describePart } from './display.js';
@@ -197,7 +196,8 @@ function decideNamedChange(prepared: PreparedChange, own: Influence, input: Step
       ? STATEMENT_NEEDS_APPROVAL
       : input.askFirst;
   // Unless they stop a member, these are exempt from the quorum check, as a start is.
-  const restorative = isOperationChange(change) || (!isRollback && (isRestore === true || removesBlock(change)));
+  const removesFault = isRestore === true || input.changeFacts?.kind.removesBlock === true;
+  const restorative = isOperationChange(change) || (!isRollback && removesFault);
   const reversible = change.kind !== 'signal-process' || change.signal === 'CONT';
   return decideMutation({ kind: 'mutate', influence, reversible, restorative }, influence, {
     ...input,

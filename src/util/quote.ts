@@ -6,3 +6,6 @@ export const quoteIfNeeded = (word: string): string => (/^(!|[\w./:,=+-]+)$/.tes
 /** Joins two commands so that the second runs only if the first succeeds, whatever lists or comments they contain. */
 export const chainCommands = (...commands: readonly [string, string]): string =>
   commands.map((command) => (/[;&|#\n]/.test(command) ? `(${command}\n)` : command)).join(' && ');
+
+/** Joins words into a command line. */
+export const joinWords = (...words: readonly string[]): string => words.map(quoteIfNeeded).join(' ');

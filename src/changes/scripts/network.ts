@@ -1,5 +1,5 @@
 import { type Change, isFirewalldTable, isFirewallSet, type NetworkTable } from '../../domain/changes/change.js';
-import { isAcceptRule } from '../../policy/changes/disruption.js';
+import { isAcceptRule } from '../kinds/network-entries.js';
 import { bash, type ScriptPart } from './frame.js';
 
 type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;

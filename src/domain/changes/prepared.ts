@@ -171,6 +171,9 @@ export const isOperationChange = (change: Change): change is OperationChange =>
 export const isServiceChange = (change: Change): change is ServiceChange =>
   change.kind === 'set-service-setting' || change.kind === 'admin-call' || isOperationChange(change);
 
+export const isHostChange = (change: Change): change is HostChange =>
+  !isServiceChange(change) && !isObjectChange(change);
+
 /**
  * Returns the operation that a step actually performs on its unit. A restart of a unit that is down is replaced by a
  * start. The step then takes nothing out of service, even if the unit has recovered by the time the step runs.

@@ -1,4 +1,4 @@
-import { ChangeSchema } from '../../changes/schema.js';
+import { ChangeSchema } from '../../changes/kinds.js';
 import type { TextEdit } from '../../domain/changes/change.js';
 import type { Difference, FileFormat, Hunk } from '../../domain/drift/comparison.js';
 import { MASK } from '../../domain/text/redact.js';

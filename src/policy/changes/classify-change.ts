@@ -7,11 +7,26 @@ import type { Phase } from '../../domain/ticket/phases.js';
 import type { Influence } from '../classifier.js';
 import { type ClassificationRules, classify } from '../classify.js';
 import type { QuorumState } from '../quorum-state.js';
-import { listDisruptedMembers, listSignalledMembers } from './disruption.js';
-import { checkHostChange } from './guard.js';
+import type { PathLimits } from './path-guard.js';
 import { type Refusal, reject } from './refusal.js';
 
+export interface HostMembers {
+  readonly target: Target;
+  /** The members on the host that are not known to be down. */
+  readonly neighbours: readonly Target[];
+  /** The members in `neighbours` that are presumed to be running and have no known problem. */
+  readonly unimpaired: readonly Target[];
+}
+
+/** What the definition of a change's kind, in `src/changes/kinds/`, says about one change. */
+export interface KindRules {
+  guard(limits: PathLimits): Refusal | null;
+  listDisrupted(members: HostMembers): readonly Target[];
+  readonly removesBlock: boolean;
+}
+
 export interface ChangeFacts {
+  readonly kind: KindRules;
   /** True if the commands in the plan step exactly match the ones that Medic generates for this change. */
   readonly isDerived: boolean;
   readonly neighbours: readonly Target[];
@@ -60,7 +75,7 @@ export function classifyChange(
   prepared: PreparedChange,
   { facts, rules, quorum, phase }: ChangeContext,
 ): ChangeClass {
-  const { change, site, node: target = step.target } = prepared;
+  const { site, node: target = step.target } = prepared;
   const harmless: Influence = { touches: [target], takesAway: [] };
   if (facts?.operation?.ok === false) return { refusal: reject(facts.operation.why), influence: harmless };
   if (!facts?.isDerived) {
@@ -91,12 +106,12 @@ export function classifyChange(
     .map(({ id }) => id);
   const takesAway = concernsOnlyLostMembers(prepared, facts, quorum)
     ? []
-    : listDisruptedMembers(prepared, { target, neighbours, unimpaired });
+    : facts.kind.listDisrupted({ target, neighbours, unimpaired });
   return {
     refusal:
-      checkHostChange(change, site, { self: rules.self, confinedTo: facts.confinedTo }) ??
+      facts.kind.guard({ self: rules.self, confinedTo: facts.confinedTo }) ??
       checkStart(prepared, { quorum, phase }) ??
-      checkSignalledStart(prepared, target, quorum),
+      checkSignalledStart(prepared, { target, kind: facts.kind }, quorum),
     influence: {
       touches: [...new Set([site.unit?.member ?? site.process?.member ?? target, ...takesAway])],
       takesAway,
@@ -137,13 +152,14 @@ function checkStart(
  */
 function checkSignalledStart(
   { change, site }: PreparedChange,
-  target: Target,
+  { target, kind }: { readonly target: Target; readonly kind: KindRules },
   { members }: QuorumState,
 ): Refusal | null {
   if (change.kind !== 'signal-process') return null;
   const member = members.find(({ id }) => id === (site?.process?.member ?? target));
   if (!member?.unsafeStart) return null;
-  const mayRestart = site?.process?.member === member.id && listSignalledMembers(change, site, [member.id]).length > 0;
+  const stopped = kind.listDisrupted({ target, neighbours: [member.id], unimpaired: [] });
+  const mayRestart = site?.process?.member === member.id && stopped.length > 0;
   return mayRestart || (member.isDown && member.mustStayDown)
     ? reject(`the signal could start ${member.id} again, and ${member.unsafeStart}`)
     : null;

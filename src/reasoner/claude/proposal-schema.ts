@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ChangeSchema } from '../../changes/schema.js';
+import { ChangeSchema } from '../../changes/kinds.js';
 import { MAX_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
 import { MAX_PLAN_STEPS, type StepDraft } from '../../domain/approval/proposal.js';
 import { describeChange } from '../../domain/changes/describe.js';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { hashApprovalFacts } from '../../../activities/approval-facts-hash.js';
+import { canCutOffHost, getKindRules } from '../../../src/changes/effects.js';
 import { buildHostStep } from '../../../src/changes/step.js';
 import { listChangedFacts, type Step } from '../../../src/domain/approval/proposal.js';
 import type { NetworkTable, UnitOperation } from '../../../src/domain/changes/change.js';
 import type { ChangeSite, HostChange } from '../../../src/domain/changes/prepared.js';
 import { buildRollbackStep } from '../../../src/domain/ticket/undo.js';
-import { canCutOffHost } from '../../../src/policy/changes/disruption.js';
 import { evaluateStepPolicy } from '../../../src/policy/evaluate.js';
 import type { QuorumState } from '../../../src/policy/quorum-state.js';
 import { cluster, member, NOW } from './cluster.js';
@@ -38,7 +38,7 @@ const evaluate = (step: Step, quorum: QuorumState = cluster(), over = {}) =>
     policy: { version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] },
     rules: RULES,
     precondition: null,
-    changeFacts: { isDerived: true, neighbours: ['tikv-2'] },
+    changeFacts: { kind: step.change && getKindRules(step.change), isDerived: true, neighbours: ['tikv-2'] },
     recentActs: 0,
     askFirst: null,
     now: NOW,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { getKindRules } from '../../../src/changes/effects.js';
 import { buildHostStep } from '../../../src/changes/step.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 import type { HostChange } from '../../../src/domain/changes/prepared.js';
@@ -26,7 +27,7 @@ const evaluate = (step: Step, over = {}) =>
       commandClassifiers: buildHostFaultClassifiers(() => [{ node: 'pd-0', host: 'pd-host', name: 'pd' }]),
     },
     precondition: null,
-    changeFacts: { isDerived: true, neighbours: ['pd-0'] },
+    changeFacts: { kind: step.change && getKindRules(step.change), isDerived: true, neighbours: ['pd-0'] },
     recentActs: 0,
     askFirst: null,
     now: NOW,
@@ -63,7 +64,16 @@ describe("a step on another member's host while a member is down", () => {
     [[], 'forbidden'],
   ])('that deletes the address of %j from a firewall set is %s', (unlisted, kind) => {
     const step = change({ kind: 'network', table: 'ipset', operation: 'delete', entry: 'guard 10.0.1.4' });
-    expect(evaluate(step, { changeFacts: { isDerived: true, neighbours: ['pd-0'], unlisted } })).toBe(kind);
+    expect(
+      evaluate(step, {
+        changeFacts: {
+          kind: step.change && getKindRules(step.change),
+          isDerived: true,
+          neighbours: ['pd-0'],
+          unlisted,
+        },
+      }),
+    ).toBe(kind);
   });
 
   it("may be a playbook's if it removes a block or restores a healthy value", () => {

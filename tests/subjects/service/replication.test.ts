@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { addValidation, prepareOperation } from '../../../src/changes/operation.js';
+import { OPERATION_KINDS } from '../../../src/changes/kinds/operations.js';
 import { buildHostStep } from '../../../src/changes/step.js';
+import { addValidation } from '../../../src/changes/validation.js';
 import { getChangeFacts } from '../../../src/changes/verify-step.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 import { instant } from '../../../src/domain/ids.js';
@@ -47,8 +48,14 @@ const run = (state: ServiceState, target: string, command: string) =>
     timeoutMs: 1_000,
   });
 
-const prepare = (state: ServiceState, target: string, name: string) =>
-  prepareOperation({ kind: 'run-operation', name }, { ...openRecorded(state), state, target }) as Step;
+function prepare(state: ServiceState, target: string, name: string) {
+  const [change, at] = [
+    { kind: 'run-operation', name },
+    { ...openRecorded(state), state, target, earlier: [] },
+  ];
+  const { readBefore, build } = OPERATION_KINDS['run-operation'];
+  return build(change, readBefore(change, at).value, at) as Step;
+}
 
 const STOP = 'sudo -n systemctl stop db';
 const START = 'sudo -n systemctl start db';

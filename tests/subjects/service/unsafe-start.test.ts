@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { getKindRules } from '../../../src/changes/effects.js';
 import { buildHostStep } from '../../../src/changes/step.js';
 import { listChangedFacts, type Step } from '../../../src/domain/approval/proposal.js';
 import { known } from '../../../src/domain/monitor/reading.js';
@@ -51,7 +52,7 @@ function evaluate(state: ServiceState, step: Step) {
     rules: { ...subject, self: RULES.self, endpoints: endpoints() },
     quorum: subject.quorum(state),
     precondition: null,
-    changeFacts: { isDerived: true, neighbours: [step.target] },
+    changeFacts: { kind: step.change && getKindRules(step.change), isDerived: true, neighbours: [step.target] },
     recentActs: 0,
     askFirst: null,
     now: NOW,

@@ -1,7 +1,7 @@
 import { basename, join } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
 import type { V1PodSpec, V1Service } from '@kubernetes/client-node';
-import { MAX_REPLICAS } from '../../../../src/changes/schema.js';
+import { MAX_REPLICAS } from '../../../../src/changes/kinds/objects.js';
 import type { ObjectSite } from '../../../../src/domain/changes/object-site.js';
 import { failure, type Result, success } from '../../../../src/domain/result.js';
 import { diffFields, type FieldChange, getField, parseFieldPath } from '../../../../src/kubernetes/fields.js';

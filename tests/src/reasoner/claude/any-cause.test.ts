@@ -1,6 +1,6 @@
 import type { Message } from '@anthropic-ai/sdk/resources/messages';
 import { describe, expect, it } from '@jest/globals';
-import { ChangeSchema } from '../../../../src/changes/schema.js';
+import { ChangeSchema } from '../../../../src/changes/kinds.js';
 import { buildCheckQuery } from '../../../../src/checks/query.js';
 import type { PastProposal, ReasonerInput } from '../../../../src/domain/diagnosis/reasoner-input.js';
 import { buildFactCall } from '../../../../src/domain/drift/comparison.js';
