@@ -5,11 +5,9 @@ import type { ShellCall } from '../domain/diagnosis/query.js';
 import { chainCommands, quote, quoteIfNeeded } from '../util/quote.js';
 import type { HostChangeInput, PlacedChange } from './kinds/kind.js';
 import { getHostKind } from './kinds.js';
-import { buildDescribePart } from './scripts/describe-path.js';
 import { buildScript, formatVariables, type ScriptPart } from './scripts/frame.js';
-import { buildIdentityPart } from './scripts/identity.js';
-import { buildPathPart } from './scripts/paths.js';
-import { buildManagerPart } from './scripts/units.js';
+import { buildManagerPart } from './scripts/manager.js';
+import { buildDescribePart, buildIdentityPart, buildPathPart } from './scripts/paths.js';
 
 export interface InspectOptions {
   /**
@@ -28,23 +26,29 @@ export function buildInspectCall(input: HostChangeInput, { isDeferred, origin = 
   if (isPathChange(change)) parts.push(buildDescribePart(origin));
   const own = getHostKind(change).inspection?.(change);
   if (own) parts.push(own);
-  return buildCall(input, 'inspect', parts);
+  return buildCall(input, 'inspect', buildScript(...parts));
 }
 
 /** Builds the command that saves the prior state and makes the change. */
-export function buildApplyCall(input: HostChangeInput): ShellCall {
-  const call = buildCall(input, 'apply');
-  const { validation } = input.site;
-  const command = formatMakeParent(input) + call.command;
+export function buildApplyCall(input: HostChangeInput, script?: string): ShellCall {
+  const call = buildCall(input, 'apply', script);
+  const { folder, validation } = input.site;
+  // The parent is made without sudo, so that later changes can create their folders in it with or without sudo.
+  const command = `mkdir -p -m 700 ${quote(dirname(folder))} && ${call.command}`;
   return { ...call, command: validation ? chainCommands(validation, command) : command };
 }
 
-/** Runs without sudo, so that later changes can create their folders in it with or without sudo. */
-const formatMakeParent = ({ site }: HostChangeInput): string => `mkdir -p -m 700 ${quote(dirname(site.folder))} && `;
-
-/** Builds the command that version 0.2 generated for a change, up to the script's fixed text. */
-export const buildReleasedPrefix = (input: HostChangeInput): string =>
-  `${formatMakeParent(input)}${formatShell(input)} -c ${quote(`${formatVariables(listParts(input, 'apply'))}\n`).slice(0, -1)}`;
+/**
+ * Returns the parts of a change's command that come before and after the fixed text of its script.
+ *
+ * @param hasIdentity - False to leave out the variables that identify a file, as version 0.2 did.
+ */
+export function splitApplyCommand(input: HostChangeInput, hasIdentity: boolean): { start: string; end: string } {
+  const variables = formatVariables([...listParts(input, 'apply'), ...(hasIdentity ? listIdentityParts(input) : [])]);
+  const { command } = buildApplyCall(input, `${variables}\n\0`);
+  const at = command.lastIndexOf('\0');
+  return { start: command.slice(0, at), end: command.slice(at + 1) };
+}
 
 /** The command reports whether the change is in effect, and cancels its rollback timer if one is running. */
 export const buildStatusCall = (input: HostChangeInput): ShellCall => buildCall(input, 'status');
@@ -59,15 +63,16 @@ export const buildUndoCall = (input: HostChangeInput): ShellCall => ({
 function buildCall(
   input: HostChangeInput,
   action: string,
-  parts = [...listParts(input, action), ...listIdentityParts(input)],
+  script = buildScript(...listParts(input, action), ...listIdentityParts(input)),
 ): ShellCall {
-  const command = `${formatShell(input)} -c ${quote(buildScript(...parts))} medic-change ${action}`;
+  const command = `${formatShell(input)} -c ${quote(script)} medic-change ${action}`;
   return { kind: 'shell', host: input.site.host, command };
 }
 
-/** Lists the parts of a script. Their variables are the ones that version 0.2 defined, in the same order. */
+/** Lists the parts of a script. Pending plans have the same variables in the same order, so those must not change. */
 function listParts(input: HostChangeInput, action: string, isDeferred = false): readonly ScriptPart[] {
   const { change, site, before } = input;
+  const kind = getHostKind(change);
   const isStart = change.kind === 'control-unit' && getEffectiveOperation(change, site) === 'start';
   const variables = {
     folder: site.folder,
@@ -78,9 +83,9 @@ function listParts(input: HostChangeInput, action: string, isDeferred = false): 
   };
   return [
     { variables, functions: '' },
-    ...(isPathChange(change) ? [buildPathPart(change, site)] : []),
+    ...(isPathChange(change) ? [buildPathPart(change, site, !kind.actsOnLink)] : []),
     ...(site.unit ? [buildManagerPart(site.unit, needsSudo(site, site.unit) && !runsAsRoot(input))] : []),
-    getHostKind(change).script(change, site),
+    kind.script(change, site),
   ];
 }
 

@@ -8,8 +8,8 @@ import { MAX_COMPOSE_BYTES } from '../host/container/compose.js';
 import type { Host } from '../host/host.js';
 import type { ComposeProject } from '../policy/changes/compose.js';
 import { quote } from '../util/quote.js';
-import { buildPreviewPart } from './scripts/containers.js';
-import { bash, formatVariables } from './scripts/frame.js';
+import { buildPreviewPart } from './scripts/compose.js';
+import { formatVariables, readScripts } from './scripts/frame.js';
 
 interface Inspected {
   readonly Id: string;
@@ -43,34 +43,21 @@ export interface ComposeTarget {
 const TIMEOUT_MS = 30_000;
 const MAX_BYTES = 4 * 1024 * 1024;
 
-const START = bash`
-set -f -o pipefail
-fail() { printf '\0%s' "$*"; exit 1; }
-find_compose "$unit" docker || fail "Compose did not create $unit"
-[ -z "$file" ] || grep -qFx -- "$file" <(printf '%s\n' "#{compose_files[@]}") || fail "the file must be one of #{compose_files[*]}"
-[ -z "$file" ] || outside test -f "$file" || fail "$file is missing"
-`;
-
-/* With a variable or an alias, an edit can put a secret where Compose's error would repeat it. */
-const SURVEY = bash`
-label=label=com.docker.compose
-[ "$(docker ps -aq -f "$label.project=$project" -f "$label.service=$service" -f $label.oneoff=False | wc -l)" = 1 ] ||
-  fail "$service has several containers, which Compose would recreate together"
-printf '%s\0' "$service"
-docker inspect --type container "$unit" && printf '\0' && docker diff "$unit" || fail "$unit cannot be inspected"
-printf '\0'; resolve 2> /dev/null || fail "Compose 2 or later must accept the current files, which a rollback needs: run docker compose config"
-printf '\0'; preview 2> /dev/null && exit
-[[ #{pieces[*]} != *[*$]* ]] || fail "Compose rejects the result, and its reason may quote a variable's value"
-fail "Compose rejects the result: $(preview 2>&1 > /dev/null | tail -n 1 | sed 's/".*"/.../')"
-`;
-
+/** Finds the project, and then runs `body`, which may call the functions of compose-survey.sh. */
 async function run(
   { host, unit, file, signal }: ComposeTarget,
   body: string,
   pieces: RestoredFile['pieces'] = [],
 ): Promise<Result<string>> {
   const part = buildPreviewPart(file, pieces);
-  const script = [formatVariables([part]), `unit=${quote(unit)}`, part.functions, START, body].join('\n');
+  const script = [
+    formatVariables([part]),
+    `unit=${quote(unit)}`,
+    part.functions,
+    readScripts('containers/compose-survey.sh'),
+    'locate_project',
+    body,
+  ].join('\n');
   const command = `${host.control?.sudo ? 'sudo -n ' : ''}bash -c ${quote(script)} 2> /dev/null`;
   const { outcome, output } = await runAndCollect(
     host,
@@ -84,7 +71,7 @@ async function run(
 }
 
 export async function readComposeFile(target: ComposeTarget): Promise<Result<string>> {
-  const text = await run(target, 'outside cat -- "$file" || fail "$file cannot be read"');
+  const text = await run(target, 'print_file');
   return text.ok && text.value.length > MAX_COMPOSE_BYTES ? failure(`${target.file} is larger than 128 KiB`) : text;
 }
 
@@ -93,7 +80,7 @@ export async function surveyCompose(
   target: ComposeTarget,
   pieces: RestoredFile['pieces'],
 ): Promise<Result<ComposeSurvey>> {
-  const output = await run(target, SURVEY, pieces);
+  const output = await run(target, 'survey_project', pieces);
   if (!output.ok) return output;
   const [service = '', inspected = '', layer = '', ...texts] = output.value.split('\0');
   const [before, after] = texts.map(

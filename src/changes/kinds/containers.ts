@@ -2,13 +2,13 @@ import { z } from 'zod';
 import type { ChangeSite } from '../../domain/changes/prepared.js';
 import { reject } from '../../policy/changes/refusal.js';
 import { joinWords } from '../../util/quote.js';
-import { buildContainerPart, listUpdateArguments } from '../scripts/containers.js';
-import { buildMemoryPart } from '../scripts/memory.js';
+import { readScripts } from '../scripts/frame.js';
 import { line } from './fields.js';
 import type { ChangeOf, HostKind } from './kind.js';
 import { isSameUnit } from './units.js';
 
 const MAX_MEMORY_BYTES = 2 ** 44;
+const NETWORK = 'Network.';
 
 const isContainer = ({ unit }: ChangeSite): boolean => unit?.manager === 'docker' || unit?.manager === 'podman';
 
@@ -22,7 +22,10 @@ const setMemoryLimit: HostKind<ChangeOf<'set-memory-limit'>> = {
     isContainer(site)
       ? null
       : reject('the node does not run in a container: change `MemoryMax` in its unit file instead'),
-  script: buildMemoryPart,
+  script: ({ bytes }) => ({
+    variables: { bytes: String(bytes) },
+    functions: readScripts('containers/set-memory-limit.sh'),
+  }),
   sudoCommand: ({ change }, { manager, name }) => [manager, 'update', '--memory', String(change.bytes), name],
   follows: (later, earlier) => earlier.change.kind === 'set-memory-limit' && isSameUnit(later.site, earlier.site),
   wanted: ({ bytes }) => `${bytes} bytes`,
@@ -48,11 +51,26 @@ const setContainer: HostKind<ChangeOf<'set-container'>> = {
     const isValid = property.startsWith('Network.') || /^(0|[1-9]\d{0,14})$/.test(value);
     return isValid ? null : reject('the value must be a whole number');
   },
-  script: buildContainerPart,
+  script: (change) => ({
+    variables: { property: change.property, value: change.value, arguments: listUpdateArguments(change) },
+    functions: readScripts(
+      change.property.startsWith(NETWORK) ? 'containers/connect-network.sh' : 'containers/raise-limit.sh',
+    ),
+  }),
   follows: (later, { change, site }) =>
     change.kind === 'set-container' && change.property === later.change.property && isSameUnit(later.site, site),
-  wanted: ({ property, value }) => (property.startsWith('Network.') ? `connected, with the aliases: ${value}` : value),
+  wanted: ({ property, value }) => (property.startsWith(NETWORK) ? `connected, with the aliases: ${value}` : value),
   byHand: (change, unit) => (unit ? [joinWords(unit.manager, ...listUpdateArguments(change), unit.name)] : []),
 };
 
 export const CONTAINER_KINDS = { 'set-memory-limit': setMemoryLimit, 'set-container': setContainer };
+
+/** Lists the engine's arguments, up to the container's name. */
+function listUpdateArguments({ property, value }: ChangeOf<'set-container'>): readonly string[] {
+  if (property === 'NanoCpus') return ['update', '--cpus', String(Number(value) / 1e9)];
+  if (!property.startsWith(NETWORK))
+    return ['update', property === 'CpuQuota' ? '--cpu-quota' : '--pids-limit', value === '0' ? '-1' : value];
+  const names = value === 'none' ? [] : value.split(' ');
+  const options = names.flatMap((name) => [/^[\d.]+$/.test(name) ? '--ip' : '--alias', name]);
+  return ['network', 'connect', ...options, property.slice(NETWORK.length)];
+}

@@ -38,3 +38,6 @@ export const name = z.string().regex(/^\w[\w.-]{0,127}$/, 'must have only letter
 export const edit = z
   .strictObject({ old: text(MAX_EDIT_LENGTH), new: text(MAX_EDIT_LENGTH) })
   .refine((value) => value.old !== value.new, '`old` and `new` must differ');
+
+/** Pads an octal mode to four digits, which is the format in which the scripts report a file's mode. */
+export const padMode = (mode: string): string => mode.padStart(4, '0');

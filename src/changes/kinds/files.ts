@@ -1,16 +1,10 @@
 import { z } from 'zod';
 import type { TextEdit } from '../../domain/changes/change.js';
+import type { ChangeSite } from '../../domain/changes/prepared.js';
 import { listAddedLines } from '../../policy/changes/executed-text.js';
 import { joinWords, quote, quoteIfNeeded } from '../../util/quote.js';
-import {
-  buildCreateDirectoryPart,
-  buildCreateFilePart,
-  buildEditPart,
-  buildRestorePart,
-  SYMLINK_PART,
-} from '../scripts/files.js';
-import { MOVE_PART } from '../scripts/move.js';
-import { edit, line, MAX_EDITS, mode, owner, path, text } from './fields.js';
+import { readScripts, type ScriptPart } from '../scripts/frame.js';
+import { edit, line, MAX_EDITS, mode, owner, padMode, path, text } from './fields.js';
 import { type ChangeOf, type Differences, type HostKind, undoBy } from './kind.js';
 
 const MAX_CONTENT_LENGTH = 8_192;
@@ -20,7 +14,10 @@ const editFile: HostKind<ChangeOf<'edit-file'>> = {
   needs: 'host',
   usage: 'old is whole lines that occur once, without the final line break. Empty old appends, and empty new deletes.',
   restoresHealthy: addsOnlyHealthyLines,
-  script: buildEditPart,
+  script: ({ edits }) => ({
+    variables: { olds: edits.map((one) => one.old), news: edits.map((one) => one.new) },
+    functions: readScripts('paths/content.sh', 'paths/edit-file.sh'),
+  }),
   show: ({ change }, { lines }) => change.edits.flatMap((one, index) => formatEdit(one, lines.get(index))),
   rollback: ({ change }) => undoBy(`restore the saved copy of ${change.path}`),
   byHand: (change) => [joinWords('sudoedit', change.path)],
@@ -47,7 +44,10 @@ const createFile: HostKind<ChangeOf<'create-file'>> = {
   actsOnLink: true,
   replacesPath: true,
   restoresHealthy: addsOnlyHealthyLines,
-  script: buildCreateFilePart,
+  script: (change) => ({
+    variables: { content: change.content, owner: change.owner, mode: padMode(change.mode) },
+    functions: readScripts('paths/content.sh', 'paths/labels.sh', 'paths/create-file.sh'),
+  }),
   show: ({ change }) => prefixLines('+', change.content.replace(/\n$/, '')),
   rollback: ({ change }) => undoBy(`remove ${change.path}`),
   byHand: (change) => [
@@ -64,7 +64,10 @@ const createDirectory: HostKind<ChangeOf<'create-directory'>> = {
   actsOnLink: true,
   replacesPath: true,
   restoresHealthy: (_, { own }) => own.length > 0,
-  script: buildCreateDirectoryPart,
+  script: (change) => ({
+    variables: { owner: change.owner, mode: padMode(change.mode) },
+    functions: readScripts('paths/labels.sh', 'paths/create-directory.sh'),
+  }),
   show: () => [],
   rollback: ({ change }) => undoBy(`remove ${change.path}`),
   byHand: (change) => [
@@ -84,7 +87,7 @@ const move: HostKind<ChangeOf<'move'>> = {
     change.to === undefined
       ? own.length > 0 || all.some(({ filledBy }) => filledBy?.isNewAndClosed && filledBy.path === change.path)
       : all.some(({ name, movedTo }) => name === change.to && movedTo === change.path),
-  script: () => MOVE_PART,
+  script: () => ({ variables: {}, functions: readScripts('paths/move-across.sh', 'paths/move.sh') }),
   show({ change, site: { folder, copiedKib } }) {
     if (change.to === undefined) return [`it is kept as ${folder}/kept`];
     if (copiedKib === undefined) return [];
@@ -102,7 +105,7 @@ const setSymlink: HostKind<ChangeOf<'set-symlink'>> = {
   actsOnLink: true,
   replacesPath: true,
   restoresHealthy: ({ to }, { own }) => own.some(({ healthy }) => healthy === `symlink to ${to}`),
-  script: () => SYMLINK_PART,
+  script: () => ({ variables: {}, functions: readScripts('paths/set-symlink.sh') }),
   wanted: ({ to }) => to,
   rollback({ change, before }) {
     if (before === 'absent') return undoBy(`remove the link ${change.path}`);
@@ -134,3 +137,16 @@ export const formatEdit = (one: TextEdit, lineNumber?: string): readonly string[
 
 export const prefixLines = (sign: string, content: string): readonly string[] =>
   content === '' ? [] : content.split('\n').map((one) => `${sign} ${one}`);
+
+function buildRestorePart({ restored }: ChangeSite): ScriptPart {
+  const { from = '', pieces = [], sizeBytes = 0, owner = '', mode = '' } = restored ?? {};
+  const recipe = pieces
+    .map((piece) =>
+      typeof piece === 'string' ? `+${piece}` : `${piece.start} ${piece.count} ${piece.isCrlf ? 'crlf' : ''}`,
+    )
+    .join('\n');
+  return {
+    variables: { from, recipe, size: String(sizeBytes), owner, mode },
+    functions: readScripts('paths/content.sh', 'paths/labels.sh', 'paths/restore-file.sh'),
+  };
+}

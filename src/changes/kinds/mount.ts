@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { reject } from '../../policy/changes/refusal.js';
 import { joinWords } from '../../util/quote.js';
-import { buildMountPart } from '../scripts/mounts.js';
+import { readScripts } from '../scripts/frame.js';
 import { path } from './fields.js';
 import { type ChangeOf, type HostKind, NOT_YET_KNOWN, undoBy } from './kind.js';
 
@@ -29,7 +29,10 @@ export const mount: HostKind<ChangeOf<'mount'>> = {
       ? null
       : reject('`remount` needs options from this list: rw, ro, exec, noexec, size=N, nr_inodes=N');
   },
-  script: buildMountPart,
+  script: ({ operation, options = '' }) => ({
+    variables: { options },
+    functions: readScripts('mounts/mount-point.sh', `mounts/${operation}.sh`),
+  }),
   show: ({ before }) => [`now: ${before ?? NOT_YET_KNOWN}`],
   rollback: ({ change }) => undoBy(ROLLBACKS[change.operation]),
   byHand: (change) =>

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { isFirewallSet, NETWORK_TABLES } from '../../domain/changes/change.js';
+import { isFirewalldTable, isFirewallSet, NETWORK_TABLES } from '../../domain/changes/change.js';
 import { forbid, reject } from '../../policy/changes/refusal.js';
 import { joinWords } from '../../util/quote.js';
-import { buildEntryPart, buildInterfacePart, buildSysctlPart, buildTableOwnerPart } from '../scripts/network.js';
+import { readScripts, type ScriptFile, type ScriptPart } from '../scripts/frame.js';
 import { line, name } from './fields.js';
 import { type ChangeOf, type HostKind, undoBy } from './kind.js';
 import { ENTRY_FORMATS, getEntryRole, isAcceptRule, NETWORK_COMMANDS } from './network-entries.js';
@@ -82,7 +82,10 @@ const setInterface: HostKind<ChangeOf<'set-interface'>> = {
     }),
   mayDisturbTraffic: mayLowerMtu,
   canCutOffHost: () => true,
-  script: buildInterfacePart,
+  script: ({ device, setting, value }) => ({
+    variables: { device, setting: setting === 'mtu' ? 'mtu' : '', value },
+    functions: readScripts('network/device.sh', 'network/set-interface.sh'),
+  }),
   follows: (later, { change }) =>
     change.kind === 'set-interface' && change.device === later.change.device && change.setting === later.change.setting,
   wanted: ({ value }) => value,
@@ -115,7 +118,10 @@ const setSysctl: HostKind<ChangeOf<'set-sysctl'>> = {
     listCutOff(input, members, { blocks: false, mayDisturb: isNetworkParameter(input.change) }),
   mayDisturbTraffic: isNetworkParameter,
   canCutOffHost: isNetworkParameter,
-  script: buildSysctlPart,
+  script: (change) => ({
+    variables: { file: `/proc/sys/${change.name.replaceAll('.', '/')}`, value: change.value },
+    functions: readScripts('network/set-sysctl.sh'),
+  }),
   follows: (later, { change }) => change.kind === 'set-sysctl' && change.name === later.change.name,
   // The script's state begins with `= `, so that an empty value differs from one that cannot be read.
   wanted: ({ value }) => `= ${value}`,
@@ -123,3 +129,37 @@ const setSysctl: HostKind<ChangeOf<'set-sysctl'>> = {
 };
 
 export const NETWORK_KINDS = { network, 'set-interface': setInterface, 'set-sysctl': setSysctl };
+
+/** Names the file with the functions for a change's table. A chain's drop policy has its own. */
+export function nameTableScript({ table, entry }: ChangeOf<'network'>): string {
+  const isPolicy = /^(-t \S+ -P|\S+ \S+ \S+ policy drop$)/.test(entry.trim());
+  return hasChains(table) && isPolicy ? `${table}-policy` : table;
+}
+
+function buildEntryPart(change: ChangeOf<'network'>): ScriptPart {
+  const { table, operation, entry } = change;
+  const isFirewall = hasChains(table);
+  const shared: ScriptFile[] = table === 'address' ? ['network/device.sh'] : [];
+  return {
+    variables: {
+      operation,
+      entry: entry.trim().replace(/\bcounter packets \d+ bytes \d+/, 'counter'),
+      family: /[\da-f]*:[\da-f]*:| pref (low|medium|high)/.test(entry) ? '-6' : '-4',
+      exact: isFirewall || isFirewallSet(table) ? 'yes' : '',
+      // Insert a rule that accepts traffic at the top of the chain, because it would have no effect after a rule that
+      // drops the same traffic.
+      first: isFirewall && isAcceptRule(entry) ? '1' : '',
+    },
+    functions: readScripts(...shared, `network/${nameTableScript(change)}.sh`, 'network/entry.sh'),
+  };
+}
+
+/** Makes the inspection refuse a change to an nftables table that another program manages. */
+function buildTableOwnerPart({ entry }: ChangeOf<'network'>): ScriptPart {
+  return {
+    variables: { firewalld: isFirewalldTable(entry.trim().split(' ')[1]) ? 'yes' : '' },
+    functions: readScripts('network/table-owner.sh'),
+  };
+}
+
+const hasChains = (table: string): boolean => table === 'iptables' || table === 'nftables';

@@ -2,9 +2,8 @@ import { z } from 'zod';
 import type { FactKind } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { joinWords } from '../../util/quote.js';
-import { padMode } from '../scripts/files.js';
-import { buildAttributePart, buildModePart, buildOwnerPart, OWNER_ACCESS_PART } from '../scripts/permissions.js';
-import { mode, owner, path } from './fields.js';
+import { readScripts } from '../scripts/frame.js';
+import { mode, owner, padMode, path } from './fields.js';
 import { type ChangeOf, type Differences, type HostKind, undoBy } from './kind.js';
 
 const setOwner: HostKind<ChangeOf<'set-owner'>> = {
@@ -15,7 +14,10 @@ const setOwner: HostKind<ChangeOf<'set-owner'>> = {
   restoresHealthy: (change, found) =>
     found.has('owner', change.path, change.owner) ||
     (change.recursive && listBelow('owner', change.path, found).some(({ healthy }) => healthy === change.owner)),
-  script: buildOwnerPart,
+  script: (change) => ({
+    variables: { owner: change.owner, depth: change.recursive ? [] : ['-maxdepth', '0'] },
+    functions: readScripts('paths/walk.sh', 'paths/set-owner.sh'),
+  }),
   wanted: (change) => change.owner,
   rollback: () => undoBy('restore the recorded owner of each file and directory'),
   byHand: (change) => [joinWords('chown', ...(change.recursive ? ['-R'] : []), change.owner, change.path)],
@@ -27,7 +29,10 @@ const setMode: HostKind<ChangeOf<'set-mode'>> = {
   usage: 'changes one file or folder.',
   restoresHealthy: (change, { own }) =>
     own.some(({ kind, healthy }) => kind === 'mode' && Number(healthy) === Number(change.mode)),
-  script: buildModePart,
+  script: (change) => ({
+    variables: { mode: padMode(change.mode) },
+    functions: readScripts('paths/set-mode.sh'),
+  }),
   wanted: (change) => padMode(change.mode),
   byHand: (change) => [joinWords('chmod', change.mode, change.path)],
 };
@@ -37,7 +42,10 @@ const grantOwnerAccess: HostKind<ChangeOf<'grant-owner-access'>> = {
   needs: 'host',
   usage: 'undoes a recursive chmod.',
   restoresHealthy: (change, found) => listBelow('mode', change.path, found).length > 0,
-  script: () => OWNER_ACCESS_PART,
+  script: () => ({
+    variables: { depth: [] },
+    functions: readScripts('paths/walk.sh', 'paths/grant-owner-access.sh'),
+  }),
   wanted: () => 'restricted entries: 0',
   byHand: (change) => [joinWords('chmod', '-R', 'u+rwX', change.path)],
 };
@@ -47,7 +55,10 @@ const setAttribute: HostKind<ChangeOf<'set-attribute'>> = {
   needs: 'host',
   usage: 'sets or clears the immutable or append-only attribute.',
   restoresHealthy: (_, { own }) => own.length > 0,
-  script: buildAttributePart,
+  script: ({ attribute, on }) => ({
+    variables: { attribute, sign: on ? '+' : '-', opposite: on ? '-' : '+' },
+    functions: readScripts('paths/set-attribute.sh'),
+  }),
   wanted: ({ on }) => (on ? 'set' : 'clear'),
   byHand: (change) => [joinWords('chattr', `${change.on ? '+' : '-'}${change.attribute}`, change.path)],
 };

@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import type { ProcessSignal } from '../../domain/changes/change.js';
-import type { SignalChange } from '../../domain/changes/prepared.js';
+import type { ChangeSite, SignalChange } from '../../domain/changes/prepared.js';
+import { VIEW } from '../../host/container/paths.js';
 import { CONTAINER_ENGINE, ESSENTIAL_UNIT } from '../../policy/changes/host-units.js';
 import { forbid, forbidSelf, isOwnUnit } from '../../policy/changes/refusal.js';
-import { buildSignalPart } from '../scripts/signal.js';
+import { readScripts, type ScriptPart } from '../scripts/frame.js';
 import { line } from './fields.js';
 import type { HostKind, Rollback } from './kind.js';
 
@@ -51,3 +52,28 @@ export const signalProcess: HostKind<SignalChange> = {
   rollback: ({ change }) => ROLLBACKS[change.signal],
   byHand: ({ signal, pid }) => [`kill -${signal} ${pid}`],
 };
+
+/** These units run arbitrary programs for people, and do not depend on them. */
+const SESSION_UNITS = '^(sshd?|crond?|atd|rc-local|user|getty|serial-getty)[.@]';
+
+function buildSignalPart({ pid, program, signal }: SignalChange, site: ChangeSite): ScriptPart {
+  const { units = {}, manager = 'systemd' } = site.nodes ?? {};
+  const managed = Object.entries(units)
+    .flatMap(([node, unit]) => (unit === null ? [] : [[node, unit] as const]))
+    .sort();
+  return {
+    variables: {
+      pid: String(pid),
+      program,
+      signal,
+      manager,
+      nodes: managed.map(([node]) => node),
+      units: managed.map(([, unit]) => unit),
+      has_unmanaged: Object.values(units).includes(null) ? 'yes' : '',
+      data: site.dataDirs,
+      sessions: SESSION_UNITS,
+      view: VIEW.shownFile,
+    },
+    functions: readScripts('processes/role.sh', 'processes/signal-process.sh'),
+  };
+}

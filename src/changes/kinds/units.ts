@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import { UNIT_OPERATIONS } from '../../domain/changes/change.js';
+import { UNIT_OPERATIONS, type UnitOperation } from '../../domain/changes/change.js';
 import { type ChangedUnit, type ChangeSite, getEffectiveOperation } from '../../domain/changes/prepared.js';
 import { listPaths } from '../../policy/changes/file-history.js';
 import { CONTAINER_ENGINE, ESSENTIAL_UNIT, NETWORK_UNIT, STARTABLE_UNIT } from '../../policy/changes/host-units.js';
 import { forbid, forbidSelf, isOwnUnit, type Refusal, reject } from '../../policy/changes/refusal.js';
 import type { SelfScope } from '../../policy/classifiers/self.js';
 import { joinWords } from '../../util/quote.js';
-import { buildRecreatePart } from '../scripts/containers.js';
-import { buildLimitPart, buildUnitPart } from '../scripts/units.js';
+import { buildRecreatePart } from '../scripts/compose.js';
+import { readScripts, type ScriptFile, type ScriptPart } from '../scripts/frame.js';
 import { edit, line, MAX_EDITS } from './fields.js';
 import { type ChangeOf, type HostKind, NOT_YET_KNOWN, type PlacedChange, type Rollback, undoBy } from './kind.js';
 
@@ -21,6 +21,16 @@ const OPPOSITES = {
   disable: 'enable',
   mask: 'unmask',
   unmask: 'mask',
+};
+
+const SCRIPTS: Readonly<Record<UnitOperation, ScriptFile>> = {
+  start: 'units/start.sh',
+  stop: 'units/stop.sh',
+  restart: 'units/restart.sh',
+  enable: 'units/install.sh',
+  disable: 'units/install.sh',
+  mask: 'units/install.sh',
+  unmask: 'units/install.sh',
 };
 
 /** With `recreate`, `prepare-recreate.ts` first surveys the Compose project. */
@@ -85,7 +95,10 @@ const setProcessLimit: HostKind<ChangeOf<'set-process-limit'>> = {
     if (!unit) return reject('the node has no known systemd unit');
     return RESOURCES.includes(resource) ? null : reject(`the resource must be one of ${RESOURCES.join(', ')}`);
   },
-  script: buildLimitPart,
+  script: ({ resource, value }) => ({
+    variables: { resource, limit: value },
+    functions: readScripts('processes/set-process-limit.sh'),
+  }),
   follows: (later, earlier) => isSameUnit(later.site, earlier.site),
   wanted: ({ value }) => value,
   byHand({ resource, value }, unit) {
@@ -151,4 +164,17 @@ function listCommands(change: UnitChange, unit: ChangedUnit | undefined): readon
   const systemctl = manager === 'systemd' ? 'systemctl' : 'systemctl --user';
   const reload = change.operation.endsWith('start') ? [`${systemctl} daemon-reload`] : [];
   return [...reload, `${systemctl} ${joinWords(change.operation, name)}`];
+}
+
+function buildUnitPart(operation: UnitOperation, { unit, activates = [], reapplies, sudo }: ChangeSite): ScriptPart {
+  const file = SCRIPTS[operation];
+  return {
+    variables: {
+      operation,
+      judged: unit?.status ?? '',
+      activates: activates.toReversed(),
+      files_as_root: sudo ? ['sudo', '-n'] : [],
+    },
+    functions: reapplies ? readScripts(file, 'units/reapply.sh') : readScripts(file),
+  };
 }

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
-import { buildRecreatePart } from '../../../src/changes/scripts/containers.js';
+import { buildRecreatePart } from '../../../src/changes/scripts/compose.js';
 
 it.each([
   ['inspect', '', 'running', 0],
