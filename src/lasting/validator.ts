@@ -1,7 +1,6 @@
 import { pickQuote } from '../domain/diagnosis/quote.js';
 import { redact } from '../domain/text/redact.js';
 import { listSandboxOptions } from '../drift/compare/config-check.js';
-import { bash } from '../drift/snapshot/script/bash.js';
 import type { Snapshot } from '../drift/snapshot/snapshot.js';
 import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
@@ -9,6 +8,7 @@ import { withRootShell } from '../host/root-shell.js';
 import type { ServiceDefinition } from '../subject/definition.js';
 import type { ConfigCheck, NodeDescription } from '../subject/members.js';
 import { quote } from '../util/quote.js';
+import { readShellFile } from '../util/shell-file.js';
 
 /** `unavailable` will not change by itself, whereas `interrupted` is worth another attempt. */
 export type Validation =
@@ -97,14 +97,8 @@ function buildProgramValidator({ program, flag, file, acceptance, rejection }: C
       const pid = Number.parseInt(process.runId ?? '', 10);
       const user = dependencies.user?.split(':')[0] ?? 'nobody';
       const options = listSandboxOptions({ user, directory: dependencies.workingDirectory, seconds: TIMEOUT_SECONDS });
-      // The kernel appends ` (deleted)` to a program that has been replaced, and the new one must not run unasked.
-      const script = bash`
-refuse() { echo "$1"; exit 126; }
-[ $EUID = 0 ] || refuse 'it needs a sandbox, and medic.yaml does not set "access: repair" for this host'
-exe=$(readlink /proc/${pid}/exe) && while IFS= read -rd '' word; do words+=("$word"); done < /proc/${pid}/cmdline || exit 1
-[ "\${exe##*/}" = ${quote(program)} ] || refuse ${quote(`the running program is not the ${program} that is on disk`)}
-set -o pipefail
-: | systemd-run --quiet --pipe --wait --collect ${options} -- "$exe" "\${words[@]:1}" ${quote(flag)} 2>&1 | cat`;
+      const variables = `pid=${pid} program=${quote(program)} flag=${quote(flag)} sandbox=(${options})`;
+      const script = `${variables}\n${readShellFile('src/lasting/validate-program.sh')}`;
       return sudo ? `sudo -n bash -c ${quote(script)}` : script;
     },
     judge(exitCode, lines) {
