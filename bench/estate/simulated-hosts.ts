@@ -28,7 +28,7 @@ cat >&3; printf '\0' >&3; exec cat <&3
 `;
 
 const GREETING = 'medic-login medic 127.0.0.1 50000 127.0.0.1 22 1, 1\n';
-const POLL_SHELL_REQUEST = /read -r -N (\d+) script [^\n]* echo (\S+)\n(.*)/s;
+const POLL_SHELL_REQUEST = /^(\d+) ([\da-f-]{36})\n(.*)/ms;
 
 /** Writes an `ssh` into `folder`, and answers for healthy hosts on which each unit uses its twin on the next host. */
 export async function startSimulatedHosts(count: number, folder: string) {
@@ -68,7 +68,7 @@ export async function startSimulatedHosts(count: number, folder: string) {
 }
 
 function answerScript(script: string, host: number): string {
-  const [, mark] = /mark=(medic-\S+)/.exec(script) ?? [];
+  const [, mark] = /mark='(medic-\S+)'/.exec(script) ?? [];
   const [, batch] = /\\n([\da-f-]{36}) %s/.exec(script) ?? [];
   const parts = batch ? script.split(batch).slice(0, -1) : [script];
   const output = parts.map((part) => answer(part, host) + (batch ? `\n${batch} 0\n` : '')).join('');

@@ -1,5 +1,5 @@
 import { quote } from '../util/quote.js';
-import { bash } from './bash.js';
+import { readShellFile } from '../util/shell-file.js';
 import type { Host } from './host.js';
 import type { AccessLevel, HostSettings } from './settings.js';
 
@@ -54,35 +54,27 @@ function toPattern(grants: readonly string[]): string {
 export const isGranted = (grants: readonly string[], words: readonly string[]): boolean =>
   new RegExp(toPattern(grants)).test(words.join(' '));
 
-/**
- * The rules of sudo-rs cannot tell operands from options. There, the access script installs a wrapper that checks the
- * grants itself, and a `sudo` in this folder that calls it. A shell function would not reach `timeout` or `xargs`.
- */
-const USE_WRAPPER = bash`[ ! -x /usr/local/sbin/medic-sudo-$EUID.d/sudo ] || PATH=/usr/local/sbin/medic-sudo-$EUID.d:$PATH`;
+const useWrapper = (command: string): string => `${readShellFile('src/host/scripts/sudo-wrapper.sh')}\n${command}`;
 
 /** Lets a host without a level use all that the access script has granted. */
 export const withSudoWrapper = (host: Host): Host => ({
   ...host,
-  run: (request, signal) => host.run({ ...request, command: `${USE_WRAPPER}\n${request.command}` }, signal),
+  run: (request, signal) => host.run({ ...request, command: useWrapper(request.command) }, signal),
 });
 
 /** Keeps checks, snapshots and queries within a host's level, even where its sudoers file allows more. */
 export function limitToLevel(host: Host): Host {
   const { access, grants = [] } = host.control ?? {};
   if (!isLimited(access)) return host;
-  const guard = bash`${USE_WRAPPER}
-within_level() {
-  local IFS=' ' pattern=${quote(toPattern(grants))}
-  while [[ $1 = -[nl-] ]]; do shift; done
-  [[ $# = 0 || "$*" =~ $pattern ]] || { echo 'sudo: this command is not allowed at the access level ${access}' >&2; false; }
-}
-`;
-  const shadow = `${guard}sudo() { within_level "$@" && command sudo "$@"; }; export -f sudo within_level\n`;
+  // The grants are arguments, because a variable would not reach every shell that gets the function.
+  const withinLevel = `within_level() { check_level ${quote(access)} ${quote(toPattern(grants))} "$@"; }`;
+  const guard = useWrapper(`${readShellFile('src/host/scripts/check-level.sh')}\n${withinLevel}\n`);
+  const shadow = `${guard}${readShellFile('src/host/scripts/limited-sudo.sh')}\n`;
   return {
     ...host,
     ...(host.unshared && { unshared: limitToLevel({ ...host.unshared, control: host.control }) }),
     run(request, signal) {
-      if (request.read) return host.run({ ...request, read: { sudo: false, guard } }, signal);
+      if (request.read) return host.run({ ...request, read: { ...request.read, sudo: false, guard } }, signal);
       const usesSudo = `${request.command} ${request.input}`.includes('sudo');
       return host.run(usesSudo ? { ...request, command: shadow + request.command } : request, signal);
     },

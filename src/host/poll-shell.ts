@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { Readable, Writable } from 'node:stream';
+import { readShellFile } from '../util/shell-file.js';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
-import { DESCRIBE_LOGIN, type OwnLogin, parseOwnLogin } from './own-traces.js';
+import { type OwnLogin, parseOwnLogin } from './own-traces.js';
 import { responsiveNow, startTimeout } from './responsive-clock.js';
 
 const GREETING_CHARS = 4_096;
@@ -35,7 +36,7 @@ export class PollShell implements Host {
       this.#recent = (this.#recent + chunk.subarray(-GREETING_CHARS).toString('latin1')).slice(-GREETING_CHARS);
       this.#receive?.(chunk, this.#recent);
     });
-    input.write(DESCRIBE_LOGIN);
+    input.write(`${readShellFile('src/host/scripts/poll-shell.sh')}\n`);
   }
 
   get isIdle(): boolean {
@@ -73,9 +74,7 @@ export class PollShell implements Host {
         this.#receive = null;
         finish();
       };
-      // `cat` ends only when nothing holds the script's output, so a stray process cannot write into the next answer.
-      const run = `(eval "$script") < /dev/null 2>&1 | cat; echo ${mark}`;
-      this.#input.write(`LC_ALL=C IFS= read -r -N ${Buffer.byteLength(input)} script || exit; ${run}\n${input}`);
+      this.#input.write(`${Buffer.byteLength(input)} ${mark}\n${input}`);
     });
   }
 }

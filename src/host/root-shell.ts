@@ -1,21 +1,13 @@
 import { quote } from '../util/quote.js';
-import { bash } from './bash.js';
-
-/* `sudo -l COMMAND` only asks whether the command is allowed. Root is skipped, because its `sudo` may be a stand-in. */
-const SUDO = bash`sudo() {
-  if [ $EUID != 0 ] && [ "$1" = -n ] && [[ $2 != -* && $2 != bash ]] &&
-    ! command sudo -n -l "#{@:2}" < /dev/null > /dev/null 2>&1 && command sudo -n -l bash < /dev/null > /dev/null 2>&1
-  then command sudo -n bash -c 'exec "$@"' bash "#{@:2}"
-  else command sudo "$@"; fi
-}
-export -f sudo`;
+import { readShellFile } from '../util/shell-file.js';
 
 /**
  * Lets a typed change or a declared operation use the host's root shell for a command that has no sudoers rule of its
  * own. Otherwise, a plan could edit a file through that shell and then fail to restart the service. Other steps
  * may use it only at the level `repair`.
  */
-export const withRootShell = (command: string): string => `${SUDO}\n${command}`;
+export const withRootShell = (command: string): string =>
+  `${readShellFile('src/host/scripts/root-shell.sh')}\n${command}`;
 
 /** The login user may be unable to end root's processes, so a second time limit follows the step's own. */
 export function asRoot(command: string, timeoutMs: number): string {

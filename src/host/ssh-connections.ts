@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { quote } from '../util/quote.js';
+import { buildShellScript } from '../util/shell-file.js';
 import type { CommandOutcome, Host, ShellRequest } from './host.js';
 import type { Link } from './link.js';
 import type { OwnLogin } from './own-traces.js';
@@ -69,13 +70,12 @@ class Master {
     const dir = mkdtempSync(join(tmpdir(), 'medic-ssh-'));
     this.socket = join(dir, 's');
     this.#endMark = join(dir, 'ended');
-    const hasOwnSharing = `${buildLogin('-G')} < /dev/null | grep -q '^controlpath '`;
-    const master = `${buildLogin(`${MASTER_OPTIONS} -S ${quote(this.socket)}`)} ${LOGIN_SHELL.enter}`;
-    // Keep the socket's directory until Medic closes standard input, which ends `cat`, even if ssh exits early. If the
-    // directory were removed sooner, another user could recreate it and put their own socket in it.
-    // Standard output ends with the connection.
-    const connect = `${hasOwnSharing} || ${master}; : > ${quote(this.#endMark)}; exec cat > /dev/null`;
-    const script = `cat <&0 | { ${connect}; } & exec > /dev/null; wait; rm -r -- ${quote(dir)}`;
+    const script = buildShellScript('src/host/scripts/ssh-master.sh', {
+      show_config: buildLogin('-G'),
+      connect: `${buildLogin(`${MASTER_OPTIONS} -S ${quote(this.socket)}`)} ${LOGIN_SHELL.enter}`,
+      folder: dir,
+      end_mark: this.#endMark,
+    });
     const child = spawn('bash', ['--noprofile', '--norc', '-c', script], {
       env,
       cwd: '/',

@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
+import { buildShellScript } from '../util/shell-file.js';
 import { type FramedEnd, FramedOutput } from './framed-output.js';
 import { HeadTail } from './head-tail.js';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
 import { CONNECTION_GRACE_MS, Link, MAX_LINK_WAIT_MS, ReplyDeadline } from './link.js';
 import { DEFAULTS } from './local.js';
 import { buildCommandLine } from './read/confine.js';
-import { buildSupervisorScript, parseSupervisorExit, type ResourceLimits } from './supervisor.js';
+import { listSupervisorInputs, parseSupervisorExit, type ResourceLimits } from './supervisor.js';
 
 export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
   /** Local command line that starts bash on the host. That bash reads its script from standard input. */
@@ -157,27 +158,16 @@ const toPartialOutcome = ({ leftover, ...end }: FramedEnd): Partial<CommandOutco
  * Builds the script and wraps it in braces, so that bash reads the whole script from standard input before running any
  * of it. Otherwise, a command that reads standard input could consume the rest of the script.
  */
-const buildScript = ({ input, timeoutMs, killAfterMs, ...request }: Request, mark: string): string =>
-  `{ ${buildSupervisorScript({ command: buildCommandLine(request, 'host'), timeoutMs, killAfterMs, ceiling: RESOURCE_LIMITS })}
-has_input=${input === undefined ? '' : 1} mark=${mark}${SCRIPT}}`;
+function buildScript({ input, timeoutMs, killAfterMs, ...request }: Request, mark: string): string {
+  const command = buildCommandLine(request, 'host');
+  const script = buildShellScript('src/host/scripts/supervised.sh', {
+    ...listSupervisorInputs({ command, timeoutMs, killAfterMs, ceiling: RESOURCE_LIMITS }),
+    mark,
+    has_input: input !== undefined,
+  });
+  return `{ ${script}\n}`;
+}
 
 /** The command's input follows the script. Each line is sent as a comment, so that bash can never run it. */
 const encodeInput = (input: string | undefined): string =>
   input === undefined ? '' : `\n#${input.replaceAll('\n', '\n#')}`;
-
-/*
- * The script that runs the command and prints markers around its output. It sets XDG_RUNTIME_DIR if unset, so that
- * commands can reach the user's systemd instance. With lingering enabled, that instance runs even if the user has no
- * login session.
- */
-const SCRIPT = String.raw`
-home=$PWD; asked=
-trap 'asked=1' TERM INT HUP
-[ -n "$XDG_RUNTIME_DIR" ] || [ ! -d "/run/user/$UID" ] || export XDG_RUNTIME_DIR="/run/user/$UID"
-exec 8>&1 2>/dev/null
-if [ -n "$has_input" ]; then exec < <(exec cut -b 2- 8>&-); else exec < /dev/null; fi
-printf '%s\n' "$mark"
-launch; attend; sweep
-printf '\n%s %s %s %s\n' "$mark" "$code" $why $leftover
-exit
-`;

@@ -1,22 +1,11 @@
 import { isIP } from 'node:net';
-import { bash } from '../../host/bash.js';
 import type { Address } from '../../subject/address.js';
+import { buildShellScript, readShellFile } from '../../util/shell-file.js';
 
-/**
- * Summarises a host's TCP sockets, without sudo and without resolving an address. `ss` names a socket's cgroup on Linux
- * 5.9 and later. A closed connection stays listed for a minute, with no owner, on the side that closed it first.
- */
-export const SOCKETS_COMMAND = bash`export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin; exec 2> /dev/null
-echo "medic #{SSH_CONNECTION%% *}"
-[ ! -e /proc/1/ns/net ] || [ /proc/1/ns/net -ef /proc/self/ns/net ] || echo isolated
-ip -o address | awk '{ sub(/\/.*/, "", $4); print "address", $4 }'
-{ timeout 1 ss -ltne; timeout 2 ss -tne state connected; } | awk -v own="$(sed -n 's/^0:://p' /proc/self/cgroup)" '
-  function show(line) { if (!(line in seen) && count[$1]++ < 1000) { seen[line]; print line } }
-  { port = $4; sub(/.*:/, "", port); group = match($0, / cgroup:[^ ]+/) ? substr($0, RSTART + 8, RLENGTH - 8) : "" }
-  $1 == "LISTEN" { listens[port]; show("listen " $4 " " group); next }
-  $1 == "State" || $1 ~ /^SYN/ || (group != "" && group == own) { next }
-  !(port in listens) { show("out " $5 " " group); next }
-  $1 == "TIME-WAIT" { sub(/:[0-9]+$/, "", $5); show("in " $4 " " $5) }'`;
+/** Prints what `parseSockets` reads. */
+export const SOCKETS_COMMAND = buildShellScript('src/drift/connections/sockets.sh', {
+  summarise: readShellFile('src/drift/connections/sockets.awk'),
+});
 
 export interface Socket extends Address {
   /** Empty if the owner is not known. */

@@ -1,9 +1,8 @@
 import type { SudoCommand, UnitEvent } from '../../domain/drift/recovery.js';
 import { instant } from '../../domain/ids.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import { quote } from '../../util/quote.js';
+import { buildShellScript } from '../../util/shell-file.js';
 import type { Records } from '../snapshot/records.js';
-import { bash } from '../snapshot/script/bash.js';
 
 /** By Medic's clock. The host's is `offsetMs` ahead. */
 export interface Period {
@@ -30,21 +29,15 @@ const NO_TERMINAL = '(TTY=unknown ; )?PWD=';
 /** Reads systemd's jobs and sudo's log, and lists those of `pids` that have ended. */
 export function buildJournalCommand(period: Period, pids: readonly number[], canSudo: boolean): string {
   const toHostTime = (ms: number) => `@${Math.ceil((ms + period.offsetMs) / 1000)}`;
-  const script = bash`set -o pipefail
-printf 'out\0login\0%s\0' "$login"
-for pid in ${pids.join(' ')}; do [ -d /proc/$pid ] || [ ! -d /proc/1 ] || printf 'ended\0%s\0\0' $pid; done
-entries() {
-  timeout 5 journalctl -qa -o json --since ${toHostTime(period.fromMs - JOB_MS)} --until ${toHostTime(period.toMs)} \
-    --output-fields MESSAGE,MESSAGE_ID,UNIT,JOB_TYPE,JOB_RESULT,_COMM "$@"
-}
-# A user who may not read the system's journal gets no entries, and no error.
-[ -n "$(timeout 5 journalctl -qn 1 _PID=1)" ] &&
-  jobs=$(entries _PID=1 JOB_RESULT=done JOB_RESULT=failed + _PID=1 MESSAGE_ID=${AUTO_RESTART} | sed '/\.service"/!d; /"user[@-]/d' | tail -n ${MAX_ENTRIES}) &&
-  sudo=$(entries -t sudo | sed -E "/COMMAND=/!d; /systemctl.* (start|stop|restart|reload)/b; /\" *$login : +${NO_TERMINAL}/d" | tail -n ${MAX_ENTRIES}) &&
-  printf 'out\0%s\0%s\0' jobs "$jobs" sudo "$sudo"`;
-  return bash`shell=bash
-${canSudo ? '[ $EUID != 0 ] && sudo -n -l bash > /dev/null 2>&1 && shell="sudo -n bash"' : ''}
-printf 'login=%q\n%s' "$(id -un)" ${quote(script)} | $shell 2> /dev/null`;
+  const script = buildShellScript('src/drift/recovery/journal.sh', {
+    since: toHostTime(period.fromMs - JOB_MS),
+    until: toHostTime(period.toMs),
+    pids,
+    auto_restart: AUTO_RESTART,
+    no_terminal: NO_TERMINAL,
+    max_entries: MAX_ENTRIES,
+  });
+  return buildShellScript('src/drift/recovery/start-journal.sh', { script, use_sudo: canSudo });
 }
 
 type Entry = Readonly<Record<string, unknown>>;

@@ -129,9 +129,9 @@ describe('the host journal', () => {
       outBytes: 1_024,
       ceiling,
     });
-    const whole = String.raw`printf '%s\n' $?)`;
+    const whole = String.raw`printf '%s\n' "$?"`;
     expect(script.split(whole)).toHaveLength(2);
-    const inPieces = String.raw`code=$?; printf '%s' "${'$'}{code%?}"; sleep 0.2; printf '%s' "${'$'}{code#?}"; sleep 0.2; printf '\n')`;
+    const inPieces = String.raw`code=$?; printf '%s' "${'$'}{code%?}"; sleep 0.2; printf '%s' "${'$'}{code#?}"; sleep 0.2; printf '\n'`;
     const run = spawn('bash', ['-c', script.replace(whole, () => inPieces)]);
     await new Promise((resolve) => run.once('exit', resolve));
     expect(await journal.read(key)).toMatchObject({ state: 'finished', outcome: { exitCode: 42 } });

@@ -17,7 +17,7 @@ function createSlowHost() {
     run: ({ command, input, sink, timeoutMs }, signal) =>
       new Promise((resolve) => {
         logins.push(command);
-        const mark = /mark=(\S+)/.exec(input ?? '')?.[1] ?? '';
+        const mark = /mark='(\S+)'/.exec(input ?? '')?.[1] ?? '';
         for (const [second, text] of Object.entries(reply))
           setTimeout(() => signal?.aborted || sink?.(Buffer.from(text.replace('@', mark))), Number(second) * 1_000);
         setTimeout(() => resolve({ ...EMPTY_OUTCOME, timedOut: true }), timeoutMs);

@@ -1,0 +1,19 @@
+# shellcheck shell=bash
+# Summarises a host's TCP sockets, without sudo and without resolving an address.
+#
+# Input:
+#   summarise   The text of sockets.awk.
+declare summarise
+
+export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
+exec 2> /dev/null
+
+echo "medic ${SSH_CONNECTION%% *}"
+if [ -e /proc/1/ns/net ] && [ ! /proc/1/ns/net -ef /proc/self/ns/net ]; then
+  echo isolated
+fi
+ip -o address | awk '{ sub(/\/.*/, "", $4); print "address", $4 }'
+{
+  timeout 1 ss -ltne
+  timeout 2 ss -tne state connected
+} | awk -v own="$(sed -n 's/^0:://p' /proc/self/cgroup)" "$summarise"

@@ -1,0 +1,97 @@
+# shellcheck shell=bash
+# Functions that ask the engine about a node's container.
+
+source ../../../host/container/compose.sh
+
+max_peers=50
+
+container_format='{"state":{{json .State}},"restarts":{{json .RestartCount}},"mounts":{{json .Mounts}},'
+container_format+='"image":{{json .Image}},"command":{{json .Config.Cmd}},"entrypoint":{{json .Config.Entrypoint}},'
+container_format+='"user":{{json .Config.User}},"host":{{json .HostConfig}},"created":{{json .Created}},'
+container_format+='"config":{{json .Config}},"networks":{{json .NetworkSettings.Networks}}}'
+
+peer_format='{{.State.Pid}} [{{json .Name}},{{json .State.Status}},{{.State.ExitCode}},{{json .State.StartedAt}},'
+peer_format+='{{json .Config.ExposedPorts}},{{json .NetworkSettings.Networks}}]'
+
+# Prints the container's definition and state, sets $pid, and adds the paths that it uses.
+inspect_container() {
+  if [[ $EUID != 0 && -n $use_sudo ]]; then
+    engine=(sudo -n "${engine[@]}")
+  fi
+  capture container "${engine[@]}" inspect --type container --format "$container_format" "$name" || return
+  if [[ $text =~ \"Pid\":([0-9]+) ]]; then
+    pid=${BASH_REMATCH[1]}
+  fi
+  if [[ -n $reads_errors && ${engine[0]} == docker && $text != *'"restarts":0,'* ]]; then
+    emit out exits "$(list_recent_exits)"
+  fi
+  if [[ $text == *com.docker.compose.service* ]] && is_wanted file; then
+    read_compose_files
+  fi
+  if [ -n "$reads_errors" ]; then
+    read_peers
+  fi
+  if [ -n "$inside" ]; then
+    inspect_from_inside
+  else
+    add_mount_sources
+  fi
+}
+
+# Prints the container's last two `oom` or `die` events.
+list_recent_exits() {
+  timeout 3 docker events --since 2m --until 0s -f "container=$name" -f event=oom -f event=die \
+    --format '{{.Action}} {{.Actor.Attributes.name}}' |
+    grep -Fx -e "oom $name" -e "die $name" |
+    tail -n 2
+}
+
+# Prints the Compose and env files that define the container.
+read_compose_files() {
+  local project service compose compose_files file content
+  find_compose "$name" "${engine[@]}" || return
+  for file in "${compose_files[@]}"; do
+    if ! outside test -f "$file"; then
+      if outside test -x "${file%/*}"; then
+        emit compose-missing "$file" ''
+      fi
+    elif content=$(outside head -c "$max_compose_bytes" -- "$file" && echo .) && ((${#content} <= max_compose_bytes)); then
+      emit compose "$file" "${content%.}"
+    else
+      emit skip "$file" 'it is unreadable or larger than 128 KiB'
+    fi
+  done
+}
+
+# Prints the other containers on the same networks, with their listening ports in hexadecimal.
+# shellcheck disable=SC2086 # $filters and $ids are lists of words.
+read_peers() {
+  local filters ids other json ports
+  # shellcheck disable=SC2016 # A Go template.
+  local format='{{range $name, $_ := .NetworkSettings.Networks}} -f network={{$name}}{{end}}'
+  filters=$(timeout 3 "${engine[@]}" inspect --type container --format "$format" "$name")
+  [ -n "$filters" ] || return
+  ids=$(timeout 3 "${engine[@]}" ps --all --quiet --last "$max_peers" $filters) || return
+  while read -r other json; do
+    [[ $json != "[\"/$name\","* && $json != "[\"$name\","* ]] || continue
+    ports=$(sed -nE 's/^ *[0-9]+: [0-9A-F]+:(....) [0:]+ 0A .*/\1/p' "/proc/$other/net/tcp"{,6} | head -n 20)
+    emit peer "$json" "$ports"
+  done < <(timeout 3 "${engine[@]}" inspect --type container --format "$peer_format" $ids)
+}
+
+# Adds the host's paths that are mounted in the container. A writable directory counts as a data directory.
+add_mount_sources() {
+  local line source format='{{range .Mounts}}{{.RW}} {{println .Source}}{{end}}'
+  while IFS='' read -r line; do
+    source=${line#* }
+    if [ -f "$source" ]; then
+      consider "$source"
+    elif [[ $source/ =~ ^(/|/usr|/s?bin|/lib(64)?|/run|/tmp)/ && $source != /tmp/?* ]]; then
+      add_role named "$source"
+    elif [ "${line%% *}" = true ]; then
+      add_data_dir "$source"
+    else
+      add_matches "$source" '*'
+    fi
+  done < <(timeout 3 "${engine[@]}" inspect --type container --format "$format" "$name" | head -n 16)
+}

@@ -1,0 +1,63 @@
+# shellcheck shell=bash
+# Functions that read the listeners, the network configuration, the firewall and the kernel parameters.
+
+# Prints the listening sockets and up to 60 of their processes. Leaves the table in $sockets.
+read_listeners() {
+  local word pids=() IFS=$' ,\n'
+  capture listeners ss -ltnpe || return
+  sockets=$text
+  for word in $sockets; do
+    # The first test spares most words the slower second one.
+    if [[ $word == pid=* && $word =~ ^pid=([1-9][0-9]{0,8})$ ]]; then
+      pids[BASH_REMATCH[1]]=${word#pid=}
+    fi
+  done
+  for word in "${pids[@]:0:60}"; do
+    describe_holder "$word"
+  done
+}
+
+read_network() {
+  capture route ip -o route show table all
+  capture address ip -o address
+  read_traffic_rules
+}
+
+# Prints whatever can drop, delay or redirect a packet.
+read_traffic_rules() {
+  capture routing-rule ip rule
+  capture neighbour ip neigh show nud permanent
+  capture interface ip -o link
+  capture qdisc tc qdisc show
+  capture_as_root iptables iptables-save -c
+  capture_as_root nftables nft -a list ruleset
+  if type -P ipset > /dev/null; then
+    capture_as_root ipset ipset save
+  else
+    emit out ipset ''
+  fi
+}
+
+# Like capture. Sudo rules that do not allow bash may still allow these exact commands.
+capture_as_root() {
+  if [ "$EUID" = 0 ]; then
+    capture "$@"
+  elif [ -n "$use_sudo" ] && sudo -n -l "${@:2}" > /dev/null; then
+    capture "$1" sudo -n "${@:2}"
+  else
+    emit skip "$1" denied
+  fi
+}
+
+# Reading stat_refresh makes the kernel do work, and the other excluded files hold keys or counters.
+read_sysctls() {
+  local values
+  values=$(
+    cd /proc/sys || exit
+    timeout 2 grep -rs '' net/core net/ipv4 net/ipv6/conf/all net/netfilter net/unix vm fs kernel \
+      --exclude-dir={neigh,random,binfmt_misc,quota,sched_domain,pty,nf_log,'veth*','cali*'} \
+      --exclude={stat_refresh,'*_key','*secret*'} |
+      head -n 2000
+  )
+  emit out sysctl "$values"
+}

@@ -1,0 +1,73 @@
+# shellcheck shell=bash
+# Functions that read a node's systemd unit.
+
+status_properties=ActiveState,SubState,StateChangeTimestamp,Result,MainPID,NRestarts,ExecMainCode,ExecMainStatus
+status_properties+=,ExecMainStartTimestamp,FragmentPath,DropInPaths,EnvironmentFiles,StateDirectory,RuntimeDirectory
+
+# Prints the unit's properties, and adds the files that define it.
+inspect_unit() {
+  local line lines
+  capture unit systemctl ${is_user_unit:+--user} show -p "$stable_properties,$status_properties" -- "$name.service" ||
+    return
+  split_lines "$text"
+  for line in "${lines[@]}"; do
+    follow_property "$line"
+  done
+
+  if [ -n "$is_user_unit" ]; then
+    add_unit_files "$HOME/.config/systemd/user" "$XDG_RUNTIME_DIR/systemd/user"
+  else
+    add_unit_files {/etc,/run}/systemd/system {/etc,/run}/systemd/system.control
+  fi
+  # The dynamic linker's preload list and the manager's defaults apply to every unit.
+  add_start_file /etc/ld.so.preload
+  if [ -z "$is_user_unit" ]; then
+    add_start_file /etc/systemd/system.conf
+    if [ -d /etc/systemd/system.conf.d ]; then
+      add_matches /etc/systemd/system.conf.d '*.conf'
+    else
+      emit listing /etc/systemd/system.conf.d all
+    fi
+  fi
+}
+
+# Takes a line of KEY=VALUE. It sets $pid, $unit_user, $cwd or $commands, or adds the paths in the value.
+follow_property() {
+  local file value=${1#*=}
+  case $1 in
+    MainPID=*) pid=$value ;;
+    User=?*) unit_user=$value ;;
+    WorkingDirectory=*/*) cwd=/${value#*/} ;;
+    ExecStart*) commands+=$value$'\n' ;;
+    FragmentPath=?*) add_start_file "$value" ;;
+    EnvironmentFiles=?*) add_start_file "${value% (*}" ;;
+    DropInPaths=*)
+      for file in $value; do
+        add_start_file "$file"
+      done
+      ;;
+    StateDirectory=?*)
+      if [ -z "$is_user_unit" ]; then
+        for file in $value; do
+          add_data_dir "/var/lib/$file"
+        done
+      fi
+      ;;
+  esac
+}
+
+# Adds the unit's drop-ins in these directories, and its unit file in the first. systemd reports only the files that it
+# has loaded, but the next reload applies all of them.
+add_unit_files() {
+  local base directory
+  for base in "$@"; do
+    for directory in "$base"/{"$name.","${name%%@*}@.","${name%-*}-.",}service.d; do
+      if [ -d "$directory" ]; then
+        add_matches "$directory" '*.conf'
+      elif [[ -x $base || ! -e $base ]]; then
+        emit listing "$directory" all
+      fi
+    done
+  done
+  add_start_file "$1/$name.service"
+}
