@@ -3,7 +3,7 @@ import { quote } from '../../src/util/quote.js';
 import type { NodeLayout } from './state.js';
 
 /** Quotes a path only if it needs quotes, because people read these commands. */
-export const formatPath = (path: string): string => (/^[\w@+./-]+$/.test(path) ? path : quote(path));
+const formatPath = (path: string): string => (/^[\w@+./-]+$/.test(path) ? path : quote(path));
 
 const buildQueries = (node: NodeLayout | undefined, commands: readonly string[] = []): readonly ShellCall[] =>
   node?.hasHostAccess ? commands.map((command) => ({ kind: 'shell', host: node.host, command })) : [];

@@ -9,8 +9,8 @@ import type { Host } from '../../src/host/host.js';
 import { createKubernetesClient } from '../../src/kubernetes/client.js';
 import type { Onboarding } from '../../src/subject/onboarding.js';
 import type { Env } from '../../src/util/env.js';
+import { buildShellScript } from '../../src/util/shell-file.js';
 import { HOST_QUERY_TIMEOUT_MS } from '../shared/processes/observe.js';
-import { formatPath } from './commands.js';
 import { buildLayout } from './layout.js';
 import { probeConnection } from './observe/port.js';
 import { explainNoExec } from './pod-shell.js';
@@ -93,26 +93,20 @@ async function checkNodeAccess(
 ): Promise<readonly Finding[]> {
   const files = [...logFiles, ...configFiles];
   const needsRoot = repairs && service && !service.sudo && !service.engine && !service.systemd;
-  const tests = [
-    ...files.map((file) => ({
-      test: `test -f ${formatPath(file)} -a -r ${formatPath(file)}`,
-      advice: `${file} is missing or not readable: correct the path, or add the user to the file's group (often adm)`,
-    })),
-    ...dataDirs.map((directory) => ({
-      test: `! LC_ALL=C ls -d ${formatPath(directory)} 2>&1 | grep -q 'No such file'`,
-      advice: `the data directory ${directory} does not exist`,
-    })),
-    ...(needsRoot
-      ? [
-          {
-            test: 'test "$(id -u)" = 0',
-            advice: `only root can start ${service.name}: set \`access: restart\` on the host`,
-          },
-        ]
-      : []),
+  // In the order of the script's tests.
+  const advice = [
+    ...files.map(
+      (file) => `${file} is missing or not readable: correct the path, or add the user to the file's group (often adm)`,
+    ),
+    ...dataDirs.map((directory) => `the data directory ${directory} does not exist`),
+    ...(needsRoot ? [`only root can start ${service.name}: set \`access: restart\` on the host`] : []),
   ];
-  if (tests.length === 0) return [];
-  const command = tests.map(({ test }, index) => `${test} || echo "failed ${index}"`).join('; ');
+  if (advice.length === 0) return [];
+  const command = buildShellScript('subjects/service/check-paths.sh', {
+    files,
+    data_dirs: dataDirs,
+    needs_root: Boolean(needsRoot),
+  });
   const { outcome, output } = await runAndCollect(host, {
     command,
     timeoutMs: 2 * HOST_QUERY_TIMEOUT_MS,
@@ -122,7 +116,7 @@ async function checkNodeAccess(
   if (outcome.failure !== null) return [];
   if (outcome.exitCode !== 0)
     return [unreachable(check, `its paths could not be tested: ${explainMissingExitCode(outcome) ?? output}`)];
-  const failed = tests.filter((_, index) => output.split('\n').includes(`failed ${index}`));
-  if (failed.length > 0) return [fix(check, failed.map(({ advice }) => advice).join('; '))];
+  const failed = advice.filter((_, index) => output.split('\n').includes(`failed ${index}`));
+  if (failed.length > 0) return [fix(check, failed.join('; '))];
   return [ok(check, `${formatCountWithNoun(files.length, 'file')} readable`)];
 }

@@ -10,6 +10,7 @@ import { describeFailure } from '../../src/kubernetes/objects.js';
 import { EXEC_PERMISSIONS, listMissingPermissions } from '../../src/kubernetes/permissions.js';
 import { getThrottle, inRequestQueue } from '../../src/kubernetes/throttle.js';
 import type { Env } from '../../src/util/env.js';
+import { readShellFile } from '../../src/util/shell-file.js';
 import type { PodDirectory } from '../shared/pods/observe/directory.js';
 import type { ServiceSettings } from './settings.js';
 
@@ -17,18 +18,6 @@ import type { ServiceSettings } from './settings.js';
 const MAX_PODS = 20;
 const PERMISSION_MAX_AGE_MS = 60_000;
 const MAX_OVERDUE_MS = 900_000;
-
-/**
- * Lets a command that was written for a host run as the container's user, in an image without sudo or Bash. The script
- * gets its own text as `$medic_script`, so that a nested shell has the same functions.
- */
-const SCRIPT = `sudo() { while :; do case $1 in -u) shift 2 ;; -*) shift ;; *) break ;; esac; done; "$@"; }
-runuser() { sudo "$@"; }
-bash() { if [ "$1" = -c ]; then command "$shell" -c "$medic_script" sh "$2"; else command bash "$@"; fi; }
-env() ( while :; do case $1 in *=*) export "$1"; shift ;; -*|'') command env "$@"; exit ;; *) break ;; esac; done; "$@" )
-eval "$1"`;
-const START =
-  'export shell=sh medic_script="$0"; command -v bash >/dev/null && shell=bash; exec "$shell" -c "$0" sh "$1"';
 
 export async function explainNoExec(client: KubernetesClient, namespace: string): Promise<string | null> {
   try {
@@ -79,7 +68,8 @@ export function openPodShell(
       : undefined;
     if (log && log.status !== 200) return failure(`its log cannot be read: ${describeFailure(log)}`);
     const readLog = log ? `container_log() { head -c ${Buffer.byteLength(log.body)}; }` : '';
-    const argv = ['sh', '-c', START, SCRIPT, [setup, readLog, command].join('\n')];
+    const scripts = [readShellFile('subjects/service/pod-start.sh'), readShellFile('subjects/service/pod-shell.sh')];
+    const argv = ['sh', '-c', ...scripts, [setup, readLog, command].join('\n')];
     return exec({ namespace, ...place, argv, input: log?.body, onOutput, signal });
   }
 

@@ -1,11 +1,11 @@
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import { withSudoWrapper } from '../../../src/host/access.js';
-import { bash } from '../../../src/host/bash.js';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import type { HostSettings } from '../../../src/host/settings.js';
 import { askSudo } from '../../../src/host/sudo-rules.js';
 import type { Env } from '../../../src/util/env.js';
+import { readShellFile } from '../../../src/util/shell-file.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 
@@ -40,17 +40,10 @@ export async function compareLevel(check: string, { access, grants = [] }: HostS
     : ok(check, `${access} is granted`);
 }
 
-const FIND_OBSTACLES = bash`PATH=$PATH:/usr/sbin:/sbin
-for program in unshare setpriv mount; do
-  type -P $program > /dev/null || echo "missing $program"
-done
-[ "$(id -u)" != 0 ] || exit
-grep -sH . /proc/sys/kernel/{apparmor_restrict_unprivileged_userns,unprivileged_userns_clone}
-grep -sH . /proc/sys/user/max_user_namespaces`;
-
 /** Finds out why a host does not enforce reads, and returns what to do about it. */
 export async function findReadRemedy(host: Host): Promise<string> {
-  const request = { command: FIND_OBSTACLES, timeoutMs: 10_000, maxBytes: 4_096, canShareConnection: true };
+  const command = readShellFile('app/cli/doctor/read-obstacles.sh');
+  const request = { command, timeoutMs: 10_000, maxBytes: 4_096, canShareConnection: true };
   const { output } = await runAndCollect(host, request);
   const missing = /^missing (\w+)$/m.exec(output)?.[1];
   if (missing) return `install \`${missing}\` from util-linux`;

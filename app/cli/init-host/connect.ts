@@ -6,8 +6,9 @@ import type { KnownHost } from '../../../src/host/settings.js';
 import type { HostDraft } from '../../../src/subject/onboarding.js';
 import type { Env } from '../../../src/util/env.js';
 import { quote } from '../../../src/util/quote.js';
+import { readShellFile } from '../../../src/util/shell-file.js';
 import { createHostTransport } from '../../config/hosts.js';
-import { type HostSurvey, parseSurvey, SURVEY_COMMAND } from './survey.js';
+import { type HostSurvey, parseSurvey } from './survey.js';
 
 export interface InspectedHost extends HostSurvey {
   /** The host as it was given. */
@@ -33,7 +34,7 @@ export async function inspectHost(target: KnownHost, env: Env): Promise<Inspecte
     const why = explainMissingExitCode(outcome) ?? toOneLine(output.trim().split('\n').at(-1) ?? '', 300);
     throw new MedicError('MEDIC_INIT_HOST', `cannot inspect ${label}: ${why}`);
   };
-  const survey = parseSurvey(await read(SURVEY_COMMAND));
+  const survey = parseSurvey(await read(readShellFile('app/cli/init-host/survey.sh')));
   const address = target.transport === 'ssh' ? await resolveAlias(target.address, target.ssh?.config, env) : undefined;
   const isAlias = address && address !== target.address.toLowerCase();
   return { ...survey, target, entry: isAlias ? { ...target, ...describeHost(target, address) } : target, read };

@@ -27,30 +27,11 @@ export interface HostSurvey {
   readonly otherPorts: readonly number[];
 }
 
-/** Only reads. `ss` names another user's process only for root, so it runs with sudo where that needs no password. */
-export const SURVEY_COMMAND = `export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
-units=$(systemctl list-units --type=service --state=running --no-legend --plain 2>/dev/null) || { echo 'systemd is not running'; exit 3; }
-command -v ss >/dev/null || { echo 'the ss command (iproute2) is not installed'; exit 3; }
-echo "host $(uname -n) $(id -u)"
-echo "$units" | while read -r unit _; do
-  pid=$(systemctl show -p MainPID -- "$unit"); pid=\${pid#MainPID=}
-  echo "unit $unit $pid $(stat -c %u "/proc/$pid" 2>/dev/null || echo -) $(cat "/proc/$pid/comm" 2>/dev/null)"
-  echo "file $unit $(systemctl show -p FragmentPath -- "$unit")"
-done
-systemctl list-units --type=socket --state=active --no-legend --plain | while read -r unit _; do
-  echo "socket $unit $(systemctl show -p Listen -p ListenStream -p Triggers -p Accept -- "$unit" | tr '\\n' ' ')"
-done
-systemctl list-units --type=service --state=failed --no-legend --plain | sed 's/^/failed /'
-sockets=$({ [ "$(id -u)" != 0 ] && sudo -n ss -ltnpe 2>/dev/null; } || ss -ltnpe) || exit 3
-echo "$sockets"
-for pid in $(echo "$sockets" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u); do
-  echo "process $pid $(grep -E '^0::|name=systemd' "/proc/$pid/cgroup" 2>/dev/null | tr '\\n' ' ')"
-done`;
-
 const UNIT_LINE = /^unit (\w[\w.@-]{0,200})\.service (\d+) (\S+) ?(.*)$/gm;
 const CUSTOM_FILE_LINE = /^file (?!snap\.)(\S+)\.service FragmentPath=\/(?!(?:usr\/)?lib\/|run\/|nix\/)/gm;
 const SOCKET_LINE = /^LISTEN +\d+ +\d+ +\[?([\da-f.:*]+)\]?(?:%\S+?)?:(\d+) (.*)$/gm;
 
+/** Parses the output of survey.sh. */
 export function parseSurvey(output: string): HostSurvey {
   const [, hostname = 'host', uid] = /^host (\S+) (\d+)$/m.exec(output) ?? [];
   const running = [...output.matchAll(UNIT_LINE)].map(([, unit = '', , owner, program = '']) => ({

@@ -5,9 +5,9 @@ import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
 import type { OpenDeps } from '../../../src/subject/type.js';
+import { buildShellScript } from '../../../src/util/shell-file.js';
 import { HOST_QUERY_TIMEOUT_MS, observeProcesses } from '../../shared/processes/observe.js';
 import { hasDied, type ProcessStatus } from '../../shared/processes/status.js';
-import { formatPath } from '../commands.js';
 import { createProcessManager, listUnits } from '../processes.js';
 import { describeOutage } from '../state/nodes.js';
 import type { Connection, NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
@@ -142,14 +142,10 @@ async function inspectDataDirs(
   host: Host,
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal },
 ): Promise<Pick<ServiceNode, 'emptyDataDirs' | 'unlistedDataDirs'>> {
-  const commands = dataDirs.map((directory, index) => {
-    const list = `ls -A ${formatPath(directory)}`;
-    const asRoot = service?.sudo
-      ? `; case $found in *'Permission denied') found=$(sudo -n ${list} 2>&1 | head -n 1);; esac`
-      : '';
-    return `found=$(${list} 2>&1 | head -n 1)${asRoot}; case $found in ''|*'No such file or directory') echo "empty ${index}";; 'ls: '*|'sudo: '*|'sudo-rs: '*|'Sorry, '*) ;; *) echo "full ${index}";; esac`;
+  const command = buildShellScript('subjects/service/observe/data-dirs.sh', {
+    data_dirs: dataDirs,
+    use_sudo: service?.sudo ?? false,
   });
-  const command = `export LC_ALL=C; ${commands.join('; ')}`;
   const { output } = await runAndCollect(host, { command, timeoutMs, maxBytes: 4_096 }, signal);
   const lines = output.split('\n');
   const is = (result: string, index: number) => lines.includes(`${result} ${index}`);

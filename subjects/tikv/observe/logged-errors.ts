@@ -6,7 +6,7 @@ import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
 import { groupBy } from '../../../src/util/group-by.js';
-import { quote } from '../../../src/util/quote.js';
+import { buildShellScript } from '../../../src/util/shell-file.js';
 import { HOST_QUERY_TIMEOUT_MS } from '../../shared/processes/observe.js';
 import { buildStoreCall } from '../services.js';
 
@@ -78,12 +78,11 @@ export function createLoggedErrorsReader({ open }: CodedReaderDeps): CodedReader
     const node = nodes.find(({ name }) => name === wanted?.name);
     const host = node && open.hosts.get(node.host);
     const path = node && host && (await findLogFile(node, signal));
-    const tail = node && path !== undefined && buildTailCommand(node, path);
-    if (!node || !host || !tail) return unavailable("Medic cannot find the store's log on a host that it can access");
-    // TiKV logs a transaction that it aborts, for example for its API version, as a warning.
-    const command = `set -o pipefail; date +%s; { ${tail}; } | { grep -aF -e '] [ERROR] [' -e '["txn aborts"]' || true; } | cut -c1-500`;
+    const command = node && path !== undefined && buildErrorsCommand(node, path);
+    if (!node || !host || !command)
+      return unavailable("Medic cannot find the store's log on a host that it can access");
     const request = {
-      command: `bash -c ${quote(command)}`,
+      command,
       timeoutMs: Math.max(timeoutMs, HOST_QUERY_TIMEOUT_MS),
       maxBytes: 2 * TAIL_BYTES,
       canShareConnection: true,
@@ -101,16 +100,16 @@ export function createLoggedErrorsReader({ open }: CodedReaderDeps): CodedReader
 }
 
 /** An empty path means that the store logs to its service manager. Returns `null` if the log cannot be located. */
-function buildTailCommand({ runner, sudo }: NodeDescription, path: string): string | null {
-  const asRoot = (command: string) => (sudo ? `${command} 2>/dev/null || sudo -n ${command}` : command);
-  const tail = `tail -c ${TAIL_BYTES} -- ${quote(path)}`;
-  if (runner.kind === 'container' && !runner.isHost) {
-    const { engine, name } = runner;
-    return `{ ${asRoot(path === '' ? `${engine} logs --tail ${TAIL_LINES} ${quote(name)}` : `${engine} exec ${quote(name)} ${tail}`)}; } 2>&1`;
-  }
-  if (path.startsWith('/')) return asRoot(tail);
-  if (runner.kind !== 'systemd') return null;
-  const [user, unit] = [runner.isUserUnit ? ' --user' : '', quote(runner.name)];
-  if (path === '') return asRoot(`journalctl${user} -q -o cat -n ${TAIL_LINES} -u ${unit}`);
-  return `cd "$(systemctl${user} show -p WorkingDirectory ${unit} | cut -d= -f2-)/" && { ${asRoot(tail)}; }`;
+function buildErrorsCommand({ runner, sudo }: NodeDescription, path: string): string | null {
+  const engine = runner.kind === 'container' && !runner.isHost ? runner.engine : '';
+  if (engine === '' && !path.startsWith('/') && runner.kind !== 'systemd') return null;
+  return buildShellScript('subjects/tikv/observe/logged-errors.sh', {
+    path,
+    engine,
+    name: runner.kind === 'unknown' ? '' : runner.name,
+    is_user_unit: runner.kind === 'systemd' && runner.isUserUnit,
+    use_sudo: sudo,
+    tail_bytes: TAIL_BYTES,
+    tail_lines: TAIL_LINES,
+  });
 }

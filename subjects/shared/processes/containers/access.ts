@@ -1,3 +1,5 @@
+import { quoteIfNeeded } from '../../../../src/util/quote.js';
+import { buildShellScript } from '../../../../src/util/shell-file.js';
 import { buildResumeArguments, getEngineCommand } from '../containers.js';
 import { findLineSuffix, type HostAccess, type HostServices } from '../manager.js';
 
@@ -7,6 +9,7 @@ import { findLineSuffix, type HostAccess, type HostServices } from '../manager.j
  */
 const getRepairArguments = (services: readonly string[]): readonly string[] =>
   services
+    .map(quoteIfNeeded)
     .flatMap((name) => [`start ${name}`, `unpause ${name}`, buildResumeArguments(name), `logs --tail 20 ${name}`])
     .concat('ps --all --quiet');
 
@@ -14,18 +17,15 @@ const getRepairArguments = (services: readonly string[]): readonly string[] =>
 const usesSudo = ({ sudo, container }: HostServices): boolean => sudo && container === undefined;
 
 export function buildEngineAccessCommand(host: HostServices): string {
-  const { services, containers } = host;
+  const { services, containers = 'docker' } = host;
   const sudo = usesSudo(host);
-  const engine = getEngineCommand({ sudo, engine: containers });
-  const states = services.map(
-    (name) =>
-      `echo "container ${name} $(${engine} inspect --type container --format '{{.State.Status}}' ${name} 2>/dev/null)"`,
-  );
-  const repairs = getRepairArguments(services).map(
-    (repair, at) => `sudo_allows ${containers} ${repair} && echo 'allowed ${at}'`,
-  );
-  const known = ['echo "user $(id -un)"', `echo "version $(${containers} --version 2>/dev/null)"`, ...states];
-  return [...known, ...(sudo ? repairs : []), 'true'].join('; ');
+  const script = buildShellScript('subjects/shared/processes/containers/access.sh', {
+    engine: containers,
+    engine_command: getEngineCommand({ sudo, engine: containers }).split(' '),
+    containers: services,
+  });
+  const questions = getRepairArguments(services).map((repair, at) => `report_if_allowed ${at} ${repair}`);
+  return [script, ...(sudo ? questions : [])].join('\n');
 }
 
 export function parseEngineAccess(host: HostServices, output: string): HostAccess {

@@ -1,3 +1,4 @@
+import { buildShellScript } from '../../../../src/util/shell-file.js';
 import { findLineSuffix, type HostAccess, type HostServices } from '../manager.js';
 import { getUserFlag } from '../systemd.js';
 
@@ -5,25 +6,12 @@ import { getUserFlag } from '../systemd.js';
 const getRepairArguments = (services: readonly string[]): readonly string[] =>
   services.flatMap((unit) => [`start ${unit}`, `kill --signal=CONT ${unit}`]);
 
-export function buildSystemdAccessCommand(host: HostServices): string {
-  const { services, sudo } = host;
-  const manager = getUserFlag(host);
-  // systemd versions before 230 do not support `--value`.
-  const states = services.map(
-    (unit) => `echo "unit ${unit} $(systemctl${manager} show -p ActiveState -- ${unit} 2>/dev/null)"`,
-  );
-  // journalctl succeeds for a user who may read only their own journal, so look for a line. systemd's own lines tell a
-  // unit that has logged nothing from one whose lines are hidden.
-  const findLine = (filter: string, mark: string) =>
-    `journalctl${manager} -q -n 1 ${filter} 2>/dev/null | grep -qv '^-- ' && echo '${mark}'`;
-  const journal = [
-    ...services.map((unit) => findLine(`-u ${unit}`, `journal of ${unit}`)),
-    findLine(manager ? '_COMM=systemd' : '_PID=1', 'journal yes'),
-  ];
-  const starts = getRepairArguments(services).map((repair) => `sudo_allows systemctl ${repair} && echo '${repair}'`);
-  const known = ['echo "user $(id -un)"', 'echo "manager $(cat /proc/1/comm)"', ...states, ...journal];
-  return [...known, ...(sudo ? starts : []), 'true'].join('; ');
-}
+export const buildSystemdAccessCommand = (host: HostServices): string =>
+  buildShellScript('subjects/shared/processes/systemd/access.sh', {
+    units: host.services,
+    is_user_unit: getUserFlag(host) !== '',
+    asks_sudo: host.sudo,
+  });
 
 export function parseSystemdAccess({ services, sudo, access }: HostServices, output: string): HostAccess {
   const manager = findLineSuffix(output, 'manager ') ?? 'unknown';
