@@ -1,12 +1,13 @@
 /**
- * Checks formatting, lint, types, import boundaries and dead code. Prints one line per check with its duration,
- * followed by the full output of any failures. Exits with 1 if any check fails.
+ * Checks formatting, lint, types, import boundaries, shell files and dead code. Prints one line per check with its
+ * duration, followed by the full output of any failures. Exits with 1 if any check fails.
  */
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import pLimit from 'p-limit';
 import { checkBoundaries } from './check/boundaries.mjs';
+import { checkShellFiles } from './check/shell.mjs';
 import { createToolCheck } from './check/tool.mjs';
 import { addPackages } from './setup/main.mjs';
 import { formatRow } from './setup/progress-logger.mjs';
@@ -20,6 +21,7 @@ const CHECKS = {
   'tsc: types': createToolCheck('typescript-7', 'tsc', ['-p', 'tsconfig.json']),
   'tsc: types of the browser scripts': createToolCheck('typescript-7', 'tsc', ['-p', 'app/web/assets']),
   'dependency-cruiser: import rules': checkBoundaries,
+  'shellcheck: shell files': checkShellFiles,
   'knip: dead code and dependencies': createToolCheck('knip', 'knip', ['--no-progress']),
 };
 
