@@ -74,8 +74,7 @@ export async function findAffectedServices(
   withinMs = SURVEY_MS,
 ): Promise<AffectedService[]> {
   const { call, change, inverse, isCheck, patch } = step;
-  const object = change?.object ?? (call.kind === 'http' && own.objectChanges?.findSharedObject(call));
-  if (object) return findObjectUsers(subjectContexts, own, object);
+  if (change?.object) return findObjectUsers(subjectContexts, own, change.object);
   if (
     isCheck ||
     patch ||

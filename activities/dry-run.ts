@@ -42,7 +42,7 @@ const MAX_LINE_LENGTH = 200;
 
 /** Checks that the host allows a step, and then tries it. If the dry run fails, the step needs approval even if policy pre-approved it. */
 export async function withDryRun(
-  context: Pick<SubjectContext, 'subject' | 'hosts' | 'enterPod' | 'patches' | 'objectChanges'>,
+  context: Pick<SubjectContext, 'subject' | 'hosts' | 'enterPod' | 'patches'>,
   {
     step,
     ruled: decided,
@@ -54,9 +54,6 @@ export async function withDryRun(
   const { subject, hosts } = context;
   const { secrets, signal } = deps;
   const ruled = await withPermission(hosts, { step, ruled: await withPodPermission(context, step, decided) }, signal);
-  const mayRun = ruled.ruling.kind !== 'forbidden' && ruled.ruling.code !== 'MEDIC_POLICY_OBSERVE';
-  const refusal = mayRun && step.call.kind === 'http' && (await context.objectChanges?.tryAction(step.call, signal));
-  if (refusal) return { ...ruled, ruling: { kind: 'forbidden', ...sanitizeForDisplay(refusal, { known: secrets }) } };
   const tried = subject.actions
     .find(({ name }) => name === step.action)
     ?.playbookStep?.preview?.(step.target, clusterState);

@@ -167,6 +167,8 @@ async function prepareChange(
     const sites = earlier.flatMap((step) => step.change?.object ?? []);
     const prepared = await open.objectChanges?.prepare(change, {
       stepId: `${planId} ${index}`,
+      target,
+      isBuiltIn: action !== undefined && action.playbookStep === undefined,
       earlier: sites,
       secrets,
       signal,

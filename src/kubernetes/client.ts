@@ -10,11 +10,11 @@ import { joinUrl, REQUEST_TIMEOUT_MS, readBody, type WebRequest } from '../util/
 import { type Credentials, createCredentialSource, loadClientLibrary, withInClusterDefaults } from './credentials.js';
 import { getThrottle } from './throttle.js';
 
-/** A request to the API server. There is no `DELETE`, because Medic never deletes an object. */
+/** A request to the API server. The only object that Medic deletes is a volume claim that was never bound. */
 export interface KubernetesRequest extends WebRequest {
   /** @default 'GET' */
-  readonly method?: 'GET' | 'POST' | 'PATCH';
-  /** An object to create, or the operations of a JSON patch. */
+  readonly method?: 'GET' | 'POST' | 'PATCH' | 'DELETE';
+  /** An object to create, the operations of a JSON patch, or the options of a deletion. */
   readonly body?: object;
 }
 
@@ -28,7 +28,12 @@ export interface KubernetesClient {
 }
 
 const MAX_RESPONSE_BYTES = 1024 ** 2;
-const CONTENT_TYPES = { GET: undefined, POST: 'application/json', PATCH: 'application/json-patch+json' } as const;
+const CONTENT_TYPES = {
+  GET: undefined,
+  POST: 'application/json',
+  PATCH: 'application/json-patch+json',
+  DELETE: 'application/json',
+} as const;
 
 const MAX_RETRY_AFTER_SECONDS = 60;
 const CANCELED_IN_QUEUE = "not sent: the request was still waiting for Medic's own rate limit";

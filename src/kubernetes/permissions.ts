@@ -74,6 +74,9 @@ export const OBJECT_PERMISSIONS = [
   }),
 ];
 
+/** What it takes to enlarge a volume claim, and to replace one that was never bound. */
+export const CLAIM_PERMISSIONS = grant(['patch', 'create', 'delete'], { '': ['persistentvolumeclaims'] });
+
 export const EXEC_PERMISSIONS = grant(['get', 'create'], { '': ['pods/exec'] });
 
 /** @throws KubernetesError */

@@ -34,7 +34,7 @@ interface ObjectRepair {
   readonly object: Pick<ObjectSite, 'id' | 'name' | 'owner'>;
 }
 
-/** A named action that took an object, such as `deployment/web`, back to an earlier version. */
+/** A step that took an object, such as `deployment/web`, back to an earlier version. */
 interface Rollback {
   readonly node: Target;
   readonly reverted: string;
@@ -67,9 +67,9 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
 
   const listApplied = (applied: readonly AppliedStep[]) => {
     const steps = applied.filter(({ service }) => !service);
-    const rollbacks = steps.flatMap(({ target: node, call, ran }): Rollback | [] => {
-      const reverted = ran && call.kind === 'http' && open.objectChanges?.findRevertedObject(call);
-      return reverted ? { node, reverted, ranAt: ran.at } : [];
+    const rollbacks = steps.flatMap(({ target: node, change: { change, object } = {}, ran }): Rollback | [] => {
+      const goesBack = change?.kind === 'roll-back' || change?.kind === 'restore-object';
+      return goesBack && object && ran ? { node, reverted: object.name, ranAt: ran.at } : [];
     });
     return [...listRepairs(steps), ...listObjectRepairs(steps), ...rollbacks];
   };
@@ -121,9 +121,6 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
         : [];
       const all = [...(await recall()).filter(({ ticket }) => !of || ticket === of.id), ...inEffect].reverse();
       // Replaced pods have new names, so an object is looked at whichever node fails.
-      for (const past of all.filter((one) => 'object' in one).slice(0, MAX_TRACED))
-        if ((await open.objectChanges?.readEffect(past.object.id, signal)) === 'absent')
-          return { ...toObjectOrigin(past), ticket: past.ticket, at };
       const pod = violations.findLast(({ target }) => target && target !== CLUSTER)?.target;
       for (const past of all.filter((one) => 'reverted' in one).slice(0, MAX_TRACED)) {
         const node = past.reverted.startsWith('configmap/') ? (pod ?? past.node) : past.reverted;
@@ -133,6 +130,9 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
         if (written)
           return { ...toWriterOrigin(past, written), ticket: past.ticket, at, change: toChangeSign(written) };
       }
+      for (const past of all.filter((one) => 'object' in one).slice(0, MAX_TRACED))
+        if ((await open.objectChanges?.readEffect(past.object.id, signal)) === 'absent')
+          return { ...toObjectOrigin(past), ticket: past.ticket, at };
       const concerns = (past: PastRepair) =>
         violations.some(({ target, fingerprint }) => target === past.node || past.fingerprints.includes(fingerprint));
       const [found] = await match(open, all.filter((one) => 'change' in one).filter(concerns), signal);

@@ -173,13 +173,16 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
   };
 }
 
-/** No policy can pre-approve it, even as a playbook's step. */
+/** Policy can pre-approve only Medic's own actions on an object, and not even a playbook's step. */
 function decideObjectChange(input: StepPolicyInput): PolicyDecision {
+  const { step, playbook } = input;
   const objections = [checkPrecondition(UNKNOWN_MUTATION, input), input.changeFacts?.pods?.objection];
-  return getStrictestDecision([
-    { kind: 'needs-approval', reason: 'a change to a Kubernetes object always needs approval' },
-    ...objections.flatMap((one) => one ?? []),
-  ]);
+  const approval: PolicyDecision =
+    step.action === null || playbook !== undefined
+      ? { kind: 'needs-approval', reason: 'a change to a Kubernetes object always needs approval' }
+      : (checkBlastRadius({ touches: [step.target], takesAway: [] }, input) ??
+        decideApproval({ ...input, preApproval: findPreApproval(input), unreadable: getStateProblem(input) }));
+  return getStrictestDecision([approval, ...objections.flatMap((one) => one ?? [])]);
 }
 
 /**

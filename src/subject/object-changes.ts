@@ -1,12 +1,15 @@
 import type { ObjectChange } from '../domain/changes/change.js';
 import type { ObjectIdentity, ObjectSite } from '../domain/changes/object-site.js';
 import type { PreparedChange } from '../domain/changes/prepared.js';
-import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Refusal } from '../policy/changes/refusal.js';
 
 export interface ObjectChangeRequest {
   readonly stepId: string;
+  /** The step's node. If several workloads use the object, the healthy copy is taken from this node's. */
+  readonly target: Target;
+  /** Set if one of Medic's own actions built the change, so that its fields need not be on the allow list. */
+  readonly isBuiltIn?: boolean;
   /** The plan's earlier changes to this service's objects. */
   readonly earlier: readonly ObjectSite[];
   readonly secrets: readonly string[];
@@ -22,12 +25,6 @@ export type ObjectEffect = 'applied' | 'absent' | 'unknown';
 export interface ObjectChanges {
   prepare(change: ObjectChange, request: ObjectChangeRequest): Promise<PreparedObjectChange | Refusal>;
   readEffect(id: string, signal?: AbortSignal): Promise<ObjectEffect>;
-  /** Makes a dry run of a named action's request, if it changes an object. */
-  tryAction(call: HttpCall, signal?: AbortSignal): Promise<Refusal | null>;
-  /** Returns the object that a named action's request changes, if other workloads can use it too. */
-  findSharedObject(call: HttpCall): ObjectIdentity | undefined;
-  /** Names the object that a named action's request takes back to an earlier version. */
-  findRevertedObject(call: HttpCall): string | undefined;
   /** Names a node of each workload that uses an object, or returns `null` if none does. Throws if that is unknown. */
   listUsers(object: ObjectIdentity, signal?: AbortSignal): Promise<readonly Target[] | null>;
 }

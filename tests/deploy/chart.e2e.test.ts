@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { parse, parseAllDocuments } from 'yaml';
 import { OPERATOR_RESOURCES } from '../../src/config/kubernetes.js';
 import {
+  CLAIM_PERMISSIONS,
   EXEC_PERMISSIONS,
   OBJECT_PERMISSIONS,
   OBSERVE_PERMISSIONS,
@@ -76,10 +77,10 @@ describe('the Helm chart', () => {
 
   it.each([false, true])('grants exactly what Medic uses, with rbac.tidbOperator %s', async (tidbOperator) => {
     const roles = listObjects<V1Role>(
-      await render({ config: CONFIG, rbac: { role: 'repair', tidbOperator, objects: true, exec: true } }),
+      await render({ config: CONFIG, rbac: { role: 'repair', tidbOperator, objects: true, claims: true, exec: true } }),
       'Role',
     );
-    const [observe, repair, objects, exec] = roles.map(({ rules = [] }) =>
+    const [observe, repair, objects, claims, exec] = roles.map(({ rules = [] }) =>
       rules.flatMap(({ apiGroups = [], resources = [], verbs }) =>
         apiGroups.flatMap((group) => resources.flatMap((resource) => verbs.map((verb) => ({ group, resource, verb })))),
       ),
@@ -93,6 +94,7 @@ describe('the Helm chart', () => {
     expect(toSet(observe)).toEqual(toSet([...OBSERVE_PERMISSIONS, ...READ_PERMISSIONS, ...TOOL_READS]));
     expect(toSet(repair)).toEqual(toSet(REPAIR_PERMISSIONS));
     expect(toSet(objects)).toEqual(toSet(OBJECT_PERMISSIONS));
+    expect(toSet(claims)).toEqual(toSet(CLAIM_PERMISSIONS));
     expect(toSet(exec)).toEqual(toSet(EXEC_PERMISSIONS));
   });
 

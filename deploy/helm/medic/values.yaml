@@ -24,6 +24,8 @@ rbac:
   tidbOperator: false
   # With `role: repair`, also change Services, DaemonSets, autoscalers, quotas, limit ranges and network policies.
   objects: false
+  # With `role: repair`, also enlarge a volume claim, and replace one that was never bound.
+  claims: false
   # Run a pack's queries and operations inside pods.
   exec: false
   # Read the cluster's nodes, with a ClusterRole.

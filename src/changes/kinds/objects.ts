@@ -32,7 +32,7 @@ const patchObject: ChangeKind<ChangeOf<'patch-object'>> = {
   schema: z.strictObject({ kind: z.literal('patch-object'), object, edits: z.array(fieldEdit).min(1).max(MAX_EDITS) }),
   needs: 'kubernetes',
   usage:
-    'field is such as spec.template.spec.containers[web].image or data[app.conf]. value is JSON or text, and "null" removes the field. With old, it replaces only those whole lines.',
+    'field is such as spec.template.spec.containers[web].image or data[app.conf]. value is JSON or text, and "null" removes the field. With old, it replaces only those whole lines. A volume claim can only grow.',
 };
 
 const scale: ChangeKind<ChangeOf<'scale'>> = {
@@ -47,9 +47,31 @@ const restartRollout: ChangeKind<ChangeOf<'restart-rollout'>> = {
   usage: "replaces a workload's pods, such as after a change to a ConfigMap.",
 };
 
+const rollBack: ChangeKind<ChangeOf<'roll-back'>> = {
+  schema: z.strictObject({
+    kind: z.literal('roll-back'),
+    object,
+    revision: z
+      .string()
+      .regex(/^[a-z0-9][a-z0-9.-]{0,252}$/, 'must be the name of a ReplicaSet or ControllerRevision')
+      .optional(),
+  }),
+  needs: 'kubernetes',
+  usage: 'returns a workload to its last good revision, or to the named ReplicaSet or ControllerRevision.',
+};
+
+const replaceClaim: ChangeKind<ChangeOf<'replace-claim'>> = {
+  schema: z.strictObject({ kind: z.literal('replace-claim'), object, edits: z.array(fieldEdit).min(1).max(MAX_EDITS) }),
+  needs: 'kubernetes',
+  usage:
+    'creates a persistentvolumeclaim that was never bound again, with edits such as to spec.storageClassName. It needs two approvers.',
+};
+
 export const OBJECT_KINDS = {
   'restore-object': restoreObject,
   'patch-object': patchObject,
   scale,
   'restart-rollout': restartRollout,
+  'roll-back': rollBack,
+  'replace-claim': replaceClaim,
 };

@@ -78,7 +78,11 @@ export type ObjectChange =
   | { readonly kind: 'restore-object'; readonly object: string; readonly fields?: readonly string[] }
   | { readonly kind: 'patch-object'; readonly object: string; readonly edits: readonly FieldEdit[] }
   | { readonly kind: 'scale'; readonly object: string; readonly replicas: number }
-  | { readonly kind: 'restart-rollout'; readonly object: string };
+  | { readonly kind: 'restart-rollout'; readonly object: string }
+  /** Gives a workload the pod template of one of its revisions. The default is the last one that was healthy. */
+  | { readonly kind: 'roll-back'; readonly object: string; readonly revision?: string }
+  /** Deletes a volume claim that was never bound, and so holds no data, and creates it again with these edits. */
+  | { readonly kind: 'replace-claim'; readonly object: string; readonly edits: readonly FieldEdit[] };
 
 /**
  * `value` is JSON or plain text, and `null` removes the field. With `old`, it replaces only that text, which must occur

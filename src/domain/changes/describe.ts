@@ -97,6 +97,10 @@ export function describeChange(change: Change, target = 'the node', unit?: Chang
       return `scale ${change.object} to ${change.replicas}`;
     case 'restart-rollout':
       return `restart the pods of ${change.object}`;
+    case 'roll-back':
+      return `roll back ${change.object} to ${change.revision ? `revision ${change.revision}` : 'its last good revision'}`;
+    case 'replace-claim':
+      return `replace ${change.object}, which was never bound`;
   }
 }
 

@@ -22,6 +22,8 @@ export interface ObjectSite extends ObjectIdentity {
   readonly undo?: PodEffect;
   /** Why a rollback leaves the change in place. */
   readonly whyKept?: string;
+  /** Why the change cannot be taken back at all. It then needs two approvers. */
+  readonly whyFinal?: string;
   /** Set if the pods get an image or executed text that they did not have when healthy. That needs two approvers. */
   readonly addsCode?: true;
   /** Another reason for two approvers, as a phrase such as `may put the pods on other Kubernetes nodes`. */
@@ -34,6 +36,8 @@ export interface ObjectSite extends ObjectIdentity {
 export interface PodEffect {
   readonly workload: string;
   readonly scalesDownTo?: number;
+  /** Set if the change is to an operator's own resource, so that the operator replaces the pods at its own pace. */
+  readonly viaOperator?: true;
   /** Pods that already run `revision` stay. `strategy` is set if the change affects it. */
   readonly rollout?: { readonly revision?: string; readonly strategy?: UpdateStrategy };
 }

@@ -29,7 +29,7 @@ import { noEndpoints, objectChanged } from './modes/objects.js';
 import { badRollout, stuckRollout } from './modes/rollout.js';
 import { upstreamUnreachable } from './modes/upstream.js';
 import { fullVolume, unboundVolume } from './modes/volumes.js';
-import { POD_CHECK, ROLLOUT_CHECK, SERVICE_CHECK, WORKLOADS_API } from './names.js';
+import { POD_ACTIONS, POD_CHECK, ROLLOUT_CHECK, SERVICE_CHECK, WORKLOADS_API } from './names.js';
 import { listBackgroundQueries, parseReport, summarizeReport } from './queries.js';
 import { addPodsToQuorum } from './quorum.js';
 import { buildPodActions } from './repair/actions.js';
@@ -135,6 +135,7 @@ export function contributePods(
     // The actions that read only members start or resume a process, and have no command without a host.
     refuseAction: (action, state, target) =>
       !action.playbookStep &&
+      !POD_ACTIONS.some((name) => name === action.name) &&
       findPod(state, target) &&
       ('changes' in action || action.readsOnlyMembers || action.call(target, state)?.kind === 'shell')
         ? refuseForGood(`${target} runs in a pod, so Kubernetes manages its process`, 'use an action for pods')

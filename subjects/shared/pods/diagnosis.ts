@@ -2,7 +2,7 @@ import { pickQuote } from '../../../src/domain/diagnosis/quote.js';
 import { msBetween, type Target } from '../../../src/domain/ids.js';
 import { toOneLine } from '../../../src/domain/text/plain-text.js';
 import type { QuorumState } from '../../../src/policy/quorum-state.js';
-import type { Action } from '../../../src/subject/action.js';
+import type { NamedAction } from '../../../src/subject/action.js';
 import type { Assessment } from '../../../src/subject/candidate.js';
 import type { FailureMode, Inquiry, ModeCandidate } from '../../../src/subject/failure-mode.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
@@ -51,7 +51,7 @@ interface AdviceNames extends PodInWorkload {
   kubectl(args: string): string;
 }
 
-export const toFailureMode = (mode: PodMode, actions: readonly Action<WithPods>[]): FailureMode<WithPods> => ({
+export const toFailureMode = (mode: PodMode, actions: readonly NamedAction<WithPods>[]): FailureMode<WithPods> => ({
   id: mode.id,
   title: mode.title,
   explains: 'any',

@@ -24,7 +24,9 @@ import { openPodMemory } from './observe/memory.js';
 import { POD_TIMINGS } from './observe/pod-health.js';
 import { buildPodReport } from './observe/report.js';
 import { addPodsToQuorum } from './quorum.js';
-import { executeRepair, toResponse } from './repair/execute.js';
+import { restartPod } from './repair/evict.js';
+import { toResponse } from './repair/patch.js';
+import { runReleasedRequest } from './repair/released.js';
 import { parseRepairCall } from './repair/requests.js';
 import type { WithPods, Workload } from './state.js';
 
@@ -77,9 +79,11 @@ export async function openInPods<P>(
     const workload = listWorkloads(state).find((one) => formatWorkload(one) === repair?.workload);
     if (!repair || !workload)
       return respond(400, 'the request is not a supported repair for any workload of this service');
+    if (repair.action !== 'restart-pod')
+      return toResponse(runReleasedRequest(repair, { ...context, workloads: workloads.value, workload, signal }));
     const at = instant(deps.now());
-    const result = await executeRepair(repair, { ...context, workload, signal });
-    if (repair.action === 'restart-pod' && result.status === 200)
+    const result = await toResponse(restartPod(repair, { ...context, workload, signal }));
+    if (result.status === 200)
       await context.memory.update((old) => ({ ...old, restarts: { ...old.restarts, [repair.workload]: at } }));
     return result;
   }

@@ -24,8 +24,6 @@ export interface Workload {
   readonly owner?: Owner;
   /** The memory limit that new pods get, by container. Under TiDB Operator, it comes from the custom resource. */
   readonly memoryLimits: Readonly<Record<string, string>>;
-  /** The last memory limit that Medic set, as `CONTAINER=LIMIT`. */
-  readonly raisedLimit?: string;
   /** The name of the ControllerRevision or ReplicaSet that new pods get. Omitted until the controller has created it. */
   readonly revision?: string;
   /** The last healthy revision. Omitted if none is known, or if Kubernetes no longer has it. */

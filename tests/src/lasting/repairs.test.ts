@@ -56,9 +56,10 @@ it.each([
   ];
   const open = {
     observer: { http: async () => ({ status: 200, body: JSON.stringify({ differences }) }) },
-    objectChanges: { findRevertedObject: () => 'deployment/web' },
+    objectChanges: { readEffect: async () => 'applied' },
   };
   const repairs = openFileRepairs(open, { memory: { read: async () => null }, now: () => 0 });
-  const applied = [{ target: 'web-1', call: { kind: 'http' }, ran: { at: new Date(0).toISOString() } }];
+  const change = { change: { kind: 'roll-back' }, object: { name: 'deployment/web' } };
+  const applied = [{ target: 'web-1', change, ran: { at: new Date(0).toISOString() } }];
   expect((await repairs.findReturned(ON_NODE, undefined, { id: 'web/1', applied }))?.owner.name).toBe(owner);
 });

@@ -79,6 +79,13 @@
   verbs: [patch]
 {{- end }}
 
+{{- define "medic.rules.claims" -}}
+# Medic deletes only a claim that was never bound, but Kubernetes cannot limit a role to that.
+- apiGroups: [""]
+  resources: [persistentvolumeclaims]
+  verbs: [patch, create, delete]
+{{- end }}
+
 {{- define "medic.rules.exec" -}}
 # A WebSocket needs both verbs.
 - apiGroups: [""]

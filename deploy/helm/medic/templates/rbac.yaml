@@ -1,7 +1,9 @@
 {{- /* The repair role adds to the observe role, so that removing it takes away only the right to make changes. */}}
 {{- $roles := get (dict "none" (list) "observe" (list "observe") "repair" (list "observe" "repair")) .Values.rbac.role }}
-{{- if and .Values.rbac.objects (ne .Values.rbac.role "repair") }}{{ fail "`rbac.objects` needs `rbac.role: repair`." }}{{ end }}
-{{- range $extra := list "objects" "exec" "secretVersions" }}
+{{- range $extra := list "objects" "claims" }}
+{{- if and (get $.Values.rbac $extra) (ne $.Values.rbac.role "repair") }}{{ fail (printf "`rbac.%s` needs `rbac.role: repair`." $extra) }}{{ end }}
+{{- end }}
+{{- range $extra := list "objects" "claims" "exec" "secretVersions" }}
 {{- if and $roles (get $.Values.rbac $extra) }}{{ $roles = append $roles $extra }}{{ end }}
 {{- end }}
 {{- range $namespace := .Values.rbac.namespaces | default (list .Release.Namespace) }}

@@ -8,6 +8,7 @@ import { diffFields, type FieldChange, getField, parseFieldPath } from '../../..
 import { EXECUTED_VARIABLE, isExecutedPath } from '../../../../src/policy/changes/executed-text.js';
 import { isBehind } from '../compare/references.js';
 import type { WorkloadObject } from '../observe/objects.js';
+import { toBytes } from '../repair/requests.js';
 import type { Kind } from './kinds.js';
 import { explainUnsafeMount, mountsConfigMap, movesData } from './mounts.js';
 
@@ -98,6 +99,8 @@ const RULES: Readonly<Record<Kind, readonly Rule[]>> = {
   resourcequota: GUARD_RAIL,
   limitrange: GUARD_RAIL,
   networkpolicy: GUARD_RAIL,
+  persistentvolumeclaim: [allow('raise', 'spec.resources.requests', 'storage$')],
+  tidbcluster: [allow('any', 'spec.(pd|tikv).limits', 'memory$')],
 };
 
 /** Decides whether Medic may make a change, and whether it needs two approvers. */
@@ -141,7 +144,7 @@ const listFreedoms = (field: FieldChange, difference: ObjectDifference): Freedom
 function explainUnsafeValue(field: FieldChange, freedoms: Freedoms, difference: ObjectDifference): string | null {
   const { path, before, after } = field;
   if (freedoms.includes('healthy')) return 'can only return to its healthy value';
-  if (freedoms.includes('raise') && !(Number(after) > Number(before)))
+  if (freedoms.includes('raise') && !(toBytes(String(after)) > toBytes(String(before))))
     return 'can only be raised or return to its healthy value';
   if (/^spec\.\w*replicas$/i.test(path) && Number(after) > MAX_REPLICAS) return `can be at most ${MAX_REPLICAS}`;
   if (

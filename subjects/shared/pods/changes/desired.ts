@@ -7,6 +7,7 @@ import { hasHiddenValue, type KeyedHash } from '../../../../src/drift/snapshot/k
 import { getField, parseFieldPath, setField } from '../../../../src/kubernetes/fields.js';
 import { maskObject } from '../../../../src/kubernetes/mask.js';
 import { copyObject } from '../compare/copy.js';
+import type { Revision } from '../observe/revisions.js';
 import { applyEdits, listEdits } from './edits.js';
 import { getTypeFields, type ObjectRef } from './kinds.js';
 import { isClean, toLines } from './show.js';
@@ -20,6 +21,8 @@ export interface KnownVersions {
   readonly hash: KeyedHash;
   readonly secrets: readonly string[];
   readonly isAutoscaled: boolean;
+  /** The revision to which a `roll-back` leads, if Kubernetes has it. */
+  readonly revision?: Revision;
   readonly nowMs: number;
 }
 
@@ -39,7 +42,12 @@ export function buildDesired(change: ObjectChange, known: KnownVersions): Result
       return getField(current, 'spec.template')
         ? success(setField(current, RESTARTED_AT, new Date(known.nowMs).toISOString()))
         : failure('only a workload can be restarted');
+    case 'roll-back':
+      return known.revision
+        ? success(setField(current, 'spec.template', known.revision.template))
+        : failure(`Kubernetes has no ${change.revision ? `revision ${change.revision}` : 'revision that was healthy'}`);
     case 'patch-object':
+    case 'replace-claim':
       return change.edits.reduce<Result<KubernetesObject>>(
         (result, edit) => (result.ok ? applyEdit(result.value, edit, known) : result),
         success(current),
@@ -104,9 +112,7 @@ function restore(fields: readonly string[], known: KnownVersions): Result<Kubern
   const edits = listEdits(copyObject(current, hash), healthy).filter(({ path }) => isWanted(path));
   const lost = edits.find(({ after }) => hasHiddenValue(after));
   return lost
-    ? failure(
-        `${lost.path} may hold a secret, which Medic does not store: use roll-back-revision, or name other \`fields\``,
-      )
+    ? failure(`${lost.path} may hold a secret, which Medic does not store: use roll-back, or name other \`fields\``)
     : success(applyEdits(current, edits));
 }
 

@@ -13,6 +13,8 @@ const KINDS = {
   resourcequota: ['v1', 'resourcequotas', 'ResourceQuota'],
   limitrange: ['v1', 'limitranges', 'LimitRange'],
   networkpolicy: ['networking.k8s.io/v1', 'networkpolicies', 'NetworkPolicy'],
+  persistentvolumeclaim: ['v1', 'persistentvolumeclaims', 'PersistentVolumeClaim'],
+  tidbcluster: ['pingcap.com/v1alpha1', 'tidbclusters', 'TidbCluster'],
 } as const;
 
 export type Kind = keyof typeof KINDS;
@@ -25,7 +27,10 @@ export interface ObjectRef {
 
 /** Returns `null` for a kind that Medic may not change. */
 export function parseObjectName(object: string): ObjectRef | null {
-  const [word = '', name = ''] = object.toLowerCase().split('/');
+  const [word = '', name = ''] = object
+    .toLowerCase()
+    .replace(/^pvc\//, 'persistentvolumeclaim/')
+    .split('/');
   const kind = CHANGEABLE_KINDS.find((one) => one === word || KINDS[one][1] === word);
   return kind ? { kind, name } : null;
 }

@@ -2,11 +2,8 @@ import type { KeyedHash } from '../../../../src/drift/snapshot/keyed-hash.js';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import { forbid, reject } from '../../../../src/policy/changes/refusal.js';
 import type { ObjectChanges } from '../../../../src/subject/object-changes.js';
-import { formatWorkload, listTargets } from '../lookup.js';
-import { WORKLOADS_API } from '../names.js';
-import { applyRepair } from '../repair/execute.js';
+import { listTargets } from '../lookup.js';
 import { type ChangeContext, FORBIDDEN } from '../repair/patch.js';
-import { parseRepairCall } from '../repair/requests.js';
 import type { WithPods } from '../state.js';
 import { parseObjectName, readLive } from './kinds.js';
 import { prepareObjectChange } from './prepare.js';
@@ -29,28 +26,6 @@ export function openObjectChanges(
         .then((workloads) => prepareObjectChange(change, { ...context, ...request, workloads }))
         .catch(toRefusal),
     readEffect: (id, signal) => readEffect(id, { ...context, signal }).catch(() => 'unknown'),
-    async tryAction(call, signal) {
-      const repair = call.api === WORKLOADS_API ? parseRepairCall(call) : null;
-      if (!repair || repair.action === 'restart-pod') return null;
-      try {
-        const workload = (await readWorkloads(signal)).find((one) => formatWorkload(one) === repair.workload);
-        if (workload) await applyRepair(repair, { ...context, workload, signal, isDryRun: true });
-        return null;
-      } catch (error) {
-        return toRefusal(error);
-      }
-    },
-    findSharedObject(call) {
-      const repair = call.api === WORKLOADS_API ? parseRepairCall(call) : null;
-      return repair?.action === 'restore-configmap'
-        ? { name: `configmap/${repair.configMap}`, namespace: context.namespace, uid: repair.uid }
-        : undefined;
-    },
-    findRevertedObject(call) {
-      const repair = call.api === WORKLOADS_API ? parseRepairCall(call) : null;
-      if (repair?.action === 'restore-configmap') return `configmap/${repair.configMap}`;
-      return repair?.action === 'roll-back-revision' ? repair.workload : undefined;
-    },
     async listUsers({ name, namespace, uid }, signal) {
       const ref = parseObjectName(name);
       if (!ref || namespace !== context.namespace) return null;

@@ -5,7 +5,7 @@ import { checkFailover, checkLeaders } from '../../../../src/policy/failover.js'
 import { getUnlistedReason } from '../../../../src/policy/quorum.js';
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
 import { formatWorkload, getOrdinal, isProblem, listTargets, listWorkloads } from '../lookup.js';
-import { toEvictions } from '../repair/plan.js';
+import { MAX_EVICTIONS, type Repair } from '../repair/requests.js';
 import { explainQuorumLoss, explainUnsafeRollout, findUnsafeStart, isPodDown } from '../repair/rollout-safety.js';
 import type { Pod, WithPods, Workload } from '../state.js';
 
@@ -25,7 +25,8 @@ export function assessPodEffect(state: WithPods, quorum: QuorumState, effect: Po
   const stops = [...removed, ...replaced.flatMap(listTargets)].filter(isRunning);
   const members = quorum.members.map((one) => (removed.includes(one.id) ? { ...one, alive: 'no' as const } : one));
   const counted = listCountedPods(kept, scalesDownTo ?? workload.replicas, rollout?.strategy);
-  const changed = { ...workload, owner: undefined, pods: counted, strategy: rollout?.strategy ?? workload.strategy };
+  const owner = effect.viaOperator && workload.owner;
+  const changed = { ...workload, owner, pods: counted, strategy: rollout?.strategy ?? workload.strategy };
   const loss =
     choices.map((victims) => (victims.some(isRunning) ? explainQuorumLoss(quorum, victims) : null)).find(Boolean) ??
     (rollout && explainUnsafeRollout(changed, { ...quorum, members }, rollout.revision));
@@ -66,11 +67,12 @@ function listRemovals({ kind, pods }: Workload, replicas = pods.length): readonl
  *
  * @param effect - Omitted for a change to a ConfigMap.
  */
-export function listPodsToReplace(workload: Workload, quorum: QuorumState, effect?: PodEffect) {
+export function listPodsToReplace(workload: Workload, quorum: QuorumState, effect?: Pick<PodEffect, 'rollout'>) {
   const { rollout } = effect ?? {};
   const strategy = rollout?.strategy ?? workload.strategy;
   if (
     workload.owner ||
+    formatWorkload(workload).startsWith('pod/') ||
     quorum.manager?.failover ||
     (rollout && ['rolling', 'recreate', 'paused'].includes(strategy.kind))
   )
@@ -88,3 +90,6 @@ export function listPodsToReplace(workload: Workload, quorum: QuorumState, effec
   const running = broken.findLast((pod) => !isPodDown(pod, quorum) && canSpare(listTargets(pod)));
   return toEvictions(broken.filter((pod) => pod === running || isPodDown(pod, quorum)));
 }
+
+const toEvictions = (pods: readonly Pod[]): Repair['evict'] =>
+  Object.fromEntries(pods.flatMap(({ name, uid }) => (uid ? [[name, uid]] : [])).slice(0, MAX_EVICTIONS));

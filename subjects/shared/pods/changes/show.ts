@@ -25,10 +25,10 @@ export const isClean = (text: string, known: readonly string[]): boolean =>
 export const toLines = (value: unknown): readonly string[] =>
   value === undefined ? [] : (typeof value === 'string' ? value : JSON.stringify(value)).split('\n');
 
-/** Finds a changed field whose old or new value may be secret. */
-export function findSecretField({ before, after, fields, secrets }: ShownChange): FieldChange | undefined {
+/** Lists the changed fields whose old or new value may be secret. */
+export function listSecretFields({ before, after, fields, secrets }: ShownChange): readonly FieldChange[] {
   const masked = [before, after].map(maskObject);
-  return fields.find(({ path, before: from, after: to }) => {
+  return fields.filter(({ path, before: from, after: to }) => {
     const [variable, name = ''] = /^.*\.env\[([^\]]+)\]/.exec(path) ?? [];
     return (
       (variable !== undefined && mayBeSecret(name, String(getField(before, `${variable}.value`) ?? ''))) ||
@@ -40,10 +40,16 @@ export function findSecretField({ before, after, fields, secrets }: ShownChange)
   });
 }
 
-/** A line with a secret is left out whole, because a step cannot contain masked text. */
-export function formatDiff({ before, after, fields, secrets }: ShownChange): readonly string[] {
+/**
+ * A line with a secret is left out whole, because a step cannot contain masked text. Outside a ConfigMap, the whole
+ * field is.
+ */
+export function formatDiff(shown: ShownChange): readonly string[] {
+  const { before, after, fields, secrets } = shown;
   const masked = [before, after].map(maskObject);
+  const secretFields = listSecretFields(shown).filter(({ path }) => !/^(data|binaryData)\b/.test(path));
   return fields.flatMap((field) => {
+    if (secretFields.includes(field)) return [field.path, `- ${HIDDEN}`, `+ ${HIDDEN}`];
     const [visibleBefore, visibleAfter] = masked.map((one) => new Set(toLines(getField(one, field.path))));
     const show = (sign: string, lines: readonly string[], visible?: ReadonlySet<string>) =>
       lines.map((line) => `${sign} ${visible?.has(line) && isClean(`${sign} ${line}`, secrets) ? line : HIDDEN}`);
@@ -63,12 +69,15 @@ export function formatCommand(change: ObjectChange, namespace: string, shown: Sh
   const [kubectl, object] = [`kubectl --namespace ${namespace}`, quoteIfNeeded(change.object)];
   if (change.kind === 'scale') return `${kubectl} scale ${object} --replicas=${change.replicas}`;
   if (change.kind === 'restart-rollout') return `${kubectl} rollout restart ${object}`;
+  if (change.kind === 'replace-claim')
+    return `printf %s ${quote(JSON.stringify(after))} | ${kubectl} replace --force --filename -`;
   const format = (from: object | null, to: object) =>
     from
       ? `${kubectl} patch ${object} --type=json --patch ${quote(JSON.stringify(toJsonPatch(from, to)))}`
       : `printf %s ${quote(JSON.stringify(to))} | ${kubectl} create --filename -`;
   const exact = format(before, after);
-  const hasSecret = findSecretField(shown) || exact !== format(maskObject(before), maskObject(after));
+  const hasSecret = listSecretFields(shown).length > 0 || exact !== format(maskObject(before), maskObject(after));
   if (exact.length <= MAX_COMMAND_CHARS && !hasSecret && isClean(exact, secrets)) return exact;
+  if (change.kind === 'roll-back') return `${kubectl} rollout undo ${object} --to-revision=REVISION`;
   return before ? `${kubectl} edit ${object}` : `${kubectl} create --filename MANIFEST`;
 }

@@ -8,7 +8,7 @@ import { getHealthyObject } from '../observe/memory.js';
 import type { WorkloadObject } from '../observe/objects.js';
 import type { ChangeContext } from '../repair/patch.js';
 import type { Workload } from '../state.js';
-import { formatObject, type ObjectRef, readLive } from './kinds.js';
+import { formatObject, type ObjectRef, parseObjectName, readLive } from './kinds.js';
 
 export interface ObjectUser {
   readonly workload: Workload;
@@ -25,7 +25,8 @@ export async function listUsers(
 ): Promise<readonly ObjectUser[]> {
   const memory = await context.memory.reload();
   const found = workloads.map(async (workload) => {
-    const definition = await readLive<WorkloadObject>(context, workload);
+    const own = parseObjectName(formatWorkload(workload));
+    const definition = own && (await readLive<WorkloadObject>(context, own));
     const healthy = getHealthyObject(memory, formatWorkload(workload), formatObject(ref));
     const user = definition && { workload, definition, healthy };
     return user && [live, healthy].some((object) => uses(user, ref, object ?? {})) ? user : [];
@@ -44,10 +45,24 @@ function uses({ workload, definition }: ObjectUser, { kind, name }: ObjectRef, o
       return 'spec' in object && selects(definition, getField(object, 'spec.podSelector') as V1LabelSelector);
     case 'horizontalpodautoscaler':
       return getScaled(object) === formatWorkload(workload);
+    case 'persistentvolumeclaim':
+      return mountsClaim(definition, name);
+    case 'tidbcluster':
+      return workload.owner?.component !== undefined && workload.owner.name === name;
     case 'resourcequota':
     case 'limitrange':
       return true;
     default:
       return kind === workload.kind && name === workload.name;
   }
+}
+
+/** A StatefulSet names each pod's claim after a template, itself and the pod's ordinal. */
+function mountsClaim({ metadata, spec }: WorkloadObject, claim: string): boolean {
+  const { volumes = [] } = spec?.template.spec ?? {};
+  const prefixes = (spec?.volumeClaimTemplates ?? []).map((one) => `${one.metadata?.name}-${metadata?.name}`);
+  return (
+    volumes.some((volume) => volume.persistentVolumeClaim?.claimName === claim) ||
+    prefixes.includes(claim.replace(/-\d+$/, ''))
+  );
 }

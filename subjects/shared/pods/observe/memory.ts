@@ -42,7 +42,12 @@ export interface StoredChange {
   /** Identifies the object's content before the change. */
   readonly version: string;
   readonly edits: readonly StoredEdit[];
+  /** Takes the place of `edits` for a rollback to a revision, because a pod template may hold secrets. */
+  readonly revisions?: { readonly from: string; readonly to: string };
+  /** The object to create. If `site` has a UID, it takes the place of the unbound claim with that UID. */
   readonly created?: KubernetesObject;
+  /** Set for Medic's own actions, which also work with the role of a release that could not read disruption budgets. */
+  readonly isBuiltIn?: boolean;
   /** The plan's earlier changes to ConfigMaps, which this one puts into effect. */
   readonly activates: readonly string[];
 }
@@ -51,7 +56,7 @@ export interface StoredChange {
 export interface PodMemory {
   /** The last healthy revision, by the UID of its workload. */
   readonly revisions: Readonly<Record<string, string>>;
-  /** The ConfigMap content that Medic overwrote when it last restored each ConfigMap, by `KIND/WORKLOAD/CONFIGMAP`. */
+  /** What a step that version 0.4 or earlier planned overwrote when it restored a ConfigMap, by `KIND/WORKLOAD/CONFIGMAP`. */
   readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The healthy state, by `KIND/WORKLOAD`. */
   readonly snapshots: Readonly<Record<string, ObjectSnapshot>>;

@@ -22,9 +22,6 @@ import { readEvents } from './report.js';
 import { chooseGoodRevision, diffTemplates, type RevisionHistory, readRevisions } from './revisions.js';
 import { createSignalReader } from './signals.js';
 
-/** The annotation in which Medic records the memory limit that it set, as `CONTAINER=LIMIT`. */
-export const RAISED_LIMIT_ANNOTATION = 'medic/memory-limit';
-
 const MAX_CONFIG_MAPS = 10;
 const MAX_PODS = 1_000;
 
@@ -139,7 +136,7 @@ async function readDesiredState(
   { reader, namespace }: WorkloadDeps,
   { object, owner }: { readonly object: WorkloadObject; readonly owner: Owner | undefined },
   options: ReadOptions,
-): Promise<Pick<Workload, 'managedBy' | 'memoryLimits' | 'raisedLimit'>> {
+): Promise<Pick<Workload, 'managedBy' | 'memoryLimits'>> {
   const { component, name = '' } = owner ?? {};
   const cluster = component && (await reader.get<TidbCluster>(buildPath(namespace, 'tidbclusters', name), options));
   const limits = cluster
@@ -149,7 +146,6 @@ async function readDesiredState(
   return {
     managedBy: findManagingTool(metadata),
     memoryLimits: Object.fromEntries(limits.filter(([, limit]) => limit !== undefined)),
-    raisedLimit: metadata?.annotations?.[RAISED_LIMIT_ANNOTATION],
   };
 }
 

@@ -1,27 +1,33 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
 import type { PodEffect } from '../../../../src/domain/changes/object-site.js';
-import { listObjects } from '../../../../src/kubernetes/objects.js';
+import { type KubernetesError, listObjects } from '../../../../src/kubernetes/objects.js';
 import type { ObjectUser } from '../changes/users.js';
 import { selects } from '../compare/references.js';
 import { getOrdinal } from '../lookup.js';
 import type { Workload } from '../state.js';
-import type { ChangeContext } from './patch.js';
+import { type ChangeContext, FORBIDDEN } from './patch.js';
 import { refuseForGood, refuseUntil } from './refusals.js';
 
 /**
  * Kubernetes enforces a disruption budget only for evictions, so Medic checks it for a rollout or a scale-down.
  *
+ * @param mayBeUnreadable - Set to go ahead if the account's role may not read budgets.
  * @throws KubernetesError
  */
 export async function explainBrokenBudget(
   { client, namespace, signal }: ChangeContext,
   { workload, definition }: ObjectUser,
   effect: Omit<PodEffect, 'workload'>,
+  mayBeUnreadable = false,
 ): Promise<string | null> {
   const lost = countLostPods(workload, effect);
-  if (lost <= 0) return null;
+  if (lost <= 0 || effect.viaOperator) return null;
   const path = `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`;
-  const budget = (await listObjects<V1PodDisruptionBudget>(client, path, signal)).find(
+  const budgets = await listObjects<V1PodDisruptionBudget>(client, path, signal).catch((error: KubernetesError) => {
+    if (mayBeUnreadable && error.status === FORBIDDEN) return [];
+    throw error;
+  });
+  const budget = budgets.find(
     ({ spec, status }) =>
       spec?.selector && selects(definition, spec.selector) && lost > (status?.disruptionsAllowed ?? 0),
   );

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { KubernetesObject, V1ObjectMeta } from '@kubernetes/client-node';
 import { getChild, isMap } from '../../../../src/kubernetes/fields.js';
 import { getObject, KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
+import { type HttpResult, noResponse } from '../../../../src/subject/observer.js';
 import type { PodMemoryStore } from '../observe/memory.js';
 import type { Namespace } from '../observe/objects.js';
 import type { Workload } from '../state.js';
@@ -84,4 +85,17 @@ export async function writeObject(
 
 export function refuse(why: string): never {
   throw new KubernetesError(`nothing was changed: ${why}`, CONFLICT);
+}
+
+/** A status of `null` means that a write may or may not have reached the server. */
+export async function toResponse(report: Promise<readonly string[]>): Promise<HttpResult> {
+  try {
+    return { status: 200, body: (await report).join('; '), node: null };
+  } catch (error) {
+    if (!(error instanceof KubernetesError)) throw error;
+    // A server error, such as a timeout, does not show that the write failed.
+    const isUncertain = error.status === null || error.status >= 500;
+    if (isUncertain) return noResponse(error.message);
+    return { status: error.status, body: error.message.replace(/^HTTP \d+: /, ''), node: null };
+  }
 }

@@ -1,18 +1,13 @@
+import type { ObjectChange } from '../../../../src/domain/changes/change.js';
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
-import {
-  describePod,
-  formatWorkload,
-  getOrdinal,
-  isFailing,
-  isProblem,
-  listTargets,
-  type PodInWorkload,
-} from '../lookup.js';
+import { listPodsToReplace } from '../changes/safety.js';
+import { describePod, formatWorkload, getOrdinal, isProblem, listTargets, type PodInWorkload } from '../lookup.js';
 import type { PodActionName } from '../names.js';
 import type { ConfigMapUse, Pod, PodReport, Workload } from '../state.js';
+import { describeDefinition } from './describe.js';
 import { refuseForGood, refuseUntil } from './refusals.js';
-import { doubleQuantity, MAX_EVICTIONS, type Repair, toBytes } from './requests.js';
-import { findUnsafeStart, isPodDown } from './rollout-safety.js';
+import { doubleQuantity, type ObjectRepair, type Repair, toBytes } from './requests.js';
+import { findUnsafeStart } from './rollout-safety.js';
 
 export type PlannedRepair = { readonly repair: Repair; readonly refusal?: never } | Refused;
 type Refused = { readonly repair?: never; readonly refusal: string };
@@ -86,7 +81,7 @@ function planRollback(target: RepairTarget): PlannedRepair {
       'correct the fields with patch-object',
     );
   if (from === to) return refuse(`${name} is already at its last good revision, ${to}`, 'look for another cause');
-  const evict = listLeftBehind(target, to);
+  const evict = listPodsToReplace(workload, target.quorum, { rollout: { revision: to } });
   return checkUpdatable(target) ?? { repair: { action: 'roll-back-revision', workload: name, uid, from, to, evict } };
 }
 
@@ -108,7 +103,7 @@ function planConfigMapRestore(target: RepairTarget): PlannedRepair {
       'use restore-object for each',
     );
   if (current.owner) return refuse(`${current.owner} controls configmap/${configMap}`, 'change that resource instead');
-  const evict = toEvictions(listBrokenPods(target));
+  const evict = listPodsToReplace(target.workload, target.quorum);
   return {
     repair: { action: 'restore-configmap', workload, configMap, uid: current.uid, from: current.hash, to, evict },
   };
@@ -132,9 +127,8 @@ function planMemoryLimit(target: RepairTarget): PlannedRepair {
       'the pod runs with that limit',
     );
   const fields = { workload: formatWorkload(workload), uid: workload.owner?.uid ?? workload.uid, container, from, to };
-  return (
-    checkUpdatable(target) ?? { repair: { action: 'raise-memory-limit', ...fields, evict: listLeftBehind(target) } }
-  );
+  const evict = listPodsToReplace(workload, target.quorum, { rollout: {} });
+  return checkUpdatable(target) ?? { repair: { action: 'raise-memory-limit', ...fields, evict } };
 }
 
 const refuseOwned = (workload: Workload): Refused =>
@@ -160,24 +154,19 @@ function checkUpdatable({ pod, workload }: RepairTarget): Refused | null {
     : null;
 }
 
-/**
- * Lists the pods to evict after a change to the pod template. Only a plain StatefulSet needs evictions, because it can
- * wait forever for a broken pod to become ready. A rolling update replaces broken pods itself, and pods that a Kubernetes
- * operator manages are left to that operator.
- */
-function listLeftBehind(target: RepairTarget, revision?: string): Repair['evict'] {
-  const { kind, owner, strategy } = target.workload;
-  if (kind === 'deployment' || strategy.kind === 'rolling' || owner) return {};
-  return toEvictions(listBrokenPods(target).filter((pod) => revision === undefined || pod.revision !== revision));
+/** Returns the typed change that makes a repair. TiDB Operator would revert a change to its StatefulSet. */
+export function toChange(repair: ObjectRepair, workload: Workload): ObjectChange {
+  switch (repair.action) {
+    case 'roll-back-revision':
+      return { kind: 'roll-back', object: repair.workload, revision: repair.to };
+    case 'restore-configmap':
+      return { kind: 'restore-object', object: `configmap/${repair.configMap}` };
+    case 'raise-memory-limit': {
+      const field = workload.owner
+        ? `spec.${workload.owner.component}.limits.memory`
+        : `spec.template.spec.containers[${repair.container}].resources.limits.memory`;
+      const edits = [{ field, value: JSON.stringify(repair.to) }];
+      return { kind: 'patch-object', object: describeDefinition(workload), edits };
+    }
+  }
 }
-
-/** Lists the target, and the other pods of its workload that are down with the same problem and are safe to start. */
-const listBrokenPods = ({ pod, workload, quorum }: RepairTarget): readonly Pod[] =>
-  workload.pods.filter(
-    (one) =>
-      isFailing(one.health) &&
-      (one === pod || (one.health.kind === pod.health.kind && isPodDown(one, quorum) && !findUnsafeStart(one, quorum))),
-  );
-
-export const toEvictions = (pods: readonly Pod[]): Repair['evict'] =>
-  Object.fromEntries(pods.flatMap(({ name, uid }) => (uid ? [[name, uid]] : [])).slice(0, MAX_EVICTIONS));

@@ -5,9 +5,9 @@ import { parseByteSize } from '../../../../src/domain/text/size.js';
 import { WORKLOADS_API } from '../names.js';
 
 /*
- * A repair request specifies both the state that the approver saw and the desired state. If the current state is not
- * the one that the approver saw, nothing is changed, so a repair takes effect at most once. Pod templates and
- * ConfigMaps may contain secrets, so a request refers to them but never includes their content.
+ * A repair says what a named action would do now: the state that the approver saw, and the desired state. Only
+ * `restart-pod` is sent as a request of its own. The others become typed changes, but a plan of version 0.4 or earlier
+ * still has their requests.
  */
 
 const Name = z.string().regex(/^[a-z0-9][a-z0-9.-]{0,252}$/);
@@ -43,6 +43,8 @@ const RepairSchema = z.discriminatedUnion('action', [
 
 export type Repair = z.infer<typeof RepairSchema>;
 export type RepairOf<Action extends Repair['action']> = Extract<Repair, { action: Action }>;
+
+export type ObjectRepair = Exclude<Repair, { action: 'restart-pod' }>;
 
 export const toRepairCall = ({ action, ...body }: Repair): HttpCall => ({
   kind: 'http',

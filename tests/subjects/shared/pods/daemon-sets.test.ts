@@ -10,7 +10,7 @@ import { createDeps, decide } from './pod-subject.js';
 /** Serves the mock's StatefulSet as a DaemonSet that selects three Kubernetes nodes. */
 class DaemonSetCluster extends MockCluster {
   override async request(request: KubernetesRequest) {
-    if (!request.path.endsWith('/daemonsets/agent')) return super.request(request);
+    if (request.method || !request.path.includes('/daemonsets/agent')) return super.request(request);
     const { body } = await super.request({ path: request.path.replace('daemonsets', 'statefulsets') });
     const object = { ...JSON.parse(body), status: { observedGeneration: 4, desiredNumberScheduled: 3 } };
     return { status: 200, body: JSON.stringify(object), node: null };
@@ -45,7 +45,10 @@ it("reads a DaemonSet's pods and revisions, and plans the rollback of a bad one"
     goodRevision: 'agent-good',
     pods: [{ nodes: ['agent-b2x7k'] }, { revision: 'agent-new' }, { name: 'daemonset/agent' }],
   });
-  expect(await decide(open, 'agent-c9q4z', 'roll-back-revision')).toHaveProperty('call.path', '/roll-back-revision');
+  expect(await decide(open, 'agent-c9q4z', 'roll-back-revision')).toMatchObject({
+    kind: 'needs-approval',
+    step: { change: { change: { kind: 'roll-back' } } },
+  });
 });
 
 it.each([

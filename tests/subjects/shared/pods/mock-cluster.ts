@@ -1,4 +1,5 @@
 import type { KubernetesClient, KubernetesRequest } from '../../../../src/kubernetes/client.js';
+import { setField } from '../../../../src/kubernetes/fields.js';
 
 export const NOW_MS = Date.parse('2026-01-01T12:00:00Z');
 export const ago = (seconds: number): string => new Date(NOW_MS - 1_000 * seconds).toISOString();
@@ -63,7 +64,13 @@ export const crashing = (exit: object = {}): PodOptions => ({
 
 export const OUT_OF_MEMORY = crashing({ exitCode: 137, reason: 'OOMKilled' });
 
-/** An API server without controllers. It records writes, and does not apply them. */
+export const applyPatch = (object: object, operations: readonly { path: string; value?: unknown }[]): object =>
+  operations.reduce((old, { path, value }) => {
+    const field = path.slice(1).replace(/\/([^/]+)/g, '[$1]');
+    return setField(old, field.replaceAll('~1', '/'), value);
+  }, object);
+
+/** An API server without controllers. It records writes other than dry runs, and does not apply them. */
 export class MockCluster implements KubernetesClient {
   readonly location = 'mock';
   readonly writes: KubernetesRequest[] = [];
@@ -93,6 +100,10 @@ export class MockCluster implements KubernetesClient {
 
   async request(request: KubernetesRequest) {
     if (this.isDown) return { status: null, body: '', failure: 'connect ECONNREFUSED', node: null };
+    if (request.method === 'PATCH' && request.path.includes('dryRun=All') && this.writeStatus === 200) {
+      const object = JSON.parse((await this.request({ path: request.path })).body);
+      return { status: 200, body: JSON.stringify(applyPatch(object, request.body)), node: null };
+    }
     if (request.method) {
       this.writes.push(request);
       this.onWrite(request);

@@ -18,7 +18,15 @@ import type { Action } from '../../../../src/subject/action.js';
 import { assessPodEffect } from '../../../../subjects/shared/pods/changes/safety.js';
 import type { WithPods } from '../../../../subjects/shared/pods/state.js';
 import { RULES } from '../../../src/policy/rules.js';
-import { ago, buildTemplate, crashing, MockCluster, OUT_OF_MEMORY, type PodOptions } from './mock-cluster.js';
+import {
+  ago,
+  applyPatch,
+  buildTemplate,
+  crashing,
+  MockCluster,
+  OUT_OF_MEMORY,
+  type PodOptions,
+} from './mock-cluster.js';
 import { createDeps, decide, openWeb } from './pod-subject.js';
 
 /** Applies patches to the StatefulSet and the ConfigMap. `writes` lists no dry runs. */
@@ -27,17 +35,7 @@ class PatchedCluster extends MockCluster {
 
   override async request(request: KubernetesRequest) {
     if (request.method !== 'PATCH' || this.writeStatus !== 200) return super.request(request);
-    let object = JSON.parse((await super.request({ path: request.path })).body);
-    for (const { path, value } of request.body as { path: string; value?: unknown }[])
-      object = setField(
-        object,
-        path
-          .slice(1)
-          .replace(/\/([^/]+)/g, '[$1]')
-          .replaceAll('~1', '/'),
-        value,
-      );
-    object = this.admit(object);
+    const object = this.admit(applyPatch(JSON.parse((await super.request({ path: request.path })).body), request.body));
     if (!request.path.includes('dryRun=All')) {
       this.writes.push(request);
       Object.assign(this, object.data ? { config: object.data } : { spec: object.spec });
@@ -257,8 +255,7 @@ describe('a change to a Kubernetes object', () => {
       'MEDIC_POLICY_FORBIDDEN',
       ['kubectl --namespace db scale statefulset/web --replicas=4'],
     ]);
-    const { call } = await decide(open, 'web-2', 'raise-memory-limit');
-    expect(await open.objectChanges?.tryAction(call)).toMatchObject({ code });
+    expect(await decide(open, 'web-2', 'raise-memory-limit')).toMatchObject({ code });
   });
 
   it('affects every service that uses the object, or cannot be read', async () => {

@@ -1,3 +1,6 @@
+import { prepareChanges } from '../../../../src/changes/prepare.js';
+import { getChangeFacts } from '../../../../src/changes/verify-step.js';
+import type { Change } from '../../../../src/domain/changes/change.js';
 import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
 import { type Call, type HttpCall, serializeCall } from '../../../../src/domain/diagnosis/query.js';
 import { evidenceId, instant } from '../../../../src/domain/ids.js';
@@ -70,20 +73,35 @@ export async function diagnose(open: OpenSubject, cluster: MockCluster) {
     .sort((a, b) => b.confidence - a.confidence);
 }
 
-/** Returns the policy decision for `proposed`: the name of a built-in action, or a raw command or API request. */
-export async function decide(open: OpenSubject, target: string, proposed: string | Call) {
+/**
+ * Returns the policy decision for `proposed`: the name of a built-in action, a typed change, or a raw command or API
+ * request. `overrides` replaces parts of the policy's input.
+ */
+export async function decide(open: OpenSubject, target: string, proposed: string | Call | Change, overrides = {}) {
   const { subject } = open;
   const state = await open.observer.observe('placement');
   const action = subject.actions.find(({ name }) => name === proposed);
   const cause = { class: 'bad-rollout', target };
-  const drafts = action ? [{ kind: 'action', action: action.name, target } as const] : [];
+  const drafts = [
+    ...(action ? [{ kind: 'action', action: action.name, target } as const] : []),
+    ...(proposed.object ? [{ kind: 'change', describe: '', target, change: proposed } as const] : []),
+  ];
+  const changes = await prepareChanges(drafts, { open, planId: 'p', journalDir: '', self: RULES.self, secrets: [] });
+  if ('code' in changes) return { kind: 'forbidden', ...changes };
   const refusal = checkCommandsExist({ service: subject, state, cause, drafts });
   if (refusal) return refusal;
-  const call = action?.call(target, state) ?? (proposed as Call);
-  const inverse = action?.inverse(state, target) ?? { kind: 'irreversible', why: '' };
+  const step = changes.get(0) ?? {
+    describe: '',
+    action: action?.name ?? null,
+    target,
+    call: action?.call(target, state) ?? (proposed as Call),
+    inverse: action?.inverse(state, target) ?? { kind: 'irreversible', why: '' },
+    timeoutMs: 1_000,
+  };
   const quorum = subject.quorum(state);
   const { ruling, approvalFacts } = evaluateStepPolicy({
-    step: { describe: '', action: action?.name ?? null, target, call, inverse, timeoutMs: 1_000 },
+    step,
+    changeFacts: step.change && getChangeFacts(open, state, step, step.change),
     phase: 'proposing',
     cause,
     scope: { agent: 'on-call-triage', actions: [] },
@@ -93,10 +111,11 @@ export async function decide(open: OpenSubject, target: string, proposed: string
     quorum,
     precondition: action?.precondition(state, target) ?? null,
     recentActs: 0,
-    askFirst: null,
+    askFirst: action?.requiresApproval?.(state, target, 0) ?? null,
     now: quorum.observedAt,
     maxStateAgeMs: 5_000,
     targetFacts: subject.identity(state, target),
+    ...overrides,
   });
-  return { ...ruling, approvalFacts, call: call as HttpCall, inverse };
+  return { ...ruling, approvalFacts, step, call: step.call as HttpCall, inverse: step.inverse };
 }

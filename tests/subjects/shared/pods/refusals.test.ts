@@ -23,8 +23,8 @@ it.each([
   ['cannot pull its image', { state: { waiting: { reason: 'ErrImagePull' } } }],
 ])('reverts a change, as in a crash loop, if the new container %s', async (_, status) => {
   for (const action of ['roll-back-revision', 'restore-configmap']) {
-    const { call } = await propose(action, { ...crashing().status });
-    expect(await propose(action, status)).toMatchObject({ kind: 'needs-approval', call });
+    const { change } = (await propose(action, { ...crashing().status })).step.change;
+    expect(await propose(action, status)).toMatchObject({ kind: 'needs-approval', step: { change: { change } } });
   }
 });
 

@@ -3,8 +3,9 @@ import { listChangedFacts } from '../../../../src/domain/approval/proposal.js';
 import type { Call, HttpCall } from '../../../../src/domain/diagnosis/query.js';
 import { attachTools } from '../../../../src/tools/contribution.js';
 import { createKubernetes } from '../../../../src/tools/kubernetes.js';
+import { getContent } from '../../../../subjects/shared/pods/observe/config-maps.js';
 import { ago, buildTemplate, crashing, MockCluster, OUT_OF_MEMORY, type PodOptions } from './mock-cluster.js';
-import { decide, diagnose, openWeb } from './pod-subject.js';
+import { createDeps, decide, diagnose, openWeb } from './pod-subject.js';
 
 const UNREADY = { unreadySeconds: 20 };
 
@@ -14,9 +15,10 @@ async function openWith(
   minUp?: number,
 ) {
   const cluster = new MockCluster({ 'web-0': {}, 'web-1': {}, 'web-2': {} });
-  const open = await openWeb(cluster, { minUp });
+  const deps = createDeps();
+  const open = await openWeb(cluster, { minUp, deps });
   Object.assign(cluster, changes).setPods(pods);
-  return { cluster, open };
+  return { cluster, open, deps };
 }
 
 const rollingUpdate = (settings: object) => ({ spec: { updateStrategy: { rollingUpdate: settings } } });
@@ -25,6 +27,8 @@ const BAD_ROLLOUT = [
   { 'web-2': { ...crashing(), revision: 'new' } },
   { rollout: buildTemplate({ image: 'app:2' }) },
 ] as const;
+
+const ROLL_BACK = { kind: 'roll-back', object: 'statefulset/web' } as const;
 
 describe('restarting a pod', () => {
   it('evicts exactly the pod that the approver saw', async () => {
@@ -98,12 +102,34 @@ describe('rolling back a revision', () => {
     expect(cluster.writes).toHaveLength(2);
   });
 
-  it('names the tool that may revert it in the approval facts', async () => {
+  it('can be pre-approved, unless a tool may revert it', async () => {
+    const preApproval = { action: 'roll-back-revision', agent: 'a', max: { times: 1, withinMs: 1 } };
+    const allowed = {
+      scope: { agent: 'a', actions: ['roll-back-revision'] },
+      autonomy: 'playbooks',
+      policy: { version: 1, environment: 'test', autonomy: 'playbooks', preApproved: [preApproval] },
+    };
     const metadata = { labels: { 'argocd.argoproj.io/instance': 'shop' } };
-    const { open } = await openWith(BAD_ROLLOUT[0], { ...BAD_ROLLOUT[1], metadata });
-    expect(JSON.stringify((await decide(open, 'web-2', 'roll-back-revision')).approvalFacts)).toMatch(
-      /Argo CD.*may be reverted/,
-    );
+    const plain = await openWith(...BAD_ROLLOUT);
+    const managed = await openWith(BAD_ROLLOUT[0], { ...BAD_ROLLOUT[1], metadata });
+    expect((await decide(plain.open, 'web-2', 'roll-back-revision', allowed)).kind).toBe('pre-approved');
+    expect((await decide(plain.open, 'web-2', ROLL_BACK, allowed)).kind).toBe('needs-approval');
+    expect(await decide(managed.open, 'web-2', 'roll-back-revision', allowed)).toMatchObject({
+      kind: 'needs-approval',
+      reason: expect.stringMatching(/Argo CD.*may be reverted/),
+    });
+  });
+
+  it('restores any field of a good revision, without storing or showing a secret', async () => {
+    const rollout = buildTemplate({
+      env: [{ name: 'DB_PASSWORD', value: 'hunter3' }],
+      securityContext: { runAsUser: 7 },
+    });
+    const { cluster, open, deps } = await openWith(BAD_ROLLOUT[0], { rollout });
+    const { kind, step, call } = await decide(open, 'web-2', ROLL_BACK);
+    expect([kind, (await open.observer.http(call)).status]).toEqual(['needs-approval', 200]);
+    expect(cluster.writes[0]?.body).toContainEqual({ op: 'remove', path: '/spec/template/spec/containers/0/env' });
+    expect(JSON.stringify([step, await deps.podMemory.read()])).not.toContain('hunter3');
   });
 
   it('is left to the operator that controls the workload', async () => {
@@ -119,15 +145,9 @@ describe('rolling back a revision', () => {
 describe('raising a memory limit', () => {
   it('is finished by a restart if the worker died before it evicted the pod', async () => {
     const rollout = buildTemplate({ resources: { limits: { memory: '1Gi' } } });
-    const metadata = { annotations: { 'medic/memory-limit': 'app=1024Mi' } };
-    const { cluster, open } = await openWith({ 'web-0': OUT_OF_MEMORY }, { rollout, metadata });
-    const action = open.subject.actions.find(({ name }) => name === 'raise-memory-limit');
-    const getVerdict = async () => action?.isDone(await open.observer.observe('placement'), 'web-0').verdict;
-    expect(await getVerdict()).toBe('no');
+    const { cluster, open } = await openWith({ 'web-0': OUT_OF_MEMORY }, { rollout });
     expect((await decide(open, 'web-0', 'raise-memory-limit')).code).toBe('MEDIC_POLICY_PRECONDITION');
     expect((await diagnose(open, cluster))[0]?.repair?.steps).toMatchObject([{ action: 'restart-pod' }]);
-    cluster.setPods({ 'web-0': { revision: 'new', ageSeconds: 5 } });
-    expect(await getVerdict()).toBe('yes');
   });
 
   it('rounds a percentage in maxUnavailable down', async () => {
@@ -136,10 +156,17 @@ describe('raising a memory limit', () => {
   });
 
   it('doubles it, even while all pods are down', async () => {
-    const { open } = await openWith({ 'web-0': OUT_OF_MEMORY, 'web-1': OUT_OF_MEMORY, 'web-2': OUT_OF_MEMORY });
+    const { cluster, open } = await openWith({
+      'web-0': OUT_OF_MEMORY,
+      'web-1': OUT_OF_MEMORY,
+      'web-2': OUT_OF_MEMORY,
+    });
     const { kind, call } = await decide(open, 'web-0', 'raise-memory-limit');
-    expect(kind).toBe('needs-approval');
-    expect(JSON.parse(call.body ?? '')).toMatchObject({ from: '512Mi', to: '1024Mi', evict: { 'web-2': 'uid-web-2' } });
+    expect([kind, (await open.observer.http(call)).status]).toEqual(['needs-approval', 200]);
+    expect(cluster.writes.map(({ body }) => body)).toMatchObject([
+      [{}, {}, { value: '1024Mi' }],
+      ...['web-0', 'web-1', 'web-2'].map((name) => ({ kind: 'Eviction', metadata: { name } })),
+    ]);
   });
 
   it.each([
@@ -182,11 +209,11 @@ describe('restoring a ConfigMap', () => {
       {},
       { path: '/metadata/resourceVersion' },
       { value: good['app.conf'] },
-      {},
     ]);
     cluster.config = good;
     await open.observer.http((inverse as { call: HttpCall }).call);
-    expect(cluster.writes.at(-1)?.body).toMatchObject([{}, {}, { value: edit.config['app.conf'] }, {}]);
+    const patches = cluster.writes.filter(({ method }) => method === 'PATCH');
+    expect(patches.at(-1)?.body).toMatchObject([{}, {}, { value: edit.config['app.conf'] }]);
   });
 
   it('does not overwrite a later edit', async () => {
@@ -194,6 +221,40 @@ describe('restoring a ConfigMap', () => {
     const { call } = await decide(open, 'web-2', 'restore-configmap');
     cluster.config = { 'app.conf': 'workers 8\n' };
     expect([(await open.observer.http(call)).status, cluster.writes]).toEqual([409, []]);
+  });
+});
+
+describe('a step that version 0.4 planned', () => {
+  const request = (action: string, fields: object): HttpCall => ({
+    kind: 'http',
+    api: 'workloads',
+    method: 'POST',
+    path: `/${action}`,
+    body: JSON.stringify({ workload: 'statefulset/web', evict: { 'web-2': 'uid-web-2' }, uid: 'uid-web', ...fields }),
+  });
+  const listValues = ({ writes }: MockCluster) => writes.map(({ body }) => body[2]?.value ?? body.kind);
+
+  it.each([
+    ['roll-back-revision', { from: 'web-new', to: 'web-good' }, BAD_ROLLOUT, 'app:1'],
+    ['raise-memory-limit', { container: 'app', from: '512Mi', to: '1024Mi' }, [{ 'web-2': OUT_OF_MEMORY }], '1024Mi'],
+  ])('still passes the policy and runs: %s', async (action, fields, fault, value) => {
+    const { cluster, open } = await openWith(...fault);
+    expect((await decide(open, 'web-2', request(action, fields))).kind).toBe('needs-approval');
+    for (const other of [{ from: '1' }, { uid: 'another' }])
+      expect((await open.observer.http(request(action, { ...fields, ...other }))).status).toBe(409);
+    expect((await open.observer.http(request(action, fields))).status).toBe(200);
+    expect(listValues(cluster)).toEqual([value, 'Eviction']);
+  });
+
+  it('restores a ConfigMap, and rolls that back', async () => {
+    const [good, bad] = [new MockCluster({}).config, { 'app.conf': 'wrokers 4\n' }];
+    const [to, from] = [good, bad].map((data) => getContent({ data }).hash);
+    const { cluster, open } = await openWith({ 'web-2': crashing() }, { config: bad });
+    const fields = { configMap: 'conf', uid: 'uid-conf' };
+    await open.observer.http(request('restore-configmap', { ...fields, from, to }));
+    cluster.config = good;
+    await open.observer.http(request('restore-configmap', { ...fields, from: to, to: from, evict: {} }));
+    expect(listValues(cluster)).toEqual([good['app.conf'], 'Eviction', bad['app.conf']]);
   });
 });
 

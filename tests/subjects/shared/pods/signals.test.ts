@@ -39,7 +39,8 @@ class Shop extends MockCluster {
       return reply({ items: this.withEndpoints.flatMap((name) => (path.includes(name) ? { endpoints: [{}] } : [])) });
     if (!path.includes('/deployments/'))
       return super.request({ ...request, path: path.replace('replicasets', 'controllerrevisions') });
-    const template = { ...buildTemplate(), metadata: { labels: WEB.selector } };
+    if (request.method) return super.request(request);
+    const template = { ...(this.rollout ?? buildTemplate()), metadata: { labels: WEB.selector } };
     const spec = { replicas: 2, selector: { matchLabels: WEB.selector }, template, ...this.spec };
     return reply({ metadata: { uid: 'uid-web' }, spec, status: { conditions: this.conditions } });
   }

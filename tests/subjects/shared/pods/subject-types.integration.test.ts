@@ -98,7 +98,7 @@ describe('TiKV under TiDB Operator, with a recorded PD and a mock API server', (
     expect(cluster.writes).toMatchObject([
       {
         path: expect.stringContaining('/tidbclusters/basic'),
-        body: [{}, {}, {}, { path: '/spec/tikv/limits/memory' }],
+        body: [{}, {}, { path: '/spec/tikv/limits/memory' }],
       },
     ]);
   });

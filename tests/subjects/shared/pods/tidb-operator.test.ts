@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { readWorkloadRefs } from '../../../../subjects/shared/pods/observe/workload-refs.js';
-import { executeRepair } from '../../../../subjects/shared/pods/repair/execute.js';
+import { restartPod } from '../../../../subjects/shared/pods/repair/evict.js';
+import { toResponse } from '../../../../subjects/shared/pods/repair/patch.js';
 import { MockCluster, NOW_MS } from './mock-cluster.js';
 
 describe('the workloads of a TidbCluster', () => {
@@ -43,7 +44,7 @@ describe('a restart through TiDB Operator', () => {
       viaOperator: true,
     };
     const context = { client, namespace: 'db', now: () => world.nowMs, signal: step.signal };
-    const { status } = await executeRepair(repair, context);
+    const { status } = await toResponse(restartPod(repair, context));
     return { status, writes: client.writes.map(({ body }) => body) };
   }
   const createWorld = () => ({ client: new MockCluster({ 'kv-0': {} }), step: new AbortController(), nowMs: NOW_MS });
