@@ -127,6 +127,19 @@ describeMachines('comparing a node on a real machine', () => {
       });
   }, 60_000);
 
+  it('reports a new drop-in of the network service, without taking it for a startup file', async () => {
+    const folder = '/run/systemd/system/systemd-networkd.service.d';
+    await run(`mkdir -p ${folder}; printf '[Service]\\nRuntimeMaxSec=75\\n' > ${folder}/limit.conf`);
+    const { differences, dependencies } = await withSudo.compare('n7001', { isUp: true });
+    await run(`rm -r ${folder}`);
+
+    expect(differences).toMatchObject([
+      { kind: 'file', name: `${folder}/limit.conf`, hunks: [{ current: ['[Service]', 'RuntimeMaxSec=75'] }] },
+    ]);
+    expect(dependencies.nearbyFiles).toContain(`${folder}/limit.conf`);
+    expect(dependencies.startFiles).not.toContain(`${folder}/limit.conf`);
+  }, 60_000);
+
   it('reports changes to the host in the format of a typed change', async () => {
     await run(`ip route add blackhole 192.0.2.7 table 7; ip rule add pref 100 to 192.0.2.7 lookup 7
       ip address add 192.0.2.1/32 dev host0; ip neigh add 192.0.2.9 lladdr 02:00:00:00:00:01 dev host0 nud permanent

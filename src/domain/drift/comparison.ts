@@ -182,6 +182,8 @@ export interface Dependencies {
   readonly dataDirs: readonly string[];
   /** Paths besides `startFiles` and `dataDirs` that the process refers to or keeps open, such as logs. */
   readonly paths: readonly string[];
+  /** Files that are compared although nothing shows that the node reads them. Omitted if there are none. */
+  readonly nearbyFiles?: readonly string[];
   readonly ports: readonly number[];
   /** The node's own `host:port` addresses, and those of the other members. */
   readonly addresses: readonly string[];

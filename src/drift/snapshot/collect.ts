@@ -187,6 +187,7 @@ function buildSnapshot(
   ];
   const dataDirs = records.names('data');
   const startFiles = records.names('start');
+  const nearbyFiles = records.names('nearby');
   const listed = new Set([...dataDirs, ...startFiles]);
   const hostname = records.output('hostname');
   // Discard directory listings if the script was cut off, because their entries may not all have been reported.
@@ -209,6 +210,7 @@ function buildSnapshot(
       startFiles,
       dataDirs,
       paths: [...new Set([...records.names('log'), ...records.names('named')])].filter((path) => !listed.has(path)),
+      ...(nearbyFiles.length > 0 && { nearbyFiles }),
       ports: listeners.ports,
       addresses,
     },

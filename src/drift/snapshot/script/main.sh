@@ -47,6 +47,7 @@ source ./container-view.sh
 source ./process.sh
 source ./process-table.sh
 source ./contents.sh
+source ./nearby.sh
 source ./metadata.sh
 source ./data.sh
 source ./space.sh
@@ -186,6 +187,9 @@ read_rest() {
   for file in "${known_paths[@]}"; do
     add_path "$file"
   done
+  if is_whole_host && is_wanted file; then
+    read_network_drop_ins
+  fi
   if [ -z "$scope" ] && is_wanted lock; then
     find_locks
   fi

@@ -56,17 +56,33 @@ follow_property() {
   esac
 }
 
+# list_drop_ins PARENT DIRECTORY sets $drop_ins. A missing directory is reported as empty, so that a later drop-in is
+# known to be new.
+list_drop_ins() {
+  local file
+  drop_ins=()
+  if [ -d "$2" ]; then
+    list_directory "$2" all
+    for file in "${entries[@]}"; do
+      if [[ $file == *.conf ]]; then
+        drop_ins+=("$file")
+      fi
+    done
+  elif [[ -x $1 || ! -e $1 ]]; then
+    emit listing "$2" all
+  fi
+}
+
 # Adds the unit's drop-ins in these directories, and its unit file in the first. systemd reports only the files that it
 # has loaded, but the next reload applies all of them.
 add_unit_files() {
-  local base directory
+  local base directory file
   for base in "$@"; do
     for directory in "$base"/{"$name.","${name%%@*}@.","${name%-*}-.",}service.d; do
-      if [ -d "$directory" ]; then
-        add_matches "$directory" '*.conf'
-      elif [[ -x $base || ! -e $base ]]; then
-        emit listing "$directory" all
-      fi
+      list_drop_ins "$base" "$directory"
+      for file in "${drop_ins[@]}"; do
+        consider "$file"
+      done
     done
   done
   add_start_file "$1/$name.service"
