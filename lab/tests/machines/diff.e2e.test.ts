@@ -43,6 +43,13 @@ const listFiles = (port: number) => [
   },
 ];
 
+/** Nothing names these files. Their folder is named after the units. */
+const UNNAMED_FILES = [
+  { path: '/etc/app/app.conf', text: 'memory_limit = 0.4\n' },
+  { path: '/etc/app/conf.d/10-queues.conf', text: 'queues = 8\n' },
+  { path: '/etc/app/cookie', text: 'bare-value\n' },
+];
+
 const PORTS = [7001, 7002, 7003];
 const WAIT_UNTIL_UP = 'until ss -ltn | grep -q :7001; do sleep 0.1; done';
 const RESTART = `systemctl daemon-reload; systemctl reset-failed; systemctl restart app-7001; ${WAIT_UNTIL_UP}`;
@@ -61,7 +68,7 @@ describeMachines('comparing a node on a real machine', () => {
     dir = mkdtempSync(join(tmpdir(), 'medic-diff-'));
     const network = planNetwork(dir);
     const address = `${network.prefix}.11`;
-    const machine = { name: 'm1', address, files: PORTS.flatMap(listFiles) };
+    const machine = { name: 'm1', address, files: [...PORTS.flatMap(listFiles), ...UNNAMED_FILES] };
     stop = await startMachines({ dir, network, machines: [machine], onProgress: () => {} });
     await run(`for port in ${PORTS.join(' ')}; do
       mkdir -p /data/app-$port/db /deploy/app-$port/log; echo rows | tee /data/app-$port/db/0000{1,2}.sst
@@ -138,6 +145,21 @@ describeMachines('comparing a node on a real machine', () => {
     ]);
     expect(dependencies.nearbyFiles).toContain(`${folder}/limit.conf`);
     expect(dependencies.startFiles).not.toContain(`${folder}/limit.conf`);
+  }, 60_000);
+
+  it("reports edits in the service's folder in /etc, and opens only its configuration files", async () => {
+    await run('cp -a /etc/app /tmp/app; sed -i s/0.4/0.0001/ /etc/app/app.conf; echo other-value > /etc/app/cookie');
+    await run('echo "queues = 1" > /etc/app/conf.d/20-new.conf');
+    const comparison = await withSudo.compare('n7001', { isUp: true });
+    const verdict = await withSudo.checkFact('n7001', { kind: 'file', name: '/etc/app/app.conf' });
+    await run('rm /etc/app/conf.d/20-new.conf; cp -a /tmp/app /etc; rm -r /tmp/app');
+
+    expect(comparison.differences.toSorted((a, b) => a.name.localeCompare(b.name))).toMatchObject([
+      { kind: 'file', name: '/etc/app/app.conf', hunks: [{ current: ['memory_limit = 0.0001'] }] },
+      { kind: 'file', name: '/etc/app/conf.d/20-new.conf', healthy: null },
+    ]);
+    expect(verdict).toBe('differs');
+    expect(JSON.stringify(comparison)).not.toContain('other-value');
   }, 60_000);
 
   it('reports changes to the host in the format of a typed change', async () => {

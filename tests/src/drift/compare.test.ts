@@ -46,6 +46,25 @@ describe('a node and its own snapshots', () => {
     ]);
   });
 
+  it('reports nothing about a file that an earlier release did not read, until a snapshot has it', () => {
+    const read = (text: string) =>
+      buildSnapshot({
+        files: { '/etc/app/app.conf': text },
+        facts: { 'entry /etc/app': 'directory', 'entry /etc/app/app.conf': 'file' },
+        listings: { '/etc/app': 'stable' },
+      });
+    const unlisted = withFacts({ 'entry /etc': 'directory' });
+    const listed = withFacts({ 'entry /etc/app/app.conf': 'file' }, { listings: { '/etc/app': 'stable' } });
+    const current = read('limit = 1');
+
+    for (const earlier of [unlisted, listed]) {
+      expect(compare({ current, baseline: buildBaseline(earlier) })).toEqual([]);
+      expect(compare({ current, baseline: buildBaseline(earlier, read('limit = 4')) }).map(getDifferenceKey)).toEqual([
+        'file /etc/app/app.conf',
+      ]);
+    }
+  });
+
   it('reports a renumbered account, and not the files that lost their owner', () => {
     const baseline = buildBaseline(withFacts({ 'account app': '1000:1000 app', 'owner /data': 'app:app' }));
     const current = withFacts({ 'account app': '2000:1000 app', 'owner /data': 'UNKNOWN:app' });

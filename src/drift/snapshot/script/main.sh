@@ -187,8 +187,11 @@ read_rest() {
   for file in "${known_paths[@]}"; do
     add_path "$file"
   done
-  if is_whole_host && is_wanted file; then
-    read_network_drop_ins
+  if [ -z "$scope" ] && is_wanted file; then
+    read_config_folders
+    if is_whole_host; then
+      read_network_drop_ins
+    fi
   fi
   if [ -z "$scope" ] && is_wanted lock; then
     find_locks

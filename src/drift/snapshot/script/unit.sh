@@ -3,6 +3,7 @@
 
 status_properties=ActiveState,SubState,StateChangeTimestamp,Result,MainPID,NRestarts,ExecMainCode,ExecMainStatus
 status_properties+=,ExecMainStartTimestamp,FragmentPath,DropInPaths,EnvironmentFiles,StateDirectory,RuntimeDirectory
+status_properties+=,ConfigurationDirectory
 
 # Prints the unit's properties, and adds the files that define it.
 inspect_unit() {
@@ -31,13 +32,14 @@ inspect_unit() {
   fi
 }
 
-# Takes a line of KEY=VALUE. It sets $pid, $unit_user, $cwd or $commands, or adds the paths in the value.
+# Takes a line of KEY=VALUE. It keeps the value in a variable, or adds the paths in it.
 follow_property() {
   local file value=${1#*=}
   case $1 in
     MainPID=*) pid=$value ;;
     User=?*) unit_user=$value ;;
     WorkingDirectory=*/*) cwd=/${value#*/} ;;
+    ConfigurationDirectory=*) config_folders=$value ;;
     ExecStart*) commands+=$value$'\n' ;;
     FragmentPath=?*) add_start_file "$value" ;;
     EnvironmentFiles=?*) add_start_file "${value% (*}" ;;
