@@ -68,13 +68,12 @@ export function countRepairSteps({
   return applied.findLastIndex(({ ran }) => ran !== undefined && ids.includes(ran.proposal)) + 1;
 }
 
-/** Lists the paths that a rollback would restore. It is empty if the rollback would do more than that and a restart. */
+/** Lists the paths that a rollback would restore. It is empty if the rollback would do more than that and activate them. */
 export function listRestoredPaths(steps: readonly AppliedStep[]): readonly string[] {
   const paths = steps.flatMap(({ change: prepared, inverse }) => {
     const { change, site } = prepared ?? {};
     if (change && isPathChange(change)) return [change.path, site?.realPath ?? change.path];
-    const isRestart = change?.kind === 'control-unit' && change.operation === 'restart' && !change.recreate;
-    return isRestart || inverse.kind !== 'restore' ? [] : null;
+    return site?.activates || inverse.kind !== 'restore' ? [] : null;
   });
   return paths.every((path) => path !== null) ? [...new Set(paths)] : [];
 }
