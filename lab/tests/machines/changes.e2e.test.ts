@@ -24,6 +24,7 @@ const TEST_TIMEOUT_MS = 120_000;
 
 const UNIT = `[Service]
 ExecStart=/bin/bash -c '. /etc/db.conf && cp /etc/db.conf /run/db.loaded && exec sleep infinity'
+ExecReload=/bin/bash -c '. /etc/db.conf && cp /etc/db.conf /run/db.loaded'
 Restart=always
 RestartSec=60
 LimitNOFILE=2048
@@ -221,6 +222,28 @@ describeMachines('typed changes on a real host', () => {
       expect((await sh(query)).trim()).toBe(expected);
       await runner.undo(applied);
       expect(await sh(STATE)).toBe(before);
+    },
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
+    'reloads a node without a quorum check or a new process, and takes back a file that it rejects',
+    async () => {
+      const alone = createChangeRunner(
+        createHostContext(host, () => ({ gap: 'PD is unreadable' })),
+        { home: dir },
+      );
+      const read = () => sh('cat /etc/db.conf /run/db.loaded; systemctl show db -p MainPID');
+      const before = await read();
+      const reload = await alone.apply(editConfig('size=1', 'size=2'), control('reload'));
+      expect([reload.ruling.kind, await read()]).toEqual(['needs-approval', before.replaceAll('size=1', 'size=2')]);
+      await alone.undoStep(reload, 1);
+      expect(await read()).toBe(before);
+
+      const rejected = await alone.judge(editConfig('size=1', 'false'), control('reload'));
+      await alone.act(rejected, 0);
+      expect([(await alone.act(rejected, 1)).outcome, await read()]).toEqual(['failed', before]);
+      expect((await alone.judge(control('reload', 'squatter'))).ruling.reason).toContain('has no reload command');
     },
     TEST_TIMEOUT_MS,
   );

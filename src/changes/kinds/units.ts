@@ -17,20 +17,22 @@ const OPPOSITES = {
   start: 'stop',
   stop: 'start',
   restart: 'restart',
+  reload: 'reload',
   enable: 'disable',
   disable: 'enable',
   mask: 'unmask',
   unmask: 'mask',
 };
 
-const SCRIPTS: Readonly<Record<UnitOperation, ScriptFile>> = {
-  start: 'units/start.sh',
-  stop: 'units/stop.sh',
-  restart: 'units/restart.sh',
-  enable: 'units/install.sh',
-  disable: 'units/install.sh',
-  mask: 'units/install.sh',
-  unmask: 'units/install.sh',
+const SCRIPTS: Readonly<Record<UnitOperation, readonly ScriptFile[]>> = {
+  start: ['units/start.sh'],
+  stop: ['units/stop.sh'],
+  restart: ['units/restart.sh'],
+  reload: ['units/restart.sh', 'units/reload.sh'],
+  enable: ['units/install.sh'],
+  disable: ['units/install.sh'],
+  mask: ['units/install.sh'],
+  unmask: ['units/install.sh'],
 };
 
 /** With `recreate`, `prepare-recreate.ts` first surveys the Compose project. */
@@ -45,7 +47,8 @@ const controlUnit: HostKind<UnitChange> = {
     recreate: z.strictObject({ file: line, edits: z.array(edit).max(MAX_EDITS) }).optional(),
   }),
   needs: 'host',
-  usage: "without unit, controls the node's process. start and restart reload unit files and clear failures.",
+  usage:
+    "without unit, controls the node's process. reload has a running systemd unit read its configuration again, and stops nothing. start and restart reload unit files and clear failures.",
   actsOnUnit: true,
   isSlow: true,
   guard: checkUnit,
@@ -69,7 +72,8 @@ const controlUnit: HostKind<UnitChange> = {
     return ['systemctl', verb, /start|stop/.test(verb) ? name.replace(/\.service$/, '') : name];
   },
   follows: (later, earlier) => isSameUnit(later.site, earlier.site) || changesUnitFile(earlier),
-  activatesFiles: ({ operation, recreate }, status) => operation === 'restart' && !recreate && status === 'running',
+  activatesFiles: ({ operation, recreate }, status) =>
+    (operation === 'restart' || operation === 'reload') && !recreate && status === 'running',
   show({ change, site, before }) {
     const state = /start|stop/.test(change.operation) ? site.unit?.status : (before ?? NOT_YET_KNOWN);
     const isOnlyStarted = change.operation !== getEffectiveOperation(change, site);
@@ -150,6 +154,7 @@ function describeRollback({ change, site }: PlacedChange<UnitChange>): Rollback 
   const operation = getEffectiveOperation(change, site);
   if (activates.length > 0) return undoBy(`roll back the earlier file changes, then ${operation} ${unit?.name} again`);
   if (operation === 'restart') return LEFT_RUNNING;
+  if (operation === 'reload') return { kind: 'none', why: 'the step only makes the unit read its files again' };
   if (operation !== 'start') return undoBy(`${OPPOSITES[operation]} ${unit?.name}`);
   // If this change started a crashed node, the rollback leaves the node running. Stopping it would mark it as stopped
   // on purpose, and Medic would no longer report it as down.
@@ -167,7 +172,7 @@ function listCommands(change: UnitChange, unit: ChangedUnit | undefined): readon
 }
 
 function buildUnitPart(operation: UnitOperation, { unit, activates = [], reapplies, sudo }: ChangeSite): ScriptPart {
-  const file = SCRIPTS[operation];
+  const reapply: readonly ScriptFile[] = reapplies && operation === 'restart' ? ['units/reapply.sh'] : [];
   return {
     variables: {
       operation,
@@ -175,6 +180,6 @@ function buildUnitPart(operation: UnitOperation, { unit, activates = [], reappli
       activates: activates.toReversed(),
       files_as_root: sudo ? ['sudo', '-n'] : [],
     },
-    functions: reapplies ? readScripts(file, 'units/reapply.sh') : readScripts(file),
+    functions: readScripts(...SCRIPTS[operation], ...reapply),
   };
 }

@@ -129,7 +129,7 @@ export type ProcessSignal = 'TERM' | 'KILL' | 'CONT' | 'HUP';
 /** Before `start` and `restart`, systemd is told to reload unit files and reset the unit's failed state. */
 export type UnitOperation = (typeof UNIT_OPERATIONS)[number];
 
-export const UNIT_OPERATIONS = ['start', 'stop', 'restart', 'enable', 'disable', 'mask', 'unmask'] as const;
+export const UNIT_OPERATIONS = ['start', 'stop', 'restart', 'reload', 'enable', 'disable', 'mask', 'unmask'] as const;
 
 /**
  * A list of network entries on a host, and the format of one entry:

@@ -198,7 +198,8 @@ function getEffect(change: PlannedChange, { node, restarts }: NodeRecovery): Eff
       const unit = change.unit?.replace(/\.service$/, '');
       if (change.operation === 'stop' && unit) return { item: `stop ${unit}` };
       const isOwn = !unit || restarts.some((one) => one.isOwn && one.unit === unit);
-      return change.operation.endsWith('start') ? { item: ACTIVATE + (isOwn ? node : unit) } : undefined;
+      const activates = change.operation.endsWith('start') || change.operation === 'reload';
+      return activates ? { item: ACTIVATE + (isOwn ? node : unit) } : undefined;
     }
     default:
       return undefined;
