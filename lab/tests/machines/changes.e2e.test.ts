@@ -249,6 +249,21 @@ describeMachines('typed changes on a real host', () => {
   );
 
   it(
+    'reloads unit files without restarting a unit',
+    async () => {
+      const show = () => sh('systemctl show db -p RestartUSec -p MainPID');
+      const before = await show();
+      const path = '/etc/systemd/system/db.service';
+      const edits = [{ old: 'RestartSec=60', new: 'RestartSec=120' }];
+      const reload = await runner.apply({ kind: 'edit-file', path, edits }, { kind: 'reload-unit-files' });
+      expect(await show()).toBe(before.replace('1min', '2min'));
+      await runner.undoStep(reload, 0);
+      expect(await show()).toBe(before);
+    },
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
     'repairs a crash loop at once, without a quorum check',
     async () => {
       await sh('echo false > /etc/db.conf; systemctl restart db');

@@ -83,6 +83,16 @@ const controlUnit: HostKind<UnitChange> = {
   byHand: listCommands,
 };
 
+const reloadUnitFiles: HostKind<ChangeOf<'reload-unit-files'>> = {
+  schema: z.strictObject({ kind: z.literal('reload-unit-files') }),
+  needs: 'host',
+  usage: 'is systemctl daemon-reload, after a change to a unit file or drop-in. It restarts nothing.',
+  script: () => ({ variables: {}, functions: readScripts('units/reload-unit-files.sh') }),
+  show: () => [],
+  rollback: () => ({ kind: 'none', why: 'the rollback of a unit file has systemd read it again' }),
+  byHand: () => ['systemctl daemon-reload'],
+};
+
 const RESOURCES = ['as', 'core', 'cpu', 'data', 'fsize', 'locks', 'memlock', 'nofile', 'nproc', 'sigpending', 'stack'];
 
 const setProcessLimit: HostKind<ChangeOf<'set-process-limit'>> = {
@@ -112,7 +122,11 @@ const setProcessLimit: HostKind<ChangeOf<'set-process-limit'>> = {
   },
 };
 
-export const UNIT_KINDS = { 'control-unit': controlUnit, 'set-process-limit': setProcessLimit };
+export const UNIT_KINDS = {
+  'control-unit': controlUnit,
+  'reload-unit-files': reloadUnitFiles,
+  'set-process-limit': setProcessLimit,
+};
 
 export const isSameUnit = (a: ChangeSite, b: ChangeSite): boolean =>
   a.unit !== undefined && a.unit.name === b.unit?.name;

@@ -29,6 +29,8 @@ export type Change =
       readonly operation: UnitOperation;
       readonly recreate?: Recreation;
     }
+  /** Has systemd read its unit files again, without restarting anything. */
+  | { readonly kind: 'reload-unit-files' }
   /** Changes a limit of the target's running process. `resource` is a `prlimit` name, and `value` is `SOFT:HARD`. */
   | { readonly kind: 'set-process-limit'; readonly resource: string; readonly value: string }
   /** Sends a signal to one process on the target's host. `program` is the kernel's short name for it. */

@@ -63,6 +63,8 @@ export function describeChange(change: Change, target = 'the node', unit?: Chang
       const first = recreate?.file ? `${recreate.edits.length > 0 ? 'edit' : 'restore'} ${recreate.file} and ` : '';
       return `${first}${recreate ? 'recreate' : change.operation} ${unit ? nameUnit(unit) : (change.unit ?? target)}`;
     }
+    case 'reload-unit-files':
+      return 'have systemd read its unit files again';
     case 'set-container':
       return change.property.startsWith('Network.')
         ? `connect ${target} to the network ${change.property.slice('Network.'.length)}`
