@@ -55,7 +55,7 @@ function explainHowToEnable({ enabled = true }: ConsoleSettings): string {
 }
 
 const SQL_SCOPE =
-  'It takes administrative SQL without comments: one setting, ending sessions, starting replication, vacuum, a new index, and the limits or expiry of an account. One that can block clients counts as stopping the node, so end sessions by ID, and build an index with CONCURRENTLY or ADD INDEX.';
+  'It takes administrative SQL without comments: one setting, ending sessions, starting replication, vacuum, an index (also on an expression), and the limits or expiry of an account. One that can block clients counts as stopping the node, so end sessions by ID, and build an index with CONCURRENTLY or ADD INDEX.';
 
 function describeConsole({ description, language, command, hosts, isOnInPods }: RecordedConsole): string {
   if (hosts.length === 0 && !isOnInPods)

@@ -10,7 +10,6 @@ const VALUE = "[\\w.'*+-]+(?: \\* \\d+)*";
 
 const REPLICATION = "(slave|replica|all slaves|all replicas)( '')?(,? (io|sql)_thread)*( for channel '')?";
 const CHANGE_SOURCE = 'change (master|replication source) to (master|source)_';
-const INDEX = `( if not exists)?( \\w+)? on ${NAME}( using \\w+)? \\([\\w, ]+\\)`;
 const TABLE_OPTION =
   '(toast\\.)?(autovacuum_enabled = (true|on)|(autovacuum_(vacuum|analyze)_\\w+|fillfactor) = [\\d.]+)';
 const AT_LEAST_5 = '([5-9]|[1-9]\\d+)';
@@ -27,8 +26,6 @@ const ROUTINE = matchWhole(
   'kill( hard| soft)?( connection| query( id)?)? \\d+',
   `start ${REPLICATION}`,
   `${CHANGE_SOURCE}(delay = 0|(connect_retry|heartbeat_period) = [1-9]\\d?)`,
-  `create index concurrently${INDEX}`,
-  `alter table ${NAME} add (index|key)( \\w+)? \\([\\w, ]+\\)`,
   `alter table ${NAME} (set \\(${TABLE_OPTION}(, ${TABLE_OPTION})*\\)|reset \\(((toast\\.)?autovacuum_\\w+|fillfactor)\\))`,
   `alter sequence ${NAME}( no maxvalue| maxvalue 9223372036854775807| as bigint)+`,
   `alter (subscription ${NAME} enable|event ${NAME} disable)`,
@@ -47,7 +44,7 @@ const DISRUPTIVE = matchWhole(
   `stop ${REPLICATION}`,
   `${CHANGE_SOURCE}(delay|connect_retry|heartbeat_period) = \\d+`,
   'select pg_wal_replay_pause \\(\\)',
-  `create index${INDEX}`,
+  `drop index( concurrently)?( if exists)? ${NAME}( on ${NAME})?`,
   `alter table ${NAME} (re)?set \\((?!.*security_)[\\w.,=' -]+\\)`,
   `alter sequence ${NAME}( as bigint| no maxvalue| maxvalue \\d+)+`,
   `alter (subscription|event) ${NAME} (enable|disable)`,
@@ -82,6 +79,8 @@ export function recogniseSql(statement: string): 'routine' | 'unknown' | null {
   if (/["`#$&]|--|\/\*|[^ -~]/.test(text) || text.replaceAll("''", '').includes("'")) return null;
   const strings = [...statement.toLowerCase().matchAll(/'((?:[^']|'')*)'/g)].map(([, content = '']) => content);
   if (ROUTINE.test(text) || Number(PURGE_BY_AGE.exec(text)?.[1]) >= MIN_LOG_DAYS) return 'routine';
+  const index = recogniseIndex(text);
+  if (index) return index;
   if (isAdminCall(text)) return mayEndAllSessions(text, strings) ? 'unknown' : 'routine';
   if (DISRUPTIVE.test(text))
     return text.endsWith("valid until ''") && strings.at(-1) === 'infinity' ? 'routine' : 'unknown';
@@ -89,6 +88,38 @@ export function recogniseSql(statement: string): 'routine' | 'unknown' | null {
   // In quotes, `default` is a value like any other.
   if (!name || /["'`]default["'`]/i.test(statement)) return null;
   return recogniseSetting(name, value === "''" ? (strings[0] ?? '') : value);
+}
+
+/** These match a statement whose brackets have been emptied. */
+const NEW_INDEX = matchWhole(
+  `create( unique)? index( concurrently)?( if not exists)?( \\w+)? on( only)? ${NAME}( using \\w+)? \\(\\)` +
+    '( include \\(\\))?( with \\(\\))?( where [^,]+|( (algorithm|lock) = \\w+)*)',
+  `alter table ${NAME} add( unique)? (index|key)( if not exists)?( \\w+)? \\(\\)(, (algorithm|lock) = \\w+)*`,
+);
+const ONLINE_INDEX = /^(create index concurrently |alter table \S+ add (index|key) )/;
+/** A cast or a division can fail on a later row, and so refuse its write. */
+const MAY_REFUSE_WRITES = /::|\bcast \(|[/%]|\b(algorithm = copy|lock = (shared|exclusive))/;
+
+/**
+ * An index may have any expression or condition. The servers allow only functions without side effects there, and
+ * PostgreSQL runs them as the table's owner.
+ */
+function recogniseIndex(text: string): 'routine' | 'unknown' | null {
+  const outline = emptyBrackets(text);
+  if (outline === null || !NEW_INDEX.test(outline)) return null;
+  return ONLINE_INDEX.test(text) && !MAY_REFUSE_WRITES.test(text) ? 'routine' : 'unknown';
+}
+
+/** Returns `null` if the brackets do not match. */
+function emptyBrackets(text: string): string | null {
+  let [outline, depth] = ['', 0];
+  for (const character of text) {
+    if (character === ')') depth -= 1;
+    if (depth < 0) return null;
+    if (depth === 0) outline += character;
+    if (character === '(') depth += 1;
+  }
+  return depth === 0 ? outline : null;
 }
 
 /** Empties strings, unquotes plain names, and evens out spaces. */
