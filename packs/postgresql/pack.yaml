@@ -202,7 +202,14 @@ sql:
       set local statement_timeout = $MEDIC_TIMEOUT_MS;
       select exists(select from pg_proc where oid = to_regproc('public.medic_read') and prosecdef
         and proowner = to_regrole('medic_read')) as installed \gset
-      \if :installed
+      select :'statement' ~* '^[[:space:]]*explain[[:space:](]'
+        and :'statement' !~* '^[[:space:]]*explain[[:space:]]*([(][^()]*)?analy[sz]e'
+        and exists(select from pg_proc where oid = to_regproc('public.medic_plan') and prosecdef
+          and proowner = to_regrole('medic_plan')) as only_plans \gset
+      \if :only_plans
+      \echo database: :DBNAME
+      select public.medic_plan(:'statement') limit $MEDIC_MAX_ROWS;
+      \elif :installed
       \echo database: :DBNAME
       select translate(public.medic_read(:'statement', $MEDIC_MAX_ROWS)::text, chr(10), ' ');
       \else
@@ -233,6 +240,9 @@ sql:
       DO $$ BEGIN
         IF to_regrole('medic_read') IS NULL THEN CREATE ROLE medic_read NOLOGIN IN ROLE pg_read_all_stats; END IF;
         IF to_regrole('medic_exempt') IS NULL THEN CREATE ROLE medic_exempt NOLOGIN; END IF;
+        -- A query plan needs the right to read its tables. Only the function medic_plan, which runs no query, gets it.
+        IF to_regrole('medic_plan') IS NULL THEN CREATE ROLE medic_plan NOLOGIN; END IF;
+        IF to_regrole('pg_read_all_data') IS NOT NULL THEN GRANT pg_read_all_data TO medic_plan; END IF;
       END $$;
       ALTER ROLE medic SET temp_file_limit = '256MB';
       SELECT $setup$
@@ -255,13 +265,28 @@ sql:
       ALTER FUNCTION public.medic_read OWNER TO medic_read;
       REVOKE ALL ON FUNCTION public.medic_read FROM PUBLIC;
       GRANT EXECUTE ON FUNCTION public.medic_read TO medic;
+      CREATE OR REPLACE FUNCTION public.medic_plan(statement text) RETURNS SETOF json
+      LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, public AS $$
+      DECLARE line text;
+      BEGIN
+        -- The planner calls these functions, which read tables, and estimates reveal the contents of these catalogs.
+        IF statement ~* 'to_xml|u&|pg_(authid|shadow|statistic|stats|subscription|user_mapping|largeobject)' THEN
+          RAISE 'a plan cannot use the functions that export XML, or the catalogs of passwords and statistics';
+        END IF;
+        FOR line IN EXECUTE 'EXPLAIN (COSTS) ' || regexp_replace(statement, '^\s*explain\s*(verbose\s|\([^()]*\))?', '', 'i') LOOP
+          RETURN NEXT json_build_object('QUERY PLAN', line);
+        END LOOP;
+      END $$;
+      ALTER FUNCTION public.medic_plan OWNER TO medic_plan;
+      REVOKE ALL ON FUNCTION public.medic_plan FROM PUBLIC;
+      GRANT EXECUTE ON FUNCTION public.medic_plan TO medic;
       -- These functions write WAL even in a read-only transaction, so PUBLIC loses them. Existing roles keep them.
       -- Grant medic_exempt to any later role that creates large objects or logical messages.
       DO $$ DECLARE f regprocedure; r record; BEGIN
         FOR f IN SELECT oid FROM pg_proc WHERE oid < 16384 AND has_function_privilege('public', oid, 'execute')
           AND proname IN ('pg_logical_emit_message', 'lo_creat', 'lo_create', 'lo_from_bytea') LOOP
           EXECUTE format('REVOKE EXECUTE ON FUNCTION %s FROM PUBLIC; GRANT EXECUTE ON FUNCTION %1$s TO medic_exempt', f);
-          FOR r IN SELECT * FROM pg_roles WHERE rolname !~ '^(pg_|medic_exempt$)' AND NOT rolsuper AND NOT pg_has_role('medic_read', oid, 'member') LOOP
+          FOR r IN SELECT * FROM pg_roles WHERE rolname !~ '^(pg_|medic_(exempt|plan)$)' AND NOT rolsuper AND NOT pg_has_role('medic_read', oid, 'member') LOOP
             EXECUTE format('GRANT %s TO %I', CASE WHEN r.rolinherit THEN 'medic_exempt' ELSE 'EXECUTE ON FUNCTION ' || f END, r.rolname);
           END LOOP;
         END LOOP;

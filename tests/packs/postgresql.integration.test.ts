@@ -107,6 +107,32 @@ function testPack(build: Build) {
     expect(found).toMatchObject([{ unavailable: true }, { body: 'database postgres: 1 row\n{"relname":"jobs"}' }]);
   });
 
+  describe('a query plan', () => {
+    const read = (statement: string) => service.ask(`queries a GET /sql?database=My shop&statement=${statement}`);
+
+    it.each(['explain', 'EXPLAIN VERBOSE', 'explain (costs, format json)'])(
+      'needs no right to the table: %s',
+      async (start) =>
+        expect(await read(`${start} select id from orders where id = 1`)).toMatchObject({
+          exit: 200,
+          body: expect.stringContaining('Seq Scan on orders'),
+        }),
+    );
+
+    it.each([
+      ['select * from orders', 'permission denied'],
+      ['explain analyze select * from orders', 'permission denied'],
+      ['explain (costs, analyse) select * from orders', 'permission denied'],
+      ['explain /**/ analyze select * from orders', 'syntax error'],
+      ['explain (costs) (analyze) select * from orders', 'syntax error'],
+      ['explain select 1; select * from orders', 'multi-query'],
+      ["explain select from orders where id = table_to_xml('orders', true, true, '')::text::int", 'cannot use'],
+      ["explain select from pg_authid where rolpassword < 'S'", 'cannot use'],
+    ])('gives no rows to %s', async (statement, error) =>
+      expect(await read(statement)).toMatchObject({ exit: 500, body: expect.stringContaining(error) }),
+    );
+  });
+
   it("takes nothing from the application's roles in its setup", () => {
     expect(inShop('set role app; select lo_create(0) > 0')).toBe('t');
   });

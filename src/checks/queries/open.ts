@@ -20,7 +20,7 @@ import { MAX_STATEMENT_LENGTH } from './schema.js';
 /** How often, and on how many nodes, Medic finds out whether to offer free SQL. */
 const OFFER_CHECK = { everyMs: 300_000, maxNodes: 3 };
 
-const FREE_SQL_USAGE = `/${FREE_SQL}?statement=SELECT ...: one statement of your own, unescaped, under a read-only role. At most ${MAX_SHOWN_ROWS} rows and ${QUERY_TIMEOUT_MS / 1_000} s.`;
+const FREE_SQL_USAGE = `/${FREE_SQL}?statement=SELECT ...: one statement of your own, unescaped, under a read-only role. EXPLAIN without ANALYZE gives a plan without running the query. At most ${MAX_SHOWN_ROWS} rows and ${QUERY_TIMEOUT_MS / 1_000} s.`;
 
 const DATABASE_USAGE = ` Use /${FREE_SQL}?database=NAME&statement=... for an application's tables and their statistics.`;
 
