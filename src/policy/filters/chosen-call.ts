@@ -1,12 +1,13 @@
 import type { Call } from '../../domain/diagnosis/query.js';
 import { restrictedQuery } from '../classifier.js';
-import { type Classification, type ClassificationRules, classify } from '../classify.js';
+import { findHarm } from '../classifiers/harm.js';
+import { type Classification, type ClassificationRules, classify, parseCommand } from '../classify.js';
 import { redirectKubectl } from '../kubectl.js';
 import { planFilters } from './plan.js';
 
 /**
  * Classifies a call whose text a model may have chosen. A read needs approval if one of its filters could see text that
- * has not been redacted.
+ * has not been redacted. A step that does lasting harm is left to a person, who may also put it in a playbook.
  *
  * @param runsAs - A `query` has its sources redacted first. A `step` of a plan runs exactly as written.
  */
@@ -15,6 +16,7 @@ export function classifyChosenCall(call: Call, rules: ClassificationRules, runsA
   const found = classify(sent, rules);
   if (call.kind !== 'shell') return found;
   if (sent !== call) return { ...found, parts: found.parts.map((part) => ({ ...part, text: call.command })) };
+  if (found.worst.kind === 'mutate' && runsAs === 'step') return refuseHarm(call.command, found);
   if (found.worst.kind !== 'read') return found;
   const plan = planFilters(call.command);
   if (plan.kind === 'direct' || (plan.kind === 'staged' && runsAs === 'query')) return found;
@@ -24,4 +26,12 @@ export function classifyChosenCall(call: Call, rules: ClassificationRules, runsA
       : `it may reveal secrets, because ${plan.why}`,
   );
   return { ...found, worst, parts: [...found.parts, { text: call.command, class: worst, code: null }] };
+}
+
+function refuseHarm(command: string, found: Classification): Classification {
+  const isRead = found.worst.kind === 'mutate' && found.worst.query !== undefined;
+  const harm = isRead ? null : findHarm(parseCommand(command).commands, command);
+  if (harm === null) return found;
+  const reason = `${harm}. This is not temporary: an operator must do this manually, and Medic then verifies the result`;
+  return { ...found, worst: { kind: 'forbidden', reason }, code: 'MEDIC_POLICY_FORBIDDEN' };
 }

@@ -1,0 +1,96 @@
+import { recogniseSql } from '../changes/sql-statement.js';
+import type { Word } from '../classifier.js';
+import { resolveRelativePath } from '../readers/reader.js';
+import type { FlatArgv } from '../shell/walk.js';
+import { getProgramName } from '../shell/wrappers.js';
+import { CREDENTIALS, DATA, HARMFUL_COMMANDS, PRIVILEGE } from './harmful-commands.js';
+
+/**
+ * Says why a free-form step is a person's job: it destroys or rewrites data, changes credentials, or widens privilege.
+ * This recognises the usual ways to do so. A command that it does not know still needs two approvers.
+ *
+ * @param commandLine - The whole line, because a pipe or a here-document can give a client its statements.
+ */
+export function findHarm(commands: readonly FlatArgv[], commandLine: string): string | null {
+  for (const argv of commands) {
+    const harm = findCommandHarm(argv) ?? findFileHarm(argv) ?? findSqlHarm(argv, commandLine);
+    if (harm) return `${getProgramName(argv.words) || 'the command'} ${harm}`;
+  }
+  return null;
+}
+
+const listArguments = ({ words }: FlatArgv): readonly string[] => words.slice(1).map(({ text }) => text);
+
+function findCommandHarm(argv: FlatArgv): string | null {
+  // The space on either side lets a pattern match whole words.
+  const [program, text] = [getProgramName(argv.words), ` ${listArguments(argv).join(' ')} `];
+  const found = HARMFUL_COMMANDS.find((one) => one.program.test(program) && (one.arguments?.test(text) ?? true));
+  return found?.harm ?? null;
+}
+
+const DELETING_PROGRAM = /^(rm|unlink|shred|truncate)$/;
+/** Where data is kept by convention, and how it is named. Declared data directories have their own guard. */
+const DATA_PATH =
+  /^\/(data|srv|mnt|home|backups?|var\/(lib|backups|spool|opt|www))|\/(data|backups?|pg_(wal|xlog))(\/|$)|\.(sql|dump|bak|rdb|aof|db|sqlite3?|ibd)(\.\w+)?$/;
+/** What a program makes again, or keeps only for diagnosis. */
+const DISPOSABLE_PATH =
+  /\/(logs?|te?mp|\.?cache|crash|coredump|apt|dpkg|run)(\/|$)|\.(log|pid|lock|sock|tmp|hprof)([.*-][^/]*)?$|\/(core|lock)(\.[^/]*)?$/i;
+const CREDENTIAL_PATH = /\/(g?shadow|passwd|authorized_keys2?|\.pgpass|\.?htpasswd|userlist\.txt)$/;
+const PRIVILEGE_PATH = /^\/etc\/(sudoers|pam\.d\/|polkit-1\/|group$)/;
+
+function findFileHarm(argv: FlatArgv): string | null {
+  const program = getProgramName(argv.words);
+  const toPath = (word: Word) => resolveRelativePath(word, argv.folder).text;
+  const operands = argv.words.slice(1).filter(({ text }) => !text.startsWith('-'));
+  const paths = operands.map(toPath);
+  const editsInPlace = program === 'sed' && listArguments(argv).some((text) => /^(-[a-zA-Z]*i|--in-place)/.test(text));
+  const written = [
+    ...argv.writes,
+    ...(program === 'tee' || editsInPlace ? paths : []),
+    ...(/^(cp|mv|install)$/.test(program) ? paths.slice(-1) : []),
+  ];
+  if (written.some((path) => CREDENTIAL_PATH.test(path))) return CREDENTIALS;
+  if (written.some((path) => PRIVILEGE_PATH.test(path))) return PRIVILEGE;
+  const isFind = program === 'find' && listArguments(argv).some((text) => /^(-delete|(\S*\/)?rm)$/.test(text));
+  if (!isFind && !DELETING_PROGRAM.test(program)) return null;
+  // The names that `find` looks for say as much about the files as its folder does.
+  const deleted = isFind ? paths.slice(0, 1).map((folder) => [folder, ...listNamePatterns(argv)].join('/')) : paths;
+  return deleted.some((path) => DATA_PATH.test(path) && !DISPOSABLE_PATH.test(path)) ? DATA : null;
+}
+
+const listNamePatterns = (argv: FlatArgv): readonly string[] =>
+  listArguments(argv).filter((_, at, all) => /^-i?name$/.test(all[at - 1] ?? ''));
+
+const SQL_CLIENT = /(^|-)psql$|^(mysql|mariadb|mysqlsh|sqlite3|clickhouse(-client)?|cqlsh|cockroach|sqlcmd)$/;
+const STATEMENT_OPTION = /^(-[a-zA-Z]*[ce]$|--(command|execute|query))/;
+const SCRIPT_OPTION = /^(-f|--file|--queries-file)(=|$)|^(\\i|source |\.read )/;
+
+const DATA_STATEMENT =
+  /^(drop (?!index)|truncate|delete|update|insert|replace|merge|load |call |do |purge |reset (master|slave|replica|binary)|\\?copy .* from|with .*\b(delete|update|insert)\b|alter table .*\b(drop|delete|update|type|modify|truncate|discard)\b|select .*\b(pg_drop_replication_slot|lo_unlink|setval|drop_chunks)\b|set global sql_(slave|replica)_skip_counter)/;
+const CREDENTIAL_STATEMENT = /^((create|alter|drop|rename) (user|role)|set password|\\password)\b/;
+const PRIVILEGE_STATEMENT = /^(grant|revoke|reassign owned|alter default privileges|alter .* owner to)\b/;
+
+function findSqlHarm(argv: FlatArgv, commandLine: string): string | null {
+  if (!SQL_CLIENT.test(getProgramName(argv.words))) return null;
+  const given = listArguments(argv);
+  const isPiped = /\b(z?cat|[gb]unzip2?|[xg]z(cat|ip)?|zstd(cat)?|pv|pg_dump(all)?|mysqldump|curl)\b[^|]*\|/.test(
+    commandLine,
+  );
+  if (argv.reads.length > 0 || isPiped || given.some((text) => SCRIPT_OPTION.test(text)))
+    return 'runs statements that Medic cannot see, which may rewrite data';
+  const inline = given.map((text) => text.replace(/^(--\w+=|-[ce](?=\S))/, ''));
+  // Standard input comes from elsewhere in the line, where a statement follows a quote or a line break.
+  const readsInput = !given.some((text) => STATEMENT_OPTION.test(text));
+  const texts = readsInput ? [...inline, ...commandLine.split(/[\s=]["']|\n/)] : inline;
+  const statements = texts.flatMap((text) => text.replace(/\/\*.*?\*\//gs, ' ').split(';'));
+  return statements.map((one) => findStatementHarm(one.trim().replace(/\s+/g, ' '))).find(Boolean) ?? null;
+}
+
+/** What the console accepts, such as an account's limits, is harmless here too. */
+function findStatementHarm(statement: string): string | null {
+  const text = statement.toLowerCase();
+  if (recogniseSql(statement) || recogniseSql(statement.replace(/["'](\s.*)?$/, ''))) return null;
+  if (CREDENTIAL_STATEMENT.test(text)) return CREDENTIALS;
+  if (PRIVILEGE_STATEMENT.test(text)) return PRIVILEGE;
+  return DATA_STATEMENT.test(text) ? DATA : null;
+}
