@@ -21,8 +21,8 @@ start_command() {
   read -r group <&9
 }
 
-# Runs in a subshell outside the command's process group. It prints the group's ID, and later the exit code. They go
-# through a pipe because `read` can wait with a timeout, and `wait` cannot.
+# Runs in a subshell outside the command's process group. It prints the group's ID, and later the exit code twice. They
+# go through a pipe because `read` can wait with a timeout, and `wait` cannot.
 run_and_report() {
   trap : HUP INT TERM
   set -m
@@ -39,7 +39,7 @@ run_and_report() {
     wait "$group"
   done
   wait "$group"
-  printf '%s\n' "$?"
+  printf '%s\n' "$?" "$?"
 }
 
 # Sets $code to the command's exit code, and $why to exited, canceled, deadline, memory or processes.
@@ -65,6 +65,10 @@ wait_for_command() {
     fi
   done
   code+=$part
+  # Bash 4.2 drops what it has read when it times out, so the second copy is read without a timeout.
+  if read -r part <&9; then
+    code=$part
+  fi
 }
 
 # Begins to end the command if there is a reason to. $1 counts the calls, because only every fifth one measures.

@@ -119,7 +119,13 @@ describe('the host journal', () => {
     expect(await journal.read(key)).toMatchObject({ state: 'finished', outcome: { exitCode: 7, head: 'done\n' } });
   });
 
-  it('records the whole exit code when it arrives in pieces, as it may on a busy host', async () => {
+  it.each([
+    [
+      'it arrives in pieces, as it may on a busy host',
+      String.raw`code=$?; printf '%s' "${'$'}{code%?}"; sleep 0.2; printf '%s' "${'$'}{code#?}"; sleep 0.2; printf '\n'`,
+    ],
+    ['its first copy is lost, as it may be with Bash 4.2', String.raw`printf '\n%s\n' "$?"`],
+  ])('records the whole exit code when %s', async (_, report) => {
     const key = newKey();
     const script = buildWrapperScript({
       entry: entryFolder(key),
@@ -129,10 +135,9 @@ describe('the host journal', () => {
       outBytes: 1_024,
       ceiling,
     });
-    const whole = String.raw`printf '%s\n' "$?"`;
+    const whole = String.raw`printf '%s\n' "$?" "$?"`;
     expect(script.split(whole)).toHaveLength(2);
-    const inPieces = String.raw`code=$?; printf '%s' "${'$'}{code%?}"; sleep 0.2; printf '%s' "${'$'}{code#?}"; sleep 0.2; printf '\n'`;
-    const run = spawn('bash', ['-c', script.replace(whole, () => inPieces)]);
+    const run = spawn('bash', ['-c', script.replace(whole, () => report)]);
     await new Promise((resolve) => run.once('exit', resolve));
     expect(await journal.read(key)).toMatchObject({ state: 'finished', outcome: { exitCode: 42 } });
   });
