@@ -275,7 +275,7 @@ async function runHttpQuery(deps: QueryDeps, route: TicketRoute, call: HttpCall)
   const { node, status, body, failure, unavailable, connection } =
     call.api === ESTATE_API
       ? await answerEstateQuery(deps, route, call)
-      : await route.owner.observer.http(call, getCancellationSignal());
+      : await route.owner.observer.http(call, getCancellationSignal(), deps.secrets);
   return { host: node ?? call.node ?? call.api, exit: status, body, failure, unavailable, connection };
 }
 

@@ -16,6 +16,7 @@ import { buildAlertEstate } from '../intake/alert-estate.js';
 import { type AlertSource, describeGaps, fetchAlerts } from '../intake/list-alerts.js';
 import type { ListedAlert } from '../intake/sources/alert-list.js';
 import { groupIntoIncidents, type Incident } from './incidents.js';
+import { findWorkloadInWords, toAlertLabels } from './named-workload.js';
 import { type Selector, selectAlerts } from './selector.js';
 
 export interface Survey {
@@ -112,13 +113,16 @@ function findKnownNames(words: readonly string[], estate: AlertEstate): Readonly
 
 const COMPLAINT = `${ALERT_PREFIX}Complaint`;
 
-/** Treats a person's words as an alert about the service or host that they name. */
+/** Treats a person's words as an alert about the service, host or workload that they name. */
 async function buildComplaint(inquiry: Inquiry, { text, words }: Selector, estate: AlertEstate): Promise<Incident> {
   const service = words.find((word) => estate.services.has(word)) ?? '';
   const places = words
     .map((instance) => resolveAlert({ labels: { service, instance } }, estate))
     .filter(({ kind }) => kind !== 'nothing');
-  const place = places.find((one) => one.target) ?? places[0];
+  const workload = places.length > 0 ? undefined : await findWorkloadInWords(words, estate, inquiry.subjectContexts);
+  const place = workload
+    ? resolveAlert({ labels: toAlertLabels(workload) }, estate)
+    : (places.find((one) => one.target) ?? places[0]);
   const subject = place?.subject ?? estate.catchAll;
   const target = place?.target ?? null;
   const common = { severity: 'medium', since: instant(Date.now()) } as const;
@@ -129,6 +133,7 @@ async function buildComplaint(inquiry: Inquiry, { text, words }: Selector, estat
     fingerprint: fingerprint(subject, COMPLAINT, target),
     target,
     message,
+    workload,
   };
   const assumed = isImplicitSubject(subject) ? [] : await assumeFailure(inquiry, subject, text);
   return { ...common, subject, alerts: [], violations: [...assumed, own] };

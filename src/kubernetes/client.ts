@@ -16,6 +16,8 @@ export interface KubernetesRequest extends WebRequest {
   readonly method?: 'GET' | 'POST' | 'PATCH' | 'DELETE';
   /** An object to create, the operations of a JSON patch, or the options of a deletion. */
   readonly body?: object;
+  /** Takes the body of a successful response as it arrives, in place of the result. The timeout ends the stream. */
+  readonly consume?: (body: AsyncIterable<Uint8Array>) => Promise<unknown>;
 }
 
 export interface KubernetesClient {
@@ -105,6 +107,10 @@ export function createKubernetesClient(settings: KubernetesAccess, env: Env): Ku
         const sendOnce = async (): Promise<Answer> => {
           const response = await send(current, { ...request, signal: stop });
           if (response.statusCode === 401) source.reset();
+          if (response.statusCode === 200 && request.consume) {
+            await request.consume(response);
+            return { result: { status: 200, body: '', node: null } };
+          }
           const result = {
             status: response.statusCode ?? null,
             body: await readBody(response, maxBytes, deadline.noteBytes),

@@ -23,8 +23,8 @@ export function attach<P>(open: OpenSubject, attachment: Attachment<P>): OpenSub
     hosts: new Map([...open.hosts, ...hosts]),
     observer: {
       observe: observe ?? ((...args) => observer.observe(...args)),
-      http: (call, signal) =>
-        answer && contribution.ownsCall?.(call) ? answer(call, signal) : observer.http(call, signal),
+      http: (call, ...rest) =>
+        answer && contribution.ownsCall?.(call) ? answer(call, ...rest) : observer.http(call, ...rest),
       close: async () => void (await Promise.all([close?.(), observer.close()])),
     },
   };
@@ -35,7 +35,7 @@ export function reuseRecentResponses<T extends Pick<OpenSubject, 'observer' | 'r
   const { observer, recallResponse } = open;
   const reusing: SubjectObserver<unknown> = {
     observe: (...args) => observer.observe(...args),
-    http: async (call, signal) => recallResponse?.(call) ?? observer.http(call, signal),
+    http: async (call, ...rest) => recallResponse?.(call) ?? observer.http(call, ...rest),
     close: () => observer.close(),
   };
   return { ...open, observer: reusing };

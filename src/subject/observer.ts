@@ -44,8 +44,12 @@ export interface SubjectObserver<P> {
     scope?: DecisionScope,
     suspects?: readonly Target[],
   ): Promise<P>;
-  /** Sends an HTTP call that is read-only or that policy has allowed. The endpoint comes from the inventory. */
-  http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal): Promise<HttpResult>;
+  /**
+   * Sends an HTTP call that is read-only or that policy has allowed. The endpoint comes from the inventory.
+   *
+   * @param secrets - Values to mask before a filter in the call sees the response. The caller still redacts the result.
+   */
+  http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal, secrets?: readonly string[]): Promise<HttpResult>;
   close(): Promise<void>;
 }
 

@@ -1,5 +1,6 @@
 import { MAX_CALLS_PER_QUERY } from '../domain/diagnosis/next-step.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
+import { findNamedWorkload, sortBySeverity } from '../domain/monitor/violation.js';
 import type { HttpClassifier } from '../policy/classifier.js';
 import type { HttpClientRules } from '../policy/classifiers/curl.js';
 import { attach } from '../subject/attach.js';
@@ -36,7 +37,7 @@ export function attachTools(open: OpenSubject, tools: readonly Tool[]): OpenSubj
     ...(checkAlerts && { checkAlerts }),
     endpoints: () => ({ ...mapToolEndpoints(tools), ...open.endpoints() }),
     getViewLink: (call) => findTool(call)?.getViewLink(call as HttpCall) ?? open.getViewLink?.(call) ?? null,
-    answer: (call, signal) => (named.get(call.api) as Tool).request(call, signal),
+    answer: (call, ...rest) => (named.get(call.api) as Tool).request(call, ...rest),
     close: () => Promise.all(tools.map((tool) => tool.close?.())),
   });
 }
@@ -58,18 +59,21 @@ const MAX_INITIAL_QUERIES = MAX_CALLS_PER_QUERY / 2;
 /** Returns the values for placeholders such as `{{target}}`, taken from the first failed check that has a target. */
 function getTemplateValues({ service, violations, state }: TicketFacts<unknown>): Readonly<Record<string, string>> {
   const target = violations.find((violation) => violation.target !== null)?.target;
-  return target ? { ...service.getParameters?.(state, target), target } : { target: service.name };
+  const [named] = sortBySeverity(violations).flatMap((violation) => findNamedWorkload(violation) ?? []);
+  const own = target ? { ...service.getParameters?.(state, target), target } : { target: service.name };
+  return { ...(named && { namespace: named.namespace }), ...own };
 }
 
 /** Builds the tools' initial queries, skipping any with an unfilled placeholder. */
 function buildInitialQueries(tools: readonly Tool[], values: Readonly<Record<string, string>>): readonly HttpCall[] {
-  const filled = (path: string) =>
-    path.replaceAll(/(?:\{\{|%7B%7B)(\w+)(?:\}\}|%7D%7D)/g, (gap, name: string) =>
-      values[name] === undefined ? gap : encodeURIComponent(values[name]),
-    );
-  return tools.flatMap(({ name: api, first = [] }) =>
+  const fill = (path: string, defaults: Tool['defaults']) =>
+    path.replaceAll(/(?:\{\{|%7B%7B)(\w+)(?:\}\}|%7D%7D)/g, (gap, name: string) => {
+      const value = values[name] ?? defaults?.[name];
+      return value === undefined ? gap : encodeURIComponent(value);
+    });
+  return tools.flatMap(({ name: api, first = [], defaults }) =>
     first
-      .map(filled)
+      .map((path) => fill(path, defaults))
       .filter((path) => !/%7B%7B/.test(path))
       .map((path) => ({ kind: 'http', api, method: 'GET', path }) as const),
   );

@@ -1,19 +1,32 @@
 import type { KubernetesConfig } from '../config/kubernetes.js';
+import { MAX_QUERY_OUTPUT_BYTES } from '../domain/diagnosis/probe-verdict.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { createKubernetesClient } from '../kubernetes/client.js';
+import { KubernetesError } from '../kubernetes/objects.js';
 import { type CommandClass, READ } from '../policy/classifier.js';
-import { KUBECTL_PATH, parseKubectl } from '../policy/kubectl.js';
-import { noResponse } from '../subject/observer.js';
+import { KUBECTL_PATH } from '../policy/kubectl.js';
+import { type HttpResult, noResponse } from '../subject/observer.js';
 import type { Env } from '../util/env.js';
-import { runKubectl } from './kubernetes-command.js';
-import { formatObject, parseResourcePath, readTable, toUrl } from './kubernetes-read.js';
-import { findScopeRefusal, type KubernetesScope } from './kubernetes-scope.js';
-import { formatKubernetesTable, summarizeTable } from './kubernetes-table.js';
+import { runKubectl } from './kubernetes/command.js';
+import { describeObject } from './kubernetes/describe.js';
+import { readLog } from './kubernetes/logs.js';
+import { type KubectlRead, parseKubectl } from './kubernetes/parse.js';
+import { parseResourcePath, type Reader, readTable, toUrl } from './kubernetes/read.js';
+import { findScopeRefusal, type KubernetesScope, listsSecretNames } from './kubernetes/scope.js';
+import { formatKubernetesTable, summarizeTable } from './kubernetes/table.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse } from './web.js';
 
 export const KUBERNETES = 'kubernetes';
+
+/** `command` is what follows `kubectl`. */
+export const buildKubectlQuery = (command: string): HttpCall => ({
+  kind: 'http',
+  api: KUBERNETES,
+  method: 'GET',
+  path: `${KUBECTL_PATH}?command=${encodeURIComponent(command)}`,
+});
 
 // Names may not contain `%`. The API server decodes `%2F`, so such a name could reach a subresource such as `exec`.
 const LOG_PATH = /^\/api\/v1\/namespaces\/[^/%]+\/pods\/[^/%]+\/log$/;
@@ -40,21 +53,27 @@ export function createKubernetes(
     endpoint: client.endpoint,
     reads: READ_ONLY_PATHS.map((path) => ({ api: KUBERNETES, method: 'GET', path, classify })),
     first: [
-      `${own}/pods`,
-      `${own}/events?fieldSelector=type%3DWarning&limit=50`,
+      '/api/v1/namespaces/{{namespace}}/pods',
+      '/api/v1/namespaces/{{namespace}}/events?fieldSelector=type%3DWarning&limit=50',
       ...operator.map((resource) => `/apis/${getApiGroup(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
-    async request({ path }, signal) {
+    defaults: { namespace },
+    async request({ path }, signal, secrets = []) {
       const reader = { client, scope, signal };
       if (isCommand(path)) {
-        const read = parseKubectl(getCommand(path));
-        return read.ok ? runKubectl(reader, read.value, namespace) : noResponse(read.why);
+        const reads = parseKubectl(getCommand(path));
+        return reads.ok ? runKubectl(reader, reads.value, { namespace, secrets }) : noResponse(reads.why);
       }
-      if (isLog(path)) return client.request({ path, signal, headers: { accept: '*/*' } });
+      if (isLog(path)) return answerLog(reader, path, secrets);
       const { answer, table } = await readTable(reader, path);
       if (!table) return answer;
-      const whole = parseResourcePath(path).name ? table.rows.map(({ object }) => formatObject(object)) : [];
-      return { ...answer, body: [formatKubernetesTable(table, getRowLimit(path)), ...whole].join('\n\n') };
+      const whole = parseResourcePath(path).name
+        ? table.rows.map(({ object }) => describeObject(reader, path, object))
+        : [];
+      return {
+        ...answer,
+        body: [formatKubernetesTable(table, getRowLimit(path)), ...(await Promise.all(whole))].join('\n\n'),
+      };
     },
     describe: ({ path }, body) =>
       isLog(path) || isCommand(path) || !/^[A-Z]/.test(body)
@@ -71,21 +90,41 @@ export function createKubernetes(
       return `${client.location}, ${formatCountWithNoun(table.rows.length, 'pod')} in ${namespace}`;
     },
     usage: () =>
-      `\`${KUBERNETES}\` runs one kubectl get, describe, logs, events, top or api-resources, on any kind except Secrets, without pipes: GET ${KUBECTL_PATH}?command=describe svc/NAME. The namespace is ${namespace} unless you pass -n. API paths such as ${own}/pods also work.`,
+      `\`${KUBERNETES}\` runs kubectl get, describe, logs, events, top, rollout status or history, auth can-i and api-resources, on any kind, but lists Secrets only by name: GET ${KUBECTL_PATH}?command=describe svc/NAME. The namespace is ${namespace} unless you pass -n. You can pipe to grep, head, tail, sort, uniq, wc, cut, awk and sed, and \`logs POD | grep\` or \`| head\` reads the whole log. API paths such as ${own}/pods also work.`,
   };
 }
 
 const getApiGroup = (resource: string): string => (resource === 'tidbclusters' ? 'pingcap.com' : 'core.pingcap.com');
 
+async function answerLog(reader: Reader, path: string, secrets: readonly string[]): Promise<HttpResult> {
+  try {
+    const { text, gaps } = await readLog(reader, path, { filters: [], secrets, maxChars: MAX_QUERY_OUTPUT_BYTES });
+    return { status: 200, body: text, node: null, ...(gaps.length > 0 && { failure: gaps.join('; ') }) };
+  } catch (error) {
+    if (!(error instanceof KubernetesError)) throw error;
+    const { status, message } = error;
+    return status === null ? noResponse(message) : { status, body: message.replace(/^HTTP \d+: /, ''), node: null };
+  }
+}
+
+function findCommandRefusal(read: KubectlRead, scope: KubernetesScope, own: string): string | null {
+  const {
+    verb,
+    objects,
+    options: { namespace = own },
+  } = read;
+  const places = objects.map(({ kind, name }) =>
+    verb === 'auth can-i' || listsSecretNames(read, kind) ? { name } : { kind, name },
+  );
+  return [{}, ...places].map((one) => findScopeRefusal(scope, { ...one, namespace })).find(Boolean) ?? null;
+}
+
 function findRefusal(path: string, scope: KubernetesScope, own: string): string | null {
   if (isCommand(path)) {
-    const read = parseKubectl(getCommand(path));
-    if (!read.ok) return read.why;
-    const {
-      objects,
-      options: { namespace = own },
-    } = read.value;
-    return [{}, ...objects].map((one) => findScopeRefusal(scope, { ...one, namespace })).find(Boolean) ?? null;
+    const reads = parseKubectl(getCommand(path));
+    return reads.ok
+      ? (reads.value.map((read) => findCommandRefusal(read, scope, own)).find(Boolean) ?? null)
+      : reads.why;
   }
   if ([...toUrl(path).searchParams].some(([key, value]) => /^(watch|follow)$/.test(key) && !/^(false|0)$/.test(value)))
     return 'a watch or follow request streams indefinitely';
@@ -95,10 +134,7 @@ function findRefusal(path: string, scope: KubernetesScope, own: string): string 
 
 const isCommand = (path: string): boolean => toUrl(path).pathname === KUBECTL_PATH;
 
-function getCommand(path: string): string {
-  const command = toUrl(path).searchParams.get('command') ?? '';
-  return /(^|[\s;&|(])kubectl(\s|$)/.test(command) ? command : `kubectl ${command}`;
-}
+const getCommand = (path: string): string => toUrl(path).searchParams.get('command') ?? '';
 
 const isLog = (path: string): boolean => LOG_PATH.test(toUrl(path).pathname);
 

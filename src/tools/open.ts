@@ -1,8 +1,8 @@
 import type { PodSettings } from '../config/kubernetes.js';
 import type { ToolsConfig } from '../config/tools.js';
 import { createAlertmanager } from './alertmanager.js';
+import { buildScope, type ScopedService } from './kubernetes/scope.js';
 import { createKubernetes } from './kubernetes.js';
-import { buildScope, type ScopedService } from './kubernetes-scope.js';
 import { createLoki } from './loki.js';
 import { createMcpTool } from './mcp.js';
 import { createPrometheus } from './prometheus.js';

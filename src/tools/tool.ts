@@ -19,8 +19,10 @@ export interface Tool extends Pick<OpenSubject, 'checkAlerts'> {
    * with its address. If omitted, there are no initial queries.
    */
   readonly first?: readonly string[];
-  /** Sends a request. Never throws. */
-  request(call: HttpCall, signal?: AbortSignal): Promise<HttpResult>;
+  /** The values of placeholders in `first` for a ticket that has none of its own. */
+  readonly defaults?: Readonly<Record<string, string>>;
+  /** Sends a request. A tool that filters a response first masks the `secrets` in it. Never throws. */
+  request(call: HttpCall, signal?: AbortSignal, secrets?: readonly string[]): Promise<HttpResult>;
   /** Summarises a successful response in one line. Returns `null` to use the response's first line. */
   describe(call: HttpCall, body: string): string | null;
   /** Extracts the important lines of a long response. Returns `null` to use its beginning and end. */

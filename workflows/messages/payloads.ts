@@ -1,6 +1,7 @@
 import type { UserMessage } from '../../src/domain/approval/approval.js';
 import { isRecord } from '../../src/domain/budget/reservation.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { Workload } from '../../src/domain/dispatch/alert-labels.js';
 import type { Freeze } from '../../src/domain/dispatch/dispatcher.js';
 import type { LeaseRelease, LeaseRequest } from '../../src/domain/dispatch/lease.js';
 import type { EndMaintenanceRequest, MaintenanceRequest } from '../../src/domain/dispatch/maintenance.js';
@@ -135,6 +136,14 @@ const alertFacts = objectOf<AlertFacts>({
   runbook: optional(text),
 });
 
+const workload = objectOf<Workload>({
+  namespace: text,
+  kind: optional(text),
+  name: optional(text),
+  pod: optional(text),
+  owner: optional(text),
+});
+
 export const violation = objectOf<Violation>({
   invariant: text,
   fingerprint: text,
@@ -164,6 +173,7 @@ export const violation = objectOf<Violation>({
   isStopped: optional(flag),
   details: optional(text),
   alert: optional(alertFacts),
+  workload: optional(workload),
   kept: optional(keptEvidence),
 });
 const violations = listOf(violation);

@@ -28,7 +28,7 @@ rbac:
   claims: false
   # Run a pack's queries and operations inside pods.
   exec: false
-  # Read the cluster's nodes, with a ClusterRole.
+  # Read the cluster's nodes and storage classes, with a ClusterRole.
   nodes: false
   # Notice that a Secret has changed. Medic reads only its version, but the role allows reading its values.
   secretVersions: false

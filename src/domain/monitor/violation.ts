@@ -1,4 +1,5 @@
 import type { Evidence } from '../diagnosis/evidence.js';
+import { readWorkload, type Workload } from '../dispatch/alert-labels.js';
 import type { Instant, Target } from '../ids.js';
 
 /** Urgency of a violation. `info` never opens a ticket. */
@@ -24,6 +25,10 @@ export const ALERT_PREFIX = 'alert:';
 
 /** Checks whether a violation comes from an external alert, and not from one of Medic's health checks. */
 export const isAlert = ({ invariant }: Violation): boolean => invariant.startsWith(ALERT_PREFIX);
+
+/** Returns the Kubernetes namespace or object that an alert or a question is about. */
+export const findNamedWorkload = ({ workload, alert }: Violation): Workload | null =>
+  workload ?? readWorkload(alert?.labels ?? {});
 
 export const findWorst = (violations: readonly Violation[]): Violation | undefined => sortBySeverity(violations)[0];
 
@@ -139,6 +144,8 @@ export interface Violation extends CheckFailure {
   readonly details?: string;
   /** If several alerts share the fingerprint, this describes the first. */
   readonly alert?: AlertFacts;
+  /** What a person's question names in Kubernetes. An alert has that in its labels. */
+  readonly workload?: Workload;
   /** Details that do not fit in a one-line message. The ticket stores them as evidence and assigns the ID. */
   readonly kept?: Omit<Evidence, 'id'>;
 }

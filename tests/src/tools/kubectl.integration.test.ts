@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { getClassifierRules } from '../../../activities/subject-context.js';
 import { classifyChosenCall } from '../../../src/policy/filters/chosen-call.js';
+import { buildScope } from '../../../src/tools/kubernetes/scope.js';
 import { createKubernetes } from '../../../src/tools/kubernetes.js';
-import { buildScope } from '../../../src/tools/kubernetes-scope.js';
 import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
 import { serveHttp, type TestServer } from '../../support/http-server.js';
 import { createQueryHelpers } from './query-helpers.js';
@@ -30,8 +30,12 @@ const ITEMS = ['web', 'vault'].map((name) => ({
 
 let server: TestServer;
 let requests = 0;
+const secretRequests: { url: string; accept?: string }[] = [];
 beforeAll(async () => {
-  const resources = [{ name: 'services', kind: 'Service', shortNames: ['svc'], namespaced: true }];
+  const resources = [
+    { name: 'services', kind: 'Service', shortNames: ['svc'], namespaced: true },
+    { name: 'secrets', kind: 'Secret', namespaced: true },
+  ];
   const table = {
     kind: 'Table',
     columnDefinitions: [{ name: 'Name' }],
@@ -39,6 +43,7 @@ beforeAll(async () => {
   };
   server = await serveHttp(({ url, headers }, answer) => {
     requests += 1;
+    if (url?.includes('/secrets')) secretRequests.push({ url, accept: headers.accept });
     const hasTable = headers.accept?.includes('Table') && !url?.includes('example.com');
     answer.end(JSON.stringify(hasTable ? table : { resources, items: ITEMS }));
   });
@@ -63,6 +68,19 @@ describe('kubectl without a host', () => {
     ['get services -ojson', /"targetPort": 8081/],
     ['get svc -o jsonpath={.items[0].spec.env[*].value}', /^\[redacted\] postgres:/],
     ['get services -o yaml', /port = 80/],
+    ['get svc -w', /web.*does not watch/s],
+    ["get svc --no-headers | awk '{print $1}' | sort", /^vault\nweb$/],
+    ['get svc -o name | wc -l && kubectl get svc -A | head -2', /^2\n\nNAMESPACE +NAME\nshop +web$/],
+    ['get svc -o yaml | grep -c hunter', /^0$/],
+    ['get svc -o custom-columns=NAME:.metadata.name,KEY:.data.STRIPE_KEY', /^NAME +KEY\nweb +\[redacted\]/],
+    [
+      `get svc -o jsonpath='{range .items[*]}{.metadata.name}{"\\t"}{..targetPort}{"\\n"}{end}'`,
+      /^web\t8081\nvault\t8081$/,
+    ],
+    [`get svc -o jsonpath='{.items[?(@.metadata.name=="vault")].metadata.labels.app}'`, /^vault$/],
+    [`get svc -o jsonpath='{.items[?(@.data.STRIPE_KEY=="hunter")].metadata.name}'`, /^$/],
+    ['describe svc | grep TargetPort', /targetPort: 8081/],
+    ['get secrets', /^NAME\nweb\nvault$/],
     ["get svc -o jsonpath='{.items[0].spec.env[*].value}'", /^\[redacted\] postgres:/],
   ])('runs `%s`, and masks secrets', async (words, expected) => {
     const { worst, exit, body } = await run(words);
@@ -72,7 +90,25 @@ describe('kubectl without a host', () => {
 
   it.each([
     'get pods,Secret.v1',
-    'get pods -w',
+    'get secret db -o yaml',
+    'get secrets -o jsonpath={.items[*].data}',
+    'get secrets -o custom-columns=A:.data',
+    'get secrets --sort-by=.data.key',
+    'get secrets -A',
+    'get pods; kubectl get secret db -o json',
+    'get --raw /api/v1/namespaces/shop/secrets',
+    'get --raw /healthz/../api/v1/secrets',
+    'get pods --context other',
+    'get pods -o jsonpath={..a..b}',
+    'get pods | grep x /etc/passwd',
+    'get pods | base64 -d',
+    'get pods | xargs kubectl delete pod',
+    'get pods | awk \'{system("id")}\'',
+    "get pods | sed 'w x'",
+    "logs web | grep -E '(a)\\1'",
+    'rollout restart deploy/web',
+    'auth reconcile',
+    'config view',
     'get --raw /api',
     'get pod web/exec',
     'get pod ..',
@@ -88,6 +124,14 @@ describe('kubectl without a host', () => {
     const { worst, failure } = await run(words);
     expect([failure, requests]).toEqual([`MEDIC_POLICY_FORBIDDEN: ${worst.kind === 'forbidden' && worst.reason}`, 0]);
   });
+});
+
+it.each(['get secrets -o name', 'describe secret web'])('asks for no object of a Secret for `%s`', async (words) => {
+  secretRequests.length = 0;
+  await run(words);
+  expect(secretRequests).toEqual([
+    { url: expect.stringContaining('includeObject=None'), accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' },
+  ]);
 });
 
 it.each([
@@ -126,7 +170,9 @@ describe('a service in pods', () => {
     ['get nodes', 'read'],
     ['get pods -n bank', 'forbidden'],
     ['events -n test', 'forbidden'],
-    ['get cm -n kube-system', 'forbidden'],
+    ['logs -n kube-system -l k8s-app=dns', 'read'],
+    ['get cm -n other-team', 'forbidden'],
+    ['get pods; get secrets -n bank', 'forbidden'],
     ['logs hr.api-0', 'forbidden'],
     ['logs vault-0', 'forbidden'],
   ])('has `%s` classified as %s', (words, kind) => {

@@ -118,6 +118,7 @@ async function addWarnings({ request }: ApiServer): Promise<void> {
       metadata: { name },
       type: 'Warning',
       reason,
+      message: `warning [${name.toUpperCase()}]`,
       involvedObject: { kind: 'Pod', name: 'basic-pd-0', namespace: NAMESPACE },
       firstTimestamp: new Date(Date.now() - ageMs).toISOString(),
       lastTimestamp: new Date(Date.now() - ageMs).toISOString(),

@@ -41,6 +41,7 @@ metadata:
   labels: {{ include "medic.labels" . }}
 rules:
   - { apiGroups: [""], resources: [nodes], verbs: [get, list] }
+  - { apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get, list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

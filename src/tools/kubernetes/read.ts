@@ -1,12 +1,13 @@
 import type { V1ObjectMeta, V1Service } from '@kubernetes/client-node';
 import { stringify } from 'yaml';
-import { parseJsonOrUndefined } from '../domain/text/json.js';
-import type { KubernetesClient } from '../kubernetes/client.js';
-import { maskObject } from '../kubernetes/mask.js';
-import type { HttpResult } from '../subject/observer.js';
-import { REQUEST_TIMEOUT_MS } from '../util/http-request.js';
-import { findScopeRefusal, type KubernetesScope } from './kubernetes-scope.js';
-import { parseKubernetesTable, type Table } from './kubernetes-table.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
+import type { KubernetesClient } from '../../kubernetes/client.js';
+import { maskObject } from '../../kubernetes/mask.js';
+import type { HttpResult } from '../../subject/observer.js';
+import { REQUEST_TIMEOUT_MS } from '../../util/http-request.js';
+import { formatValues, parsePath } from './jsonpath.js';
+import { findScopeRefusal, type KubernetesScope } from './scope.js';
+import { parseKubernetesTable, type Table } from './table.js';
 
 export interface Reader {
   readonly client: KubernetesClient;
@@ -23,16 +24,6 @@ export const isVisible = ({ scope }: Reader, { metadata = {} }: KubernetesObject
   findScopeRefusal(scope, metadata) === null;
 
 export const formatObject = (object: unknown): string => stringify(maskObject(object), { lineWidth: 0 }).trimEnd();
-
-/** Prints the values at a JSONPath that has only names and subscripts. */
-export function selectField(object: unknown, path: string): string {
-  let values = [object];
-  for (const step of path.match(/(?:[\w/*-]|\\\.)+/g) ?? []) {
-    const entries = values.flatMap((value) => (typeof value === 'object' ? Object.entries(value ?? {}) : []));
-    values = entries.filter(([key]) => step === '*' || key === step.replaceAll('\\', '')).map(([, value]) => value);
-  }
-  return values.map((value) => (typeof value === 'string' ? value : JSON.stringify(value))).join(' ');
-}
 
 /** Resolves a path as the HTTP client does, which removes segments such as `.` and `..`. */
 export const toUrl = (path: string): URL => new URL(`https://kubernetes${path}`);
@@ -64,6 +55,10 @@ interface TableOptions {
   /** Off for the list that every ticket starts with, because a pod's metadata is about 30 times the size of its row. */
   readonly hasPodLabels?: boolean;
   readonly sortBy?: string;
+  /** Limits the table to what kubectl would print, for a filter that counts on that. */
+  readonly only?: { readonly isWide: boolean; readonly hasLabels: boolean };
+  /** Set to name the namespace even in a list of one. */
+  readonly hasNamespace?: boolean;
 }
 
 /**
@@ -75,12 +70,13 @@ interface TableOptions {
 export async function readTable(
   reader: Reader,
   path: string,
-  { hasPodLabels, sortBy }: TableOptions = {},
+  { hasPodLabels, sortBy, only, hasNamespace }: TableOptions = {},
 ): Promise<{ readonly answer: HttpResult; readonly table: Table | null }> {
   const { pathname, searchParams: query } = toUrl(path);
   const { namespace, resource, name } = parseResourcePath(path);
-  const hasLabels = resource !== 'events' && (resource !== 'pods' || hasPodLabels === true);
-  const needsMetadata = hasLabels || !namespace || reader.scope.workloads.some(({ isHidden }) => isHidden);
+  const hasLabels = only?.hasLabels ?? (resource !== 'events' && (resource !== 'pods' || hasPodLabels === true));
+  const needsMetadata =
+    hasLabels || hasNamespace || !namespace || reader.scope.workloads.some(({ isHidden }) => isHidden);
   query.set(
     'includeObject',
     name || sortBy || resource === 'services' ? 'Object' : needsMetadata ? 'Metadata' : 'None',
@@ -96,7 +92,7 @@ export async function readTable(
       signal: reader.signal,
       ...(after && { timeoutMs: Math.max(1, deadline - performance.now()) }),
     });
-    return { answer, table: answer.status === 200 ? parseKubernetesTable(answer.body) : null };
+    return { answer, table: answer.status === 200 ? parseKubernetesTable(answer.body, only?.isWide) : null };
   };
   let { answer, table } = await readPage();
   if (!table) return { answer: answer.status === 200 ? maskAnswer(reader, answer) : answer, table };
@@ -106,9 +102,21 @@ export async function readTable(
     table = { heads: table.heads, rows: [...table.rows, ...page.rows], next: page.next };
   }
   const rows = table.rows.filter(({ object }) => isVisible(reader, object));
+  const sorted = sortObjects(rows, sortBy, ({ object }) => object);
+  const added = { hasLabels, hasNamespace: hasNamespace || !namespace, hasPorts: !only };
+  return { answer, table: addColumns({ ...table, rows: sorted }, added) };
+}
+
+export function sortObjects<T>(
+  all: readonly T[],
+  field: string | undefined,
+  getObject: (one: T) => unknown,
+): readonly T[] {
+  const path = field && parsePath(field);
+  if (!path) return all;
   const { compare } = new Intl.Collator('en', { numeric: true });
-  if (sortBy) rows.sort((a, b) => compare(selectField(a.object, sortBy), selectField(b.object, sortBy)));
-  return { answer, table: addColumns({ ...table, rows }, { hasLabels, hasNamespace: !namespace }) };
+  const keyed = all.map((one) => ({ one, key: formatValues(path(getObject(one)).filter((value) => value !== null)) }));
+  return keyed.sort((a, b) => compare(a.key, b.key)).map(({ one }) => one);
 }
 
 function maskAnswer(reader: Reader, answer: HttpResult): HttpResult {
@@ -119,11 +127,14 @@ function maskAnswer(reader: Reader, answer: HttpResult): HttpResult {
 }
 
 /** Adds what the server's columns leave out, where any row has it. */
-function addColumns({ heads, rows, next }: Table, { hasLabels, hasNamespace }: Record<string, boolean>): Table {
+function addColumns(
+  { heads, rows, next }: Table,
+  { hasLabels, hasNamespace, hasPorts }: Record<string, boolean>,
+): Table {
   const all: Record<string, (object: V1Service) => string | false | undefined> = {
     NAMESPACE: ({ metadata }) => hasNamespace && metadata?.namespace,
     'PORT->TARGETPORT': ({ apiVersion, spec }) =>
-      apiVersion === 'v1' && spec?.ports?.map(({ port, targetPort }) => `${port}->${targetPort}`).join(),
+      hasPorts && apiVersion === 'v1' && spec?.ports?.map(({ port, targetPort }) => `${port}->${targetPort}`).join(),
     LABELS: ({ metadata }) =>
       hasLabels &&
       Object.entries(metadata?.labels ?? {})
@@ -131,11 +142,20 @@ function addColumns({ heads, rows, next }: Table, { hasLabels, hasNamespace }: R
         .join(),
   };
   const added = Object.entries(all).filter(([, read]) => rows.some(({ object }) => read(object)));
+  // kubectl prints the namespace first.
+  const arrange = (own: readonly string[], more: readonly string[]) =>
+    added[0]?.[0] === 'NAMESPACE' ? [...more.slice(0, 1), ...own, ...more.slice(1)] : [...own, ...more];
   return {
-    heads: [...heads, ...added.map(([head]) => head)],
+    heads: arrange(
+      heads,
+      added.map(([head]) => head),
+    ),
     rows: rows.map(({ cells, object }) => ({
       object,
-      cells: [...cells, ...added.map(([, read]) => read(object) || '-')],
+      cells: arrange(
+        cells,
+        added.map(([, read]) => read(object) || '-'),
+      ),
     })),
     next,
   };

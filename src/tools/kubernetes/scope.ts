@@ -1,4 +1,5 @@
-import type { KubernetesAccess, PodSettings } from '../config/kubernetes.js';
+import type { KubernetesAccess, PodSettings } from '../../config/kubernetes.js';
+import type { KubectlRead } from './parse.js';
 
 interface Workload {
   readonly namespace: string;
@@ -21,7 +22,7 @@ export interface ScopedService extends PodSettings {
 
 const identify = ({ url, kubeconfig }: KubernetesAccess): string => [url, kubeconfig?.file, kubeconfig?.context].join();
 
-/** A service in pods sees its own namespace and those of its neighbours. An alert may be about any namespace. */
+/** A service in pods sees its own namespace, those of its neighbours and Kubernetes' own. An alert may be about any namespace. */
 export function buildScope(
   access: KubernetesAccess,
   own: ScopedService,
@@ -49,14 +50,23 @@ interface Place {
 
 const CLOSED = 'belongs to a service that is private or in another environment';
 
+/** Checks whether a command asks for no more of a Secret than its row in a table: the name, type, size and age. */
+export const listsSecretNames = ({ verb, options }: KubectlRead, kind: string): boolean =>
+  /^secrets?$/i.test(kind) &&
+  (verb === 'get' || verb === 'describe') &&
+  /^(wide|name)$/.test(options.output ?? 'wide') &&
+  !('all-namespaces' in options || 'sort-by' in options);
+
 /** Returns the reason why a kind, a namespace or an object may not be read, if there is one. */
 export function findScopeRefusal(
   { namespaces, workloads }: KubernetesScope,
   { kind = '', namespace, name }: Place,
 ): string | null {
-  if (/^(secret|\w*token)s?(\.|$)/i.test(kind)) return 'Medic never reads a Secret or a token';
+  if (/^(secret|\w*token)s?(\.|$)/i.test(kind))
+    return 'Medic never reads a Secret or a token. `kubectl get secrets` lists the names in one namespace';
   if (!namespace) return null;
-  if (namespaces && !namespaces.includes(namespace))
+  // Kubernetes reserves this prefix for its own parts, such as DNS and the network, on which every service depends.
+  if (namespaces && !namespaces.includes(namespace) && !namespace.startsWith('kube-'))
     return `the namespace ${namespace} is not among those configured for this service and its neighbours: ${namespaces.join(', ')}`;
   const here = workloads.filter((one) => one.namespace === namespace);
   if (here.length > 0 && here.every(({ isHidden }) => isHidden)) return `the namespace ${namespace} ${CLOSED}`;
