@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { V1DaemonSet, V1Deployment, V1StatefulSet } from '@kubernetes/client-node';
+import type { V1DaemonSet, V1Deployment, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import { parse, stringify } from 'yaml';
 import type { PodSettings } from '../../src/config/kubernetes.js';
 import { createNamer, type DraftedSubject, toShortName } from '../../src/config/render-config.js';
@@ -34,6 +34,7 @@ interface Kubeconfig {
 const TARGET = /^([a-z0-9][a-z0-9-]{0,62})(?:\/([a-z0-9][a-z0-9.-]{0,252}))?$/;
 const MAX_LISTED_CHOICES = 10;
 const MAX_SERVICES = 500;
+const KINDS = 'StatefulSet, Deployment, DaemonSet, TidbCluster or pod without a controller';
 
 interface Found extends KubernetesDraft {
   readonly namespace: string;
@@ -56,13 +57,17 @@ export async function draftFromKubernetes(
   const found: Found[] = [];
   for (const { namespace, name } of parsed) {
     const drafts = draftKubernetesSubjects(namespace, await listWorkloads(client, namespace, screen));
+    if (drafts.length === 0 && name === undefined && parsed.length > 1) {
+      screen.err(`left out the namespace ${namespace}: it has no ${KINDS}`);
+      continue;
+    }
     for (const draft of chooseDrafts(drafts, namespace, name)) {
       const isKnown = [...inCluster, ...found].some(
         (one) => one.namespace === namespace && one.workloads.some((workload) => draft.workloads.includes(workload)),
       );
-      const isIdle = draft.isScaledToZero && name === undefined && drafts.length > 1;
+      const isIdle = draft.idle !== undefined && name === undefined && (drafts.length > 1 || parsed.length > 1);
       if (isKnown || isIdle)
-        screen.err(`left out ${namespace}/${draft.name}: it is ${isKnown ? 'already monitored' : 'scaled to zero'}`);
+        screen.err(`left out ${namespace}/${draft.name}: it is ${isKnown ? 'already monitored' : draft.idle}`);
       else found.push({ ...draft, namespace });
     }
   }
@@ -150,9 +155,9 @@ async function readCurrentContext(file: string): Promise<string> {
 
 async function listWorkloads(client: KubernetesClient, namespace: string, screen: Screen) {
   const list = <T>(api: string, resource: string) =>
-    listObjects<T>(client, `/apis/${api}/namespaces/${namespace}/${resource}`);
-  const listIfAllowed = <T>(resource: string) =>
-    list<T>('apps/v1', resource).catch((error: unknown) => {
+    listObjects<T>(client, `/${api === 'v1' ? 'api' : 'apis'}/${api}/namespaces/${namespace}/${resource}`);
+  const listIfAllowed = <T>(resource: string, api = 'apps/v1') =>
+    list<T>(api, resource).catch((error: unknown) => {
       if (!(error instanceof KubernetesError && error.status === 403)) throw error;
       screen.err(`left out the ${resource} of ${namespace}: this account may not list them`);
       return [];
@@ -168,6 +173,7 @@ async function listWorkloads(client: KubernetesClient, namespace: string, screen
       statefulSets,
       deployments: await listIfAllowed<V1Deployment>('deployments'),
       daemonSets: await listIfAllowed<V1DaemonSet>('daemonsets'),
+      pods: await listIfAllowed<V1Pod>('pods', 'v1'),
       tidbClusters: isOperated ? await list<TidbCluster>('pingcap.com/v1alpha1', 'tidbclusters') : [],
     };
   } catch (error) {
@@ -188,7 +194,7 @@ function chooseDrafts(
   const getNames = ({ workloads }: KubernetesDraft) => workloads.map((workload) => workload.replace(/^\w+\//, ''));
   const matches = drafts.filter((draft) => name === undefined || getNames(draft).includes(name));
   if (matches.length > 0) return matches;
-  const problem = `the namespace ${namespace} has no StatefulSet, Deployment, DaemonSet or TidbCluster${name === undefined ? '' : ` named ${name}`}`;
+  const problem = `the namespace ${namespace} has no ${KINDS}${name === undefined ? '' : ` named ${name}`}`;
   const choices = drafts
     .slice(0, MAX_LISTED_CHOICES)
     .map((draft) => `\`--kube ${namespace}/${getNames(draft)[0]}\` (${draft.summary})`);

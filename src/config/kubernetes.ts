@@ -55,10 +55,10 @@ export type KubernetesConfig = z.infer<typeof Kubernetes>;
 
 const MAX_WORKLOADS = 10;
 
-const Workload = z
+export const Workload = z
   .string()
-  .regex(/^(statefulset|deployment|daemonset|tidbcluster)\/[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, {
-    error: 'must be `statefulset/NAME`, `deployment/NAME`, `daemonset/NAME` or `tidbcluster/NAME`',
+  .regex(/^(statefulset|deployment|daemonset|pod|tidbcluster)\/[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, {
+    error: 'must be `statefulset/NAME`, `deployment/NAME`, `daemonset/NAME`, `pod/NAME` or `tidbcluster/NAME`',
   });
 
 export const SubjectKubernetes = z

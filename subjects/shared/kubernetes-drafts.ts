@@ -1,4 +1,5 @@
-import type { V1Container, V1DaemonSet, V1Deployment, V1StatefulSet } from '@kubernetes/client-node';
+import type { V1Container, V1DaemonSet, V1Deployment, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
+import { Workload } from '../../src/config/kubernetes.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { getImageName } from './compose-drafts.js';
 import type { TidbCluster } from './pods/observe/objects.js';
@@ -13,14 +14,15 @@ export interface KubernetesDraft {
   /** The settings specific to the service type, as unindented YAML lines. */
   readonly lines: readonly string[];
   readonly summary: string;
-  /** Set if no pod is meant to run, which Medic would report as an outage. */
-  readonly isScaledToZero?: boolean;
+  /** Set if no pod is meant to keep running, which Medic would report as an outage. It completes "it is". */
+  readonly idle?: 'scaled to zero' | 'a pod that runs only once';
 }
 
 export interface NamespaceContents {
   readonly statefulSets: readonly V1StatefulSet[];
   readonly deployments?: readonly V1Deployment[];
   readonly daemonSets?: readonly V1DaemonSet[];
+  readonly pods?: readonly V1Pod[];
   readonly tidbClusters: readonly TidbCluster[];
 }
 
@@ -71,7 +73,7 @@ export function draftKubernetesSubjects(namespace: string, found: NamespaceConte
   const isWanted = (object: WorkloadObject) =>
     !object.metadata?.ownerReferences?.some(({ kind, name }) => kind === 'TidbCluster' && operated.has(name)) &&
     !listContainers(object).some(({ name }) => name === 'medic');
-  const { deployments = [], daemonSets = [] } = found;
+  const { deployments = [], daemonSets = [], pods = [] } = found;
   const sets = found.statefulSets.filter(isWanted);
   const members = sets.flatMap(listMembers);
   const getGroup = ({ type, set }: Member) => `${type}/${set.metadata?.labels?.['app.kubernetes.io/instance'] ?? ''}`;
@@ -88,7 +90,28 @@ export function draftKubernetesSubjects(namespace: string, found: NamespaceConte
     ...daemonSets
       .filter(isWanted)
       .map((one) => draftService('daemonset', one, one.status?.desiredNumberScheduled ?? 1)),
+    ...pods.filter(isBare).flatMap((pod) => (isWanted(asWorkload(pod)) ? draftPod(pod) : [])),
   ];
+}
+
+const isBare = ({ metadata: { name = '', ownerReferences = [], deletionTimestamp } = {} }: V1Pod): boolean =>
+  !ownerReferences.some(({ controller }) => controller) &&
+  !deletionTimestamp &&
+  Workload.safeParse(`pod/${name}`).success;
+
+const asWorkload = ({ metadata, spec }: V1Pod): WorkloadObject => ({
+  metadata,
+  spec: { selector: {}, template: { spec } },
+});
+
+function draftPod(pod: V1Pod): KubernetesDraft {
+  const draft = draftService('pod', asWorkload(pod), 1);
+  const isTask = (pod.spec?.restartPolicy ?? 'Always') !== 'Always';
+  return {
+    ...draft,
+    summary: `${draft.summary} without a controller`,
+    idle: isTask ? 'a pod that runs only once' : undefined,
+  };
 }
 
 function listMembers(set: V1StatefulSet): Member[] {
@@ -177,12 +200,12 @@ function draftGroup(namespace: string, group: readonly Member[]): KubernetesDraf
         ]
       : ['pd:', ...formatEndpoints(addresses.map((address) => `http://${address}`))],
     summary: `${isRedis ? 'Redis' : 'TiKV'}${withRole('sentinel').length > 0 ? ' with Sentinel' : ''} in ${countPods(sets)}`,
-    isScaledToZero: sets.every((set) => getReplicas(set) === 0),
+    idle: sets.every((set) => getReplicas(set) === 0) ? 'scaled to zero' : undefined,
   };
 }
 
 function draftService(
-  kind: 'statefulset' | 'deployment' | 'daemonset',
+  kind: 'statefulset' | 'deployment' | 'daemonset' | 'pod',
   object: WorkloadObject,
   pods: number,
 ): KubernetesDraft {
@@ -201,7 +224,7 @@ function draftService(
       `minUp: ${mayVote ? Math.floor(pods / 2) + 1 : Number(pods > 1)}`,
     ],
     summary: `${pack ? pack.name : 'a service'} in ${formatCountWithNoun(pods, 'pod')}`,
-    isScaledToZero: pods === 0,
+    idle: pods === 0 ? 'scaled to zero' : undefined,
   };
 }
 

@@ -128,6 +128,7 @@ function findService({ labels, workload, findNode, host }: Clues, services: Aler
 function ownsWorkload({ kubernetes }: AlertMatcher, { namespace, kind, pod, owner }: Workload): boolean {
   const name = owner ?? (pod && getOwnerName('pod', pod));
   if (!kind || !name || kubernetes?.namespace !== namespace) return false;
+  if (pod && kubernetes.workloads.includes(`pod/${pod}`)) return true;
   const controllers = ['deployment', 'statefulset', 'daemonset'];
   const kinds = [...controllers, 'job', 'cronjob'].includes(kind) ? [kind] : controllers;
   const owners = kinds.map((one) => `${one}/${name}`);

@@ -1,14 +1,15 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { pickQuote } from '../../../src/domain/diagnosis/quote.js';
-import { type Labels, readWorkload } from '../../../src/domain/dispatch/alert-labels.js';
 import { getTargetScope } from '../../../src/domain/dispatch/alert-scope.js';
 import { buildDiffCall, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
 import { msBetween } from '../../../src/domain/ids.js';
-import { sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
+import { findNamedWorkload, sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
 import { formatFirst } from '../../../src/domain/render/format-values.js';
 import type { CandidateCause, QueryResponse } from '../../../src/subject/candidate.js';
 import type { Inquiry } from '../../../src/subject/failure-mode.js';
-import { KUBERNETES } from '../../../src/tools/kubernetes.js';
+import { NO_MATCH } from '../../../src/tools/kubernetes/command.js';
+import { buildKubectlQuery, KUBERNETES } from '../../../src/tools/kubernetes.js';
+import { buildErrorSearch } from '../pods/queries.js';
 import { describeProcessStatus } from '../processes/status.js';
 import { getUserFlag } from '../processes/systemd.js';
 import { type Clue, supported, withFacts } from '../verdicts/assessment.js';
@@ -67,16 +68,19 @@ function listHostLeads(state: ImplicitState, violations: readonly Violation[]): 
 
 const NAME = '[a-z0-9][a-z0-9.-]{0,252}';
 const API_ROOTS = new Map<string, string>([
-  ...['pod', 'persistentvolumeclaim', 'resourcequota'].map((kind) => [kind, '/api/v1'] as const),
+  ...['pod', 'service', 'persistentvolumeclaim', 'resourcequota'].map((kind) => [kind, '/api/v1'] as const),
   ...['deployment', 'statefulset', 'daemonset', 'replicaset'].map((kind) => [kind, '/apis/apps/v1'] as const),
   ...['job', 'cronjob'].map((kind) => [kind, '/apis/batch/v1'] as const),
   ['horizontalpodautoscaler', '/apis/autoscaling/v2'],
   ['poddisruptionbudget', '/apis/policy/v1'],
+  ['ingress', '/apis/networking.k8s.io/v1'],
 ]);
+const KINDS_WITH_PODS = ['deployment', 'statefulset', 'daemonset', 'job'];
 
 /** A label that is not a valid Kubernetes name is never put into a path. */
-function listWorkloadLeads(labels: Labels): Lead[] {
-  const { namespace, kind = '', name = '', pod } = readWorkload(labels) ?? {};
+function listWorkloadLeads(violation: Violation): Lead[] {
+  const { namespace, kind = '', name = '', pod } = findNamedWorkload(violation) ?? {};
+  const labels = violation.alert?.labels ?? {};
   const container = labels.exported_container ?? labels.container;
   if (!namespace) return [];
   const isName = (text = '') => new RegExp(`^${NAME}$`).test(text);
@@ -94,12 +98,20 @@ function listWorkloadLeads(labels: Labels): Lead[] {
     },
   });
   const log = `pods/${pod}/log?tailLines=50${isName(container) ? `&container=${container}` : ''}`;
+  const owner = KINDS_WITH_PODS.includes(kind) && `${kind}/${name}`;
+  const logs = pod
+    ? [
+        get(`${log}&previous=true`),
+        get(log),
+        buildErrorSearch(namespace, pod, isName(container) ? container : undefined),
+      ]
+    : owner
+      ? [buildKubectlQuery(`logs ${owner} -n ${namespace} --tail=20`), buildErrorSearch(namespace, owner)]
+      : [];
   const root = API_ROOTS.get(kind);
   return [
-    ...(root ? [readRow(`the ${kind}`, get(`${kind}s/${name}`, root))] : []),
-    ...(pod ? [`${log}&previous=true`, log] : []).map(
-      (path): Lead => ({ call: get(path), read: ({ body }) => quoteLog(`${pod} logged`, body.split('\n')) }),
-    ),
+    ...(root ? [readRow(`the ${kind}`, get(`${kind.replace(/s$/, 'se')}s/${name}`, root))] : []),
+    ...logs.map((call): Lead => ({ call, read: ({ body }) => quoteLog(`${pod ?? name} logged`, body.split('\n')) })),
     readRow('Kubernetes warns', get('events?fieldSelector=type%3DWarning&limit=50')),
     { call: get('pods'), read: ({ evidence }) => ({ text: `in ${namespace}: ${evidence.line}` }) },
   ];
@@ -107,7 +119,8 @@ function listWorkloadLeads(labels: Labels): Lead[] {
 
 export function listLeads(state: ImplicitState, violations: readonly Violation[]): Lead[] {
   const [first] = sortBySeverity(violations);
-  return state.hasKubernetes ? listWorkloadLeads(first?.alert?.labels ?? {}) : listHostLeads(state, violations);
+  if (!state.hasKubernetes) return listHostLeads(state, violations);
+  return first ? listWorkloadLeads(first) : [];
 }
 
 /** Lists what stands out on the host. None of it need be related to the alert. */
@@ -132,6 +145,9 @@ function advise(state: ImplicitState): string {
   return `${findings && `Also on ${host?.name}, and perhaps unrelated: ${findings}. `}Not checked: ${unchecked}.`;
 }
 
+const isAnswer = (response: QueryResponse | null): boolean =>
+  response !== null && ([0, 200].includes(response.evidence.exit ?? -1) || response.body.includes(NO_MATCH));
+
 function warnOfOtherCluster({ hasKubernetes }: ImplicitState, target: string): string[] {
   const scope = hasKubernetes && getTargetScope(target);
   return scope ? [`Medic read the cluster in medic.yaml, and cannot tell whether that is ${scope}.`] : [];
@@ -153,11 +169,13 @@ export function restateAlert({ state, target, violations }: Inquiry<ImplicitStat
         const clue = response && (call.kind === 'shell' || response.evidence.exit === 200) && read(response);
         return clue ? { ...clue, id: response.evidence.id } : [];
       });
-      // A ticket shows few facts, so a host's best log line leaves room for what changed.
-      const clues = read.filter((clue) => !state.host || !clue.quote || clue === read.find(({ quote }) => quote));
+      // A ticket shows few facts, so no line is quoted twice, and a host's best log line leaves room for what changed.
+      const clues = read.filter(
+        (clue) => !clue.quote || clue === read.find(({ quote }) => (state.host ? quote : quote === clue.quote)),
+      );
       const { survey, lack, host } = state;
       const unread = survey?.known === false ? `Medic cannot read ${host?.name}: ${survey.reason}` : lack?.reason;
-      const failed = leads.filter(({ call }) => ![0, 200].includes(getResponse(call)?.evidence.exit ?? -1));
+      const failed = leads.filter(({ call }) => !isAnswer(getResponse(call)));
       const text =
         unread ?? (clues.length === 0 && `no lead was found; ${failed.length} of ${leads.length} queries failed`);
       if (text) clues.push({ text, id: stateId });

@@ -30,9 +30,9 @@ import {
 } from './units.js';
 
 const PROMPT = `This ticket is about the team's own alert, which belongs to no declared service. Medic has no checks here, so their silence says nothing about health.
-- Medic has no login to any database. Read a program's state from its exporter's metrics, such as {instance="ADDRESS",__name__=~".*WORD.*"}, and from its log and configuration files.
+- A database can be queried only through a neighbour that declares it. Otherwise read a program's state from its exporter's metrics, such as {instance="ADDRESS",__name__=~".*WORD.*"}, and from its log and configuration files.
 - A host's nodes are the host itself and the units in the summary. A failed unit or a changed file need not be related to the alert.
-- Name the cause behind the symptom: what fills a disk and why, or why a unit exited. If no step can fix it, escalate with the exact commands, and say what you could not check.`;
+- Name the cause behind the symptom: what fills a disk and why, or why a unit exited. If no step can fix it, give the exact commands, and say what you could not check.`;
 
 /** Defines what a ticket is about if its alert belongs to no service. It has no checks, because nothing monitors it. */
 export function defineImplicitSubject(getState: () => ImplicitState): ServiceDefinition<ImplicitState> {
@@ -61,7 +61,7 @@ const ALERT: Symptom<ImplicitState> = {
 
 const ALERTS: Contribution<ImplicitState> = {
   name: 'alerts',
-  rulesVersion: 'implicit-1',
+  rulesVersion: 'implicit-2',
   promptContext: PROMPT,
   symptoms: [ALERT],
   summary: summarize,

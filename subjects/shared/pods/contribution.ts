@@ -2,12 +2,14 @@ import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
 import { buildDiffCall } from '../../../src/domain/drift/comparison.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { sortBySeverity } from '../../../src/domain/monitor/violation.js';
+import type { NamedAction } from '../../../src/subject/action.js';
 import type { CandidateCause } from '../../../src/subject/candidate.js';
 import type { Contribution } from '../../../src/subject/contribution.js';
 import { defineSymptom } from '../../../src/subject/definition.js';
 import { findSymptom, listCandidates } from '../../../src/subject/diagnosis.js';
 import type { Explain, Inquiry, Symptom } from '../../../src/subject/failure-mode.js';
 import type { Members } from '../../../src/subject/members.js';
+import { refuseToReplace } from './bare-pods.js';
 import { assessPodEffect } from './changes/safety.js';
 import { POD_READY, ROLLOUT_PROGRESS, SERVICE_ENDPOINTS, waitForStartingPods } from './checks.js';
 import { toFailureMode } from './diagnosis.js';
@@ -24,7 +26,7 @@ import {
 } from './lookup.js';
 import { badConfigMap } from './modes/bad-configmap.js';
 import { crashLoopBackOff, failingProbe, oomKilled, podUnresponsive } from './modes/failing-container.js';
-import { missingImage, podStarting, podStuck, unschedulable } from './modes/not-started.js';
+import { missingImage, podEnded, podStarting, podStuck, unschedulable } from './modes/not-started.js';
 import { noEndpoints, objectChanged } from './modes/objects.js';
 import { badRollout, stuckRollout } from './modes/rollout.js';
 import { upstreamUnreachable } from './modes/upstream.js';
@@ -67,6 +69,7 @@ const MODES = [
   missingImage,
   unschedulable,
   podStuck,
+  podEnded,
   podUnresponsive,
   podStarting,
 ];
@@ -84,7 +87,7 @@ export function contributePods(
   return {
     name: 'kubernetes',
     isPlatform: true,
-    rulesVersion: 'pods-4',
+    rulesVersion: 'pods-5',
     checks: [POD_READY, ROLLOUT_PROGRESS, SERVICE_ENDPOINTS],
     symptoms: [podNotReady, defineSymptom('workload-failing', [SERVICE_CHECK, ROLLOUT_CHECK])],
     modes: [objectChanged, noEndpoints, ...MODES.map((mode) => toFailureMode(mode, actions))],
@@ -132,30 +135,31 @@ export function contributePods(
       return compared && 'hasDiffApi' in state ? [buildDiffCall(compared)] : [];
     },
     tuneCheck: waitForStartingPods,
-    // The actions that read only members start or resume a process, and have no command without a host.
-    refuseAction: (action, state, target) =>
-      !action.playbookStep &&
-      !POD_ACTIONS.some((name) => name === action.name) &&
-      findPod(state, target) &&
-      ('changes' in action || action.readsOnlyMembers || action.call(target, state)?.kind === 'shell')
-        ? refuseForGood(`${target} runs in a pod, so Kubernetes manages its process`, 'use an action for pods')
-        : null,
+    refuseAction,
     assessPodEffect,
     refineQuorum: addPodsToQuorum,
     refineIdentity: getIdentityFacts,
     refineQueries(usual, ticket) {
-      const background = listBackgroundQueries(
-        ticket.state,
-        sortBySeverity(ticket.violations).flatMap(({ target }) => target ?? []),
-      );
-      if (!ticket.violations.some(({ target }) => findPod(ticket.state, target ?? '')))
-        return [...usual, ...background];
-      return [...listCandidates(ticket).flatMap(({ queries }) => queries), ...background, ...usual].filter(
+      const targets = sortBySeverity(ticket.violations).flatMap(({ target }) => target ?? []);
+      const { objects, logs } = listBackgroundQueries(ticket.state, targets);
+      if (!targets.some((target) => findPod(ticket.state, target))) return [...objects, ...usual, ...logs];
+      return [...objects, ...listCandidates(ticket).flatMap(({ queries }) => queries), ...logs, ...usual].filter(
         ({ kind }) => kind === 'http',
       );
     },
     overrule: listUrgentCandidates,
   };
+}
+
+function refuseAction(action: NamedAction<WithPods>, state: WithPods, target: Target): string | null {
+  const found = findPod(state, target);
+  if (!found || action.playbookStep) return null;
+  if (POD_ACTIONS.some((name) => name === action.name))
+    return found.workload.kind === 'pod' ? refuseToReplace(found.pod.name) : null;
+  // The actions that read only members start or resume a process, and have no command without a host.
+  return 'changes' in action || action.readsOnlyMembers || action.call(target, state)?.kind === 'shell'
+    ? refuseForGood(`${target} runs in a pod, so Kubernetes manages its process`, 'use an action for pods')
+    : null;
 }
 
 const podNotReady: Symptom<WithPods> = {

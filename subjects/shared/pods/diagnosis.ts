@@ -60,6 +60,9 @@ export const toFailureMode = (mode: PodMode, actions: readonly NamedAction<WithP
   isGone: checkReady,
 });
 
+const BARE_POD_ADVICE =
+  'The pod has no controller, so Medic never removes it. To change or replace it, apply its manifest with `kubectl replace --force -f FILE`';
+
 function diagnose(mode: PodMode, { service, state, target }: Inquiry<WithPods>): ModeCandidate<WithPods> | null {
   const { behind, action } = mode;
   const found = findPod(state, target);
@@ -69,13 +72,19 @@ function diagnose(mode: PodMode, { service, state, target }: Inquiry<WithPods>):
   const quorum = service.quorum(state);
   const nodeProblem = findUnresponsiveNode(target, quorum);
   if (pod.health.kind === 'ready' && nodeProblem === null) return null;
+  const isBare = workload.kind === 'pod';
   const earlier = mode.isRestartAGuess ? checkEarlierRestart(workload, quorum) : undefined;
   const planned: PlannedRepair | undefined =
-    action && (mode.canRepair?.(pod) ?? true) ? (earlier ?? planRepair(action, { ...found, quorum })) : undefined;
+    action && !isBare && (mode.canRepair?.(pod) ?? true)
+      ? (earlier ?? planRepair(action, { ...found, quorum }))
+      : undefined;
   return {
     claim: `${namePod(pod)} ${mode.claim}`,
     queries: [buildReportQuery(pod), ...listLogQueries(namespace, pod)],
-    advice: mode.advise(getAdviceNames(namespace, found)),
+    advice: [
+      mode.advise(getAdviceNames(namespace, found)),
+      ...(isBare && !workload.owner ? [BARE_POD_ADVICE] : []),
+    ].join('. '),
     ...(planned?.repair && { repair: buildRepairPlan(planned.repair, workload, target) }),
     // Several causes can be true at once, such as a bad rollout and the missing image that it introduced. The most
     // likely one is then accepted as the root cause.

@@ -10,6 +10,7 @@ const OBSERVATIONS: Readonly<Record<PodHealth['kind'], NodeObservation>> = {
   image: { condition: 'down', label: 'No image' },
   unschedulable: { condition: 'down', label: 'Unschedulable' },
   stuck: { condition: 'down', label: 'Stuck' },
+  ended: { condition: 'down', label: 'Ended' },
   'not-ready': { condition: 'failing', label: 'Not ready' },
 };
 

@@ -33,7 +33,7 @@ export const findWorkload = (state: WithPods, target: Target): Workload | undefi
   findPod(state, target)?.workload ??
   listWorkloads(state).find((workload) => formatWorkload(workload) === target) ??
   listWorkloads(state)
-    .filter(({ kind, name }) => kind !== 'statefulset' && target.startsWith(`${name}-`))
+    .filter(({ kind, name }) => (kind === 'deployment' || kind === 'daemonset') && target.startsWith(`${name}-`))
     .sort((a, b) => b.name.length - a.name.length)[0];
 
 /** A cause can also be on the whole service, or on an object such as `service/web`, with or without its kind. */
@@ -77,7 +77,9 @@ export const namePod = (pod: Pick<Pod, 'name'>): string => (isPlaceholder(pod) ?
 
 /** Checks whether a pod's problem is in a container that has started, and so has a log. */
 export const hasRun = ({ health }: Pick<Pod, 'health'>): boolean =>
-  'isInit' in health || ['crash-loop', 'out-of-memory', 'not-ready'].includes(health.kind);
+  'isInit' in health ||
+  (health.kind === 'ended' && health.container !== undefined) ||
+  ['crash-loop', 'out-of-memory', 'not-ready'].includes(health.kind);
 
 export const listReadyPods = ({ pods }: Pick<Workload, 'pods'>): readonly Pod[] =>
   pods.filter(({ health }) => health.kind === 'ready');

@@ -13,6 +13,7 @@ import { attach } from '../../../src/subject/attach.js';
 import type { SubjectNode } from '../../../src/subject/members.js';
 import { type HttpResult, noResponse } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import { protectBarePods } from './bare-pods.js';
 import { openObjectChanges } from './changes/open.js';
 import { runChange } from './changes/run.js';
 import { addComparison } from './compare/open.js';
@@ -45,7 +46,14 @@ export async function openInPods<P>(
     hash ??= opened;
     return hash;
   };
-  const context = { client, getHash, reader, namespace, now: deps.now, memory: openPodMemory(deps.podMemory) };
+  const context = {
+    client: protectBarePods(client, namespace, settings.workloads),
+    getHash,
+    reader,
+    namespace,
+    now: deps.now,
+    memory: openPodMemory(deps.podMemory),
+  };
   const watcher = createPodWatcher(settings.workloads, {
     ...context,
     client: withShortTimeout(client),

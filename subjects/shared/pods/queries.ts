@@ -1,9 +1,8 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
-import { KUBECTL_PATH } from '../../../src/policy/kubectl.js';
 import type { Facts } from '../../../src/subject/candidate.js';
-import { KUBERNETES } from '../../../src/tools/kubernetes.js';
+import { buildKubectlQuery, KUBERNETES } from '../../../src/tools/kubernetes.js';
 import { splitNonEmptyLines } from '../processes/manager.js';
 import { describePod, findPod, findWorkload, formatWorkload, hasRun, isProblem, listPods } from './lookup.js';
 import { WORKLOADS_API } from './names.js';
@@ -27,7 +26,12 @@ const LOG_LINES = 50;
  */
 export function listLogQueries(namespace: string, { name, health }: Pod): readonly HttpCall[] {
   if (!isProblem(health) || !hasRun({ health })) return [];
-  return buildLogQueries(namespace, name, health.container, health.kind !== 'not-ready' && health.kind !== 'stuck');
+  return buildLogQueries(
+    namespace,
+    name,
+    health.container,
+    health.kind === 'crash-loop' || health.kind === 'out-of-memory',
+  );
 }
 
 const buildRead = (path: string): HttpCall => ({ kind: 'http', api: KUBERNETES, method: 'GET', path });
@@ -37,29 +41,56 @@ function buildLogQueries(namespace: string, pod: string, container: string | und
   return (hasExited ? [`${path}&previous=true`, path] : [path]).map(buildRead);
 }
 
+/** A program that keeps running may have logged its only complaint long before the end of its log. */
+export const buildErrorSearch = (namespace: string, object: string, container?: string): HttpCall =>
+  buildKubectlQuery(
+    `logs ${object} -n ${namespace}${container ? ` -c ${container}` : ''} | grep -iE -m 10 'error|fatal|panic|exception|warn'`,
+  );
+
+interface BackgroundQueries {
+  /** The workload and its broken Services. A description comes with the nodes, claims or endpoints that explain it. */
+  readonly objects: readonly HttpCall[];
+  readonly logs: readonly HttpCall[];
+}
+
+const MAX_DESCRIBED_SERVICES = 2;
+
 /**
- * Lists what a person reads first, whatever the hypothesis: the failing pod's log and its workload's masked spec. The
- * pod may still count as starting, and the ticket may name only its workload or the whole service.
+ * Lists what a person reads first, whatever the hypothesis. The pod may still count as starting, and the ticket may
+ * name only its workload or the whole service.
  */
-export function listBackgroundQueries(state: WithPods, targets: readonly Target[]): readonly HttpCall[] {
+export function listBackgroundQueries(state: WithPods, targets: readonly Target[]): BackgroundQueries {
   const { namespace } = state.kubernetes;
   const named = targets.flatMap((target) => findPod(state, target) ?? []).filter(({ pod }) => pod.uid);
   const [own] = targets.flatMap((target) => findWorkload(state, target) ?? []);
   const near = named.length > 0 ? named : listPods(state).filter(({ workload }) => !own || workload === own);
   const { pod, workload = own } = near.find((one) => one.pod.uid && one.pod.health.kind !== 'ready') ?? named[0] ?? {};
-  if (!workload) return [];
-  const command = `get ${formatWorkload(workload)} -n ${namespace} -o jsonpath={.spec}`;
-  const spec = buildRead(`${KUBECTL_PATH}?command=${encodeURIComponent(command)}`);
-  if (!pod) return [spec];
-  if (isProblem(pod.health)) return [...listLogQueries(namespace, pod), spec];
+  if (!workload) return { objects: [], logs: [] };
+  const services = (workload.services ?? []).filter(({ problem }) => problem && problem.kind !== 'deleted');
+  const objects = [
+    ...services.slice(0, MAX_DESCRIBED_SERVICES).map(({ name }) => `service/${name}`),
+    formatWorkload(workload),
+  ];
+  return {
+    // The pod's report and the namespace's warnings have the events.
+    objects: objects.map((object) => buildKubectlQuery(`describe ${object} -n ${namespace} --show-events=false`)),
+    logs: pod ? listBackgroundLogs(namespace, pod) : [],
+  };
+}
+
+function listBackgroundLogs(namespace: string, pod: Pod): readonly HttpCall[] {
   const { containers, health, name } = pod;
+  if (health.kind === 'not-ready')
+    return [...listLogQueries(namespace, pod), buildErrorSearch(namespace, name, health.container)];
+  if (isProblem(health)) return listLogQueries(namespace, pod);
   const restarted = health.kind === 'ready' ? [] : containers.filter(({ restarts }) => restarts > 0);
   const container =
     restarted.find(({ startedAt }) => !startedAt) ??
     restarted[0] ??
     containers.find(({ startedAt }) => startedAt) ??
     containers[0];
-  return [...buildLogQueries(namespace, name, container?.name, restarted.length > 0), spec];
+  const ends = buildLogQueries(namespace, name, container?.name, restarted.length > 0);
+  return health.kind === 'ready' ? [...ends, buildErrorSearch(namespace, name, container?.name)] : ends;
 }
 
 export function parseReport(body: string): PodReport | null {

@@ -13,7 +13,8 @@ export interface KubernetesState {
 }
 
 export interface Workload {
-  readonly kind: 'statefulset' | 'deployment' | 'daemonset';
+  /** A `pod` stands for itself. Nothing would create it again, so it must never be evicted. */
+  readonly kind: 'statefulset' | 'deployment' | 'daemonset' | 'pod';
   readonly name: string;
   readonly uid: string;
   readonly replicas: number;
@@ -137,7 +138,8 @@ export type PodHealth =
   | PodProblem;
 
 export interface PodProblem {
-  readonly kind: 'crash-loop' | 'out-of-memory' | 'image' | 'unschedulable' | 'not-ready' | 'stuck';
+  /** Only a pod without a controller can have `ended`: it has finished or been deleted, and nothing replaces it. */
+  readonly kind: 'crash-loop' | 'out-of-memory' | 'image' | 'unschedulable' | 'not-ready' | 'stuck' | 'ended';
   /** What is wrong, as a phrase that follows the pod's name. */
   readonly message: string;
   /** The container that has the problem. Omitted if the problem concerns the whole pod. */

@@ -15,6 +15,11 @@ const buildSet = (name: string, containerPort: number, metadata = {}) => ({
   },
 });
 
+const buildPod = (name: string, spec = {}, metadata = {}) => ({
+  metadata: { name, ...metadata },
+  spec: { containers: [{ name, image: name }], ...spec },
+});
+
 const LISTS: Readonly<Record<string, readonly object[]>> = {
   '/apis/apps/v1/namespaces/shop/statefulsets': [
     buildSet('redis', 6379),
@@ -30,6 +35,12 @@ const LISTS: Readonly<Record<string, readonly object[]>> = {
   '/apis/apps/v1/namespaces/blog/daemonsets': [buildSet('logs', 2020)],
   '/apis/apps/v1/namespaces/huge/statefulsets': Array.from({ length: 501 }, (_, index) => buildSet(`s${index}`, 80)),
   '/apis/apps/v1/namespaces/empty/statefulsets': [],
+  '/apis/apps/v1/namespaces/lobby/statefulsets': [],
+  '/api/v1/namespaces/lobby/pods': [
+    buildPod('clock'),
+    buildPod('debug', { restartPolicy: 'Never' }),
+    buildPod('backup-x', {}, { ownerReferences: [{ kind: 'Job', controller: true }] }),
+  ],
   '/apis/apps/v1/namespaces/db/statefulsets': [
     buildSet('basic-pd', 2379, { ownerReferences: [{ kind: 'TidbCluster', name: 'basic' }] }),
   ],
@@ -92,6 +103,14 @@ describe('medic init --kube', () => {
       expect(err).toMatch(/left out the deployments of shop.*left out blog\/old/s);
     },
   );
+
+  it('drafts a pod without a controller, and names the tasks and empty namespaces that it leaves out', async () => {
+    const { err } = await init('--kube', 'empty,lobby');
+    expect((await loadMedicConfig(out)).subjects).toMatchObject([
+      { name: 'clock', minUp: 0, kubernetes: { workloads: ['pod/clock'] } },
+    ]);
+    expect(err).toMatch(/left out the namespace empty.*left out lobby\/debug: it is a pod that runs only once/s);
+  });
 
   it('appends only what is new, and keeps every line of the file', async () => {
     await init('--kube', 'shop/web,shop/redis');

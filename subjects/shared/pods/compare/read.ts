@@ -2,7 +2,6 @@ import type {
   KubernetesObject,
   V1EndpointSlice,
   V1NetworkPolicy,
-  V1Node,
   V1Pod,
   V1Service,
   V2HorizontalPodAutoscaler,
@@ -10,6 +9,7 @@ import type {
 import pLimit from 'p-limit';
 import { type Instant, instant } from '../../../../src/domain/ids.js';
 import type { KeyedHash } from '../../../../src/drift/snapshot/keyed-hash.js';
+import { omitDefaults } from '../../../../src/kubernetes/defaults.js';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import type { ReadOptions } from '../../../../src/kubernetes/reader.js';
 import { listConfigMapNames } from '../observe/config-maps.js';
@@ -52,7 +52,8 @@ export async function readObjects(
   const { live, unread, upstreams } = scope;
   await scope.read([workload]);
   if (!live.has(workload)) throw new KubernetesError(`${workload}: ${unread[workload]}`, null);
-  const own = live.get(workload) as WorkloadObject | null;
+  const found = live.get(workload);
+  const own = found && (getKind(workload) === 'pod' ? asTemplate(found as V1Pod) : (found as WorkloadObject));
   await Promise.all([
     own && addReferences(scope, own),
     ...[...LISTED_KINDS, 'endpointslice'].map((kind) => scope.list(kind)),
@@ -66,9 +67,18 @@ export async function readObjects(
   return { at, objects: Object.fromEntries(copies), unread, upstreams, keyId: hash(''), live, used };
 }
 
-/** A node's annotations are its agents' notes. Its conditions, such as disk pressure, also appear as taints. */
-const trim = (name: string, object: KubernetesObject): V1Node =>
-  getKind(name) === 'node' ? { ...object, metadata: { labels: object.metadata?.labels } } : object;
+/** A pod without a controller is its own template. */
+const asTemplate = ({ metadata, spec }: V1Pod): WorkloadObject => ({
+  metadata,
+  spec: { selector: { matchLabels: metadata?.labels }, template: { metadata, spec: omitDefaults(spec) } },
+});
+
+function trim(name: string, object: KubernetesObject): KubernetesObject {
+  // Kubernetes names the token volume anew whenever a pod is created.
+  if (getKind(name) === 'pod') return omitDefaults(object);
+  // A node's annotations are its agents' notes. Its conditions, such as disk pressure, also appear as taints.
+  return getKind(name) === 'node' ? { ...object, metadata: { labels: object.metadata?.labels } } : object;
+}
 
 /** The objects that a reading has found so far. */
 class Scope {

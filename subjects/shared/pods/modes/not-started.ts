@@ -56,6 +56,18 @@ export const podStuck: PodMode = {
   },
 };
 
+export const podEnded: PodMode = {
+  id: 'pod-ended',
+  title: 'a pod without a controller has ended, or was deleted',
+  claim: 'has ended or was deleted, and nothing starts it again',
+  behind: ['ended'],
+  advise: ({ pod, kubectl, container }) =>
+    hasRun(pod)
+      ? `Fix what ended it, starting from ${kubectl(`logs ${pod.name} -c ${container}`)}`
+      : 'If it is no longer needed, remove it from medic.yaml',
+  assess: (facts) => withFacts(supported(SYMPTOM, describeExit(facts), { for: [facts.reportId] }), quoteLog(facts)),
+};
+
 export const podStarting: PodMode = {
   id: 'pod-starting',
   title: 'Kubernetes is replacing or restarting the pod',

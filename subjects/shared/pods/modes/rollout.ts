@@ -27,7 +27,7 @@ export const badRollout: PodMode = {
   id: 'bad-rollout',
   title: 'the latest revision of the pod template does not work',
   claim: 'was broken by the latest rollout',
-  behind: (found) => isProblem(found.pod.health) && !failsOnGoodRevision(found),
+  behind: (found) => found.workload.kind !== 'pod' && isProblem(found.pod.health) && !failsOnGoodRevision(found),
   action: 'roll-back-revision',
   advise: ({ kubectl, workload, definition }) =>
     workload.owner

@@ -6,6 +6,8 @@ import { formatAddress, parseAddress } from '../../../../src/subject/address.js'
 import type { ProcessStatus } from '../../processes/status.js';
 import { formatWorkload, isProblem } from '../lookup.js';
 import type { Pod, Workload } from '../state.js';
+import { createBarePodReader } from './bare-pod.js';
+import type { WorkloadRef } from './objects.js';
 import { createWorkloadReader, type WorkloadDeps, type WorkloadReader } from './workload.js';
 import { assumeWorkloadRefs, readWorkloadRefs } from './workload-refs.js';
 
@@ -54,9 +56,8 @@ export function createPodWatcher(entries: readonly string[], deps: WorkloadDeps)
   /** A reader keeps what it has seen, so those of the remaining workloads are reused. */
   async function updateReaders(signal?: AbortSignal): Promise<void> {
     refs = await readWorkloadRefs(entries, deps, signal);
-    readers = new Map(
-      refs.map((ref) => [formatWorkload(ref), readers.get(formatWorkload(ref)) ?? createWorkloadReader(ref, deps)]),
-    );
+    const create = (ref: WorkloadRef) => (ref.kind === 'pod' ? createBarePodReader : createWorkloadReader)(ref, deps);
+    readers = new Map(refs.map((ref) => [formatWorkload(ref), readers.get(formatWorkload(ref)) ?? create(ref)]));
   }
 
   async function rememberAddresses(): Promise<void> {
@@ -135,6 +136,6 @@ function toProcessStatus({ health, containers, createdAt }: Pod, port: number): 
     exitCode: null,
     signal: null,
     starts: container ? container.restarts + 1 : null,
-    ...(!isRunning && { startsAgain: true }),
+    ...(!isRunning && health.kind !== 'ended' && { startsAgain: true }),
   };
 }

@@ -1,4 +1,4 @@
-import type { V1ConfigMap, V1Pod } from '@kubernetes/client-node';
+import type { V1ConfigMap, V1Pod, V1PodSpec } from '@kubernetes/client-node';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import type { ObjectReader, ReadOptions } from '../../../../src/kubernetes/reader.js';
 import { formatWorkload } from '../lookup.js';
@@ -100,11 +100,7 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
       await memory.update((old) => ({ ...old, revisions: { ...old.revisions, [uid]: goodRevision } }));
     const lacksCopy = configMaps?.uses.some(({ current, goodHash }) => current && !goodHash);
     if (!configMaps || isForTicket || lacksCopy || now() - configMaps.atMs >= timings.stableMs / 2) {
-      const slow: ReadOptions = { age: isForTicket ? 'fresh' : 'slow', signal };
-      const uses = listConfigMapNames(template?.spec)
-        .slice(0, MAX_CONFIG_MAPS)
-        .map((one) => readConfigMap(deps, { ref, pods }, one, slow));
-      configMaps = { uses: await Promise.all(uses), atMs: now() };
+      configMaps = { uses: await readConfigMaps(deps, { ref, pods, spec: template?.spec }, options), atMs: now() };
     }
     const [good, current] = [goodRevision, revisions.current].map((one) => revisions.all.find((r) => r.name === one));
     return {
@@ -149,10 +145,26 @@ async function readDesiredState(
   };
 }
 
+interface ConfigMapUser {
+  readonly ref: WorkloadRef;
+  readonly pods: readonly Pod[];
+  readonly spec?: V1PodSpec;
+}
+
+export function readConfigMaps(
+  deps: WorkloadDeps,
+  user: ConfigMapUser,
+  { age, signal }: ReadOptions,
+): Promise<readonly ConfigMapUse[]> {
+  const slow: ReadOptions = { age: age === 'fresh' ? age : 'slow', signal };
+  const names = listConfigMapNames(user.spec).slice(0, MAX_CONFIG_MAPS);
+  return Promise.all(names.map((name) => readConfigMap(deps, user, name, slow)));
+}
+
 /** Ready pods are enough for a first copy, so a ConfigMap can be restored even if some check has never passed. */
 async function readConfigMap(
   { reader, namespace, memory }: WorkloadDeps,
-  { ref, pods }: { readonly ref: WorkloadRef; readonly pods: readonly Pod[] },
+  { ref, pods }: ConfigMapUser,
   name: string,
   options: ReadOptions,
 ): Promise<ConfigMapUse> {

@@ -91,6 +91,9 @@ describe('a Service', () => {
     const { open, violations, cause, state: own } = await breakShop(change);
     expect(violations).toMatchObject([{ invariant: 'service-endpoints', severity: 'critical', isDown: true }]);
     expect(cause?.because).toContain(text);
+    expect(JSON.stringify(open.subject.initialQueries(violations, own)).includes('describe%20service%2Fweb')).toBe(
+      field !== undefined,
+    );
     const names = ['service/web spec.sessionAffinity', 'configmap/conf', `service/web ${field ?? ''}`.trim()];
     const body = JSON.stringify({ differences: names.map((name) => ({ kind: 'object', name, current: null })) });
     const [state, id] = [{ ...(own as object), hasDiffApi: true }, evidenceId(1)];
@@ -253,7 +256,9 @@ describe('a failing pod', () => {
 it('first reads the logs and the spec of a pod that has crashed only once', async () => {
   const once = pod({ unreadySeconds: 10, status: { ...crashing().status, restartCount: 1 } });
   const { open, state, violations } = await breakShop({}, { 'web-0': once, 'web-1': once });
-  expect(JSON.stringify(open.subject.initialQueries(violations, state))).toMatch(/web-0\/log.*previous=true.*jsonpath/);
+  expect(JSON.stringify(open.subject.initialQueries(violations, state))).toMatch(
+    /describe%20deployment%2Fweb.*web-0\/log.*previous=true/,
+  );
 });
 
 it('knows that a service which is scaled to 0 has no nodes', async () => {
