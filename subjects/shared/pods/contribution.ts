@@ -43,17 +43,16 @@ import type { WithPods } from './state.js';
 
 const PROMPT_CONTEXT = `The nodes run in Kubernetes pods, so there are no shell commands for them. \`GET /pods/NAME\` on the API \`${WORKLOADS_API}\` returns a pod's
 status, its events (newest first), its volume claims, and what changed in its pod template and ConfigMaps since they last ran well. For a crash loop, read the
-log with \`previous=true\`. Wait while Kubernetes is starting or replacing a pod. Repair pods with the actions restart-pod, roll-back-revision,
-restore-configmap and raise-memory-limit, whose target is the node. The last three also evict the broken pods if that is needed. Secrets cannot be read, and
-volume claims cannot be deleted.
-Otherwise use a change whose object is "kind/name": restore-object (preferred; the given fields or all, or a deleted Service or ConfigMap), patch-object, scale
-or restart-rollout. A field is such as spec.template.spec.containers[web].env[MODE].value, spec.ports[0].targetPort or data[app.conf]. Its value is JSON or
-text, and "null" removes it. With old, the value replaces only those whole lines. Broken pods are replaced for you, so add restart-rollout only if ready pods
+log with \`previous=true\`. Wait while Kubernetes is starting or replacing a pod.
+<!-- repair -->
+Repair pods with an action, whose target is the node, or else with a change whose object is "kind/name". A pod without a controller is left to a person.
+A field is such as spec.template.spec.containers[web].env[MODE].value or spec.ports[0].targetPort. Broken pods are replaced for you, so add restart-rollout only if ready pods
 must reread a ConfigMap. You may patch resources, env, ports, probes (also type and headers), the rollout strategy (for Recreate, set all of spec.strategy),
 enableServiceLinks, DNS options, anti-affinity and spread, and mount a new emptyDir, but not over or under a data, Secret or host mount. Two approvers are needed
 for a new image, command or ConfigMap mount, nodeSelector, other affinity, tolerations, name servers, hostAliases, autoscaler metrics, and an exposed Service's
 targetPort or selector. Quotas, limit ranges, network policies, pod labels and annotations, priority and Secret references can only be restored. RBAC, security
-contexts, service accounts, claims, host access and exposing a Service are refused. For another service's object, set the step's service.`;
+contexts, service accounts, bound claims, host access and exposing a Service are refused. For another service's object, set the step's service.
+<!-- end -->`;
 
 /** Causes come before the symptoms that they explain. */
 const MODES = [

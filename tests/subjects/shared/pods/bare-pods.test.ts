@@ -53,13 +53,14 @@ describe('a pod without a controller', () => {
     expect(cause).toMatchObject({ name: 'pod-ended', because: expect.stringMatching(/code 3.*no time zone/) });
   });
 
-  it('gets a minute to be created again, and is then reported as missing', async () => {
+  it('is an outage once it is deleted, whose diagnosis waits a minute for it to be created again', async () => {
     let nowMs = NOW_MS;
     const { open, cluster } = await openClock({}, () => nowMs);
     const listProblems = async () => listViolations(open, await open.observer.observe('placement'));
     expect(await listProblems()).toEqual([]);
     cluster.pods.clear();
-    expect(await listProblems()).toEqual([]);
+    expect(await listProblems()).toMatchObject([{ invariant: 'process-running', severity: 'critical' }]);
+    expect((await diagnose(open, cluster))[0]).toMatchObject({ name: 'pod-starting', tooEarly: true });
     nowMs += 61_000;
     expect(await listProblems()).toContainEqual(
       expect.objectContaining({ target: 'clock', message: 'pod clock does not exist' }),
