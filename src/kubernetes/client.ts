@@ -151,7 +151,10 @@ const send = (
 ): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
     const contentType = CONTENT_TYPES[method];
-    const all = { accept: 'application/json', ...options.headers, ...headers };
+    const text = body && JSON.stringify(body);
+    // Node states no length for a DELETE. The server would then ignore its body, with the dry run and the preconditions.
+    const length = text && { 'content-length': String(Buffer.byteLength(text)) };
+    const all = { accept: 'application/json', ...options.headers, ...headers, ...length };
     const request = server.startsWith('http:') ? requestHttp : requestHttps;
     request(
       joinUrl(server, path),
@@ -159,7 +162,7 @@ const send = (
       resolve,
     )
       .on('error', reject)
-      .end(body && JSON.stringify(body));
+      .end(text);
   });
 
 /** A kubeconfig exec plugin that prompts for a login, for example, may never finish. */

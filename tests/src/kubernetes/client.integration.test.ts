@@ -10,6 +10,7 @@ import { createCredentialSource, withInClusterDefaults } from '../../../src/kube
 import { listObjects } from '../../../src/kubernetes/objects.js';
 import { getThrottle } from '../../../src/kubernetes/throttle.js';
 import { packageRoot } from '../../../src/util/package-root.js';
+import { serveHttp } from '../../support/http-server.js';
 
 const TLS = join(packageRoot(), 'tests/fixtures/tls');
 const folder = mkdtempSync(join(tmpdir(), 'medic-kubeconfig-'));
@@ -146,4 +147,19 @@ it('does not count the wait for a turn as the server being slow', async () => {
   const canceled = client.request({ method: 'POST', path: '/', signal: AbortSignal.timeout(200) });
   expect(await client.request({ path: '/', timeoutMs: 2_000 })).toMatchObject({ status: 200 });
   expect(await canceled).toMatchObject({ status: null, sent: false });
+});
+
+it('delivers the body of a DELETE, which says that it is a dry run', async () => {
+  const echo = await serveHttp((request, response) => void request.pipe(response));
+  try {
+    const body = { dryRun: ['All'] };
+    const answer = await createKubernetesClient({ url: echo.origin }, {}).request({
+      method: 'DELETE',
+      path: '/',
+      body,
+    });
+    expect([answer.status, answer.body]).toEqual([200, JSON.stringify(body)]);
+  } finally {
+    await echo.close();
+  }
 });
