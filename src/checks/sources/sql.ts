@@ -1,5 +1,5 @@
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import { quote } from '../../util/quote.js';
+import { buildShellScript } from '../../util/shell-file.js';
 import { isMapping } from '../expression/value.js';
 
 export interface SqlOptions {
@@ -22,15 +22,14 @@ export function buildSqlScript(
   statement: string,
   { maxRows, timeoutMs, database }: SqlOptions,
 ): string {
-  const variables = [
-    `MEDIC_SQL=${quote(statement.trim().replace(/;$/, ''))}`,
+  return buildShellScript('src/checks/sources/sql.sh', {
+    client: command,
+    MEDIC_SQL: statement.trim().replace(/;$/, ''),
     // One more than the limit, to tell a full result from one that was cut.
-    `MEDIC_MAX_ROWS=${maxRows + 1}`,
-    `MEDIC_TIMEOUT_MS=${getServerTimeoutMs(timeoutMs)}`,
-    `MEDIC_DATABASE=${quote(database ?? '')}`,
-  ];
-  const run = `{ errors=$(sh -c ${quote(command)} 2>&1 >&3); } 3>&1`;
-  return `export ${variables.join(' ')}; ${run} || { code=$?; printf '%s\\n' "$errors"; exit $code; }`;
+    MEDIC_MAX_ROWS: maxRows + 1,
+    MEDIC_TIMEOUT_MS: getServerTimeoutMs(timeoutMs),
+    MEDIC_DATABASE: database ?? '',
+  });
 }
 
 /** Splits a client's output into one JSON text for each row. Its first lines may name its database and format. */
