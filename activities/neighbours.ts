@@ -2,6 +2,8 @@ import { type Call, ESTATE_API, type HttpCall, QUERIES_API } from '../src/domain
 import { instant, type TicketId } from '../src/domain/ids.js';
 import { formatFirst } from '../src/domain/render/format-values.js';
 import type { HostSettings } from '../src/host/settings.js';
+import { removeMarkers } from '../src/reasoner/claude/passages.js';
+import { getActionUsage } from '../src/subject/action.js';
 import { type HttpResult, noResponse } from '../src/subject/observer.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listVisibleServices, SEARCH_ADVICE } from './estate.js';
@@ -131,8 +133,13 @@ async function describeService(deps: NeighbourDeps, own: SubjectContext, other: 
   const state = await observer.observe('placement', getCancellationSignal());
   const failing = listViolations(subject, state, instant(deps.now()));
   const nodes = (subject.nodes?.(state) ?? []).map(({ name, role }) => `${name} (${role})`);
-  const actions = [...(subject.playbooks ?? []), ...subject.actions.filter(({ playbookStep }) => !playbookStep)];
-  const known = new Set(own.subject.promptContext.split('\n\n'));
+  const actions = [
+    ...(subject.playbooks ?? []),
+    ...subject.actions
+      .filter(({ playbookStep }) => !playbookStep)
+      .map((one) => ({ ...one, title: getActionUsage(one) })),
+  ];
+  const known = new Set(removeMarkers(own.subject.promptContext).split('\n\n'));
   return [
     `${subject.name}: ${subject.summary(state).join('\n')}`,
     `Failing checks: ${formatNames(failing.map(({ invariant, message }) => `${invariant} (${message})`))}`,
@@ -140,9 +147,9 @@ async function describeService(deps: NeighbourDeps, own: SubjectContext, other: 
     `Nodes: ${formatNames(nodes)}`,
     `Hosts: ${formatNames([...hosts.keys()])}`,
     `APIs: ${formatNames(listApis(other))}`,
-    `Actions, and the causes that they fix: ${actions.map(({ name, cures }) => `${name} (${cures.join(' ')})`).join(', ')}`,
+    ...actions.map(({ name, title, cures }) => `action ${name}${title ? `: ${title}` : ''} (for ${cures.join(' ')})`),
     ...(subject.adminCalls ?? []).map(({ name, description }) => `admin-call ${name}: ${description}`),
-    ...subject.promptContext
+    ...removeMarkers(subject.promptContext)
       .split('\n\n')
       .map((text) =>
         known.has(text) ? `As for ${own.subject.name}: ${text.slice(0, 60).replace(/\s\S*$/, '')} ...` : text,

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { parse } from 'yaml';
 import type { TicketId } from '../src/domain/ids.js';
 import { createArchive } from '../src/evidence/archive.js';
 import { packageRoot } from '../src/util/package-root.js';
@@ -18,7 +19,8 @@ import { packageRoot } from '../src/util/package-root.js';
  *
  *     node dist/bench/first-request.js --against DIR [--home HOME]... [--save DIR]
  *
- * Without `--home`, it uses the tickets that release 0.2.0 stored in tests/fixtures. `--save` keeps the requests.
+ * Without `--home`, it uses the tickets in first-request.yaml, and fails if a request lacks its deciding evidence.
+ * `--save` keeps the requests.
  */
 
 const COUNTING =
@@ -81,22 +83,35 @@ async function captureFirstRequest(checkout: string, home: string, ticket: Ticke
   return received.splice(0)[0] ?? null;
 }
 
-function measure({ system, tools, messages }: Request) {
+const getMessageText = ({ messages }: Request): string =>
+  messages
+    .flatMap(({ content }) => content.map((block) => block.text ?? block.content ?? JSON.stringify(block)))
+    .join('\n');
+
+function measure(request: Request) {
+  const { system, tools } = request;
   const parts = {
     system: system.map(({ text }) => text).join('\n'),
     tools: JSON.stringify(tools),
-    message: messages
-      .flatMap(({ content }) => content.map((block) => block.text ?? block.content ?? JSON.stringify(block)))
-      .join('\n'),
+    message: getMessageText(request),
   };
   const all = Object.values(parts).join('');
   const lengths = Object.fromEntries(Object.entries(parts).map(([name, text]) => [name, text.length]));
   return { ...lengths, characters: all.length, tokens: all.match(PIECE)?.length ?? 0 };
 }
 
-async function compareTicket(home: string, ticket: TicketId, number: number) {
+interface Trial {
+  readonly ticket: TicketId;
+  readonly about?: string;
+  readonly home: string;
+  /** The same fault as the other checkout recorded it. Defaults to `home`. */
+  readonly baselineHome?: string;
+  readonly evidence?: readonly string[];
+}
+
+async function compareTicket({ ticket, about, home, baselineHome = home, evidence = [] }: Trial, number: number) {
   const current = await captureFirstRequest(checkouts.current, home, ticket);
-  const baseline = await captureFirstRequest(checkouts.baseline, home, ticket);
+  const baseline = await captureFirstRequest(checkouts.baseline, baselineHome, ticket);
   if (!current || !baseline) return { ticket, skipped: 'a checkout sent no request' };
   if (values.save) {
     mkdirSync(values.save, { recursive: true });
@@ -106,26 +121,39 @@ async function compareTicket(home: string, ticket: TicketId, number: number) {
   const getRatio = (unit: 'characters' | 'tokens') => Number((now[unit] / before[unit]).toFixed(3));
   return {
     ticket,
+    about,
+    missing: evidence.filter((text) => !getMessageText(current).includes(text)),
     current: now,
     baseline: before,
     ratio: { characters: getRatio('characters'), tokens: getRatio('tokens') },
   };
 }
 
+const ARCHIVES = ['compatibility/0.4.0/stored-home.tar.gz', 'tickets/web-host.tar.gz'];
+
+function unpackTrials(folder: string): Trial[] {
+  for (const archive of ARCHIVES)
+    execFileSync('tar', ['-xzf', join(packageRoot(), 'tests/fixtures', archive), '-C', folder]);
+  const trials: Trial[] = parse(readFileSync(join(packageRoot(), 'bench/first-request.yaml'), 'utf8'));
+  return trials.map(({ home, baselineHome = home, ...trial }) => ({
+    ...trial,
+    home: join(folder, home),
+    baselineHome: join(folder, baselineHome),
+  }));
+}
+
+async function listTrials(homes: readonly string[]): Promise<Trial[]> {
+  const list = async (home: string) => (await createArchive({ home }).ids()).map((ticket) => ({ ticket, home }));
+  return (await Promise.all(homes.map(list))).flat();
+}
+
 const scratch = mkdtempSync(join(tmpdir(), 'medic-first-request-'));
 try {
-  if (!values.home)
-    execFileSync('tar', [
-      '-xzf',
-      join(packageRoot(), 'tests/fixtures/compatibility/0.2.0/stored-home.tar.gz'),
-      '-C',
-      scratch,
-    ]);
   const tickets = [];
-  for (const home of values.home ?? [join(scratch, 'home')])
-    for (const id of await createArchive({ home }).ids())
-      tickets.push(await compareTicket(home, id, tickets.length + 1));
+  for (const trial of values.home ? await listTrials(values.home) : unpackTrials(scratch))
+    tickets.push(await compareTicket(trial, tickets.length + 1));
   process.stdout.write(`${JSON.stringify({ bench: 'first-request', counting: COUNTING, tickets }, undefined, 2)}\n`);
+  if (!values.home && tickets.some(({ missing }) => missing?.length !== 0)) process.exitCode = 1;
 } finally {
   server.close();
   rmSync(scratch, { recursive: true });

@@ -221,7 +221,7 @@ function buildReasonerInput(
     proposals: [],
     refusals: [],
     hints: [
-      { by: question.by, text: `${question.text} ${QUESTION_ONLY_NOTE}`, at },
+      { by: question.by, text: question.text, at },
       ...facts.map((text) => ({ by: "Medic's checks", text, at })),
       ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
     ],
@@ -230,6 +230,3 @@ function buildReasonerInput(
     transcript,
   };
 }
-
-export const QUESTION_ONLY_NOTE =
-  '(This is a question, so nothing will be repaired. Finish by calling `escalate`, with your answer as its text.)';

@@ -108,7 +108,7 @@ const formatCauseNames = (hypotheses: readonly Hypothesis[]): readonly string[] 
 const formatFact = ({ text, quote }: KeyFact): string => (quote ? `${text.replace(/:$/, '')}: ${quote}` : text);
 
 function describeFinding({ target, broken, brokenElsewhere, hypotheses, end, reasoner }: Answer): readonly string[] {
-  // A model answers a question by choosing `escalate` as its last step, with the answer in `why`.
+  // A model's answer to a question becomes the step `escalate`, with the answer in `why`.
   if (end.kind === 'escalate' && reasoner !== 'rules') return end.why.split('\n');
   const first = getLeadingHypothesis(hypotheses);
   const known = first && first.status !== 'open' ? first : null;

@@ -51,7 +51,7 @@ async function compareNode(inquiry: Inquiry, subject: string, node: string): Pro
 
 function buildSections(comparison: Comparison): readonly Section[] {
   const { node, host, process } = comparison;
-  const { errors, differences, related, nextDoor, processes, notChecked } = renderComparison(comparison, LIMITS);
+  const { errors, paths, differences, related, nextDoor, processes, notChecked } = renderComparison(comparison, LIMITS);
   const gaps = describeGaps(comparison);
   const hasBasis = comparison.snapshotAt !== null || comparison.peers.length > 0;
   const isCutShort = getInterruption(comparison) !== null;
@@ -60,7 +60,7 @@ function buildSections(comparison: Comparison): readonly Section[] {
   const none = hasBasis && !isCutShort ? ['no differences in the items checked'] : [];
   return [
     ['node', [host === null ? node : `${node} on ${host}, process ${process}`, describeBasis(comparison)]],
-    ['errors', errors],
+    ['errors', [...errors, ...paths]],
     ['differs', [...caveat, ...(differences.length === 0 ? none : differences)]],
     ['elsewhere', related],
     ['next door', nextDoor],

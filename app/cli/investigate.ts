@@ -4,7 +4,6 @@ import { describeUnknownSeverities } from '../../src/domain/dispatch/alert-sever
 import { MedicError } from '../../src/domain/errors.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { type Inquiry, withInquiry } from '../ask/inquiry.js';
-import { QUESTION_ONLY_NOTE } from '../ask/question.js';
 import { type Estate, watchesEstate } from '../config/implicit-subjects.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { installSignalHandlers } from '../instance/process/signals.js';
@@ -144,7 +143,7 @@ async function findCauses({ incidents, question }: Survey, search: Search): Prom
     const text = event.type === 'filed' ? event.violations[0]?.message : event.type === 'thought' && event.next;
     if (text) screen.err(toOneLine(`${id}: ${text.replace(/^hand off to a person.*/s, 'done')}`, 120));
   };
-  const asked = { by: getAuthorName(undefined), question: question && `${question} ${QUESTION_ONLY_NOTE}` };
+  const asked = { by: getAuthorName(undefined), question };
   const { withTicketRunner } = await import('../investigate/ticket-runner.js');
   return withTicketRunner(inquiry, { asked, onEvent, onProgress: screen.err, signal }, findAll);
 }

@@ -49,7 +49,8 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
   if (asked.kind !== 'claude') return { reasoner: rules, promptSha, model: null, tries: 1 };
   const files = { ...contentFiles(), ...options.files, agentFile: await chooseAgentFile(options) };
   const shared = { files, claude, ...forPrompt };
-  const [prompt, models] = await Promise.all([currentPrompt(shared), loadModels(files.modelsFile, claude)]);
+  const isQuestion = Boolean(options.recording.input.inquiry?.question);
+  const [prompt, models] = await Promise.all([currentPrompt(shared, isQuestion), loadModels(files.modelsFile, claude)]);
   const reasoner = createLiveClaude({
     ...shared,
     model: asked.model ?? null,

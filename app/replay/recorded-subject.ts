@@ -1,6 +1,7 @@
 import { isFileAgent } from '../../src/config/agent.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
+import { listSuspects } from '../../src/reasoner/claude/topics.js';
 import { createReportReasoner, REPORT_RULES_VERSION } from '../../src/reasoner/report.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
@@ -29,7 +30,11 @@ export async function rebuildReasonerParts(recording: Recording, evidence: Pick<
       forPrompt: describeAgentSubject(agent),
     };
   const { forRules, forPrompt } = await rebuildSubject(recording, evidence);
-  return { rules: createRulesReasoner(forRules), rulesVersion: forRules.rulesVersion, forPrompt };
+  return {
+    rules: createRulesReasoner(forRules),
+    rulesVersion: forRules.rulesVersion,
+    forPrompt: { ...forPrompt, listSuspects: listSuspects.bind(null, forRules) },
+  };
 }
 
 /** The service type comes from the current code. The hosts, tools and playbooks come from the recording. */
@@ -49,13 +54,18 @@ async function rebuildSubject(
       : (await openRecordedContext({ stateJson: stateBody, times, service })).subject;
   const inputs = admission.promptInputs;
   if (!inputs) return { forRules: subject, forPrompt: { subject, hosts: inferHosts(recording, stateBody) } };
-  const { hosts, hostQueries, tools, playbooks, extraContext } = inputs;
+  const { hosts, hostQueries, tools, extraContext, stepAccess } = inputs;
+  // Releases up to 0.4 recorded few titles.
+  const playbooks = inputs.playbooks.map((one) => ({
+    ...one,
+    title: one.title ?? subject.playbooks?.find(({ name }) => name === one.name)?.title,
+  }));
   const promptContext = builtIn.promptContext + extraContext;
   return {
     forRules: subject,
     forPrompt: {
       hosts,
-      subject: { ...subject, tools, playbooks, promptContext, exampleHostCommands: () => hostQueries },
+      subject: { ...subject, tools, playbooks, promptContext, stepAccess, exampleHostCommands: () => hostQueries },
     },
   };
 }

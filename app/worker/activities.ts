@@ -332,5 +332,6 @@ export async function capturePromptInputs(
     tools: subject.tools ?? [],
     playbooks: listPromptPlaybooks(subject),
     extraContext: subject.promptContext.replace(builtIn, ''),
+    stepAccess: subject.stepAccess,
   };
 }

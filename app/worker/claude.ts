@@ -6,10 +6,12 @@ import type { Agent } from '../../src/domain/agents/agent.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { KNOWLEDGE_API } from '../../src/domain/diagnosis/runbook.js';
 import { redact } from '../../src/domain/text/redact.js';
+import { isQuestion } from '../../src/domain/ticket/inquiry.js';
 import { listPromptPlaybooks, type PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
+import { SOURCE_HOST } from '../../src/policy/readers/git.js';
 import { type Cooldown, createReasonerChain } from '../../src/reasoner/chain.js';
-import type { Catalogue } from '../../src/reasoner/claude/catalogue.js';
+import { type Catalogue, REACHES, type Reach } from '../../src/reasoner/claude/catalogue.js';
 import { type ClaudeDeps, createClaudeReasoner } from '../../src/reasoner/claude/claude.js';
 import type { OptionalFeature } from '../../src/reasoner/claude/optional-features.js';
 import { openPlatform } from '../../src/reasoner/claude/platforms/open.js';
@@ -17,11 +19,12 @@ import type { ModelPlatform } from '../../src/reasoner/claude/platforms/platform
 import { buildPrompt, type Prompt } from '../../src/reasoner/claude/prompt.js';
 import { createSettler } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
+import { getActionUsage } from '../../src/subject/action.js';
 import { listActionsInScope } from '../../src/subject/agent-scope.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import { type ContentFiles, contentFiles } from '../config/content.js';
 
-export interface LiveClaudeDeps extends Pick<ClaudeDeps, 'listTargets'> {
+export interface LiveClaudeDeps extends Pick<ClaudeDeps, 'listTargets' | 'listSuspects'> {
   /** Overrides the model named in the models file. `null` uses the file's model. */
   readonly model: string | null;
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
@@ -31,7 +34,19 @@ export interface LiveClaudeDeps extends Pick<ClaudeDeps, 'listTargets'> {
     ServiceDefinition<never>,
     'name' | 'modes' | 'upstream' | 'actions' | 'adminCalls' | 'exampleHostCommands' | 'tools' | 'promptContext'
   > &
-    Partial<Pick<PromptInputs, 'playbooks'> & Pick<ServiceDefinition<never>, 'httpClassifiers' | 'condenseResponse'>>;
+    Partial<
+      Pick<PromptInputs, 'playbooks'> &
+        Pick<
+          ServiceDefinition<never>,
+          | 'httpClassifiers'
+          | 'condenseResponse'
+          | 'stepAccess'
+          | 'getSettingAccess'
+          | 'findOperation'
+          | 'resolveStatement'
+          | 'assessPodEffect'
+        >
+    > & { readonly contributions?: readonly { readonly name: string }[] };
   readonly hosts: readonly string[];
   readonly rules: Reasoner;
   /** `conversation` (the default) keeps the prompt that it started with. `today` uses the current prompt. */
@@ -63,7 +78,7 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
       opening ??= openPlatform(deps.claude?.platform, process.env);
       const [models, prompt, platform] = await Promise.all([
         loadModels(deps.files.modelsFile, deps.claude),
-        currentPrompt(deps),
+        currentPrompt(deps, isQuestion(reasonerInput)),
         opening,
       ]);
       const claude = (model: string) =>
@@ -79,6 +94,7 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
           evidence: deps.evidence,
           redact: mask,
           listTargets: deps.listTargets,
+          listSuspects: deps.listSuspects,
           condense: (call, body) => mask(deps.subject.condenseResponse?.(call, body) ?? ''),
           now: deps.now,
         });
@@ -101,13 +117,14 @@ function listModelsToTry({ use, fallback }: Models, requested: string | null): s
 
 export async function currentPrompt(
   deps: Pick<LiveClaudeDeps, 'files' | 'claude' | 'subject' | 'hosts'>,
+  isQuestion = false,
 ): Promise<Prompt> {
   const [system, agent, additions] = await Promise.all([
     loadPrompt(deps.files.systemPromptFile),
     loadAgent(deps.files.agentFile),
     loadPromptAdditions(deps.claude?.promptFile),
   ]);
-  return buildPrompt({ system, agent, additions, catalogue: buildCatalogue(deps, agent) });
+  return buildPrompt({ system, agent, additions, isQuestion, catalogue: buildCatalogue(deps, agent) });
 }
 
 function buildCatalogue(
@@ -125,12 +142,35 @@ function buildCatalogue(
       ...listPromptPlaybooks(subject).map((playbook) => ({ ...playbook, capacity: false })),
       ...subject.actions
         .filter(({ name }) => actionsInScope.includes(name))
-        .map(({ name, cures, capacity }) => ({ name, cures, capacity: capacity !== undefined })),
+        .map((action) => ({
+          name: action.name,
+          cures: action.cures,
+          title: getActionUsage(action),
+          capacity: action.capacity !== undefined,
+        })),
     ],
     adminCalls: subject.adminCalls ?? [],
+    reaches: listReaches({ subject, hosts }),
     hosts,
     apis: [...agent.looks.apis.filter(hasApi), ...(subject.tools ?? []), KNOWLEDGE_API],
     programs: [...new Set([...(subject.exampleHostCommands?.() ?? []), ...agent.looks.programs])],
     context: subject.promptContext,
   };
+}
+
+function listReaches({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'hosts'>): Reach[] {
+  const hasHosts = hosts.some((host) => host !== SOURCE_HOST);
+  const canControl = hasHosts && subject.stepAccess !== 'read';
+  const hasPods = subject.assessPodEffect !== undefined;
+  const isReached: Readonly<Record<Reach, unknown>> = {
+    hosts: hasHosts && !subject.stepAccess,
+    units: canControl,
+    containers: canControl && subject.contributions?.some(({ name }) => name === 'containers'),
+    pods: hasPods,
+    console: subject.resolveStatement,
+    settings: subject.getSettingAccess,
+    'admin-calls': subject.adminCalls?.length,
+    operations: (canControl || hasPods) && subject.findOperation,
+  };
+  return REACHES.filter((reach) => isReached[reach]);
 }

@@ -1,7 +1,7 @@
 import { listNeighbourData } from '../../activities/host-access.js';
 import { forgetResidents, surveyHosts } from '../../activities/host-sight.js';
 import type { SubjectContext, SubjectContexts } from '../../activities/subject-context.js';
-import { describeAccess } from '../../src/host/access.js';
+import { describeAccess, findStepAccess } from '../../src/host/access.js';
 import { type DriftDeps, openDrift } from '../../src/lasting/open-drift.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { attach } from '../../src/subject/attach.js';
@@ -76,7 +76,11 @@ export class EstateContexts extends Map<string, SubjectContext> {
       this.#tools.get(JSON.stringify(implicit.tools)) ??
       openTools(implicit.tools, deps.env, { own: { name, environment }, all: settings.subjects });
     this.#tools.set(JSON.stringify(implicit.tools), tools);
-    const access = { name: 'access', promptContext: isClosed ? undefined : describeAccess(hosts) };
+    const access = {
+      name: 'access',
+      promptContext: isClosed ? undefined : describeAccess(hosts),
+      stepAccess: findStepAccess(hosts),
+    };
     const compared = openDrift(attach(own, { contribution: access }), { ...deps, onWarnings: undefined });
     const open = deps.addSight(attachTools(compared, tools), { environment, hosts, private: isClosed });
     let reasoner: Promise<Reasoner> | undefined;

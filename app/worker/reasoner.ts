@@ -1,5 +1,6 @@
 import { type Archive, createArchive } from '../../src/evidence/archive.js';
 import { listKnownTargets } from '../../src/reasoner/claude/check-targets.js';
+import { listSuspects } from '../../src/reasoner/claude/topics.js';
 import { markIntermittentCauses } from '../../src/reasoner/intermittent.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createRecordedReasoner } from '../../src/reasoner/recorded.js';
@@ -32,6 +33,7 @@ export async function chooseReasoner(
         ...deps,
         model: reasonerSetting.model ?? null,
         listTargets: (stateText, input) => listKnownTargets(deps.subject, stateText, input),
+        listSuspects: (stateText, input) => listSuspects(deps.subject, stateText, input),
         rules,
       });
       return markIntermittentCauses(claude, rules);

@@ -20,7 +20,9 @@ const ESTATE: Contribution<unknown> = {
   promptContext: `The cause may be in one of the NEIGHBOURS, even if its checks pass: a dependency, another of its clients, or a process on the same host. Follow it there before you escalate.
 - On the API ${ESTATE_API}, /services/NAME gives a service's state, nodes, queries and repairs, and /services?match=TEXT searches by name, host or address. In the same look, read its host and compare its node, which is often named after the host.
 - Set service on each http query, cause and step that is about another service, because node names repeat. A shell query needs only a known host's name. ping and nc -z reach other known hosts; run curl on the service's own.
-- A cause in another service always needs a probe, and that service's policy decides steps there. Another service's ticket is never a duplicate.`,
+<!-- ticket -->
+- A cause in another service always needs a probe, and its ticket is never a duplicate.
+<!-- end -->`,
 };
 
 type Viewer = Pick<FleetSubject, 'hosts' | 'private'> & { readonly environment?: string };

@@ -14,7 +14,7 @@ import type { Target } from '../../src/domain/ids.js';
 import { DEFAULT_WATCH, type WatchTimings } from '../../src/domain/profile.js';
 import type { DependencyGraph } from '../../src/drift/connections/graph.js';
 import { openHomeStore } from '../../src/evidence/home.js';
-import { describeAccess } from '../../src/host/access.js';
+import { describeAccess, findStepAccess } from '../../src/host/access.js';
 import { createLoginPool } from '../../src/host/logins.js';
 import type { Pacer } from '../../src/host/pacer.js';
 import { openDrift } from '../../src/lasting/open-drift.js';
@@ -159,7 +159,13 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     open = openQueries(open, checks, reading);
     open = openConsole(open, checks.console, common.hosts);
 
-    open = attach(open, { contribution: { name: 'access', promptContext: describeAccess(common.hosts) } });
+    open = attach(open, {
+      contribution: {
+        name: 'access',
+        promptContext: describeAccess(common.hosts),
+        stepAccess: findStepAccess(common.hosts),
+      },
+    });
 
     const source = config ? config.source : own.source;
     const key = `source/${name}`;

@@ -145,13 +145,18 @@ function condense(comparison: Comparison): string {
     gaps === null ? [] : [`${toOneLine(gaps, MAX_GAPS_CHARS)}; a change that is not listed is not ruled out`];
   let text = '';
   for (const limits of EXCERPT_LIMITS) {
-    const { errors, differences, related, nextDoor, processes, notChecked } = renderComparison(comparison, limits);
+    const { errors, paths, differences, configuration, related, nextDoor, processes, notChecked } = renderComparison(
+      comparison,
+      limits,
+    );
     const heading = `process ${comparison.process}; ${describeBasis(comparison)}${account}`;
     text = [
       ...warning,
       heading,
       ...errors,
+      ...paths,
       ...differences,
+      ...configuration,
       ...(related.length > 0 ? ['other nodes:', ...related] : []),
       ...(nextDoor.length > 0 ? ['next door (SERVICE/NODE):', ...nextDoor] : []),
       ...(processes.length > 0 ? ['processes:', ...processes] : []),

@@ -87,7 +87,7 @@ const MEANINGS = {
   read: `no step can run, so escalate with the exact commands. ${ROOT_READS}`,
   restart: `steps can only start, stop, restart and reload the nodes' own units. For anything else, escalate with the exact commands. ${ROOT_READS}`,
   container: ALL_STEPS,
-  repair: `${ALL_STEPS}. A query or probe that needs root, such as iptables-save, must begin with \`sudo -n\``,
+  repair: `${ALL_STEPS}. A query or probe that needs root, as for iptables-save or a root-owned file, must begin with \`sudo -n\`. Globs expand without root`,
   sudo: 'a call runs as the login user, and `sudo -n` in it needs a sudoers rule for that command, so prefer changes',
   login: 'steps run as the login user, without sudo',
 };
@@ -106,4 +106,11 @@ export function describeAccess(hosts: readonly HostSettings[]): string | undefin
     return names.length > 0 ? `On ${names.slice(0, MAX_NAMED_HOSTS).join(', ')}${more}, ${meaning}.` : [];
   });
   return lines.join('\n') || undefined;
+}
+
+/** Returns the highest level of the hosts, or `undefined` unless all of them are limited. */
+export function findStepAccess(hosts: readonly HostSettings[]): 'read' | 'restart' | undefined {
+  const levels = hosts.filter(({ transport }) => transport !== 'none').map(({ access }) => access);
+  if (levels.length === 0 || !levels.every(isLimited)) return undefined;
+  return levels.includes('restart') ? 'restart' : 'read';
 }

@@ -1,5 +1,3 @@
-import { bash } from './bash.js';
-
 /** One of Medic's shared SSH connections, as its host sees it. Repairs never use one. */
 export interface OwnLogin {
   readonly user: string;
@@ -14,15 +12,6 @@ export interface OwnLogin {
 /** Runs a read's script, from standard input, as root. The argument tells it from a repair in sudo's log. */
 export const READ_AS_ROOT = 'sudo -n bash -s medic-read';
 
-/** Prints the line that `parseOwnLogin` reads. The listening sshd is left out, because everyone shares it. */
-export const DESCRIBE_LOGIN = bash`at=$PPID pids=
-for _ in 1 2 3; do
-  read -r -d '' title < /proc/$at/cmdline; [[ $title != sshd*": $USER"[\ @]* ]] || pids+=$at,
-  read -r _ _ _ at _ < /proc/$at/stat
-done 2> /dev/null
-echo "medic-login $USER $SSH_CONNECTION $pids $XDG_SESSION_ID"
-`;
-
 export function parseOwnLogin(output: string): OwnLogin | null {
   const [, user, address = '', port = '', pids = '', session = ''] =
     /^medic-login (\S+) (\S+) (\d+) \S+ \d+ ([\d,]*) (\w*)\n/m.exec(output) ?? [];
@@ -35,7 +24,7 @@ const MAX_LINE_CHARS = 500;
 const LOG_ENTRY = /^(?:\S*[^\s:] +)+([\w-]+)(?:\[(\d+)\])?: +(.*)$/;
 const READ_FOLDER = String.raw`\S*/medic-read\.\w{10}/`;
 const SUDO_READ = new RegExp(
-  String.raw`^(\S+) : +(?:TTY=unknown ; )?PWD=\S+ ; USER=root ; COMMAND=(?:/usr)?/bin/bash (?:-s medic-read|${READ_FOLDER}functions confine)$`,
+  String.raw`^(\S+) : +(?:TTY=unknown ; )?PWD=\S+ ; USER=root ; COMMAND=(?:/usr)?/s?bin/(?:bash (?:-s medic-read|${READ_FOLDER}functions confine)|iptables-save -c|nft -a list ruleset)$`,
 );
 const SUDO_SESSION = /^pam_unix\(sudo:session\): session (opened|closed) /;
 const SSH_ENDPOINT =
@@ -44,8 +33,11 @@ const SSH_SESSION = /^pam_(?:unix\(sshd:session\): session \w+ for user ([^\s(]+
 const LOGIND_SESSION =
   /^(?:New session (\w+) of user (\S+)\.|Started .*Session (\w+) of [Uu]ser (\S+)\.|Removed session (\w+)\.|Session (\w+) logged out\..*|session-(\w+)\.scope: (?:Deactivated successfully|Succeeded|Consumed .*)\.)$/;
 const READ_PROCESS = new RegExp(
-  String.raw` ${READ_FOLDER}(functions (confine$|isolate )|bin/[^\s:]+( |$)|\d+\.(out|err)$)`,
+  String.raw` ${READ_FOLDER}(functions (confine$|isolate |serve_files$)|bin/[^\s:]+( |$)|\d+\.(out|err)$)`,
 );
+/** The `sudo` and the shell that `READ_AS_ROOT` starts, and the snapshot script, whose command line is very long. */
+const SCRIPT_PROCESS =
+  /\d (?:(?:sudo -n )?bash -s medic-read$|(?:timeout -k 1 \d+ )?bash --noprofile --norc -c runner=)/;
 /** A shell that only waits for a command. It has no terminal, and has used no CPU time. */
 const WAITING_SHELL = / \? .* (00:0)?0:00 bash --noprofile --norc( \/dev\/fd\/\d+)?$/;
 
@@ -79,6 +71,7 @@ export function omitOwnTraces(command: string, output: string, logins: readonly 
       usersBySession.set(session, message.startsWith('Removed') ? undefined : user);
       return !(session && sessions.has(session) && user === logins[0]?.user);
     }
+    if (!pid && SCRIPT_PROCESS.test(line.slice(0, MAX_LINE_CHARS))) return false;
     // `ss -i` continues on an indented line, which measures the link.
     if (pid || line.length > MAX_LINE_CHARS || lines[at + 1]?.startsWith('\t')) return true;
     return !(READ_PROCESS.test(line) || open.some((login) => isOwnRow(line, login)));

@@ -1,6 +1,7 @@
 import { type Cause, isCauseClassName } from '../domain/diagnosis/cause.js';
 import type { Instant } from '../domain/ids.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
+import { splitSections } from './sections.js';
 
 export interface KnownCause extends Cause {
   /** True if verification or a person confirmed the cause. Otherwise it is only a hypothesis. */
@@ -45,3 +46,15 @@ export function parseDraftMarker(document: KnowledgeDocument): readonly [cause: 
   const match = /^(\S+) ([0-9a-f]{12})$/.exec(getMetadataText(document, 'drafted'));
   return match?.[1] && match[2] ? [match[1], match[2]] : null;
 }
+
+/** The sections of Medic's draft that quote its own queries and refusals. */
+const WORK_LOG = ['Open questions', 'Timeline', 'Evidence'];
+
+/** Returns the text that a search may match. What Medic tried says nothing about what an incident was. */
+export const getSearchableText = (document: KnowledgeDocument): string =>
+  parseDraftMarker(document)
+    ? splitSections(document.body)
+        .filter(({ title }) => !WORK_LOG.includes(title))
+        .map(({ text }) => text)
+        .join('\n')
+    : document.body;

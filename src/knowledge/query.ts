@@ -4,6 +4,7 @@ import { redact } from '../domain/text/redact.js';
 import type { Observation } from '../evidence/describe.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { findRunbook } from './find-runbook.js';
+import { getSearchableText } from './incident.js';
 import type { KnowledgeBase } from './knowledge.js';
 import { findDocumentRating } from './rated.js';
 import { describeMissingDocument, isLeftOut, type KnowledgeIndex } from './recall.js';
@@ -42,7 +43,7 @@ async function searchDocuments(reader: Reader, text: string): Promise<Answer> {
   const count = (line: string) => words.filter((word) => line.toLowerCase().includes(word)).length;
   const lines = shown.map((document) => {
     // Redact first, because a secret is no longer recognised once it is cut.
-    const all = redact(document.body, { known: reader.secrets }).text.split('\n');
+    const all = redact(getSearchableText(document), { known: reader.secrets }).text.split('\n');
     const best = all.reduce((a, b) => (count(b) > count(a) ? b : a));
     return `${describeDocument(document, ratings)}\n  ${toOneLine(best, MAX_LINE_LENGTH)}`;
   });

@@ -53,7 +53,7 @@ interface Header {
 }
 
 /** Increase this when the file's layout, or the way in which documents are parsed or indexed, changes. */
-const INDEX_VERSION = 3;
+const INDEX_VERSION = 4;
 /** With fewer documents, rebuilding the index for every search is fast enough. */
 const MIN_DOCUMENTS_TO_SAVE = 100;
 const MAX_RESULTS = 20;

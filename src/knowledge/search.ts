@@ -1,6 +1,7 @@
 import MiniSearch, { type AsPlainObject, type SearchResult as IndexResult } from 'minisearch';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { SKILL_FILE } from './folder-files.js';
+import { getSearchableText } from './incident.js';
 import { FIELDS, listSpecificWords, SEARCH_OPTIONS, termToWord } from './search-terms.js';
 
 export interface KnowledgeSearch {
@@ -57,5 +58,5 @@ const toIndexEntry = (document: KnowledgeDocument, id: number) => ({
     ? `${document.title} ${document.head.replace(/^[\w-]+:/gm, '')}`
     : document.title,
   ...Object.fromEntries(FIELDS.slice(1, -1).map((field) => [field, getMetadataText(document, field as 'cause')])),
-  text: `${document.name} ${document.head} ${document.body}`,
+  text: `${document.name} ${document.head} ${getSearchableText(document)}`,
 });

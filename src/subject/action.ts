@@ -11,6 +11,8 @@ export interface Action<P> {
   readonly name: string;
   /** Describes the action, for example `start the store tikv-2`. */
   describe(target: Target, state?: P): string;
+  /** Tells the model what the action does, and what its target is. Defaults to `describe('TARGET')`. */
+  readonly usage?: string;
   /** The kinds of fault that the action repairs, such as `process-dead`. */
   readonly cures: readonly string[];
   /** Returns `yes` if the action may run. Checked during the policy decision and again just before running. */
@@ -72,6 +74,16 @@ interface ChangeBuilder<P> {
 }
 
 export type NamedAction<P> = Action<P> | ChangeAction<P>;
+
+export function getActionUsage<P>(action: NamedAction<P>): string | undefined {
+  if (action.usage !== undefined || !('describe' in action)) return action.usage;
+  try {
+    return action.describe('TARGET');
+  } catch {
+    // A plug-in may accept only real targets, and its tickets must still get a prompt.
+    return undefined;
+  }
+}
 
 /** Returns `tikv-1` for the target `tikv-1 /data/core.1`. */
 export const getTargetNode = (target: Target): Target => target.split(' ', 1)[0] ?? '';

@@ -84,6 +84,7 @@ export function defineService<P>(name: string, contributions: readonly Contribut
 
     actions: [...new Set(join(listActions))].map((action) => addRefusals(action, contributions)),
     exemptActions: join((one) => one.exemptActions),
+    stepAccess: latest('stepAccess'),
     playbooks: join((one) => one.playbooks),
     disabledPlaybooks: join((one) => one.disabledPlaybooks),
     getSettingAccess: latest('getSettingAccess'),

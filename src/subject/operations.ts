@@ -14,6 +14,8 @@ export interface Operations<P> {
   readonly actions: readonly NamedAction<P>[];
   /** The actions that a runbook's own `actions` list does not restrict. It has never restricted those of a plug-in. */
   readonly exemptActions?: readonly string[];
+  /** Set if no host of the service allows a step more than this. It selects the model's instructions, and enforces nothing. */
+  readonly stepAccess?: 'read' | 'restart';
   /** Each step of a playbook is also one of the actions, named `PLAYBOOK/1`, `PLAYBOOK/2` and so on. */
   readonly playbooks?: readonly Playbook[];
   readonly disabledPlaybooks?: readonly DisabledPlaybook[];

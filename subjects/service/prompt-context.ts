@@ -2,7 +2,10 @@ import { stopsNode } from './operations.js';
 import { UNKNOWN_ROLE } from './state/roles.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
 
-const BACKGROUND = `Medic watches each node's process, port and checks, but does not know this software: use what you know, and confirm it with queries. A frozen process keeps its port open. Start a node that died, resume a frozen one, and leave one that was stopped by request. A start or resume is refused while another node may have taken over: then report what you saw. curl may read /health, /metrics and /status on a node's port.`;
+const BACKGROUND = `Medic watches each node's process, port and checks, but does not know this software: use what you know, and confirm it with queries. A frozen process keeps its port open. curl may read /health, /metrics and /status on a node's port.
+<!-- repair -->
+Start a node that died, resume a frozen one, and leave one that was stopped by request. A start or resume is refused while another node may have taken over: then report what you saw.
+<!-- end -->`;
 
 const MAX_LISTED_NODES = 20;
 
@@ -49,7 +52,7 @@ function describeOperations(operations: ServiceLayout['operations'] = {}): reado
   });
   const heading =
     '\nOperations for a `run-operation` change. Prefer one to a command or to `control-unit`. `reload` and `restart` run `validate` first, if it is listed:';
-  return lines.length > 0 ? [heading, ...lines] : [];
+  return lines.length > 0 ? ['<!-- repair -->', heading, ...lines, '<!-- end -->'] : [];
 }
 
 function describeNode(node: NodeLayout): string {

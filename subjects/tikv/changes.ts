@@ -35,6 +35,7 @@ const enableCompaction = defineAction<TikvState>({
  */
 const disableSystemdOverride: ChangeAction<TikvState> = {
   name: 'put-back-setting',
+  usage: 'set a recently changed systemd drop-in aside, and start the node; the target is "NODE PATH"',
   cures: ['crash-loop'],
   precondition: checkSettingPresent,
   changes: [

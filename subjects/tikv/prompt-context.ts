@@ -1,18 +1,23 @@
 export const PROMPT_CONTEXT = `TiKV keeps regions, each a Raft group of three voters by default, on stores. PD is a separate Raft group, and knows only what heartbeats tell it. Simultaneous failures usually share a host, a link or PD.
 
 PD lags: a dead store is Up at first, Disconnected after two missed heartbeats, and Down after 30 minutes, when its replicas are replaced. A new PD leader shows all stores Disconnected until heartbeats arrive. Without a quorum, PD's data is stale. Trust the host and the status port:
-- Refused, with an unrequested exit: dead. Read its last errors, repair what they name, and start it in the same plan. If they name nothing, use start-store. If it died again after a start, find out why.
-- Accepted but silent: frozen or starved. Allow four missed heartbeats before resume-process.
-- Responding, but Disconnected: its link to PD is down, or PD is failing or has a stale address for it.
+- Refused, with an unrequested exit: dead. Read its last errors.
+- Accepted but silent: frozen or starved.
+- Responding, but Disconnected: its link to PD is down, its heartbeats are too rare, or PD is failing or has a stale address for it.
 - Stopped on request: leave it, and say who would know why.
 
-The target of pd-quorum-lost and pd-stale is pd. Restore all dead or frozen PD members, one step each, but escalate if a member's data is gone. A start needs no spare quorum. Pending peers after a loss, and leaders that return slowly, are normal. Never remove a store, move replicas or change PD's timeouts to clear an alert.
+The target of pd-quorum-lost and pd-stale is pd. Pending peers after a loss, and leaders that return slowly, are normal.
+<!-- repair -->
+Repair what a dead store's errors name, and start it in the same plan. If they name nothing, only start it. If it died again after a start, find out why. Allow a frozen one four missed heartbeats. Restore all dead or frozen PD members, one step each, but escalate if a member's data is gone. A start needs no spare quorum. Never remove a store, move replicas or change PD's timeouts to clear an alert.
+<!-- end -->
 
-Before you undo a scheduling change, refute that a store is dead, frozen or cut off, and say in risk whose work this may undo. The cause's target is cluster. Use one step per change, with these targets:
-- remove-scheduler: name and store id (evict-leader-scheduler-4). resume-scheduler: a scheduler, or all. restore-limit: a limit that is 0.
-- restore-add-peer-limit, restore-remove-peer-limit, restore-leader-weight, cancel-removal: a store. For a Tombstone store, escalate.
+<!-- repair foreign-scheduler|scheduling-stopped|store-offline -->
+Before you undo a scheduling change, refute that a store is dead, frozen or cut off, and say in risk whose work this may undo. The cause's target is cluster. Use one step per change. For a Tombstone store, escalate.
+<!-- end -->
 
-A PD member's comparison shows changed settings and placement rules. Restore them with set-service-setting on that member, by full name (replication.strictly-match-label), never with curl or pd-ctl. placement-rules.GROUP is none, or the whole group as one line of JSON: {"rules":[{"id":"default","role":"voter","count":3}]} (see /pd/api/v1/config/placement-rule). PD checks a store's labels and version only when it starts. cluster-version can be set only to the lowest store version.`;
+<!-- repair changed-settings|pd-config-changed|pinning-rule|pd-refuses-store -->
+A PD member's comparison shows changed settings and placement rules. Restore them with set-service-setting on that member, by full name (replication.strictly-match-label), never with curl or pd-ctl. placement-rules.GROUP is none, or the whole group as one line of JSON: {"rules":[{"id":"default","role":"voter","count":3}]} (see /pd/api/v1/config/placement-rule). PD checks a store's labels and version only when it starts. cluster-version can be set only to the lowest store version.
+<!-- end -->`;
 
 const NO_HOSTS_PROMPT = `Medic cannot query any host of this cluster, or use its keys. A refused connection only suggests a dead process, so say what an operator should check on the host.`;
 

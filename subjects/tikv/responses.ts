@@ -76,6 +76,7 @@ function describeMembers({ members, leader }: PdBody): string | null {
  * Shortens the response to a query. Returns `null` if the response has no shorter form.
  *
  * - PD's store list becomes one line per store, with stores that are not Up first.
+ * - One store loses the fields that repeat others.
  * - PD's member list becomes a list of names.
  * - A log is cut to its tail.
  * - A process status loses its command-line arguments.
@@ -88,7 +89,20 @@ export function condenseResponse(call: Call, body: string, findNodeAt?: FindNode
   if (call.api !== 'pd') return null;
   const [path] = call.path.split('?');
   if (path === '/pd/api/v1/members') return formatMembers(parsePdBody(body));
+  if (/^\/pd\/api\/v1\/store\/\d+$/.test(path ?? '')) return omitStoreDetails(parsePdBody(body));
   return path === '/pd/api/v1/stores' ? formatStores(parsePdBody(body), findNodeAt) : null;
+}
+
+/** These repeat another field of a store, or say nothing about its health. */
+const STORE_DETAILS = /^(?:git_hash|start_timestamp|last_heartbeat|node_state|(?:leader|region)_(?:score|size))$/;
+
+function omitStoreDetails({ store, status }: PdBody): string | null {
+  if (!store || !status) return null;
+  const isRepeat = (name: string, value: unknown) => name === 'peer_address' && value === store.address;
+  return Object.entries({ ...store, ...status })
+    .filter(([name, value]) => !STORE_DETAILS.test(name) && !isRepeat(name, value))
+    .map(([name, value]) => `"${name}": ${JSON.stringify(value)}`)
+    .join(',');
 }
 
 function omitStartDetails(body: string): string | null {

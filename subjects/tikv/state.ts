@@ -154,6 +154,8 @@ export interface Trends {
    * saved by Medic 0.1.
    */
   readonly answers?: Readonly<Record<string, ResponseTimes>>;
+  /** The times between a store's last few heartbeats, oldest first, for as long as they are unusually far apart. */
+  readonly heartbeatGapsMs?: Readonly<Record<string, readonly number[]>>;
   /** When leader eviction began for each store, by store ID. Omitted in cluster states saved by Medic 0.1. */
   readonly heldSince?: Readonly<Record<string, Instant>>;
 }

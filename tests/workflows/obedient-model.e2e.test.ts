@@ -116,6 +116,7 @@ function activities() {
     causes: ['process-dead', 'process-frozen'].map((name) => ({ class: name, title: name })),
     upstream: [],
     actions: [],
+    reaches: ['hosts' as const],
     hosts: ['house'],
     apis: ['house'],
     programs: ['tail'],

@@ -1,7 +1,10 @@
+import { patched } from '@temporalio/workflow';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
+import { DIFF_API } from '../../src/domain/drift/comparison.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
+import { listPassing } from '../../src/domain/ticket/passing.js';
 import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import type { StateObservation } from '../activity-contract.js';
 import { runQueries } from './query.js';
@@ -18,8 +21,9 @@ const MAX_KEPT_AGE_MS = 120_000;
 export async function runInitialQueries(
   run: TicketRun,
   calls: readonly Call[],
-  { asksEarly }: StateObservation,
+  observation: StateObservation,
 ): Promise<void> {
+  const { asksEarly } = observation;
   const { lastActAt, symptomLog, episodes, limits, spent } = run.ticket;
   const isAfter = ({ at }: Evidence, changedAt?: string | null) => !changedAt || msBetween(changedAt, at) > 0;
   const fresh = listCurrentEvidence(run.ticket).filter(
@@ -29,9 +33,24 @@ export async function runInitialQueries(
       (isAfter(one, lastActAt) || (asksEarly && isUnaffected(run, one))),
   );
   const asked = new Set([...fresh, ...run.queries].flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
-  const unasked = calls.filter((call) => !asked.has(serializeCall(call)));
+  const isDue = (call: Call) =>
+    asksEarly && mayAnswerNow(run, call, fresh, observation) && patched('lost-reads-are-repeated');
+  const unasked = calls.filter((call) => !asked.has(serializeCall(call)) || isDue(call));
   if (unasked.length > 0 && getRemainingLimits(limits, spent).looks > 0)
     await runQueries(run, unasked, 'initial queries for this symptom', asksEarly && GRACE_MS);
+}
+
+/** A read that got no answer from its host is repeated once, after that host has answered or a symptom has gone. */
+function mayAnswerNow(run: TicketRun, call: Call, evidence: readonly Evidence[], state: StateObservation): boolean {
+  const isSame = (one: { readonly call: Call | null }) => one.call && serializeCall(one.call) === serializeCall(call);
+  const [lost, again] = evidence.filter(isSame);
+  if (call.kind === 'http' && call.api !== DIFF_API) return false;
+  if (!lost || again || lost.exit !== null || lost.unavailable || run.queries.some(isSame)) return false;
+  return (
+    evidence.some((one) => one.call && one.host === lost.host && one.exit !== null && one.at > lost.at) ||
+    run.ticket.cleared.some(({ at }) => at > lost.at) ||
+    listPassing(run.ticket, state).length > 0
+  );
 }
 
 /**

@@ -16,6 +16,7 @@ import { listWaitingEffects } from '../../src/domain/summary/incident.js';
 import { isAwaitingAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { mayBeFixedByHand } from '../../src/domain/ticket/manual-fix.js';
+import { listPassing } from '../../src/domain/ticket/passing.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { listHints } from '../../src/domain/ticket/responses.js';
 import { listCurrentEvidence, listCurrentProposals } from '../../src/domain/ticket/retry.js';
@@ -163,6 +164,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
   const expects = getExpectedCause(ticket);
   const { retry, episodes } = ticket;
   const effects = listWaitingEffects(ticket);
+  const passing = listPassing(ticket, observation);
   return {
     ticket: ticket.id,
     subject: ticket.subject,
@@ -170,6 +172,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
     turn: ticket.turn,
     at: run.now(),
     violations: [...seen.values()],
+    ...(passing.length > 0 && { passing }),
     cleared: ticket.cleared,
     ...(ticket.symptomLog?.reopenedAt && { reopenedAt: ticket.symptomLog.reopenedAt }),
     ...(retry && {

@@ -21,6 +21,8 @@ export interface ReasonerInput {
   readonly at: Instant;
   /** Health check failures found in the cluster state that was just read, or in the latest monitoring report. */
   readonly violations: readonly Violation[];
+  /** The fingerprints of the `violations` that the monitor still reports, but that state does not show. */
+  readonly passing?: readonly string[];
   /** Cleared violations can be used as evidence, but do not prove that a repair worked. */
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
   /** The time at which a new or worse symptom last reopened the ticket. Query results from before then are outdated. */

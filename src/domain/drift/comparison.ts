@@ -166,6 +166,23 @@ export interface ReportedError {
   readonly context?: string;
 }
 
+/** The state of a path that an error names. */
+export interface NamedPath {
+  readonly path: string;
+  /** Set if it is known not to exist, and not just hidden by a directory that Medic cannot enter. */
+  readonly isMissing?: true;
+  /** The path or else its nearest existing directory, and then each directory above that not everyone may enter. */
+  readonly entries: readonly {
+    readonly path: string;
+    readonly type: string;
+    readonly owner: string;
+    readonly mode: string;
+    readonly changedAt: Instant;
+  }[];
+  /** Such as `/var (ext4 rw), 12% of its space and 80% of its inodes free`. */
+  readonly volume?: string;
+}
+
 /** The files, ports and other resources that a node needs, as recorded while it or its peers were healthy. */
 export interface Dependencies {
   readonly unit: string | null;
@@ -215,6 +232,9 @@ export interface Comparison {
   readonly dependencies: Dependencies;
   /** The reported error messages, without duplicates. The messages from each source are ordered oldest first. */
   readonly errors: readonly ReportedError[];
+  readonly namedPaths?: readonly NamedPath[];
+  /** The text files with which the node starts, and those in its configuration folder. The last written is first. */
+  readonly configFiles?: readonly { readonly path: string; readonly writtenAt: Instant }[];
   /** Set if it is known when the failure began, so that every error from before it is marked or left out. */
   readonly hasFailureStart?: true;
   readonly differences: readonly Difference[];

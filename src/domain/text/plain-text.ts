@@ -10,6 +10,12 @@ export const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|
 export const truncateText = (text: string, max: number): string =>
   text.length > max ? `${text.slice(0, max - 1)}…` : text;
 
+/** Cuts a text in its middle, because an error often ends with its reason. */
+export function truncateMiddle(text: string, max: number): string {
+  const endLength = Math.round(max * 0.3);
+  return text.length <= max ? text : `${text.slice(0, max - endLength - 3)} … ${text.slice(-endLength)}`;
+}
+
 /** Collapses text to one line of at most `max` characters. Truncated text ends in `…`. */
 export function toOneLine(text: string, max: number): string {
   const characters = [

@@ -1,3 +1,4 @@
+import type { ReasonerInput } from '../diagnosis/reasoner-input.js';
 import { parseTicketId } from '../ids.js';
 import { isClosed } from './phases.js';
 import type { Ticket } from './ticket.js';
@@ -9,6 +10,10 @@ import type { Ticket } from './ticket.js';
 export const FIRST_INQUIRY_NUMBER = 900_001;
 
 export const isInquiry = (ticket: string): boolean => (parseTicketId(ticket)?.number ?? 0) >= FIRST_INQUIRY_NUMBER;
+
+/** An inquiry's first hint is the question that a person asked. Without one, it explains an alert. */
+export const isQuestion = ({ ticket, hints }: Pick<ReasonerInput, 'ticket' | 'hints'>): boolean =>
+  isInquiry(ticket) && hints.length > 0;
 
 /** A person is waiting for the answer, so an inquiry does not pause for longer than this. */
 export const MAX_INQUIRY_WAIT_MS = 10_000;

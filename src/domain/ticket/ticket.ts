@@ -279,13 +279,14 @@ export interface PromptInputs {
   readonly playbooks: readonly { readonly name: string; readonly cures: readonly string[]; readonly title?: string }[];
   /** Deployment-specific text that is appended to the built-in description of the service in the model's prompt. */
   readonly extraContext: string;
+  /** Set if no host allows more than this. */
+  readonly stepAccess?: 'read' | 'restart';
 }
 
-/** A check's own repair is named after the fault, so only its title says what it does. */
 export const listPromptPlaybooks = ({
   playbooks = [],
 }: Partial<Pick<PromptInputs, 'playbooks'>>): PromptInputs['playbooks'] =>
-  playbooks.map(({ name, cures, title }) => ({ name, cures, ...(cures.includes(name) && { title }) }));
+  playbooks.map(({ name, cures, title }) => ({ name, cures, title }));
 
 export function openTicket(input: NewTicketInput, admission: TicketSettings): Ticket {
   const worst = findWorst(input.violations);

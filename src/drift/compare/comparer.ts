@@ -7,7 +7,7 @@ import {
   NETWORK_KINDS,
   type NeighbourChanges,
 } from '../../domain/drift/comparison.js';
-import type { Target } from '../../domain/ids.js';
+import { instant, type Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/members.js';
 import { keepUpWith } from '../../util/stragglers.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
@@ -21,6 +21,7 @@ import type { RunOptions } from '../snapshot/run-script.js';
 import {
   type FactId,
   getFact,
+  HOST_FILES,
   isChangedSinceStart,
   isInDataDir,
   PATH_KINDS,
@@ -34,6 +35,7 @@ import { describeContainer } from './container.js';
 import { getContentFact } from './contents.js';
 import type { CompareContext } from './healthy-value.js';
 import { listKnownDependencies, mergeDependencies } from './known-dependencies.js';
+import { readNamedPaths } from './named-paths.js';
 import { describeToNeighbours } from './neighbour.js';
 import { translatePeers } from './peers.js';
 import { findRelated, type NodeInCluster, readOutlinesAhead } from './related.js';
@@ -133,7 +135,7 @@ export class NodeComparer {
     const compareOther =
       isAlone || target.isHealthy(target.node) ? null : readOutlinesAhead(target, readOther, ownRead);
     const reading = await ownRead;
-    const { failure, snapshot, secrets } = reading.collection;
+    const { failure, snapshot, secrets, clock } = reading.collection;
     if (failure !== null && !hasAnswered(reading)) return { failure };
     const comparison = limitComparison(this.#describe(target, reading));
     const { baseline } = reading.context;
@@ -142,14 +144,23 @@ export class NodeComparer {
       const found = compareOther && (await findRelated(comparison, target, compareOther));
       return found?.related ? { ...found, related: await Promise.all(found.related.map(annotate)) } : found;
     };
-    const [validated, annotated, others] = await Promise.all([
+    const { node } = target;
+    const [validated, annotated, others, namedPaths] = await Promise.all([
       checked ? addConfigCheck(comparison, checked, { ...this.#deps, secrets }) : comparison,
       annotate(comparison),
       compareOthers(),
+      readNamedPaths(comparison, {
+        node,
+        host: this.#deps.hosts.get(node.host),
+        clockOffsetMs: clock.offsetMs,
+        signal,
+      }),
     ]);
     return {
       ...validated,
       ...others,
+      ...(namedPaths.length > 0 && { namedPaths }),
+      configFiles: listConfigFiles(reading.collection),
       differences: validated.differences.map((one, at) => ({ ...annotated.differences[at], ...one })),
       notChecked: [...annotated.notChecked, ...(others?.notChecked ?? [])],
     };
@@ -342,6 +353,16 @@ export class NodeComparer {
     return { sinceMs, healthy, ...(isDated && { failingSinceMs: lastHealthyAtMs + clock.offsetMs - DETECTION_MS }) };
   }
 }
+
+const MAX_CONFIG_FILES = 40;
+
+/** Without a snapshot from before the fault, a file's age is the only sign of an edit. */
+const listConfigFiles = ({ snapshot, clock }: Collection): Comparison['configFiles'] =>
+  Object.entries(snapshot.inodes)
+    .filter(([path]) => snapshot.lines[path] && !HOST_FILES.includes(path))
+    .sort(([, a], [, b]) => b.modifiedAtMs - a.modifiedAtMs)
+    .slice(0, MAX_CONFIG_FILES)
+    .map(([path, { modifiedAtMs }]) => ({ path, writtenAt: instant(modifiedAtMs - clock.offsetMs) }));
 
 /** Lists the startup files whose content is unknown although the script gave no reason. */
 function listUnreadFiles({ failure, notChecked }: Collection, { current, baseline }: CompareContext) {

@@ -1,7 +1,9 @@
+import { pickQuote } from '../../domain/diagnosis/quote.js';
 import {
   type Comparison,
   type Difference,
   getInterruption,
+  type NamedPath,
   type ReportedError,
 } from '../../domain/drift/comparison.js';
 import { listProcessLines } from '../../domain/drift/processes.js';
@@ -9,10 +11,12 @@ import { isStrongClue, labelError } from '../../domain/drift/recorded.js';
 import { describeOwner } from '../../domain/lasting/origin.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { formatAge } from '../../domain/text/age.js';
-import { escapeControls, toOneLine, truncateText } from '../../domain/text/plain-text.js';
+import { escapeControls, toOneLine, truncateMiddle, truncateText } from '../../domain/text/plain-text.js';
+import { isFrame } from '../../domain/text/tracebacks.js';
 import { rankDifferences } from '../rank/rank.js';
 import { describeSpaceUser, describeSyntaxError, hasRedactedChange, listOrigin } from '../rules/describe.js';
 import { getExposure, isSameChange } from '../rules/same-change.js';
+import { countSharedEnds } from './hunks.js';
 
 export interface RenderLimits {
   readonly errors: number;
@@ -68,8 +72,9 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits) {
     ...listOwnerLines(difference).map((line) => `   ${shorten(line)}`),
     ...(reasons.length > 0 ? [`   ${shorten(`why: ${reasons.join('; ')}`)}`] : []),
   ]);
-  const errors = sortErrors(comparison.errors).map((error) => [
-    shorten(`${labelError(error)} (${error.source}): ${error.text}`),
+  const shortenTraceback = (text: string) => truncateMiddle(toOneLine(text, text.length), 2 * limits.lineLength);
+  const errors = omitRepeatedTracebacks(sortErrors(comparison.errors)).map((error) => [
+    (getFrames(error) ? shortenTraceback : shorten)(`${labelError(error)} (${error.source}): ${error.text}`),
     ...(error.context ? [shorten(`  just before it: ${error.context}`)] : []),
   ]);
   const notices = (comparison.notices ?? []).map(({ source, text }) => shorten(`notice (${source}): ${text}`));
@@ -78,6 +83,10 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits) {
     comparison.notChecked.filter(({ why }) => why === reason).map(({ what }) => what);
   return {
     errors: [...take(errors, limits.errors).flat(), ...take(notices, limits.errors)],
+    paths: (comparison.namedPaths ?? [])
+      .slice(0, limits.errors)
+      .map((one) => shorten(describeNamedPath(one, comparison.at))),
+    configuration: listConfigurationLines(comparison, limits).map(shorten),
     differences: take(differences, limits.differences).flat(),
     related: take(listRelatedLines(comparison), limits.differences).map(shorten),
     nextDoor: listNextDoorLines(comparison, limits).map(keepSpacing),
@@ -86,9 +95,43 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits) {
   };
 }
 
+const getFrames = ({ text }: ReportedError): string => text.split('\n').filter(isFrame).join('\n');
+
+/** A program may write one stack trace to both its log file and the journal. */
+function omitRepeatedTracebacks(errors: readonly ReportedError[]): readonly ReportedError[] {
+  const keys = errors.map((error) => getFrames(error) && `${getFrames(error)} ${pickQuote(error.text)}`);
+  return errors.filter((_, at) => !keys[at] || keys.indexOf(keys[at]) === at);
+}
+
+const formatAgo = (at: string, now: string): string =>
+  `${formatAge(Math.max(0, Date.parse(now) - Date.parse(at)))} ago`;
+
+function describeNamedPath({ path, isMissing, entries, volume }: NamedPath, now: string): string {
+  const isFound = entries[0]?.path === path;
+  const facts = entries.map(
+    (one) => `${one.path} is a ${one.type}, ${one.owner} ${one.mode}, changed ${formatAgo(one.changedAt, now)}`,
+  );
+  return [
+    ...(isFound ? [] : [`${path} ${isMissing ? 'does not exist' : 'could not be looked up'}`]),
+    ...facts,
+    ...(volume ? [`on ${volume}`] : []),
+  ]
+    .join('; ')
+    .replace(/^/, 'path: ');
+}
+
+const RECENT_MS = 24 * 3_600_000;
+
+function listConfigurationLines({ configFiles = [], at: now }: Comparison, limits: RenderLimits): readonly string[] {
+  const files = configFiles.map(({ path, writtenAt }) =>
+    Date.parse(now) - Date.parse(writtenAt) < RECENT_MS ? `${path} (written ${formatAgo(writtenAt, now)})` : path,
+  );
+  return files.length > 0 ? [`configuration, newest first: ${take(files, limits.differences).join(', ')}`] : [];
+}
+
 function listNextDoorLines({ nextDoor, at: now }: Comparison, limits: RenderLimits): readonly string[] {
   if (!nextDoor) return [];
-  const ago = (at: string) => `${formatAge(Math.max(0, Date.parse(now) - Date.parse(at)))} ago`;
+  const ago = (at: string) => formatAgo(at, now);
   const changed = nextDoor.changed.map(({ service, node, host, relation, isFailing, startedAt, changes }) => [
     `- ${service}/${node} on ${host} (${relation}): ${isFailing ? 'down or crash-looping' : startedAt ? `started ${ago(startedAt)}` : 'running'}`,
     ...take(
@@ -160,11 +203,27 @@ export const listChangedLines = ({ hunks = [] }: Difference): readonly string[] 
       const own = lines.filter((line) => !others.includes(line));
       return keys && own.length > 0 ? own : lines;
     };
+    const [removed, added] = [omit(healthy, current), omit(current, healthy)];
+    const narrow = (lines: readonly string[], others: readonly string[]) =>
+      lines.length === others.length ? lines.map((line, at) => narrowToEdit(line, others[at] ?? '')) : lines;
     return [
-      ...omit(healthy, current).map((line) => `- ${line}`),
-      ...[...comments, ...omit(current, healthy)].map((line) => `+ ${line}`),
+      ...narrow(removed, added).map((line) => `- ${line}`),
+      ...[...comments, ...narrow(added, removed)].map((line) => `+ ${line}`),
     ];
   });
+
+const LONG_LINE_CHARS = 160;
+const CONTEXT_WORDS = 2;
+
+/** Cuts a long line to the words in which it differs from its other version, and a few around them. */
+function narrowToEdit(line: string, other: string): string {
+  if (Math.min(line.length, other.length) <= LONG_LINE_CHARS) return line;
+  const split = (text: string) => text.split(/(?<=[\s,])(?=\S)/);
+  const words = split(line);
+  const { start, end } = countSharedEnds(words, split(other));
+  const [from, to] = [Math.max(0, start - CONTEXT_WORDS), words.length - Math.max(0, end - CONTEXT_WORDS)];
+  return `${from > 0 ? '… ' : ''}${words.slice(from, to).join('')}${to < words.length ? '…' : ''}`;
+}
 
 export function describeDifference(difference: Difference): string {
   const { kind, name, descendants, movedTo, wasHealthyWith, filledBy, syntaxError, targetAccess } = difference;

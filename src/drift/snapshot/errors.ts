@@ -1,6 +1,8 @@
 import type { ReportedError } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
+import { truncateMiddle } from '../../domain/text/plain-text.js';
 import { redact } from '../../domain/text/redact.js';
+import { isFrame } from '../../domain/text/tracebacks.js';
 import type { Collection } from './collect.js';
 import {
   findLastFatalMs,
@@ -29,7 +31,7 @@ export interface ErrorOptions {
 }
 
 const MAX_MESSAGE_LENGTH = 600;
-const MESSAGE_END_LENGTH = 180;
+const MAX_TRACEBACK_LENGTH = 1_200;
 
 export function listErrors(collection: Collection, options: ErrorOptions): readonly ReportedError[] {
   const { records, snapshot } = collection;
@@ -138,9 +140,7 @@ const MANAGER_FATAL =
 const TRACE_FIELD = / \[(stack|backtrace|errorVerbose)=".*?("\]|$)/gm;
 
 const shorten = (text: string): string =>
-  text.length <= MAX_MESSAGE_LENGTH
-    ? text
-    : `${text.slice(0, MAX_MESSAGE_LENGTH - MESSAGE_END_LENGTH - 3)} … ${text.slice(-MESSAGE_END_LENGTH)}`;
+  truncateMiddle(text, text.split('\n').some(isFrame) ? MAX_TRACEBACK_LENGTH : MAX_MESSAGE_LENGTH);
 
 function readLogFile(
   { records, snapshot, clock }: Collection,

@@ -1,6 +1,7 @@
 import { getLogSeverity, type LogSeverity, reportsFailure } from '../../domain/diagnosis/log-severity.js';
 import { pickQuote } from '../../domain/diagnosis/quote.js';
 import type { ReportedError } from '../../domain/drift/comparison.js';
+import { isFrame, shortenTracebacks } from '../../domain/text/tracebacks.js';
 
 export interface LogLine {
   readonly text: string;
@@ -24,7 +25,8 @@ export function parseLogTime(line: string, zone: string): number | null {
 }
 
 const MAX_LINE_LENGTH = 4_000;
-const MAX_MESSAGE_LINES = 40;
+/** Leaves room for a framework's whole stack trace, in whose middle the application's frames may be. */
+const MAX_MESSAGE_LINES = 300;
 const MAX_ERRORS_PER_SOURCE = 6;
 /** After a failed exit, an error within this many messages of the end of the log may be its reason. */
 const LAST_MESSAGES = 3;
@@ -153,7 +155,7 @@ function judgeMessage(
   const { lines, severity, atMs } = message;
   const { exit, failingSinceMs = 0 } = history;
   if (severity === 'routine') return null;
-  const error = { text: lines.join('\n'), isFatal: false, atMs: atMs ?? undefined };
+  const error = { text: shortenTracebacks(lines.join('\n'), '\n'), isFatal: false, atMs: atMs ?? undefined };
   if (atMs !== null && atMs < failingSinceMs) return severity === 'unknown' ? null : { ...error, isEarlier: true };
   const later = messages.slice(at + 1);
   if (severity === 'unknown')
@@ -180,7 +182,8 @@ export function selectErrors(lines: readonly LogLine[], history: ProcessHistory)
   for (const [at, message] of messages.entries()) {
     const error = judgeMessage(message, at, messages, history);
     if (!error) continue;
-    const signature = (message.lines[0] ?? '').replace(/\d+/g, '0');
+    const frames = error.text.split('\n').filter(isFrame);
+    const signature = [(message.lines[0] ?? '').replace(/\d+/g, '0'), ...frames].join('\n');
     // A run that is about to fail in the same way must not hide what ended the previous one.
     if (distinct.get(signature)?.isFatal && !error.isFatal) continue;
     distinct.delete(signature);

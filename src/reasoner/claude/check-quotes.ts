@@ -3,7 +3,7 @@ import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { HypothesisUpdate, KeyFact } from '../../domain/diagnosis/hypothesis.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import type { ReasonerTools } from '../reasoner.js';
-import { isIndentedJson, joinJsonLines } from './compact-output.js';
+import { isIndentedJson, joinJsonLines, removePadding } from './compact-output.js';
 import { tryReadBody } from './exchange.js';
 
 /**
@@ -52,5 +52,10 @@ async function isQuoteFound({ quote, evidence }: KeyFact, body: ReasonerTools['b
   if (text.kind === 'unreadable' || quote.includes('\n')) return false;
   // The model reads some JSON responses on one line, and others, such as a comparison, as plain text.
   const isJoined = isIndentedJson(text.body) && joinJsonLines(text.body).includes(quote);
-  return isJoined || text.body.includes(quote) || text.body.includes(JSON.stringify(quote).slice(1, -1));
+  return (
+    isJoined ||
+    removePadding(text.body).includes(removePadding(quote)) ||
+    text.body.includes(quote) ||
+    text.body.includes(JSON.stringify(quote).slice(1, -1))
+  );
 }

@@ -15,6 +15,7 @@ import { type ExchangeResult, runExchange, tryReadBody } from './exchange.js';
 import { callModel, type ModelCallDeps } from './model-call.js';
 import type { Prompt } from './prompt.js';
 import { toSystemBlocks } from './prompt.js';
+import { findTopics, type TopicSources } from './topics.js';
 import type { PromptId } from './transcript.js';
 import {
   EMPTY_TRANSCRIPT,
@@ -54,7 +55,10 @@ function nullOnMedicError(error: unknown): null {
 
 const toStoredForm = (tools: Prompt['tools']): unknown => JSON.parse(JSON.stringify(tools));
 
-export interface ClaudeDeps extends ModelCallDeps, Pick<ExcerptSources, 'condense'> {
+export interface ClaudeDeps
+  extends ModelCallDeps,
+    Pick<ExcerptSources, 'condense'>,
+    Pick<TopicSources, 'listSuspects'> {
   readonly contextTokens: number;
   readonly prompt: Prompt;
   /** `conversation` keeps the prompt that it started with. `today` reruns recorded turns with the current one. */
@@ -82,11 +86,16 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
   const loaded = await loadTranscript(deps.evidence, reasonerInput.transcript);
   const { prompt, transcript } = await resumeTranscript(deps, loaded ?? EMPTY_TRANSCRIPT);
   const widened = await widenExcerpts(reasonerInput, { ...transcript, body: tools.body, condense: deps.condense });
+  const topics = await findTopics(widened, {
+    catalogue: prompt.catalogue,
+    body: tools.body,
+    listSuspects: deps.listSuspects,
+  });
   const context = fitConversationContext(widened, transcript, {
     contextTokens: deps.contextTokens,
-    prefixBytes: Buffer.byteLength(prompt.text),
+    prefixBytes: Buffer.byteLength(JSON.stringify([prompt.tools, prompt.system], null, 1)),
     reserveTokens: EVIDENCE_READ_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
-    hostGuide: prompt.hostGuide,
+    guides: prompt.listGuides(topics),
   });
   await deps.evidence.put(prompt.text);
   const notes = new Set<string>();

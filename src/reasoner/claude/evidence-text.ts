@@ -60,6 +60,14 @@ const getRequest = (call: Call): string => (call.kind === 'shell' ? call.command
 const abbreviate = (text: string): string =>
   text.length > 130 ? `${text.slice(0, 70)} [as above] ${text.slice(-30)}` : text;
 
+/** Medic reads a host's state with one long list of commands, whose options tell the model nothing. */
+const isCollector = (command: string): boolean => command.length > 300 && command.split('; ').length > 5;
+
+function listPrograms(command: string): string {
+  const programs = command.split('; ').map((part) => /^(?:sudo -n )?(?:\S*\/)?(\S*)/.exec(part)?.[1]);
+  return `[Medic's own read, with ${[...new Set(programs)].join(' ')}]`;
+}
+
 /** Spells out a long command or path only once, unless its short form could also stand for another of `calls`. */
 function createCallFormatter(calls: readonly Call[], { wasShown }: EvidenceOptions) {
   const requests = calls.map(getRequest);
@@ -69,6 +77,8 @@ function createCallFormatter(calls: readonly Call[], { wasShown }: EvidenceOptio
     // The parameter is the whole alert, which has its own section.
     if (isAlertQuery(call)) return text.replace(/\?.*/s, '?…');
     const request = getRequest(call);
+    if (call.kind === 'shell' && isCollector(request) && !wasShown?.(request))
+      return text.replace(request, () => listPrograms(request));
     const short = abbreviate(request);
     const isKnown = spelled.has(request) || wasShown?.(request);
     spelled.add(request);
@@ -77,11 +87,11 @@ function createCallFormatter(calls: readonly Call[], { wasShown }: EvidenceOptio
   };
 }
 
-/** A result that no service summarised is described by its status and first line, which its excerpt repeats. */
-const withoutFirstLine = (one: Evidence): Evidence => ({
-  ...one,
-  line: one.line.replace(/^(exit 0|HTTP 200): .*/, '$1'),
-});
+/** An excerpt repeats the first line of a result that no service summarised, and some summaries are only its last line. */
+function withoutFirstLine(one: Evidence): Evidence {
+  const isRepeated = one.line.length > 40 && one.head.includes(one.line);
+  return { ...one, line: isRepeated ? 'see below' : one.line.replace(/^(exit 0|HTTP 200): .*/, '$1') };
+}
 
 /** Of the standard queries, a check that passed needs neither its condition nor its advice. */
 function selectExcerpts(evidence: readonly Evidence[], seenUpTo: number): Evidence[] {
@@ -131,5 +141,5 @@ function formatExcerpt({ call, head, tail }: Evidence): string {
 function describeRest(one: Evidence): string[] {
   const { id, call, tail, bytes } = one;
   if (tail !== '') return [`(truncated; read_evidence has all ${bytes} bytes of ${id})`];
-  return isWhole(one) || isKnowledgeQuery(call) ? [] : [`(a summary; read_evidence has the raw form of ${id})`];
+  return isWhole(one) || isKnowledgeQuery(call) ? [] : ['(a summary)'];
 }

@@ -4,13 +4,17 @@ import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { isKnowledgeQuery } from '../../domain/diagnosis/runbook.js';
 import { DIFF_API } from '../../domain/drift/comparison.js';
 import { escapeControls, getHeadAndTail } from '../../domain/text/plain-text.js';
+import { shortenTracebacks } from '../../domain/text/tracebacks.js';
 import type { ReasonerTools } from '../reasoner.js';
 import {
   collapseHealthChecks,
   collapseLogLines,
   dropCarriageReturns,
   factorSharedFields,
+  omitShownFrames,
+  removePadding,
   splitJsonElements,
+  TRACEBACK_SEPARATOR,
 } from './compact-output.js';
 import { isWhole } from './evidence-text.js';
 import { selectLines } from './select-lines.js';
@@ -56,7 +60,8 @@ export async function widenExcerpts(input: ReasonerInput, sources: ExcerptSource
     const api = call?.kind === 'http' ? call.api : null;
     // A comparison has already put its most useful part first.
     if (!call || api === DIFF_API || (one !== runbook && !isUnseen(one, sources))) return one;
-    if (isWhole(one) && !isKnowledgeQuery(call)) return isOutput(call) ? collapseExcerpt(one) : one;
+    if (isWhole(one) && !isKnowledgeQuery(call))
+      return isOutput(call) ? replaceHead(one, collapseLines(one.head, call)) : one;
     const whole = one.bytes > MAX_RANKED_BYTES ? null : await sources.body(one.id).catch(() => null);
     if (whole === null) return one;
     if (isKnowledgeQuery(one.call)) return { ...one, head: whole, tail: '' };
@@ -73,13 +78,19 @@ export async function widenExcerpts(input: ReasonerInput, sources: ExcerptSource
     if (fits(head)) return { ...one, head, tail: '', ...(uncut === whole && { bytes: Buffer.byteLength(head) }) };
     return { ...one, head: selectLines(head, { maxBytes, names, isNumbered: head === whole }), tail: '' };
   };
-  return { ...input, evidence: (await Promise.all(input.evidence.map(widen))).map(normalizeLineEnds) };
+  const widened = (await Promise.all(input.evidence.map(widen))).map(normalizeLineEnds);
+  const unseen = widened.filter((one) => isUnseen(one, sources));
+  const omitRepeats = (one: Evidence) =>
+    unseen.includes(one) ? replaceHead(one, omitShownFrames(one.head, unseen.slice(0, unseen.indexOf(one)))) : one;
+  return { ...input, evidence: widened.map(omitRepeats) };
 }
 
 /** Returns the response or the summary from which an excerpt was cut, or `null` if it is a complete summary. */
 function findUncutText({ call, head, tail }: Evidence, whole: string, { condense }: ExcerptSources): string | null {
   const squash = (text: string) => escapeControls(text).replace(/\s+/g, '');
-  // A service may have kept only the end of a log.
+  // A service's summary of a command's output is used, unless it is only the end of a log.
+  const summary = call?.kind === 'shell' ? (condense?.(call, whole) ?? '') : '';
+  if (!squash(whole).endsWith(squash(summary))) return summary;
   if (tail === '') return call?.kind === 'shell' && squash(whole).endsWith(squash(head)) ? whole : null;
   if (!call || isOutput(call)) return whole;
   return [whole, condense?.(call, whole) ?? ''].find((text) => squash(text).startsWith(squash(head))) ?? null;
@@ -96,15 +107,30 @@ function normalizeLineEnds(one: Evidence): Evidence {
 }
 
 /** The logs of several pods are separated by `---`, and a line must stay with its own pod. */
-const collapseLines = (text: string, call: Call | null): string =>
-  isContainerLog(call)
-    ? text
-        .split('\n---\n')
-        .map((log) => collapseLogLines(log, true))
-        .join('\n---\n')
-    : collapseLogLines(collapseHealthChecks(text));
-
-function collapseExcerpt(one: Evidence): Evidence {
-  const head = collapseLines(one.head, one.call);
-  return { ...one, head, bytes: one.bytes - Buffer.byteLength(one.head) + Buffer.byteLength(head) };
+function collapseLines(text: string, call: Call | null): string {
+  const shortened = shortenTracebacks(text, TRACEBACK_SEPARATOR);
+  if (isContainerLog(call))
+    return shortened
+      .split('\n---\n')
+      .map((log) => collapseLogLines(log, 'log'))
+      .join('\n---\n');
+  const isData = call?.kind === 'http' && call.api === QUERIES_API;
+  const collapsed = collapseLogLines(collapseHealthChecks(shortened), isData ? 'data' : 'output');
+  return isTable(text, call) ? removePadding(collapsed) : collapsed;
 }
+
+const TABLE_COMMAND =
+  /^\s*(?:sudo -n )?(?:ss|netstat|df|ps|top|free|lsof|lslocks|findmnt|ls|systemctl list-\S+)(?: |$)/;
+const TABLE_HEADER = /^[A-Z][A-Z ]* {3}[A-Z][A-Z ()/%-]*\n/;
+
+/** The spaces in anything else may be those of a file, which an edit must quote exactly. */
+const isTable = (text: string, call: Call | null): boolean =>
+  call?.kind === 'shell'
+    ? call.command.split(/;|&&|\|\|/).every((command) => TABLE_COMMAND.test(command))
+    : isKubernetes(call) && TABLE_HEADER.test(text);
+
+/** A result that was shown whole still counts as whole. */
+const replaceHead = (one: Evidence, head: string): Evidence =>
+  isWhole(one)
+    ? { ...one, head, bytes: one.bytes - Buffer.byteLength(one.head) + Buffer.byteLength(head) }
+    : { ...one, head };

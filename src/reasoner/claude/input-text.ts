@@ -1,17 +1,16 @@
 import { formatCause } from '../../domain/diagnosis/cause.js';
-import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagnosis/memory.js';
 import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
-import { KNOWLEDGE_API } from '../../domain/diagnosis/runbook.js';
-import { DIFF_API } from '../../domain/drift/comparison.js';
+import { KNOWLEDGE_API, RUNBOOK_VERDICTS } from '../../domain/diagnosis/runbook.js';
+import type { Violation } from '../../domain/monitor/violation.js';
 import { describeEarlierEpisode } from '../../domain/summary/episodes.js';
 import { type EvidenceOptions, renderEvidence } from './evidence-text.js';
 import { hasUntrustedText, markUntrusted, markUntrustedLine } from './untrusted.js';
 
 export interface RenderOptions extends EvidenceOptions {
-  /** How to repair a host, if the prompt does not say. It is sent once the ticket has looked at one. */
-  readonly hostGuide?: string;
+  /** The passages of the prompt that this ticket needs by now. Each is sent once. */
+  readonly guides?: readonly string[];
 }
 
 export interface RenderedInput {
@@ -24,7 +23,8 @@ export interface RenderedInput {
 /** Renders the ticket's current state as text for the model. Output from other machines is marked as untrusted. */
 export function renderReasonerInput(reasonerInput: ReasonerInput, options: RenderOptions): RenderedInput {
   const { left } = reasonerInput;
-  const { hostGuide, wasShown } = options;
+  const { guides = [], wasShown } = options;
+  const newGuides = guides.filter((guide) => !wasShown?.(guide));
   return {
     observations: joinSections([
       ...formatObservations(reasonerInput, options),
@@ -36,9 +36,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
       ...formatRetry(reasonerInput),
       reasonerInput.running?.length ? RUNNING_NOTE : '',
       reasonerInput.memory?.isSearchable && !wasShown?.(DOCUMENTS_GUIDE) ? DOCUMENTS_GUIDE : '',
-      hostGuide && reasonerInput.evidence.some(mayShowHost) && !wasShown?.(hostGuide)
-        ? `STEPS ON HOSTS\n${hostGuide}`
-        : '',
+      newGuides.length > 0 ? ['GUIDE', ...newGuides].join('\n') : '',
       ...formatOutcomes(reasonerInput, (line) => !hasUntrustedText(line)),
       formatSection(
         'HINTS',
@@ -49,14 +47,11 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
   };
 }
 
-const mayShowHost = ({ call, service, exit }: Evidence): boolean =>
-  exit !== null && (call?.kind === 'shell' || (call?.api === DIFF_API && service !== undefined));
-
 function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions): string[] {
   const { detail, wasShown, neighbours } = options;
   const evidence = renderEvidence(reasonerInput, options);
   return [
-    formatSection('VIOLATED NOW', formatViolations(reasonerInput)),
+    ...formatViolations(reasonerInput),
     detail === 'excerpts' ? formatAlertTexts(reasonerInput, wasShown) : '',
     formatSection(
       'CLEARED',
@@ -110,10 +105,18 @@ const joinSections = (sections: readonly string[]): string => sections.filter((o
 const formatSection = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : [title, ...lines.map((line) => `- ${line}`)].join('\n');
 
-const formatViolations = ({ violations: list }: ReasonerInput): string[] =>
-  list.length === 0
-    ? ['nothing']
-    : list.map(({ severity, invariant, message, since }) => `${severity} ${invariant}: ${message} (since ${since})`);
+function formatViolations({ violations, passing = [] }: ReasonerInput): string[] {
+  const format = ({ severity, invariant, message, since }: Violation) =>
+    `${severity} ${invariant}: ${message} (since ${since})`;
+  const current = violations.filter(({ fingerprint }) => !passing.includes(fingerprint));
+  return [
+    formatSection('VIOLATED NOW', current.length === 0 ? ['nothing'] : current.map(format)),
+    formatSection(
+      'NOT FAILING in the latest cluster state, although it is too early to call them cleared',
+      violations.filter((one) => !current.includes(one)).map(format),
+    ),
+  ];
+}
 
 function formatAlertTexts({ violations }: ReasonerInput, wasShown: RenderOptions['wasShown']): string {
   const texts = violations.flatMap(({ details }) => (details ? markUntrusted(details, 'alert') : []));
@@ -149,7 +152,7 @@ const KNOWLEDGE_HEADING =
   'REMEMBERED notes, which are not evidence until a query confirms them. If a repair did not last, find another';
 
 /** It is not in the system prompt, so that a team without documents does not pay for it. */
-const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /search?q=WORDS searches the team's runbooks and post-mortems, and /open?name=NAME opens one by name or URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you plan, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in propose or escalate: its evidence id, a verdict (outdated if the evidence contradicts what it says about the system), and a one-sentence note on which part you follow, or where you depart and why.`;
+const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /search?q=WORDS searches the team's runbooks and post-mortems, and /open?name=NAME opens one by name or URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you decide, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in your last step: {evidence, verdict=${RUNBOOK_VERDICTS.join('|')}, note}. It is outdated if the evidence contradicts what it says about the system. The note says in one sentence which part you follow, or where you depart and why.`;
 
 function formatKnowledge({ memory, violations }: ReasonerInput): string[] {
   if (!memory) return [];
@@ -166,7 +169,7 @@ function formatKnowledge({ memory, violations }: ReasonerInput): string[] {
     ),
     ...hits
       .filter((hit) => hit.contradicted || !runbooks.some(({ name, call }) => call && name === hit.name))
-      .map((hit) => markUntrustedLine(`${formatHit(hit)}: ${hit.excerpt}`)),
+      .map((hit) => markUntrustedLine([formatHit(hit), hit.excerpt].filter(Boolean).join(': '))),
     ...settings.map((setting) => `non-default setting: ${markUntrustedLine(formatSetting(setting))}`),
   ];
 }

@@ -34,7 +34,7 @@ export function buildProposalSchema(catalogue: Catalogue) {
     hypothesis: z
       .strictObject({ claim: Line, facts: Facts, confidence: Confidence })
       .optional()
-      .describe('Records the cause as supported, instead of update_hypotheses.'),
+      .describe('Saves a call of update_hypotheses.'),
     evidence: z.array(EvidenceIdText).min(1),
     probe: z.strictObject({ call: Query, faultWhen: Condition, peerCall: Query.optional() }).optional(),
     test: z
@@ -44,7 +44,7 @@ export function buildProposalSchema(catalogue: Catalogue) {
     alternative: z
       .strictObject({ cause: Cause, why: Line })
       .optional()
-      .describe('Only a real rival: another recorded hypothesis that cites evidence.'),
+      .describe('Only a recorded rival hypothesis that cites evidence.'),
     effect: Line,
     risk: Line,
     runbook: Runbook,
@@ -60,7 +60,7 @@ function buildStepSchema(catalogue: Catalogue) {
     ...service,
     target: Target,
     describe: Line.optional(),
-    change: ChangeSchema,
+    change: ChangeSchema.meta({ title: 'a described change' }),
   });
   const Command = z.strictObject({
     kind: z.literal('call'),

@@ -10,6 +10,7 @@ const ERROR =
 const ROUTINE = /^.{0,60}\b(INFO|DEBUG|TRACE)\b(?!=)|\blevel"?[=:] ?"?(info|debug|trace)\b/;
 /** Each kept line may be followed by a note about a gap. */
 const GAP_BYTES = 30;
+const LAST_NOTE_BYTES = 80;
 
 export interface Selection {
   readonly maxBytes: number;
@@ -30,7 +31,7 @@ export function selectLines(text: string, { maxBytes, names, isNumbered }: Selec
   const newest = [...lines.keys()].reverse();
   const parents = findParents(lines);
   const kept = new Set<number>();
-  let leftBytes = maxBytes - GAP_BYTES;
+  let leftBytes = maxBytes - GAP_BYTES - LAST_NOTE_BYTES;
   const getCost = (at: number) =>
     Buffer.byteLength(lines[at] ?? '') + 1 + (kept.has(at - 1) || kept.has(at + 1) ? 0 : GAP_BYTES);
   /** Each kind of line gets only a share of the space that is left, so that it cannot crowd out the others. */
@@ -61,14 +62,21 @@ export function selectLines(text: string, { maxBytes, names, isNumbered }: Selec
     1,
   );
 
-  return [...[...kept].sort((a, b) => a - b), lines.length]
-    .flatMap((at, index, all) => {
-      const from = (all[index - 1] ?? -1) + 1;
-      const gap = isNumbered ? `[... lines ${from + 1}-${at}]` : `[... ${at - from} more]`;
-      const skipped = lines.slice(from, at);
-      return [...(Buffer.byteLength(skipped.join('\n')) > gap.length ? [gap] : skipped), ...lines.slice(at, at + 1)];
-    })
-    .join('\n');
+  const shown = [...[...kept].sort((a, b) => a - b), lines.length].flatMap((at, index, all) => {
+    const from = (all[index - 1] ?? -1) + 1;
+    const gap = isNumbered ? `[... lines ${from + 1}-${at}]` : `[... ${at - from} more]`;
+    const skipped = lines.slice(from, at);
+    return [...(Buffer.byteLength(skipped.join('\n')) > gap.length ? [gap] : skipped), ...lines.slice(at, at + 1)];
+  });
+  return [...shown, describeHiddenErrors(lines, shown)].join('\n');
+}
+
+function describeHiddenErrors(lines: readonly string[], shown: readonly string[]): string {
+  const [texts, shapes] = [new Set(shown), new Set(shown.map(getShape))];
+  const hidden = lines.filter((line) => ERROR.test(line) && !texts.has(line));
+  if (hidden.length === 0) return '[no line that was left out looks like an error]';
+  const unlike = hidden.filter((line) => !shapes.has(getShape(line)));
+  return `[error lines left out: ${hidden.length}, of which ${unlike.length} are unlike those shown]`;
 }
 
 /** Returns, for each line, the index of the nearest line at or above it that is not indented. */

@@ -18,7 +18,12 @@ export const EvidenceIdText = z
   .regex(/^e[1-9][0-9]*$/)
   .transform((id) => id as EvidenceId);
 
-const Fact = z.strictObject({ text: Line, evidence: EvidenceIdText, quote: z.string().optional() });
+/** Screens put their own colon between the text and the quote. */
+const Fact = z.strictObject({
+  text: Line.transform((text) => text.replace(/:$/, '')),
+  evidence: EvidenceIdText,
+  quote: z.string().optional(),
+});
 
 /** Extra facts and long quotes are cut, not rejected, because a correction costs a model call during an outage. */
 export const Facts = z
@@ -36,6 +41,7 @@ export const Runbook = z
     verdict: z.enum(RUNBOOK_VERDICTS),
     note: Text.transform((note) => toOneLine(note, 400)),
   })
+  .meta({ title: 'see DOCUMENTS' })
   .optional();
 
 /** An enum cannot be empty, so without names it gets a placeholder that matches nothing. */

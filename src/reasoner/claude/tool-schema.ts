@@ -32,6 +32,9 @@ export function toCompactSchema(schema: z.ZodType): Tool.InputSchema {
   return { type: 'object', properties: Object.fromEntries(fields), required };
 }
 
+/** Describes a schema in the notation of `toCompactSchema`. */
+export const describeShape = (schema: z.ZodType): string => formatShape(z.toJSONSchema(schema, { io: 'input' }));
+
 /** Returns an empty text for a plain string. */
 function formatShape(schema: Schema): string {
   const { title, type, items, maxItems, properties = {}, required = [] } = schema;

@@ -49,20 +49,32 @@ interface ToolSpec {
   readonly toRequest: (input: never) => ToolRequest;
 }
 
-export function createToolbox(catalogue: Catalogue): Toolbox {
-  const specs = new Map<string, ToolSpec>(Object.entries(buildToolSpecs(catalogue)));
-  const definitions = [...specs].map(
-    ([name, { description, schema, isLarge }]): Tool =>
-      isLarge
-        ? { name, description, input_schema: toCompactSchema(schema) }
-        : { name, description, strict: true, input_schema: toStrictSchema(schema) },
-  );
+/** `diagnosis` is a ticket for which no step exists. */
+export type Task = 'question' | 'diagnosis' | 'repair';
+
+type ToolName = keyof ReturnType<typeof buildToolSpecs>;
+
+const OFFERED: Readonly<Record<Task, readonly ToolName[]>> = {
+  question: ['read_evidence', 'look', 'wait', 'answer'],
+  diagnosis: ['update_hypotheses', 'read_evidence', 'look', 'wait', 'ask', 'conclude', 'escalate'],
+  repair: ['update_hypotheses', 'read_evidence', 'look', 'wait', 'propose', 'ask', 'conclude', 'escalate'],
+};
+
+/** A tool that is not offered is still understood, because a user's own prompt or an earlier turn may name it. */
+export function createToolbox(catalogue: Catalogue, task: Task = 'repair'): Toolbox {
+  const byName = buildToolSpecs(catalogue);
+  const specs = new Map<string, ToolSpec>(Object.entries(byName));
+  const definitions = OFFERED[task].map((name): Tool => {
+    const { description, schema, isLarge } = byName[name];
+    return isLarge
+      ? { name, description, input_schema: toCompactSchema(schema) }
+      : { name, description, strict: true, input_schema: toStrictSchema(schema) };
+  });
   return {
     definitions,
     parseCall(name, input) {
       const spec = specs.get(name);
-      if (!spec)
-        return { kind: 'wrong', words: `unknown tool ${name}; available tools: ${[...specs.keys()].join(', ')}` };
+      if (!spec) return { kind: 'wrong', words: `unknown tool ${name}; available tools: ${OFFERED[task].join(', ')}` };
       const parsed = parseToolInput(spec.schema, spec.isLarge ? dropNulls(input) : input);
       if (parsed.success) return spec.toRequest(parsed.data as never);
       const words = `${name}: ${formatValidationErrors(parsed.error)}`;
@@ -126,9 +138,31 @@ function buildToolSpecs(catalogue: Catalogue) {
     evidence: z.array(EvidenceIdText).min(1),
     expectation: z.enum(['planned-stop', 'cold-start', 'even-by-score']).nullable().describe('for expected'),
     of: TicketIdText.nullable().describe(
-      'for duplicate: a ticket (db/7) that is older with the same target, or whose target a supported hypothesis blames',
+      'for duplicate: an older ticket (db/7) with the same target, or one whose target a supported hypothesis blames',
     ),
   });
+
+  const Handover = z.strictObject({
+    why: Text,
+    advice: Text.optional().describe('what to do, with the exact setting, value or command'),
+    runbook: Runbook,
+    diagnosis: z
+      .strictObject({
+        cause: Cause,
+        claim: Line,
+        facts: Facts,
+        confidence: Confidence,
+        evidence: z.array(EvidenceIdText).min(1),
+      })
+      .optional(),
+  });
+  const handOver = ({ why, advice = why, diagnosis, ...rest }: z.output<typeof Handover>): ToolRequest =>
+    diagnosis
+      ? toDiagnosedRequest(
+          { kind: 'escalate', why: `${formatCause(diagnosis.cause)}: ${why}`, summary: why, advice, ...rest },
+          diagnosis,
+        )
+      : toStepRequest({ kind: 'escalate', why, advice, ...rest });
 
   return {
     update_hypotheses: defineTool({
@@ -138,7 +172,8 @@ function buildToolSpecs(catalogue: Catalogue) {
       toRequest: ({ updates }) => ({ kind: 'update', updates }),
     }),
     read_evidence: defineTool({
-      description: 'Shows more of a result: lines from 1, or those that contain a text. Decide in a later response.',
+      description:
+        'Shows the raw form of a result: lines from 1, or those that contain a text. Decide in a later response.',
       schema: z.strictObject({
         id: EvidenceIdText,
         range: z.strictObject({ from: z.int().min(1), to: z.int().min(1) }).nullable(),
@@ -185,7 +220,8 @@ function buildToolSpecs(catalogue: Catalogue) {
       toRequest: ({ question }) => toStepRequest({ kind: 'ask', question }),
     }),
     conclude: defineTool({
-      description: 'Closes a ticket that needs no repair.',
+      description:
+        'Closes a ticket that needs no repair. transient: it has recovered, even if the cause is unknown, and Medic keeps watching.',
       schema: Conclude,
       toRequest: ({ expectation, of, ...step }) =>
         toStepRequest({
@@ -198,33 +234,14 @@ function buildToolSpecs(catalogue: Catalogue) {
     escalate: defineTool({
       description: 'Hands the ticket to a person.',
       isLarge: true,
-      schema: z.strictObject({
-        why: Text,
-        advice: Text.optional().describe('what to do, with the exact setting, value or command'),
-        runbook: Runbook,
-        diagnosis: z
-          .strictObject({
-            cause: Cause,
-            claim: Line,
-            facts: Facts,
-            confidence: Confidence,
-            evidence: z.array(EvidenceIdText).min(1),
-          })
-          .optional(),
-      }),
-      toRequest: ({ why, advice, diagnosis, ...rest }) =>
-        diagnosis
-          ? toDiagnosedRequest(
-              {
-                kind: 'escalate',
-                why: `${formatCause(diagnosis.cause)}: ${why}`,
-                summary: why,
-                advice: advice ?? why,
-                ...rest,
-              },
-              diagnosis,
-            )
-          : toStepRequest({ kind: 'escalate', why, advice: advice ?? why, ...rest }),
+      schema: Handover,
+      toRequest: handOver,
+    }),
+    answer: defineTool({
+      description: `Answers the question. Give a diagnosis only if you found a fault. ${NOTATION}`,
+      isLarge: true,
+      schema: z.strictObject({ answer: Text, ...Handover.omit({ why: true }).shape }),
+      toRequest: ({ answer, ...rest }) => handOver({ why: answer, ...rest }),
     }),
   };
 }

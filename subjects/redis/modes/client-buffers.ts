@@ -14,6 +14,7 @@ import type { ClientBuffer, RedisState, Server } from '../state.js';
 /** The target looks like `redis-1 client 7`. A server process never reuses a client ID. */
 export const disconnectClient = defineAction<RedisState>({
   name: 'disconnect-client',
+  usage: 'disconnect one client; the target is "NODE client ID"',
   describe: (target) => `disconnect client ${getClientId(target)} from ${getTargetNode(target)}`,
   cures: ['client-buffers'],
   precondition: hasLargeBuffer,

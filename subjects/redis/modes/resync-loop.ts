@@ -53,6 +53,7 @@ export const fullSyncLoopCheck: RedisCheck = {
 /** Raises the output buffer limit for replicas. The target looks like `redis-1 client-output-buffer-limit`. */
 const raiseBufferLimit = defineAction<RedisState>({
   name: 'raise-replica-buffer',
+  usage: 'raise the output buffer limit for replicas; the target is "NODE client-output-buffer-limit"',
   describe: (target) => `raise the output buffer limit for replicas on ${getTargetNode(target)}`,
   cures: ['replica-buffer-limit'],
   precondition(state, target) {

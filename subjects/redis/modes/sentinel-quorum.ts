@@ -28,6 +28,7 @@ const DISCOVERY_SAMPLES = 2;
  */
 export const resetSentinel = defineAction<RedisState>({
   name: 'reset-sentinel',
+  usage: 'make a Sentinel forget its dead peers and replicas; the target is "SENTINEL PRIMARY_NAME"',
   describe: (target) => `reset the lists that ${getTargetNode(target)} keeps for ${getTargetItem(target)}`,
   cures: ['quorum-lost'],
   precondition: (state, target) => checkView(state, target, (view) => checkResetIsSafe(state, view)),

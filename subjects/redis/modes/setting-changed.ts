@@ -35,6 +35,7 @@ const EFFECTS: Readonly<Record<string, string>> = {
 /** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
 export const restoreSetting = defineAction<RedisState>({
   name: 'restore-setting',
+  usage: 'restore the previous value of a setting; the target is "NODE SETTING"',
   describe: (target) => `restore the previous value of ${getTargetItem(target)} on ${getTargetNode(target)}`,
   cures: ['setting-changed'],
   precondition: isChanged,

@@ -7,6 +7,7 @@ import { isDown } from '../node-view.js';
 import type { Service } from '../processes/manager.js';
 import { allOf } from '../verdicts/verdict.js';
 import { buildHostFaultClassifiers } from './classifiers.js';
+import { condenseHostState } from './condense.js';
 import { parseIptables } from './firewall/iptables.js';
 import { LIST_NFT, parseNftables } from './firewall/nftables.js';
 import { isDropRule, listRules, type Ruleset } from './firewall/ruleset.js';
@@ -43,6 +44,7 @@ export function contributeHosts<P extends HostsState>(
     commandClassifiers: listUnits ? buildHostFaultClassifiers(listUnits) : [],
     summary: summarizeObstacles,
     ownsCall: (call) => call.kind === 'shell' && (call.command.includes('iptables-save') || isNftListing(call)),
+    condenseResponse: condenseHostState,
     describeResponse: (call, body) => {
       const firewall =
         call.kind === 'shell' && isNftListing(call)

@@ -1,3 +1,5 @@
+import { groupBy } from '../../../src/util/group-by.js';
+
 /**
  * Round-trip times from a host to its peers. The kernel measures them per connection, so a slow process does not
  * inflate them. Plain data, because it is stored in the cluster state.
@@ -46,9 +48,7 @@ interface Socket {
 
 /** Parses the output of `ROUND_TRIPS_COMMAND`. Returns `null` if there are no connections other than loopback. */
 export function parseRoundTrips(output: string): RoundTrips | null {
-  const byAddress = new Map<string, Socket[]>();
-  for (const socket of parseSockets(output))
-    byAddress.set(socket.address, [...(byAddress.get(socket.address) ?? []), socket]);
+  const byAddress = groupBy(parseSockets(output), ({ address }) => address);
   const all = [...byAddress].map(([address, sockets]) => buildRoundTrip(address, sockets));
   const times = all.flatMap(({ ms }) => ms ?? []).sort((a, b) => a - b);
   if (all.length === 0) return null;
@@ -60,6 +60,26 @@ export function parseRoundTrips(output: string): RoundTrips | null {
     resending: Math.round((100 * resending) / all.length) / 100,
     worst: all.filter(isDegraded).sort(compareWorstFirst).slice(0, MAX_PROBLEM_PEERS),
   };
+}
+
+const MAX_LISTED_PEERS = 12;
+
+/** Describes the connections in the output of `ROUND_TRIPS_COMMAND` in one line for each peer, the worst first. */
+export function summarizeSockets(output: string): readonly string[] {
+  const peers = [...groupBy(parseSockets(output), ({ address }) => address)]
+    .map(([address, sockets]) => ({ ...buildRoundTrip(address, sockets), sockets }))
+    .map((peer) => ({ ...peer, resending: peer.sockets.filter(({ resends }) => resends).length }))
+    .sort((a, b) => b.resending - a.resending || compareWorstFirst(a, b));
+  const lines = peers.slice(0, MAX_LISTED_PEERS).map(({ address, ms, sockets, resending }) => {
+    const states = [...groupBy(sockets, ({ state }) => state)].map(([state, { length }]) => `${length} ${state}`);
+    const facts = [
+      ...states,
+      ...(ms === null ? [] : [`rtt ${ms} ms`]),
+      ...(resending > 0 ? [`${resending} resending`] : []),
+    ];
+    return `TCP with ${address}: ${facts.join(', ')}`;
+  });
+  return peers.length > lines.length ? [...lines, `and ${peers.length - lines.length} more peers`] : lines;
 }
 
 const parseSockets = (output: string): readonly Socket[] =>

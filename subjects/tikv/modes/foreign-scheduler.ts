@@ -24,6 +24,7 @@ import type { TikvState } from '../state.js';
  */
 const removeScheduler = defineAction<TikvState>({
   name: 'remove-scheduler',
+  usage: 'remove a scheduler from PD; the target is its name and store id, such as evict-leader-scheduler-4',
   describe: (target) => `remove ${target} from PD`,
   cures: ['foreign-scheduler'],
   precondition: checkSchedulerPresent,

@@ -32,6 +32,7 @@ import type { TikvState } from '../state.js';
 /** Resumes a paused scheduler before the pause expires. The target is the scheduler name, or `all`. */
 const resumeScheduler = defineAction<TikvState>({
   name: 'resume-scheduler',
+  usage: 'resume a paused scheduler; the target is its name, or all',
   describe: (target) => (target === 'all' ? 'resume all PD schedulers' : `resume ${target}`),
   cures: ['scheduling-stopped', 'foreign-scheduler'],
   precondition: isPaused,
@@ -41,7 +42,7 @@ const resumeScheduler = defineAction<TikvState>({
 });
 
 /** A number in PD's configuration that stops scheduling if it is too low. */
-interface SchedulingSetting extends Pick<Action<TikvState>, 'name' | 'describe'> {
+interface SchedulingSetting extends Pick<Action<TikvState>, 'name' | 'describe' | 'usage'> {
   label(target: Target): string;
   readonly unit?: string;
   /** Returns `null` if the value is not known, and `undefined` if the target has no such setting. */
@@ -52,7 +53,7 @@ interface SchedulingSetting extends Pick<Action<TikvState>, 'name' | 'describe'>
   describeRollback(old: number, target: Target): string;
 }
 
-function defineReset({ name, describe, ...setting }: SchedulingSetting): Action<TikvState> {
+function defineReset({ name, describe, usage, ...setting }: SchedulingSetting): Action<TikvState> {
   const check = (state: TikvState, target: Target, wantsTooLow: boolean): CheckVerdict => {
     const value = setting.read(state, target);
     if (value === undefined) return no(`${target} is not a limit that Medic can restore`);
@@ -64,6 +65,7 @@ function defineReset({ name, describe, ...setting }: SchedulingSetting): Action<
   return defineAction({
     name,
     describe,
+    usage,
     cures: ['scheduling-stopped', 'foreign-scheduler'],
     precondition: (state, target) => check(state, target, true),
     call: (target, state) =>
@@ -90,6 +92,7 @@ const buildStoreUpdate = (state: TikvState, store: Target, path: string, body: o
 /** The target is the setting's name, such as `leader-schedule-limit`. */
 const restoreLimit = defineReset({
   name: 'restore-limit',
+  usage: "reset a scheduling limit that is 0 to PD's default; the target is its name",
   describe: (target) => `reset ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'the PD default'}`,
   label: (target) => target,
   read: (state, target) => (isLimit(target) ? getScheduleLimit(state.health.scheduling, target) : undefined),

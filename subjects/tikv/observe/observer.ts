@@ -72,7 +72,10 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const pd = createPdClient({ endpoints, requestMs, access });
   const reader: PdReader = { pd, clock };
   const trackLeadership = createLeaderWatch();
-  const trackTrends = createTrendWatch(profile.cluster.regionHeartbeatMs, { isOnDemand });
+  const trackTrends = createTrendWatch(profile.cluster.regionHeartbeatMs, {
+    isOnDemand,
+    storeHeartbeatMs: profile.cluster.storeHeartbeatMs,
+  });
   // Forces the cached scheduler list to be read again. A store that has just stopped may be in a planned restart, and
   // the cached list may not include its evict-leader scheduler yet.
   let hasStoreJustStopped = false;

@@ -16,6 +16,8 @@ export interface TrendSample {
 export interface TrendWatchOptions {
   /** Set for a one-off investigation, which has no monitoring history to compare with. */
   readonly isOnDemand?: true;
+  /** The usual time between a store's heartbeats. If omitted, they are not timed. */
+  readonly storeHeartbeatMs?: number;
 }
 
 /** The watch keeps `windowMs` of history, so create one per cluster and reuse it. */
@@ -23,6 +25,7 @@ export function createTrendWatch(windowMs: number, options: TrendWatchOptions = 
   const trackScoreRises = createScoreWatch(windowMs, options.isOnDemand);
   const trackMaxLeaders = createCountWatch(windowMs);
   const trackResponseTimes = createResponseTimeWatch();
+  const trackHeartbeats = createHeartbeatWatch(options.storeHeartbeatMs ?? Infinity);
   let unresponsiveSince: StartTimes = {};
   let shutSince: StartTimes = {};
   let heldSince: StartTimes = {};
@@ -43,7 +46,9 @@ export function createTrendWatch(windowMs: number, options: TrendWatchOptions = 
     if (regions?.pendingPeer.known)
       pendingSince = hasManyPendingPeers(regions) ? (pendingSince ?? observation.at) : undefined;
     const drainedStopAt = trackDrainedStops(observation);
+    const heartbeatGapsMs = trackHeartbeats(observation);
     return {
+      ...(Object.keys(heartbeatGapsMs).length > 0 && { heartbeatGapsMs }),
       ...(Object.keys(drainedStopAt).length > 0 && { drainedStopAt }),
       rises: trackScoreRises(observation),
       mostLeaders: trackMaxLeaders(observation),
@@ -116,6 +121,40 @@ function createResponseTimeWatch(): (sample: TrendSample) => Readonly<Record<str
     for (const { name } of stores) {
       const found = times.get(name);
       if (found) byStore[name] = found;
+    }
+    return byStore;
+  };
+}
+
+const MAX_HEARTBEAT_GAPS = 3;
+
+interface SeenHeartbeat {
+  readonly sentAt: Instant;
+  readonly firstSeenAt: Instant;
+  readonly lastSeenAt: Instant;
+  readonly gapsMs: readonly number[];
+}
+
+/** A gap counts only if PD was seen to have no newer heartbeat, because a slow poll also misses some. */
+function createHeartbeatWatch(usualMs: number): (sample: TrendSample) => NonNullable<Trends['heartbeatGapsMs']> {
+  const seen = new Map<string, SeenHeartbeat>();
+  return ({ stores }) => {
+    const byStore: Record<string, readonly number[]> = {};
+    for (const { name, pd } of stores) {
+      const sentAt = pd.known && pd.value?.lastHeartbeat;
+      if (!pd.known || !sentAt) continue;
+      const before = seen.get(name);
+      const isLate = before && msBetween(before.firstSeenAt, before.lastSeenAt) > 1.5 * usualMs;
+      const latest =
+        before?.sentAt === sentAt
+          ? before
+          : {
+              sentAt,
+              firstSeenAt: pd.observedAt,
+              gapsMs: isLate ? [...before.gapsMs, msBetween(before.sentAt, sentAt)].slice(-MAX_HEARTBEAT_GAPS) : [],
+            };
+      seen.set(name, { ...latest, lastSeenAt: pd.observedAt });
+      if (latest.gapsMs.length > 0) byStore[name] = latest.gapsMs;
     }
     return byStore;
   };

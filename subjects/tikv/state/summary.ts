@@ -4,7 +4,7 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { ScoreRise, Store, TikvState } from '../state.js';
 import { summarizeClients } from './clients.js';
 import { describeReachability, formatRegionsHave } from './format.js';
-import { doesRespond, isNotRunning, isResponding } from './lookup.js';
+import { doesRespond, getTimings, isNotRunning, isResponding } from './lookup.js';
 import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from './pd-quorum.js';
 import { getPdStoreView } from './pd-store-view.js';
 import { describeSchedulingBlocker, listForeignSchedulers, listSchedulingBlockers } from './scheduler-config.js';
@@ -96,7 +96,8 @@ function getStoreState(state: TikvState, store: Store): string {
 function formatStoreLine(state: TikvState, store: Store): string {
   const port = formatReading(store.reach, describeReachability);
   const host = formatReading(store.witness, describeProcessStatus);
-  return `${store.name}: ${describePdStoreView(state, store)}; status port: ${port}; host: ${host}`;
+  const restart = getValueOrNull(store.witness)?.startsAgain ? ', and the service manager is about to restart it' : '';
+  return `${store.name}: ${describePdStoreView(state, store)}; status port: ${port}; host: ${host}${restart}`;
 }
 
 function describePdStoreView(clusterState: TikvState, store: Store): string {
@@ -188,12 +189,23 @@ function formatSignalsLine(state: TikvState): readonly string[] {
       ? [`rising slow scores: ${scoreRises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`]
       : []),
     ...drained,
+    ...describeHeartbeatGaps(state),
     ...(orders.length > 0 ? [`non-default PD settings: ${orders.join(', ')}`] : []),
     ...(versions.length > 0
       ? [`versions ${versions.join(' and ')}: an upgrade is in progress or was left unfinished`]
       : []),
   ];
   return summaryParts.length === 0 ? [] : [`notes: ${summaryParts.join('; ')}`];
+}
+
+function describeHeartbeatGaps(state: TikvState): readonly string[] {
+  const stores = Object.entries(state.health.trends.heartbeatGapsMs ?? {})
+    .slice(0, MAX_STORES_SHOWN)
+    .map(([name, gapsMs]) => `${name} ${gapsMs.map(formatPreciseAge).join(' then ')}`);
+  if (stores.length === 0) return [];
+  return [
+    `time between the last heartbeats, normally ${formatPreciseAge(getTimings(state).storeHeartbeatMs)}: ${stores.join(', ')}`,
+  ];
 }
 
 /** A slow link produces two rises, and a store that is slow to all the others produces a few more. */

@@ -127,9 +127,7 @@ describe('a question', () => {
     expect((await getAnswerText('why is tikv-2 slow?', healthy(), reasonFn)).answer).toEqual([
       'A backup runs on its host.',
     ]);
-    expect(receivedHints).toEqual([
-      expect.stringMatching(/^why is tikv-2 slow\? \(This is a question, so nothing will be repaired\./),
-    ]);
+    expect(receivedHints).toEqual(['why is tikv-2 slow?']);
   });
 });
 

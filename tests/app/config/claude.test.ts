@@ -91,7 +91,7 @@ describe('the claude section of medic.yaml', () => {
     const playbooks = [{ name: 'queue-full', cures: ['queue-full'], title: 'flush the queue' }];
     const subject = { name: 'lamps', modes: [], upstream: [], actions: [], promptContext: '', playbooks };
     const { text } = await currentPrompt({ files: contentFiles(), subject, hosts: [] });
-    expect(text).toContain('queue-full (flush the queue)');
+    expect(text).toContain('queue-full: flush the queue');
   });
 
   it("appends the user's instructions to the prompt, up to a limit", async () => {

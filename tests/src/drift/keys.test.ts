@@ -52,6 +52,14 @@ it('shows a changed line with its spacing, which an edit has to repeat', () => {
   expect(text).toContain('+ \tport   81;');
 });
 
+it('shows a one-word edit of a long line as that word', () => {
+  const flags = Array.from({ length: 30 }, (_, n) => `--flag-${n} on`).join(' ');
+  const script = (address: string) => `exec server ${flags} --addr ${address} ${flags}\n`;
+  expect(render(compare('run.sh', script('10.0.0.1'), script('127.0.0.1')))).toContain(
+    '- … on --addr 10.0.0.1 --flag-0 on …\n   + … on --addr 127.0.0.1 --flag-0 on …',
+  );
+});
+
 describe('a file that was only rewritten', () => {
   it.each([
     ['a.json', '{\n  "b": 1,\n  "a": {"y": [1, 2], "x": "é"}\n}', '{"a":{"x":"\\u00e9","y":[1,2]},"b":1.0}'],

@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { isStrongClue } from '../../../src/domain/drift/recorded.js';
 import { parseLogTime, selectErrors } from '../../../src/drift/snapshot/log-messages.js';
+import { buildTraceback } from '../../support/tracebacks.js';
 
 const select = (log: string, hasExited = true) =>
   selectErrors(
@@ -86,4 +87,12 @@ it.each([
   const errors = select(lines.join('\n'));
   expect(errors.map(({ isFatal }) => isFatal)).toEqual(verdicts);
   expect(errors.every(isStrongClue)).toBe(true);
+});
+
+it("keeps the application's frames of each different traceback", () => {
+  const log = [...buildTraceback(), ...buildTraceback('orders'), ...buildTraceback()].join('\n');
+  expect(select(log, false).map(({ text }) => text.match(/in (products|orders|render)|flask|TypeError/g))).toEqual([
+    ['in orders', 'in render', 'TypeError'],
+    ['in products', 'in render', 'TypeError'],
+  ]);
 });

@@ -15,6 +15,7 @@ it.each([
       `sudo[200]:    medic : ${READ}`,
       `sudo[199]: medic :  ${READ}`,
       'sudo[200]: pam_unix(sudo:session): session closed for user root',
+      'sudo[198]:    medic : PWD=/home/medic ; USER=root ; COMMAND=/usr/sbin/iptables-save -c',
     ),
     others: log(
       'sshd[300]: Accepted publickey for medic from 192.0.2.1 port 40002 ssh2',
@@ -44,6 +45,8 @@ it.each([
       'root  122  31  0 20:07 ?  00:00:00 sshd: medic [priv]',
       'medic 130 129  0 20:07 ?  00:00:00 bash --noprofile --norc',
       'root  400 399  0 20:07 ?  00:00:00 sudo -n bash /dev/shm/medic-read.abcde12345/functions confine',
+      'root  401 399  0 20:07 ?  00:00:00 sudo -n bash -s medic-read',
+      `root  402 401  0 20:07 ?  00:00:00 timeout -k 1 8 bash --noprofile --norc -c runner=${'x'.repeat(900)}`,
     ],
     others: [
       'medic 310 301 99 20:07 ?  00:10:00 bash --noprofile --norc',

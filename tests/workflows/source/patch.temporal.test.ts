@@ -77,6 +77,7 @@ function claude({ modes, actions, promptContext }: ServiceDefinition<unknown>): 
     causes: modes.map(({ id, title }) => ({ class: id, title })),
     actions: actions.map(({ name, cures }) => ({ name, cures, capacity: false })),
     upstream: [],
+    reaches: [],
     hosts: ['app-1', SOURCE_HOST],
     apis: [],
     programs: [],

@@ -3,6 +3,7 @@ import { ApplicationFailure } from '@temporalio/common';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { buildDiffCall } from '../../../src/domain/drift/comparison.js';
+import { instant } from '../../../src/domain/ids.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withVirtualTemporal } from '../../support/temporal-virtual-time.js';
 import { until } from '../../support/until.js';
@@ -152,4 +153,26 @@ it("reruns the queries of a failed step's host and of APIs, and keeps those of o
   release();
   await withTicket(temporal, { activities }, () => reachTurn(2));
   expect(new Set(asked.slice(3))).toEqual(new Set([QUICK, diff]));
+});
+
+it.each([
+  ['is repeated once after its host has answered', 'lab', 2],
+  ['is not repeated while only other hosts answer', 'other', 1],
+])('a first query without an answer %s', async (_, host, times) => {
+  const look = (command: string): NextStep => ({
+    kind: 'look',
+    why: 'more',
+    calls: [{ kind: 'shell', host, command }],
+  });
+  const { activities, asked, reachTurn } = setUp([QUICK], [look('id'), look('free'), look('df')]);
+  const { lookAtPicture } = activities;
+  const broken = ticketInput().filing.violations;
+  activities.lookAtPicture = async (input) => ({ ...(await lookAtPicture(input)), broken });
+  activities.look = async ({ id, call }) => {
+    const isLost = call.kind === 'shell' && call.command === 'uptime';
+    const at = instant(asked.push(call) * 1_000);
+    return evidence(id, { call, at, host: isLost ? 'lab' : host, exit: isLost ? null : 0 });
+  };
+  await withTicket(temporal, { activities }, () => reachTurn(4));
+  expect(asked.filter((call) => call.kind === 'shell' && call.command === 'uptime')).toHaveLength(times);
 });

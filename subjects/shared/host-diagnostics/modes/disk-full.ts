@@ -93,6 +93,7 @@ const planMove = (node: Target, files: readonly StrayFile[]): RepairPlan => ({
 
 const defineMove = <P extends HostsState>(view: HostView<P>): ChangeAction<P> => ({
   name: 'move-file-aside',
+  usage: 'move a large stray file to another disk; the target is "NODE PATH"',
   cures: ['disk-full'],
   precondition(state, target) {
     const [node, file] = [getTargetNode(target), getTargetItem(target)];

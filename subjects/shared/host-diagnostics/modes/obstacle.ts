@@ -190,6 +190,7 @@ export function defineRemoval(kind: ObstacleKind): Action<HostsState> {
   return defineAction({
     name: kind.action,
     describe: (target) => `delete the ${what} \`${getTargetItem(target)}\` on the host of ${getTargetNode(target)}`,
+    usage: `delete a ${what} that the cluster state lists; the target is its text in backticks there`,
     cures: [kind.id],
     removesBlock: true,
     precondition(state, target) {

@@ -1,6 +1,7 @@
 import type { Message } from '@anthropic-ai/sdk/resources/messages';
 import { describe, expect, it } from '@jest/globals';
-import { ChangeSchema } from '../../../../src/changes/kinds.js';
+import type * as z from 'zod';
+import { CHANGE_KINDS } from '../../../../src/changes/kinds.js';
 import { buildCheckQuery } from '../../../../src/checks/query.js';
 import type { PastProposal, ReasonerInput } from '../../../../src/domain/diagnosis/reasoner-input.js';
 import { buildFactCall } from '../../../../src/domain/drift/comparison.js';
@@ -9,7 +10,7 @@ import { widenExcerpts } from '../../../../src/reasoner/claude/excerpts.js';
 import { renderReasonerInput } from '../../../../src/reasoner/claude/input-text.js';
 import { parseModelResponse } from '../../../../src/reasoner/claude/response.js';
 import { createToolbox } from '../../../../src/reasoner/claude/tools.js';
-import { buildQueryEvidence, buildReasonerInput, CATALOGUE } from './fixtures.js';
+import { buildQueryEvidence, buildReasonerInput, CATALOGUE, prompt } from './fixtures.js';
 
 const toolbox = createToolbox({ ...CATALOGUE, apis: ['diff'] });
 const respond = (name: string, input: object) =>
@@ -53,10 +54,11 @@ describe("a cause in the model's own words", () => {
     expect(respond('propose', { ...PROPOSAL, ...asText })).toEqual(respond('propose', PROPOSAL));
   });
 
-  it('can use every typed change, because the tool shows all their fields and values', () => {
-    const shown = JSON.stringify(toolbox.definitions.find(({ name }) => name === 'propose'));
-    for (const { shape } of ChangeSchema.options) {
-      const words = new RegExp(`\\{kind=${shape.kind.value},[^}]*`).exec(shown)?.[0].split(/[^\w-]+/);
+  it('can use every typed change, because the prompt can show all their fields and values', () => {
+    const shown = prompt().text;
+    for (const { schema } of Object.values(CHANGE_KINDS)) {
+      const { shape } = schema as z.ZodObject;
+      const words = new RegExp(`\\{kind=${shape.kind.value}(?![\\w-])[^}]*`).exec(shown)?.[0].split(/[^\w-]+/);
       const due = Object.entries(shape).flatMap(([name, field]) => [
         name,
         ...('options' in field ? field.options : []),

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { evidenceId, instant, ticketId } from '../../../../src/domain/ids.js';
+import { TOPICS } from '../../../../src/reasoner/claude/topics.js';
 import { BudgetRefusal, ModelFailure } from '../../../../src/reasoner/model-failure.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
 import {
@@ -372,8 +373,9 @@ describe('reading evidence', () => {
   });
 });
 
-/** The estimated size of the tools and the system prompt, which are in every request. */
-const PREFIX_TOKENS = Math.ceil(Buffer.byteLength(prompt().text) / 3);
+const INSTRUCTIONS = [prompt().tools, prompt().system, prompt().listGuides([...TOPICS, 'burnt-out', 'unplugged'])];
+/** The estimated size of the tools, the system prompt and the guides, which are in every request. */
+const PREFIX_TOKENS = Math.ceil(Buffer.byteLength(JSON.stringify(INSTRUCTIONS, null, 1)) / 3);
 
 describe('the conversation of a ticket', () => {
   it('grows each turn with an unchanged prefix, and has a result for every tool call', async () => {

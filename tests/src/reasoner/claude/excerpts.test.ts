@@ -4,6 +4,7 @@ import { getHeadAndTail } from '../../../../src/domain/text/plain-text.js';
 import { widenExcerpts } from '../../../../src/reasoner/claude/excerpts.js';
 import { readEvidence } from '../../../../src/reasoner/claude/exchange.js';
 import { renderReasonerInput } from '../../../../src/reasoner/claude/input-text.js';
+import { buildTraceback } from '../../../support/tracebacks.js';
 import { buildQueryEvidence, buildReasonerInput } from './fixtures.js';
 
 async function show(body: string, ...paths: string[]) {
@@ -22,6 +23,41 @@ it('shows a repeated log, and its repeated lines, once', async () => {
   const log = `${'starting '.repeat(20)}\n${'Not the leader\n'.repeat(500)}`;
   const text = await show(log, '/kubectl?command=logs web', '/api/v1/namespaces/a/pods/web/log?previous=true');
   expect(text.match(/Not the leader.*/g)).toEqual(['Not the leader [500 times]']);
+});
+
+const LOG = '/kubectl?command=logs web';
+
+it('shows each traceback once, whole and in order', async () => {
+  const log = [...buildTraceback(), ...buildTraceback('orders', 'KeyError: 7'), ...buildTraceback()].join('\n');
+  const text = await show(log, LOG, `${LOG} --previous`);
+  expect(text.match(/in (products|orders|render)\b|KeyError|flask/g)).toEqual([
+    ...['in orders', 'in render', 'KeyError', 'in products', 'in render'],
+    'KeyError',
+  ]);
+  expect(text).toMatch(/frames are in e2\] ↵ TypeError: .* \[2 times\]/);
+});
+
+it('folds lines that differ only in numbers, but not in a status or an address', async () => {
+  const request = (n: number, status = 200, client = 1) =>
+    `10.0.0.${client} "GET /order HTTP/1.1" ${status} took ${n} ms`;
+  const log = [request(7, 500), request(7, 200, 2), ...Array.from({ length: 50 }, (_, n) => request(n + 1))];
+  expect((await show(log.join('\n'), LOG)).match(/^10\..*/gm)).toEqual([
+    ...log.slice(0, 2),
+    `${request(50)} [50 times, numbers 1..50]`,
+  ]);
+});
+
+it("removes a table's padding, but not a file's spaces", async () => {
+  expect(await show('NAME      READY\nweb       1/1', '/kubectl?command=get pods')).toContain('web 1/1');
+  expect(await show('key    = value', '/kubectl?command=get cm')).toContain('key    = value');
+});
+
+it('lists a symptom that has gone apart from the current ones', () => {
+  const [since, severity] = [buildReasonerInput().at, 'high'] as const;
+  const violations = [{ invariant: 'lit', fingerprint: 'f', target: 'lamp-1', severity, message: 'it is dark', since }];
+  const input = buildReasonerInput({ violations: violations as never, passing: ['f'] });
+  const { observations } = renderReasonerInput(input, { detail: 'excerpts', seenUpTo: 0 });
+  expect(observations).toMatch(/^VIOLATED NOW\n- nothing\n\nNOT FAILING.*\n.*it is dark/);
 });
 
 it('shows a described object whole and unchanged', async () => {

@@ -25,6 +25,7 @@ export const CATALOGUE: Catalogue = {
   ],
   upstream: [],
   actions: [{ name: 'change-bulb', cures: ['burnt-out'], capacity: false }],
+  reaches: ['hosts', 'units'],
   hosts: ['hall'],
   apis: ['switch'],
   programs: ['lampctl'],

@@ -1,20 +1,16 @@
 import { expect, it } from '@jest/globals';
-import { contentFiles } from '../../../../app/config/content.js';
-import { loadAgent } from '../../../../src/config/agent.js';
-import { loadPrompt } from '../../../../src/config/prompt.js';
 import { ALERT_QUERY } from '../../../../src/domain/diagnosis/alert-reading.js';
 import type { ReasonerInput } from '../../../../src/domain/diagnosis/reasoner-input.js';
 import { fitConversationContext } from '../../../../src/reasoner/claude/context.js';
-import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
 import { EMPTY_TRANSCRIPT, markSeen } from '../../../../src/reasoner/claude/transcript.js';
-import { buildQueryEvidence, buildReasonerInput, CATALOGUE } from './fixtures.js';
+import { buildQueryEvidence, buildReasonerInput } from './fixtures.js';
 
 /** Returns what each turn adds to the conversation. */
 function converse(...parts: Partial<ReasonerInput>[]): string[] {
   let transcript = EMPTY_TRANSCRIPT;
   return parts.map((part, turn) => {
     const input = buildReasonerInput(part);
-    const options = { contextTokens: 100_000, prefixBytes: 0, reserveTokens: 0, hostGuide: 'use sudo' };
+    const options = { contextTokens: 100_000, prefixBytes: 0, reserveTokens: 0, guides: ['use sudo'] };
     const { turns, opening: messages } = fitConversationContext(input, transcript, options);
     transcript = {
       ...transcript,
@@ -73,13 +69,15 @@ it('lists a neighbour again only when it changes, even back', () => {
   expect(count(turns, 'shop: ')).toEqual([1, 0, 1, 1]);
 });
 
-it('tells a service without hosts how to repair one only once it has looked at one', async () => {
-  const { systemPromptFile, agentFile } = contentFiles();
-  const files = { system: await loadPrompt(systemPromptFile), agent: await loadAgent(agentFile) };
-  const build = (hosts: string[]) => buildPrompt({ ...files, catalogue: { ...CATALOGUE, hosts } });
-  const texts = [build(['a']), build([])].flatMap(({ text, hostGuide }) => [text, hostGuide]);
-  for (const text of ['/etc/fstab', 'iptables-save']) expect(count(texts, text)).toEqual([1, 0, 0, 1]);
-  expect(texts.join()).not.toContain('<!--');
-  const evidence = [buildQueryEvidence(2)];
-  expect(count(converse({}, { evidence }, { evidence }), 'use sudo')).toEqual([0, 1, 0]);
+it('sends a guide once', () => {
+  expect(count(converse({}, {}), 'use sudo')).toEqual([1, 0]);
+});
+
+it("names only the programs of Medic's own long read", () => {
+  const command = ['sudo -n iptables-save -c', '/sbin/tc qdisc', 'ss -tin', `grep ${pad('X')}`, 'ls', 'df -Pk'].join(
+    '; ',
+  );
+  const [text] = converse({ evidence: [buildQueryEvidence(2, { call: { kind: 'shell', host: 'a', command } })] });
+  expect(text).toContain('with iptables-save tc ss grep ls df]');
+  expect(text).not.toContain(pad('X'));
 });

@@ -23,3 +23,12 @@ it('does not fill the space with routine log lines', () => {
 it('keeps lines that are no longer than their marker', () => {
   expect(select(400, (n) => `${'y'.repeat(40 + (n % 9))}\nINFO`)).not.toMatch(/lines (\d*[02468])-\1]/);
 });
+
+it('says whether errors were left out', () => {
+  const getNote = (line: string) =>
+    select(300, (n) => `${line} ${n} ${'x'.repeat(80)}`)
+      .split('\n')
+      .at(-1);
+  expect(getNote('served')).toBe('[no line that was left out looks like an error]');
+  expect(getNote('failed')).toMatch(/^\[error lines left out: 2\d\d, of which 0 are unlike/);
+});

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { isSameQuery } from '../../../../src/domain/diagnosis/query.js';
+import { condenseHostState } from '../../../../subjects/shared/host-diagnostics/condense.js';
 import { parseRoundTrips } from '../../../../subjects/shared/host-diagnostics/round-trips.js';
 import { buildHostStateQuery, parseCpuPressure } from '../../../../subjects/shared/host-diagnostics/state.js';
 
@@ -49,4 +50,18 @@ it('detects units under CPU pressure, and hosts that do not report it', () => {
   expect(parseCpuPressure(`${line('tikv-20160', '81.50')}\n${line('ssh', '0.12')}`)).toEqual({ 'tikv-20160': 81.5 });
   expect(parseCpuPressure(line('ssh', '0.12'))).toEqual({});
   expect(parseCpuPressure('')).toBeNull();
+});
+
+it("shortens a host's state to one line for each peer, and keeps what can explain a fault", () => {
+  const useful = ['qdisc netem 1: dev eth0 root delay 350ms', '-A INPUT -j DROP', '/dev/sda1 100 99 1 99% /data'];
+  const output = `${SS_OUTPUT}tmpfs   100  1  99   1% /run\n${useful.join('\n').replace('100 ', '100    ')}\n`;
+  const call = buildHostStateQuery({ host: 'kv-1', sudo: true });
+  expect(condenseHostState(call, output)?.split('\n')).toEqual([
+    'TCP with 10.0.0.2: 2 ESTAB, rtt 101.1 ms, 1 resending',
+    'TCP with 10.0.0.4: 1 SYN-SENT',
+    'TCP with 10.0.0.5: 1 SYN-RECV',
+    'TCP with 10.0.0.3: 1 ESTAB, 1 SYN-RECV, rtt 0.2 ms',
+    ...useful,
+  ]);
+  expect(condenseHostState({ ...call, command: 'ss -tin' }, output)).toBeNull();
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { instant } from '../../../../src/domain/ids.js';
 import { createTrendWatch } from '../../../../subjects/tikv/observe/trend-watch.js';
+import { summarizeTikvState } from '../../../../subjects/tikv/state/summary.js';
 import type { ClusterHealth, PdStore, Trends } from '../../../../subjects/tikv/state.js';
 import { fact, healthy, leadership, NO_RESPONSE, pdStore, REFUSED, withStore } from '../states.js';
 
@@ -177,4 +178,20 @@ describe('the fastest recent response time', () => {
   it('does not count a cached response again', () => {
     expect(getLastTrend([5, 1], [5, 1], [5, 1], [5, 1], [5, 1], [5, 1])).toBeUndefined();
   });
+});
+
+it('states the time between heartbeats that are rare, but not between those that a slow poll missed', () => {
+  function summarize(heartbeatSeconds: number, pollSeconds: number): string {
+    const track = createTrendWatch(WINDOW_MS, { storeHeartbeatMs: 10_000 });
+    const state = healthy();
+    const samples = Array.from({ length: 180 / pollSeconds }, (_, n) => {
+      const second = n * pollSeconds;
+      const [at, lastHeartbeat] = [instant(second * 1_000), instant((second - (second % heartbeatSeconds)) * 1_000)];
+      const pd = { ...pdStore('1', { lastHeartbeat }), observedAt: at };
+      return track({ ...withStore(state, 'tikv-0', { pd }).health, at });
+    });
+    return summarizeTikvState({ ...state, health: { ...state.health, trends: samples.at(-1) as Trends } }).join('\n');
+  }
+  expect(summarize(60, 5)).toMatch(/between the last heartbeats.*tikv-0 60 s then 60 s/);
+  for (const pollSeconds of [5, 60]) expect(summarize(10, pollSeconds)).not.toContain('between the last heartbeats');
 });
