@@ -12,6 +12,7 @@ export interface OwnLogin {
 /** Runs a read's script, from standard input, as root. The argument tells it from a repair in sudo's log. */
 export const READ_AS_ROOT = 'sudo -n bash -s medic-read';
 
+/** Reads the line with which scripts/poll-shell.sh describes its login. */
 export function parseOwnLogin(output: string): OwnLogin | null {
   const [, user, address = '', port = '', pids = '', session = ''] =
     /^medic-login (\S+) (\S+) (\d+) \S+ \d+ ([\d,]*) (\w*)\n/m.exec(output) ?? [];

@@ -146,6 +146,9 @@ function listFileSignals(
   comparison: Comparison,
   clues: readonly Clue[],
 ): readonly Signal[] {
+  const isNamed = ({ text, paths }: Clue) => paths.includes(file.name) || containsTerm(text, file.name);
+  if (comparison.dependencies.nearbyFiles?.includes(file.name) && !clues.some(isNamed))
+    return [{ points: 0, reason: 'the file may affect the node, but no error names it' }];
   const isNewAndOpaque = file.healthy === null && file.hunks === undefined;
   if (file.current === null || isNewAndOpaque) return listPathSignals({ ...file, kind: 'entry' }, comparison, clues);
   const [top] = lines;
@@ -162,8 +165,7 @@ function listFileSignals(
     const { text, label, paths, isFatal } = clue;
     // If the file cannot be opened, its content is not the problem.
     if (isAboutAccess(clue) || text.includes('Failed at step')) return null;
-    const isNamed = paths.includes(file.name) || containsTerm(text, file.name);
-    if (isNamed) return { points: POINTS.related, reason: `${label} names the file` };
+    if (isNamed(clue)) return { points: POINTS.related, reason: `${label} names the file` };
     const mayBeData = DATA_DAMAGE.test(text) || (STORED_STATE.test(text) && top.signals.length === 0);
     if (mayBeData || lines.every((line) => isIncidental(line, file, comparison))) return null;
     const isElsewhere = file.name.includes('/systemd/') || paths.some((path) => isNeededPath(path, dependencies));

@@ -13,7 +13,7 @@ import {
   selectErrors,
 } from './log-messages.js';
 import { mayRead } from './path-facts.js';
-import { LOG_TAIL_BYTES } from './script/files.js';
+import { LOG_TAIL_BYTES } from './script/build-script.js';
 import type { Snapshot } from './snapshot.js';
 
 /** A time at which a node was healthy, and the sizes of its logs then. */

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Fact, HostClock } from './host-facts.js';
 import type { Records } from './records.js';
-import { STABLE_UNIT_PROPERTIES } from './script/process.js';
+import { STABLE_UNIT_PROPERTIES } from './script/build-script.js';
 import type { ProcessState } from './snapshot.js';
 
 export interface ManagerReport extends Omit<ProcessState, 'runId'> {

@@ -1,4 +1,4 @@
-import { quote } from '../../../src/util/quote.js';
+import { buildShellScript } from '../../../src/util/shell-file.js';
 
 /** TCP connection attempts to one port. Nothing is sent over a connection that succeeds. */
 export interface Probe {
@@ -17,21 +17,12 @@ export interface ProbeResult {
 /** Each attempt is a process, and a query may start at most 250 processes. */
 export const MAX_ATTEMPTS_PER_HOST = 128;
 
-/** In tenths of a second. Linux resends a lost SYN after 1 s, so a shorter wait reveals one lost packet. */
-const WAIT_TENTHS = 8;
-
-/** The bash command tries all ports concurrently. It needs no privileges and no program other than `sleep`. */
 export const buildProbeCommand = (probes: readonly Probe[]): string =>
-  [
-    'attempt() { if true 3<>"/dev/tcp/$2/$3"; then echo "probe $1 connected"; else echo "probe $1 refused"; fi; }',
-    ...probes.map(
-      ({ address, port, attempts }, index) =>
-        `for ((n = 0; n < ${attempts}; n++)); do attempt ${index} ${quote(address)} ${port} 2>/dev/null & done`,
-    ),
-    `for ((n = 0; n < ${WAIT_TENTHS}; n++)); do [ -n "$(jobs -rp)" ] && sleep 0.1; done`,
-    'kill $(jobs -rp) 2>/dev/null',
-    'echo probes ended',
-  ].join('; ');
+  buildShellScript('subjects/shared/host-diagnostics/connection-probe.sh', {
+    addresses: probes.map(({ address }) => address),
+    ports: probes.map(({ port }) => port),
+    attempts: probes.map(({ attempts }) => attempts),
+  });
 
 export function parseProbeResults(output: string, probes: readonly Probe[]): readonly ProbeResult[] | null {
   const lines = output.split('\n');

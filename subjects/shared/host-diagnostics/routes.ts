@@ -1,4 +1,4 @@
-import { quote } from '../../../src/util/quote.js';
+import { buildShellScript } from '../../../src/util/shell-file.js';
 
 export interface Route {
   readonly address: string;
@@ -9,9 +9,7 @@ export interface Route {
 
 /** Resolves each name on the host and asks its kernel for the route. Sends no packet to the targets. */
 export const buildRoutesCommand = (names: readonly string[]): string =>
-  `{ for name in ${[...new Set(names)].map(quote).join(' ')}; do address=$name; ` +
-  `case $name in *[!0-9.]*) read -r address _ < <(getent ahostsv4 -- "$name"); echo "resolved $name $address" >&3;; esac; ` +
-  `[ -z "$address" ] || echo "route get $address"; done | /sbin/ip -4 -o -force -batch -; } 3>&1`;
+  buildShellScript('subjects/shared/host-diagnostics/routes.sh', { names: [...new Set(names)] });
 
 const RESOLVED = /^resolved (\S+) ([\d.]+)$/gm;
 const ROUTE = /^(local )?([\d.]+) (?:via \S+ )?dev (\S+) .*?src ([\d.]+)/gm;

@@ -5,6 +5,16 @@ import { diagnose, RESTART, RUNNING } from './diagnose.js';
 
 const SCRIPT = '/srv/app/run.sh';
 
+it('reverts a file that the node is not known to read only if an error names the file', () => {
+  const path = '/etc/app/app.conf';
+  const dependencies = { ...comparisonWith({}).dependencies, nearbyFiles: [path] };
+  const differences = [edited(path, ['workers = 4'], ['wrokers = 4'])];
+  const propose = (error: string) => diagnose({ errors: [fatal(error)], differences, dependencies })?.changes ?? [];
+
+  expect(propose('unknown field `wrokers`')).toEqual([]);
+  expect(propose(`${path}: unknown field \`wrokers\``)[0]).toMatchObject({ path });
+});
+
 describe('an edit next to a harmless one', () => {
   it.each([
     ['a misspelt name', 'unknown field `wrokers`', ['workers = 4'], ['wrokers = 4', 'a = 1'], 'workers = 4\na = 1'],

@@ -6,8 +6,18 @@ import type { NodeDescription } from '../../../subject/members.js';
 import { quote } from '../../../util/quote.js';
 import { buildShellScript } from '../../../util/shell-file.js';
 import { CHURNING_NAME, HOST_FILES } from '../snapshot.js';
-import { LOG_TAIL_BYTES } from './files.js';
-import { STABLE_UNIT_PROPERTIES } from './process.js';
+
+/** Unit properties that stay the same from one run to the next. */
+export const STABLE_UNIT_PROPERTIES = `LoadState UnitFileState Type User Group SupplementaryGroups DynamicUser UMask
+  WorkingDirectory RootDirectory ExecStart ExecStartPre Environment Restart RestartUSec TimeoutStartUSec RuntimeMaxUSec
+  WatchdogUSec LimitNOFILE LimitNOFILESoft LimitNPROC LimitFSIZE LimitAS LimitDATA LimitSTACK LimitMEMLOCK LimitCPU
+  MemoryMax MemoryHigh MemoryLimit MemorySwapMax CPUQuotaPerSecUSec CPUAffinity AllowedCPUs TasksMax Nice Slice
+  IOReadBandwidthMax IOWriteBandwidthMax IOReadIOPSMax IOWriteIOPSMax OOMScoreAdjust ProtectSystem ProtectHome
+  ReadOnlyPaths ReadWritePaths InaccessiblePaths PrivateTmp PrivateNetwork PrivateDevices NoNewPrivileges
+  IPAddressDeny IPAddressAllow RestrictAddressFamilies AmbientCapabilities Requires FreezerState`.split(/\s+/);
+
+/** How much the script reads from the end of a log file. */
+export const LOG_TAIL_BYTES = 49_152;
 
 /** What a node used in an earlier snapshot. It is inspected again even if the process no longer uses it. */
 export interface KnownDependencies {
