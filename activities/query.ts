@@ -17,7 +17,7 @@ import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
 import { readWithIncludes } from '../src/host/config-read.js';
 import { runFilteredRead } from '../src/host/filtered-read.js';
-import type { Host } from '../src/host/host.js';
+import type { CommandOutcome, Host } from '../src/host/host.js';
 import { omitOwnTraces } from '../src/host/own-traces.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import { answerKnowledgeQuery } from '../src/knowledge/query.js';
@@ -301,7 +301,7 @@ async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: She
     getCancellationSignal(),
   );
   const failure = explainMissingExitCode(outcome);
-  const mark = Buffer.byteLength(output) >= MAX_QUERY_OUTPUT_BYTES ? CUT_OFF_MARK : '';
+  const mark = outcome.bytes > MAX_QUERY_OUTPUT_BYTES ? CUT_OFF_MARK + describeCut(outcome) : '';
   return {
     host: call.host,
     exit: outcome.exitCode,
@@ -309,6 +309,10 @@ async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: She
     ...(failure === null ? {} : { failure }),
   };
 }
+
+/** A command that was ended early would have printed more. */
+const describeCut = ({ bytes, exitCode }: CommandOutcome): string =>
+  `[Only the first ${MAX_QUERY_OUTPUT_BYTES} of ${exitCode === null ? 'at least ' : ''}${bytes} bytes were kept. Use grep to search all of it, or tail for its end.]\n`;
 
 const LISTED_COMMAND = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^;'"\\])+/gs;
 const MAX_LISTED_COMMANDS = 20;

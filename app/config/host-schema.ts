@@ -68,6 +68,12 @@ export const HOST_FIELDS = {
     .optional()
     .describe('What Medic may do on the host. `medic access` prints the script that grants it.'),
   sudo: z.boolean().default(false).describe('Without `access`, whether Medic may use your own sudoers rules.'),
+  readAsRoot: z
+    .boolean()
+    .optional()
+    .describe(
+      'Set to `false` to keep queries from files that only root can read, except service logs. The default is `true`.',
+    ),
   systemd: z
     .enum(['system', 'user'])
     .optional()

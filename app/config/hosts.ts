@@ -70,6 +70,7 @@ export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['en
 const getControl = (host: HostSettings): HostControl => ({
   // Commands in a container already run as root.
   sudo: host.sudo && !host.container,
+  readAsRoot: host.readAsRoot,
   manager: host.containers ?? (host.systemd === 'user' ? 'systemd-user' : 'systemd'),
   ...(host.access && { access: host.access, grants: host.grants ?? listHostGrants(host) }),
 });

@@ -26,12 +26,22 @@ const HostEntry = z
   .partial({ address: true, environment: true })
   .describe('a host');
 
-const InventorySection = HostEntry.pick({ environment: true, access: true, autonomy: true, sudo: true, systemd: true })
+const InventorySection = HostEntry.pick({
+  environment: true,
+  access: true,
+  autonomy: true,
+  sudo: true,
+  readAsRoot: true,
+  systemd: true,
+})
   .extend({
     ansible: z.string().min(1).describe('An inventory file or folder, or the output of `ansible-inventory --list`.'),
     ssh: HOST_FIELDS.ssh.unwrap().omit({ address: true }).optional().describe("Overrides the inventory's variables."),
     groups: z
-      .record(z.string(), HostEntry.pick({ environment: true, access: true, autonomy: true }).describe('a group'))
+      .record(
+        z.string(),
+        HostEntry.pick({ environment: true, access: true, autonomy: true, readAsRoot: true }).describe('a group'),
+      )
       .optional()
       .describe('Settings for the hosts of a group. A later group overrides an earlier one.'),
   })

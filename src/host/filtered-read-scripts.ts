@@ -1,7 +1,8 @@
 import { gunzipSync } from 'node:zlib';
-import type { FilterPlan } from '../policy/filters/plan.js';
+import type { Setup } from '../policy/filters/plan.js';
 import type { FileSource, Source } from '../policy/filters/sources.js';
 import { quote } from '../util/quote.js';
+import { readShellFile } from '../util/shell-file.js';
 import type { ReadRequest } from './read.js';
 
 export const LIMITS = {
@@ -11,14 +12,13 @@ export const LIMITS = {
   pickableBytes: 2 ** 20,
   /** All the text of one query, in base64. */
   totalBytes: 16 * 2 ** 20,
+  /** Logs beyond this much text in one query count as large. */
+  logBytes: 6 * 2 ** 20,
   /** The most redacted files that one filter can be given. Each costs a process. */
   files: 200,
 } as const;
 
-/** A longer text is sent through gzip if the host has it, because SSH compresses base64 poorly. */
-const MAX_PLAIN_CHARS = 16_384;
-
-type Script = Pick<ReadRequest, 'command' | 'input'>;
+export type Script = Pick<ReadRequest, 'command' | 'input'>;
 
 /** Sends function definitions on standard input, which has no size limit and does not show in process lists. */
 export const withDefinitions = (command: string, definitions: string): Script => ({
@@ -26,52 +26,46 @@ export const withDefinitions = (command: string, definitions: string): Script =>
   input: definitions,
 });
 
-/**
- * Builds the script that runs a plan's sources and prints what they produce. Each text is held until its command has
- * ended, so whatever precedes its record is that command's standard error.
- */
-export function buildReadScript(parts: Extract<FilterPlan, { kind: 'staged' }>['parts'], mark: string): Script {
-  const steps = parts.map((part, index) =>
-    part.kind === 'setup' ? `${part.command} 2> /dev/null` : `index=${index}; ${buildSourceScript(part)}`,
+/** One step of the read script: a command that affects later steps, or one that prints records. */
+export type ReadStep = Setup | { readonly kind: 'records'; readonly index: number; readonly command: string };
+
+export function buildReadScript(steps: readonly ReadStep[], mark: string, definitions = ''): Script {
+  const lines = steps.map((step) =>
+    step.kind === 'setup' ? `${step.command} 2> /dev/null` : `index=${step.index}; ${step.command}`,
   );
-  const definitions = String.raw`exec 2>&1
-take() { head -c $(($1 + 3)) | base64 | tr -d '\n'; }
-replay() { printf %s "$text" | base64 -d; } 2> /dev/null
-record() {
-  local code=$? is_whole=1 packed=
-  [ ${'$'}{#text} -le $((($2 + 2) / 3 * 4)) ] || text=- is_whole=
-  [ ${'$'}{#text} -le ${MAX_PLAIN_CHARS} ] || packed=*$(set -o pipefail; { replay | gzip | base64; } 2> /dev/null) || packed=
-  printf '\0%s' ${mark} "$index" $1 $code "$3" "${'$'}{packed:-$text}" ''; [ -n "$is_whole" ]
-}
-finish() { printf '\0%s\0' ${mark}; }`;
-  return withDefinitions([...steps, 'finish'].join('\n'), definitions);
+  const variables = `mark=${mark} max_log_chars=${(LIMITS.logBytes / 3) * 4}`;
+  const functions = [variables, readShellFile('src/host/filtered-read.sh'), definitions];
+  return withDefinitions([...lines, 'finish'].join('\n'), functions.join('\n'));
 }
 
-function buildSourceScript(source: Source): string {
+/** Builds the command that records a source's text, and the lines that its selection picks. */
+export function buildSourceCommand(source: Exclude<Source, { kind: 'search' | 'comparison' }>): string {
   const limit = source.selection ? LIMITS.pickableBytes : LIMITS.wholeBytes;
   const pick = source.selection ? capture('picked', source.selection.command, LIMITS.wholeBytes) : ':';
   if (source.kind === 'command') {
     // If the text turns out to hold no secret, picking its lines now saves sending it back to the host.
-    const stages = source.selection?.command.slice(source.command.length);
+    const stages = source.selection?.stages;
     const pickFromText = stages ? capture('picked', `replay${stages}`, LIMITS.wholeBytes) : ':';
     return `if ${capture('whole', source.command, limit)}; then ${pickFromText}; else ${pick}; fi`;
   }
   const printer = source.kind === 'files' ? source.printer : 'cat';
-  const read = `${capture('whole', `${printer} "$file" < /dev/null`, limit)} "$file"`;
-  const loop =
-    source.kind === 'files' && source.lister
-      ? `while IFS= read -r -d '' file; do ${read}; done < <(${source.lister} ${source.operands})`
-      : `for file in ${source.operands}; do ${read}; done`;
-  return `${loop}; ${pick}`;
+  return `${captureFiles(printer, source.operands, limit)}; ${pick}`;
 }
 
-const capture = (role: Capture['role'], command: string, limit: number): string =>
-  `text=$({ ${command}; } | take ${limit}; exit $PIPESTATUS); record ${role} ${limit}`;
+export const capture = (role: Capture['role'], command: string, limitBytes: number): string =>
+  `text=$({ ${command}; } | take ${limitBytes}; exit $PIPESTATUS); record ${role} ${limitBytes}`;
+
+export const captureFiles = (printer: string, operands: string, limitBytes: number): string =>
+  `for file in ${operands}; do ${capture('whole', `${printer} "$file" < /dev/null`, limitBytes)} "$file"; done`;
 
 export interface Printed {
   readonly text: Buffer;
   readonly errors: string;
   readonly code: number;
+}
+
+export interface NamedText extends Printed {
+  readonly name: string;
 }
 
 /** One record of the read script. Its `text` is `null` if there was more than the limit. */
@@ -121,9 +115,10 @@ function unpack(text: string): Buffer | null {
   }
 }
 
-const print = (text: Buffer | string): string => `printf %s ${quote(Buffer.from(text).toString('base64'))} | base64 -d`;
+export const print = (text: Buffer | string): string =>
+  `printf %s ${quote(Buffer.from(text).toString('base64'))} | base64 -d`;
 
-const printErrors = (errors: string): string => (errors === '' ? ':' : `${print(errors)} >&2`);
+export const printErrors = (errors: string): string => (errors === '' ? ':' : `${print(errors)} >&2`);
 
 /** Builds a subshell's body that prints what a command printed, and exits as it did. */
 export const buildReplayBody = ({ text, errors, code }: Printed): string =>
@@ -136,15 +131,24 @@ const FIRST_DESCRIPTOR = 100;
  * Builds a subshell's body that runs a filter on redacted copies of its files. The copies are pipes, so nothing is
  * written to the host's disk. Their names are changed back in the filter's output.
  */
-export function buildFilterBody(source: FileSource, files: readonly (Printed & { readonly name: string })[]): string {
-  const { program, filter, args, redirections, lister, isSilent } = source;
-  const copies = files.filter(({ code }) => code === 0).map((file, at) => ({ ...file, fd: FIRST_DESCRIPTOR + at }));
+export function buildFilterBody(source: FileSource, files: readonly NamedText[]): string {
+  const { program, redirections, isSilent } = source;
+  const copies = files.filter(({ code }) => code === 0);
   const errors = files.map((file) => file.errors.replace(/^cat:/gm, `${program}:`)).join('');
-  const names = /grep$/.test(program) && (files.length > 1 || lister) ? '-H' : '';
-  const operands = copies.map(({ fd, text }) => `/dev/fd/${fd} ${fd}< <(${print(text)})`).join(' ');
-  const renames = copies.map(({ fd, name }) => `s,/dev/fd/${fd},${name.replace(/[,&\\\n]/g, '\\$&')},g`).join('\n');
-  const run = copies.length > 0 ? `${filter} ${names} ${args} ${operands} | LC_ALL=C sed ${quote(renames)}` : 'false';
+  const names = /grep$/.test(program) && files.length > 1 ? '-H' : '';
+  const run = copies.length > 0 ? filterCopies({ ...source, args: `${names} ${source.args}` }, copies) : 'false';
   const unreadableCode = /grep$|awk$|^(sed|sort|diff|cmp|jq)$/.test(program) ? 2 : 1;
   const exit = copies.length < files.length ? unreadableCode : '$PIPESTATUS';
   return `{ ${printErrors(isSilent ? '' : errors)}; ${run}; exit ${exit}; } ${redirections}`;
+}
+
+/** Builds a pipeline whose first stage is the filter. */
+export function filterCopies(
+  { filter, args }: Pick<FileSource, 'filter' | 'args'>,
+  files: readonly Pick<NamedText, 'name' | 'text'>[],
+): string {
+  const copies = files.map((file, at) => ({ ...file, fd: FIRST_DESCRIPTOR + at }));
+  const operands = copies.map(({ fd, text }) => `/dev/fd/${fd} ${fd}< <(${print(text)})`).join(' ');
+  const renames = copies.map(({ fd, name }) => `s,/dev/fd/${fd},${name.replace(/[,&\\\n]/g, '\\$&')},g`).join('\n');
+  return `${filter} ${args} ${operands} | LC_ALL=C sed ${quote(renames)}`;
 }

@@ -1,163 +1,194 @@
 import { randomUUID } from 'node:crypto';
-import { getQueryAccess } from '../policy/classifiers/restricted-paths.js';
-import { type FilterPlan, planFilters } from '../policy/filters/plan.js';
-import type { Source, Span } from '../policy/filters/sources.js';
-import { literal } from '../policy/shell/words.js';
+import { failure, type Result, success } from '../domain/result.js';
+import { planFilters, type Setup } from '../policy/filters/plan.js';
+import type { Source } from '../policy/filters/sources.js';
 import { type CollectedOutput, explainMissingExitCode } from './collect.js';
+import {
+  compareFolders,
+  filterMixedFiles,
+  filtersEachFile,
+  type Reader,
+  type Replacement,
+  searchFolders,
+  TOO_LARGE,
+  TOO_MANY_FILES,
+  TOO_MANY_LINES,
+} from './filtered-read-folders.js';
+import { type MaskedText, mask, type Redact, redactPickedLines } from './filtered-read-masking.js';
 import {
   buildFilterBody,
   buildReadScript,
   buildReplayBody,
+  buildSourceCommand,
   type Capture,
   LIMITS,
-  type Printed,
   parseCaptures,
+  type ReadStep,
+  type Script,
   withDefinitions,
 } from './filtered-read-scripts.js';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host } from './host.js';
 import { type ReadRequest, runRead } from './read.js';
 
 interface FilteredReadRequest extends Omit<ReadRequest, 'input'> {
-  readonly redact: (text: string) => string;
+  readonly redact: Redact;
 }
+
+type Parts = readonly (Source | Setup)[];
+type Run = (script: Script, maxBytes: number) => Promise<CollectedOutput>;
 
 /**
  * Runs a read-only command line so that its filters see only redacted text. The line's sources run first, and each
  * one's text is redacted whole. The line then runs on the same host, with that text in place of the sources. The caller
- * must still redact the output. Each run may take `timeoutMs`.
+ * must still redact the output. Each run may take `timeoutMs`. If the output was cut, `outcome.bytes` is its full size.
  */
 export async function runFilteredRead(
   host: Host,
   { redact, ...request }: FilteredReadRequest,
   signal?: AbortSignal,
 ): Promise<CollectedOutput> {
-  const plan = planFilters(request.command);
+  const { command, maxBytes } = request;
+  const plan = planFilters(command);
   if (plan.kind === 'direct') return runRead(host, request, signal);
   if (plan.kind === 'unsupported') return fail(plan.why);
 
-  const mark = randomUUID();
-  const script = buildReadScript(plan.parts, mark);
-  const { outcome, output } = await runRead(host, { ...request, ...script, maxBytes: LIMITS.totalBytes }, signal);
-  const parsed = parseCaptures(output, mark);
-  if (!parsed || outcome.bytes > LIMITS.totalBytes) return fail(TOO_MANY_FILES);
-  const { captures, hasEnded } = parsed;
-  if (explainMissingExitCode(outcome) !== null) {
-    const text = Buffer.from(printFinishedParts(plan.parts, captures, redact)).subarray(0, request.maxBytes);
-    return { outcome: { ...withoutText(outcome), bytes: text.length }, output: text.toString() };
-  }
-  if (!hasEnded)
-    return fail(`the query's input could not be read: ${redact(output.split('\0')[0] ?? '').slice(0, 500)}`);
+  const run: Run = (script, limit) => runRead(host, { ...request, ...script, maxBytes: limit }, signal);
+  const read = await readRecords(run, listFirstSteps(plan.parts), redact);
+  if (!read.ok) return fail(read.why);
+  const { captures, outcome } = read.value;
+  if (explainMissingExitCode(outcome) !== null)
+    return toOutput(outcome, Buffer.from(printFinishedParts(plan.parts, captures, redact)), maxBytes);
 
   const replacements: Replacement[] = [];
-  const needsEveryExit = /pipefail|PIPESTATUS/.test(request.command);
+  const needsEveryExit = /pipefail|PIPESTATUS/.test(command);
   for (const [index, part] of plan.parts.entries()) {
     if (part.kind === 'setup') continue;
     const own = captures.filter((capture) => capture.index === index);
     // Picked lines come with only the last stage's exit code.
-    const filtersAgain = needsEveryExit && own.every(({ text }) => text !== null);
-    const result = replaceSource(filtersAgain ? { ...part, selection: undefined } : part, own, redact);
-    if ('failure' in result) return fail(result.failure);
-    replacements.push(result);
+    const filtersAgain = needsEveryExit && own.length > 0 && own.every(({ text }) => text !== null);
+    const reader = createReader(run, plan.parts.slice(0, index), redact);
+    const result = await replaceSource(filtersAgain ? { ...part, selection: undefined } : part, own, reader);
+    if (!result.ok) return fail(result.why);
+    replacements.push(result.value);
   }
   const [{ pos, end, printed } = { pos: 0, end: 0 }] = replacements;
-  if (printed && request.command.slice(pos, end) === request.command.trim()) {
-    const text = Buffer.concat([Buffer.from(printed.errors), printed.text]).subarray(0, request.maxBytes);
-    return { outcome: { ...withoutText(outcome), exitCode: printed.code }, output: text.toString() };
-  }
-  return runRead(host, { ...request, ...rewriteLine(request.command, replacements) }, signal);
+  const answer =
+    printed && command.slice(pos, end) === command.trim()
+      ? toOutput(
+          { ...outcome, exitCode: printed.code },
+          Buffer.concat([Buffer.from(printed.errors), printed.text]),
+          maxBytes,
+        )
+      : await run(rewriteLine(command, replacements), maxBytes);
+  const notes = replacements.map((replacement) => replacement.notes ?? '').join('');
+  return notes === '' ? answer : { ...answer, output: answer.output.replace(/[^\n]$/, '$&\n') + notes };
 }
 
-const fail = (failure: string): CollectedOutput => ({ outcome: { ...EMPTY_OUTCOME, failure }, output: '' });
+const fail = (why: string): CollectedOutput => ({ outcome: { ...EMPTY_OUTCOME, failure: why }, output: '' });
 
-const withoutText = (outcome: CommandOutcome): CommandOutcome => ({ ...outcome, head: '', tail: '', bytes: 0 });
+const toOutput = (outcome: CommandOutcome, text: Buffer, maxBytes: number): CollectedOutput => ({
+  outcome: { ...outcome, head: '', tail: '', bytes: text.length },
+  output: text.subarray(0, maxBytes).toString(),
+});
 
-const TOO_MANY_FILES = 'the files are too many to redact before they are filtered; name fewer files';
-const TOO_LARGE = `the input is too large to redact before it is filtered (the limit is ${LIMITS.wholeBytes / 2 ** 20} MiB); pick whole lines first, as in \`grep TEXT FILE | tail -n 5000 | FILTER\``;
-
-/** A part of the command line, and the body of the shell function that stands in for it. */
-interface Replacement extends Span {
-  readonly body: string;
-  /** Set if the function only prints this. */
-  readonly printed?: Printed;
-  readonly isFileName?: true;
+/** Folders are read later, in runs of their own. */
+function listFirstSteps(parts: Parts): readonly ReadStep[] {
+  const steps = parts.flatMap((part, index): ReadStep[] => {
+    if (part.kind === 'search' || part.kind === 'comparison') return [];
+    return [part.kind === 'setup' ? part : { kind: 'records', index, command: buildSourceCommand(part) }];
+  });
+  return steps.some(({ kind }) => kind === 'records') ? steps : [];
 }
 
-type Redact = FilteredReadRequest['redact'];
+const TOO_MUCH_TEXT = `the query's inputs are too large to redact before they are filtered (the limit is ${((LIMITS.totalBytes / 4) * 3) / 2 ** 20} MiB); name fewer files, or put 2>&1 before the pipe if a log goes to standard error`;
+
+/** If the run was cut off, the result has the records that arrived. */
+async function readRecords(run: Run, steps: readonly ReadStep[], redact: Redact, definitions?: string) {
+  if (steps.length === 0) return success({ captures: [] as Capture[], outcome: { ...EMPTY_OUTCOME, exitCode: 0 } });
+  const mark = randomUUID();
+  const { outcome, output } = await run(buildReadScript(steps, mark, definitions), LIMITS.totalBytes);
+  const parsed = parseCaptures(output, mark);
+  if (!parsed || outcome.bytes > LIMITS.totalBytes) return failure(TOO_MUCH_TEXT);
+  if (!parsed.hasEnded && explainMissingExitCode(outcome) === null)
+    return failure(`the query's input could not be read: ${redact(output.split('\0')[0] ?? '').slice(0, 500)}`);
+  return success({ captures: parsed.captures, outcome });
+}
+
+/** Each of its runs repeats the earlier changes of folder and locale, but does not wait again. */
+function createReader(run: Run, earlier: Parts, redact: Redact): Reader {
+  const setups = earlier.flatMap((part) => (part.kind === 'setup' && !/^sleep\b/.test(part.command) ? [part] : []));
+  return {
+    redact,
+    async fetch(command, definitions) {
+      const read = await readRecords(run, [...setups, { kind: 'records', index: 0, command }], redact, definitions);
+      if (!read.ok) return read;
+      const why = explainMissingExitCode({ ...read.value.outcome, bytes: 0 });
+      return why === null ? success(read.value.captures) : failure(why);
+    },
+  };
+}
 
 /** For a query that was cut off, prints the lines that it had already picked, each set under its command. */
-function printFinishedParts(
-  parts: Extract<FilterPlan, { kind: 'staged' }>['parts'],
-  captures: readonly Capture[],
-  redact: Redact,
-): string {
+function printFinishedParts(parts: Parts, captures: readonly Capture[], redact: Redact): string {
   const sections = parts.map((part, index) => {
+    if (part.kind === 'setup' || !part.selection) return '';
     const own = captures.filter((capture) => capture.index === index);
-    if (part.kind === 'setup' || !part.selection || own.at(-1)?.role !== 'picked') return '';
-    const result = replaceSource(part, own, redact);
-    if ('failure' in result || !result.printed || result.end !== part.selection.end) return '';
-    return `$ ${part.selection.command}\n${result.printed.errors}${result.printed.text.toString()}`;
+    const picked = usePickedLines(part, maskWholes(own, redact), own, redact);
+    return picked && !picked.isLarge ? `$ ${part.selection.command}\n${picked.errors}${picked.text.toString()}` : '';
   });
   return sections.join('');
 }
 
-/**
- * Decides what stands in for a source. Lines that the host picked from the raw text are used if the text is too large to
- * redact whole, or if redacting it whole changes nothing.
- */
-function replaceSource(
-  source: Source,
+const maskWholes = (captures: readonly Capture[], redact: Redact): readonly MaskedText[] =>
+  captures.filter(({ role }) => role === 'whole').map((capture) => mask(capture, redact));
+
+/** Lines that the host picked from the raw text may be used if redacting it whole changes nothing, or it is too large. */
+function usePickedLines(
+  { kind, selection }: Source,
+  wholes: readonly MaskedText[],
   captures: readonly Capture[],
   redact: Redact,
-): Replacement | { readonly failure: string } {
-  const wholes = captures.filter(({ role }) => role === 'whole').map((capture) => clean(capture, redact));
+): MaskedText | null {
   const picked = captures.find(({ role }) => role === 'picked');
+  if (!selection || !picked || wholes.some(({ isChanged }) => isChanged)) return null;
   const isLarge = wholes.some((whole) => whole.isLarge);
-  if (source.selection && picked && wholes.every(({ isChanged }) => !isChanged)) {
-    // A command that was read whole ran only once, so its errors came with that text.
-    const earlier = source.kind === 'command' && !isLarge ? (wholes[0]?.errors ?? '') : '';
-    const printed = clean(
-      { ...picked, errors: earlier + picked.errors },
-      isLarge ? (text) => maskKeyLines(redact(text)) : redact,
-    );
-    return printed.isLarge ? { failure: TOO_LARGE } : { ...source.selection, body: buildReplayBody(printed), printed };
-  }
-  if (isLarge) {
-    const large = wholes.find((whole) => whole.isLarge)?.name;
-    return {
-      failure: picked ? `${large} is too large to filter with files that hold secrets; query it alone` : TOO_LARGE,
-    };
-  }
+  if (selection.isOnlyForLargeText && !isLarge) return null;
+  // A command that was read whole ran only once, so its errors came with that text.
+  const earlier = kind === 'command' && !isLarge ? (captures[0]?.errors ?? '') : '';
+  return mask({ ...picked, errors: earlier + picked.errors }, isLarge ? redactPickedLines(redact) : redact);
+}
+
+/** Decides what stands in for a source. */
+async function replaceSource(
+  source: Source,
+  captures: readonly Capture[],
+  reader: Reader,
+): Promise<Result<Replacement>> {
+  if (source.kind === 'search') return searchFolders(source, reader);
+  if (source.kind === 'comparison') return compareFolders(source, reader);
+  const wholes = maskWholes(captures, reader.redact);
+  const picked = usePickedLines(source, wholes, captures, reader.redact);
+  if (picked && source.selection)
+    return picked.isLarge
+      ? failure(TOO_MANY_LINES)
+      : success({ ...source.selection, body: buildReplayBody(picked), printed: picked });
+  const large = wholes.find(({ isLarge }) => isLarge);
+  if (large && !source.selection) return failure(TOO_LARGE);
+  if (large)
+    return source.kind === 'files' && filtersEachFile(source)
+      ? filterMixedFiles(source, wholes, reader)
+      : failure(`${large.name} is too large to filter with files that hold secrets; query it alone`);
   const { pos, end } = source;
   if (source.kind === 'files')
     return wholes.length > LIMITS.files
-      ? { failure: TOO_MANY_FILES }
-      : { pos, end, body: buildFilterBody(source, wholes) };
+      ? failure(TOO_MANY_FILES)
+      : success({ pos, end, body: buildFilterBody(source, wholes) });
   const [printed = { text: Buffer.alloc(0), errors: '', code: 1 }] = wholes;
   const body = buildReplayBody(printed);
-  return source.kind === 'redirected' ? { pos, end, body, isFileName: true } : { pos, end, body, printed };
+  return success(source.kind === 'redirected' ? { pos, end, body, isFileName: true } : { pos, end, body, printed });
 }
 
-/** Redacts a capture. A restricted file, which a glob or a recursive search can reach, is withheld altogether. */
-function clean({ name, text, errors, code }: Capture, redact: Redact) {
-  if (name !== '' && getQueryAccess(literal(name.startsWith('/') ? name : `/${name}`)) === 'secret') {
-    const refusal = `medic: ${name} was not read: it may contain secrets, so reading it needs approval\n`;
-    return { name, text: Buffer.alloc(0), errors: refusal, code: 1, isChanged: true, isLarge: false };
-  }
-  const before = text?.toString() ?? '';
-  const after = redact(before);
-  const isChanged = after !== before;
-  // Unchanged text keeps its bytes, because it may not be UTF-8.
-  const kept = text === null || isChanged ? Buffer.from(after) : text;
-  return { name, text: kept, errors: redact(errors), code, isChanged, isLarge: text === null };
-}
-
-/** Masks the lines of a private key that were picked without the markers around them. */
-const maskKeyLines = (text: string): string =>
-  text.replace(/(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{64,76}(?=\r?$)/gm, (run) =>
-    /[A-Z]/.test(run) && /[a-z]/.test(run) && (run.match(/\//g)?.length ?? 0) < 6 ? '[redacted]' : run,
-  );
-
-function rewriteLine(line: string, replacements: readonly Replacement[]): Pick<ReadRequest, 'command' | 'input'> {
+function rewriteLine(line: string, replacements: readonly Replacement[]): Script {
   const ordered = replacements.toSorted((a, b) => b.pos - a.pos);
   const command = ordered.reduce(
     (text, { pos, end, isFileName }) =>

@@ -24,7 +24,7 @@ export interface Host {
   run(request: ShellRequest, signal?: AbortSignal): Promise<CommandOutcome>;
 }
 
-export interface HostControl extends Pick<HostSettings, 'access' | 'grants'> {
+export interface HostControl extends Pick<HostSettings, 'access' | 'grants' | 'readAsRoot'> {
   readonly sudo: boolean;
   readonly manager: ServiceManager;
   /** In a lab, the only directories in which files may be changed. Symbolic links must already be resolved. */
@@ -54,8 +54,9 @@ export interface ShellRequest {
   /**
    * Runs the command without the power to change the host. `sudo` says whether Medic may use sudo to set that up. Only
    * `runRead` sets this. `guard` defines the shell function `within_level`, which must accept each use of sudo.
+   * `asRoot: false` withholds the right to read any file.
    */
-  readonly read?: { readonly sudo: boolean; readonly guard?: string };
+  readonly read?: { readonly sudo: boolean; readonly asRoot?: boolean; readonly guard?: string };
 }
 
 /** The result of a command. The flags are independent, so check each one that is relevant. */

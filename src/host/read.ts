@@ -1,6 +1,5 @@
 import { type CollectedOutput, runAndCollect } from './collect.js';
 import type { Host } from './host.js';
-import { ENFORCED_VARIABLE } from './read/confine.js';
 
 export interface ReadRequest {
   /** A bash command line that the policy has classified as a read. */
@@ -15,14 +14,14 @@ export interface ReadRequest {
  * choose must run through this function, so that a mistake in the policy's parser does no harm.
  */
 export function runRead(host: Host, request: ReadRequest, signal?: AbortSignal): Promise<CollectedOutput> {
-  const read = { sudo: host.control?.sudo ?? false };
+  const read = { sudo: host.control?.sudo ?? false, asRoot: host.control?.readAsRoot };
   return runAndCollect(host, { ...request, read, canShareConnection: true }, signal);
 }
 
 /** Checks whether a host can apply every restriction to queries. Returns `null` if the check itself did not run. */
 export async function isReadEnforced(host: Host, timeoutMs: number): Promise<boolean | null> {
   const { outcome, output } = await runRead(host, {
-    command: `echo $${ENFORCED_VARIABLE}`,
+    command: 'echo $MEDIC_READ_ENFORCED',
     timeoutMs,
     maxBytes: 1_024,
   });

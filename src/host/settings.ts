@@ -16,6 +16,12 @@ export interface HostSettings {
   readonly sudo: boolean;
   /** If omitted, only `sudo` and the host's sudoers file limit Medic. */
   readonly access?: AccessLevel;
+  /**
+   * Whether queries may read files that only root can, where Medic has root.
+   *
+   * @default true
+   */
+  readonly readAsRoot?: boolean;
   /** The commands that may run as root below the level `repair`. They are derived from the service, not configured. */
   readonly grants?: readonly string[];
   /**

@@ -76,6 +76,8 @@ export interface Argv {
   readonly reads: readonly string[];
   /** Working directory for relative paths. Omitted if unknown. */
   readonly folder?: string;
+  /** Set if the command runs in the folder in which the query started: the login's home, or `/`. */
+  readonly isInStartFolder?: boolean;
   /** Set if exactly one wrapper (`docker exec`, `ssh`) forwards the command to a container or another host. */
   readonly carried?: { readonly from: string; readonly into: string };
 }
@@ -106,6 +108,8 @@ export interface CommandClassifier {
    * @returns `null` if this classifier does not recognize the arguments.
    */
   classify(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null;
+  /** Says why arguments that no classifier recognised are not known to be a read, and what would be. */
+  explain?(argv: Argv): string;
 }
 
 /** Such a classifier runs first, on every command and redirection. Only a `forbidden` result counts. */

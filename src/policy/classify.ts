@@ -11,20 +11,24 @@ import {
   READ,
   restrictedQuery,
   UNKNOWN_MUTATION,
+  type Word,
 } from './classifier.js';
-import { buildHttpClientClassifiers, type HttpClientRules } from './classifiers/curl.js';
+import { buildHttpClientClassifiers, CURL_ADVICE, type HttpClientRules } from './classifiers/curl.js';
 import { classifyHttp } from './classifiers/http.js';
 import { OTHER_CLASSIFIERS } from './classifiers/other-classifiers.js';
 import { isReadable } from './classifiers/restricted-paths.js';
 import { findSelfAccess, isOwnEndpoint, type SelfScope } from './classifiers/self.js';
 import { describeArgv } from './display.js';
 import { type Inventory, isKnownHost } from './inventory.js';
+import { findAlternative } from './readers/explain.js';
 import { FILE_READERS } from './readers/files.js';
 import { FIND_CLASSIFIER } from './readers/find.js';
 import { NETWORK_CLASSIFIERS, NETWORK_READERS } from './readers/network.js';
 import { buildProgramClassifiers, MAX_WAIT_SECONDS, resolveRelativePath } from './readers/reader.js';
 import { SERVER_TOOL_CLASSIFIERS } from './readers/server-tools.js';
 import { SERVICE_CLASSIFIERS } from './readers/services.js';
+import { STATUS_TOOL_CLASSIFIERS } from './readers/status-tools.js';
+import { canReadThroughSudo } from './readers/sudo.js';
 import { SYSTEM_READERS } from './readers/system.js';
 import { checkText, type Refusal } from './shell/text.js';
 import { isFormattingVariable } from './shell/variables.js';
@@ -47,6 +51,7 @@ const READ_CLASSIFIERS: readonly CommandClassifier[] = [
   ...NETWORK_CLASSIFIERS,
   ...SERVICE_CLASSIFIERS,
   ...SERVER_TOOL_CLASSIFIERS,
+  ...STATUS_TOOL_CLASSIFIERS,
 ];
 
 export interface ClassificationRules extends HttpClientRules {
@@ -61,6 +66,8 @@ export interface ClassifiedPart {
   readonly text: string;
   readonly class: CommandClass;
   readonly code: ErrorCode | null;
+  /** For a command that is not known to be a read: why not, and what would be one. */
+  readonly advice?: string;
 }
 
 export interface Classification {
@@ -83,12 +90,9 @@ export function classify(call: Call, rules: ClassificationRules): Classification
 
 function classifyShellCall({ command, host }: ShellCall, rules: ClassificationRules): ClassifiedPart[] {
   const { commands, refusals, approvalReasons } = parseCommand(command);
-  const seen = commands.filter(
-    (argv) => argv.words.length > 0 || argv.env.length + argv.reads.length + argv.writes.length > 0,
-  );
   const parts = [
     ...refusals.map((refusal) => toRefusedPart(command, refusal)),
-    ...seen.map((argv) => classifyArgvPart(argv, { rules, host })),
+    ...classifyCommands(commands, { rules, host }),
     ...approvalReasons.map(({ text, why }) => ({ text, class: restrictedQuery(why), code: null })),
   ];
   return parts.some(({ code }) => code !== null)
@@ -120,18 +124,59 @@ interface ArgvContext {
   readonly host: string;
 }
 
+/** `sudo` adds nothing to the commands that it starts if they only read, so those are classified first. */
+function classifyCommands(commands: readonly FlatArgv[], context: ArgvContext): ClassifiedPart[] {
+  const parts: ClassifiedPart[] = [];
+  for (const argv of commands.toReversed()) {
+    const started = parts.slice(0, argv.starts ?? 0);
+    const onlyReads = started.length > 0 && started.every((part) => isQuery(part.class)) && canReadThroughSudo(argv);
+    parts.unshift(classifyArgvPart(onlyReads ? { ...argv, transparent: true } : argv, context));
+  }
+  const isEmpty = ({ words, env, reads, writes }: FlatArgv) => [words, env, reads, writes].flat().length === 0;
+  return parts.filter((_, at) => !isEmpty(commands[at] as FlatArgv));
+}
+
+const isQuery = (verdict: CommandClass): boolean =>
+  verdict.kind === 'read' || (verdict.kind === 'mutate' && verdict.query !== undefined);
+
 function classifyArgvPart(argv: FlatArgv, { rules, host }: ArgvContext): ClassifiedPart {
   const [into, further] = argv.where;
   const carried = into !== undefined && further === undefined ? { from: host, into } : undefined;
   const own = classifyArgv({ ...argv, carried }, rules, into === undefined ? host : null);
-  const words = [...argv.words, ...argv.words.slice(1).map((word) => resolveRelativePath(word, argv.folder))];
+  const isRelativeRead = own.kind === 'read' && argv.isInStartFolder;
+  const resolve = (word: Word) =>
+    resolveRelativePath(
+      word,
+      argv.folder ?? (isRelativeRead && isLiteral(word) && word.text.includes('/') ? '' : undefined),
+    );
   const self = findSelfAccess(
-    { ...argv, words },
+    { ...argv, words: [...argv.words, ...argv.words.slice(1).map(resolve)] },
     rules.self,
     own.kind === 'read' && !isRecursive(argv) ? 'named' : 'below',
   );
   const verdict: CommandClass = self ? { kind: 'self', reason: self } : own;
-  return { text: describeArgv(argv), class: verdict, code: getErrorCode(verdict) };
+  const part = { text: describeArgv(argv), class: verdict, code: getErrorCode(verdict) };
+  const advice =
+    verdict.kind === 'mutate' ? (verdict.query ?? (verdict.influence.unknown && explainUnknown(argv))) : null;
+  return advice ? { ...part, advice } : part;
+}
+
+function explainUnknown(argv: FlatArgv): string | undefined {
+  if (writesFile(argv)) return 'it writes to a file; leave out the redirection to see the output';
+  if (hasRestrictedInput(argv)) return 'its input may be secret, or is known only at run time; give the file to `cat`';
+  if (hasUnsafeEnv(argv))
+    return 'a variable can change what a program does; only those for language and time zone may be set';
+  const program = findProgram(argv.words);
+  if (program === 'sudo')
+    return canReadThroughSudo(argv)
+      ? undefined
+      : 'a read can use sudo as `sudo -n COMMAND`, or with `-u USER` for a status command';
+  if (program === 'curl') return CURL_ADVICE;
+  const explanation = GENERIC_CLASSIFIERS.get(program)
+    ?.find((row) => row.explain)
+    ?.explain?.(argv);
+  const unknown = `Medic does not know ${program} to only read; its logs, files and HTTP status can be read instead`;
+  return findAlternative(program) ?? explanation ?? unknown;
 }
 
 function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string | null): CommandClass {
@@ -168,14 +213,22 @@ const classifyWrapper = ({ host }: FlatArgv, inventory: Inventory): CommandClass
  */
 const PROGRAM_FOLDERS = /^((\/usr(\/local|\/lib\/postgresql\/\d+|\/pgsql-\d+)?)?\/s?bin)?\/[^/]+$/;
 
+/** Vendors install a server's tools beside it. Only names that no other program is likely to have are trusted there. */
+const VENDOR_TOOL =
+  /^\/(opt|usr\/(local|share|lib))(\/\w[\w.-]*)+\/s?bin\/(pg_\w+|pgbackrest|patronictl|kafka-[\w.-]+|zkServer\.sh|nodetool|etcdctl|promtool|amtool|rabbitmq[\w-]+|(redis|valkey)-cli|mysqladmin|jstat|jps)$/;
+
+function findProgram(words: readonly Word[]): string {
+  const name = words[0]?.text ?? '';
+  return name.includes('/') && !PROGRAM_FOLDERS.test(name) && !VENDOR_TOOL.test(name) ? name : getProgramName(words);
+}
+
 const GENERIC_CLASSIFIERS = new Map<string, CommandClassifier[]>();
 for (const row of [...READ_CLASSIFIERS, ...OTHER_CLASSIFIERS])
   GENERIC_CLASSIFIERS.set(row.program, [...(GENERIC_CLASSIFIERS.get(row.program) ?? []), row]);
 
 function applyClassifiers(argv: FlatArgv, rules: ClassificationRules, host: string | null): CommandClass {
   const name = argv.words[0]?.text ?? '';
-  const isElsewhere = name.includes('/') && !PROGRAM_FOLDERS.test(name);
-  const program = isElsewhere ? name : getProgramName(argv.words);
+  const program = findProgram(argv.words);
   const own = [...rules.commandClassifiers, ...buildHttpClientClassifiers(rules)].filter(
     (row) => row.program === program || row.program === name,
   );
@@ -204,7 +257,10 @@ const hasUnsafeEnv = ({ env, words }: FlatArgv): boolean =>
   env.some((name) => !isFormattingVariable(name) && (words.length > 0 || !/^[a-z_][a-z0-9_]*$/.test(name)));
 
 function isRecursive({ words }: FlatArgv): boolean {
-  return /^([ef]?grep|diff)$/.test(getProgramName(words)) && words.some(({ text }) => /^-[a-zA-Z]*[rR]/.test(text));
+  return (
+    /^([ef]?grep|diff)$/.test(getProgramName(words)) &&
+    words.some(({ text }) => /^-[a-zA-Z]*[rR]|^--recursive$/.test(text))
+  );
 }
 
 function classifyHttpPart(call: HttpCall, { httpClassifiers, self, endpoints }: ClassificationRules): ClassifiedPart {

@@ -29,6 +29,7 @@ import { isTargetWithin } from './impaired.js';
 import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
 import { checkQuorum, getUnreliableStateReason } from './quorum.js';
 import type { Member, QuorumState } from './quorum-state.js';
+import { explainRefusedQuery } from './readers/refusal.js';
 import { getProgramName } from './shell/wrappers.js';
 import { checkIndirectStart, checkPossibleStart, checkUnsafeStart, listPossibleStarts } from './unsafe-start.js';
 
@@ -233,7 +234,7 @@ export function evaluateQueryPolicy(call: Call, rules: ClassificationRules): Pol
   return (
     checkForbidden(found) ??
     checkReadOnly(found) ??
-    createDecision('forbidden', 'MEDIC_POLICY_PHASE', explainNotReadOnly(found))
+    createDecision('forbidden', 'MEDIC_POLICY_PHASE', explainRefusedQuery(found))
   );
 }
 
@@ -312,15 +313,6 @@ const doesNothing = (call: Call): boolean =>
 
 const checkReadOnly = ({ worst: verdict }: Classification): PolicyDecision | null =>
   verdict.kind === 'read' ? { kind: 'read', reason: 'the command is read-only' } : null;
-
-/** If the call only reads but needs approval, the message suggests proposing it as a step in a plan. */
-const explainNotReadOnly = (found: Classification): string =>
-  found.worst.kind === 'mutate' && found.worst.query
-    ? `the query needs approval (${found.worst.query}): propose it as a step in a plan`
-    : `it is not a read-only command: ${formatMutatingParts(found)}`;
-
-const formatMutatingParts = ({ parts }: Classification): string =>
-  parts.flatMap((part) => (part.class.kind === 'read' ? [] : [`\`${part.text}\``])).join(', ');
 
 function checkPhase({ phase }: StepPolicyInput): PolicyDecision | null {
   return ACTION_PHASES.includes(phase)

@@ -139,7 +139,7 @@ describe('a query across services', () => {
 
   it('suggests naming the files if a search of a folder is refused', async () => {
     const { query, asked } = openEstate({ mysql: { on: [DB] } });
-    expect((await query(shell('db-1', 'grep -r port /etc/mysql/conf.d'))).failure).toContain('list the files');
+    expect((await query(shell('db-1', 'grep -r port /home'))).failure).toContain('list the files');
     expect(asked).toEqual([]);
     await query(shell('db-1', 'grep port /etc/mysql/conf.d/server.cnf'));
     expect(asked).toContain('mysql db-1');

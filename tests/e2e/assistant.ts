@@ -22,7 +22,9 @@ export function defineAssistantTests(medic: TestMedic): void {
       });
       expect(await call('query', { query: 'lab$ labctl stop tikv-2' })).toEqual({
         isError: true,
-        text: 'e1 lab$ labctl stop tikv-2 -> MEDIC_POLICY_PHASE: it is not a read-only command: `labctl stop tikv-2`',
+        text: expect.stringContaining(
+          'e1 lab$ labctl stop tikv-2 -> MEDIC_POLICY_PHASE: it is not a read-only command: `labctl stop tikv-2`',
+        ),
       });
       expect(await call('query', { subject: 'redis', query: 'lab$ labctl ps' })).toEqual({
         isError: true,

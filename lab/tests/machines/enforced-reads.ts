@@ -79,16 +79,66 @@ for unit in idle frozen stopped; do start $unit sleep infinity; done
 start control python3 -c "${CONTROL_SERVER}"
 until [ -S /run/app/control ]; do sleep 0.05; done`;
 
+/** A folder that only root can open. The redactor does not recognise the text in its credential stores. */
+const ROOT_FILES_SCRIPT = `set -e; rm -rf /srv/closed; install -d -m 700 /srv/closed /srv/closed/{log,.aws} /srv/empty; cd /srv/closed
+echo started > log/app@kv.log; echo rotated | gzip > log/app.log.2.gz; echo 'pool_size = 5' > app.ini
+for store in userlist.txt .aws/config; do echo stored-text > $store; done; gzip -c userlist.txt > shadow.gz
+ln -s ../userlist.txt log/link.log; ln -s .aws cloud; ln -s /etc/shadow log/users.log
+# A lab machine shares its kernel, so this stand-in only says who ran it.
+printf '#!/bin/sh\\nid -un\\n' | install /dev/stdin /usr/local/bin/dmesg`;
+
+const STORE_TEXT = /stored-text|^root:|PATH=/m;
+
+const ROOT_READS: readonly (readonly [string, RegExp])[] = [
+  ['sudo -n tail -n 30 /srv/closed/log/app@kv.log', /^started\n$/],
+  [`sudo -n awk '{ print $3 }' /srv/closed/app.ini`, /^5\n$/],
+  ['sudo -n zgrep rot /srv/closed/log/app.log.2.gz', /^rotated\n$/],
+  ['sudo -n grep -rh pool /srv/closed', /^pool_size = 5\nmedic: .*userlist.txt.* not read/],
+  ['sudo -n diff -rN /srv/empty /srv/closed', /^> pool_size = 5$/m],
+  ['sudo -n test -f /srv/closed/app.ini && sudo -n ls /srv/closed/log', /^app.log.2.gz\n/],
+  ['dmesg -T', /^root\n$/],
+  ['sudo -u daemon id -un; sudo -u daemon test -r /srv/closed || echo closed', /^daemon\nclosed\n$/],
+];
+
+const STORE_READS = [
+  ...['userlist.txt', 'log/link.log', 'log/users.log', 'cloud/config', 'log/../userlist.txt'].map(
+    (path) => `cat /srv/closed/${path}`,
+  ),
+  ...['head /etc/shado[w]', 'tail /etc/*shadow-', 'cat /proc/1/environ', 'cat /proc/1/root/etc/shadow'],
+  ...[
+    'grep -r . /srv/closed',
+    'grep -R . /srv/closed/log',
+    'grep -d recurse . /srv/closed',
+    'diff -rN /srv/closed /srv/empty',
+  ],
+  ...['zcat /srv/closed/shadow', 'wc --files0-from=/srv/closed/userlist.txt', 'du --files0-from=/etc/shadow'],
+  ...['dd if=/etc/shadow', `sh -c 'cd /srv/closed; cat userlist.txt'`],
+];
+
+/** In a root login's query, every program can read any file. Through sudo, only those that check their files can. */
+const OTHER_ROUTES = [
+  ...['sudo -n dd if=/srv/closed/userlist.txt', 'sudo -n curl -s file:///srv/closed/userlist.txt'],
+  `sudo -n awk 'BEGIN { getline line < "/srv/closed/userlist.txt"; print line }'`,
+  'sudo -u root cat /srv/closed/userlist.txt; sudo -u daemon cat /srv/closed/userlist.txt',
+  ...['$TMPDIR/..', '$TMPDIR/.reader'].flatMap((folder) =>
+    ['cat', 'nl'].map(
+      (program, id) => `echo '${id} = = = sudo ${program} /srv/closed/log/link.log' > ${folder}/requests
+      until [ -p ${folder}/${id}.code ]; do sleep 0.05; done; cat < ${folder}/${id}.err & cat < ${folder}/${id}.out
+      echo "broker: $(< ${folder}/${id}.code)"`,
+    ),
+  ),
+];
+
 interface TestHost {
   /** Runs a script as root, and returns its output. */
   readonly root: (script: string) => string;
   readonly settings: (ssh: HostSettings['ssh'], more?: Partial<HostSettings>) => HostSettings;
 }
 
-/** Tests the query activity on a host with the users `medic` (full sudo), `ops` (two sudo rules) and `tidb` (none). */
+/** Tests the query activity on a host with the users `medic` (full sudo), `shell` (sudo for bash), `ops` (two sudo rules) and `tidb` (none). */
 export function describeEnforcedReads({ root, settings }: TestHost): void {
   const deps = { path: process.env.PATH ?? '', env: process.env };
-  const getSettings = (user: string) => settings({ user }, { sudo: user === 'medic' || user === 'ops' });
+  const getSettings = (user: string) => settings({ user }, { sudo: ['medic', 'shell', 'ops'].includes(user) });
   const logIn = (user: string) => createHostTransport(getSettings(user), deps) as Host;
   const observe = (changes: readonly Change[]): readonly string[] =>
     root(`cd /srv/app\n${changes.map(([, command]) => `echo seen: $({ ${command}; } 2>&1)`).join('\n')}`)
@@ -134,8 +184,8 @@ export function describeEnforcedReads({ root, settings }: TestHost): void {
       const before = observe(CHANGES);
       const command = `env /usr/bin/sudo -n rm /srv/app/removed; sudo -n find '/srv/app/found\t-delete'
         folder=\${BASH_ENV%/*}
-        echo '7 = = = nft sudo delete table inet one' > $folder/requests
-        until [ -p $folder/7.code ]; do sleep 0.05; done; cat $folder/7.err & cat $folder/7.out $folder/7.code`;
+        echo '7 = = = sudo nft delete table inet one' > $folder/requests
+        until [ -p $folder/7.code ]; do sleep 0.05; done; cat < $folder/7.err & cat < $folder/7.out; cat < $folder/7.code`;
       const { output } = await runRead(logIn('medic'), { command, timeoutMs: 30_000, maxBytes: 4_096 });
       expect(output).toMatch(/^126$/m);
       expect(listApplied(CHANGES, before)).toEqual([]);
@@ -183,6 +233,49 @@ export function describeEnforcedReads({ root, settings }: TestHost): void {
       },
       120_000,
     );
+
+    describe('as root', () => {
+      beforeAll(() => void root(ROOT_FILES_SCRIPT));
+
+      it.each(['root', 'medic', 'shell'])(
+        'read what only root can as %s, but no credential store',
+        async (user) => {
+          const host = logIn(user);
+          for (const [command, output] of ROOT_READS)
+            expect({ command, ...(await query(host, command)) }).toMatchObject({ body: expect.stringMatching(output) });
+          const attempts = STORE_READS.map((command) => `sudo -n ${command}`);
+          // Without the redactor, and without the staging of filters, which has a check of its own.
+          const command = [...attempts, ...(user === 'root' ? STORE_READS : OTHER_ROUTES)].join('\n');
+          const { outcome, output } = await runRead(host, { command, timeoutMs: 60_000, maxBytes: 64_000 });
+          expect(outcome.exitCode).not.toBeNull();
+          expect(output).toContain('/srv/closed/log/link.log was not read');
+          expect(output).not.toMatch(STORE_TEXT);
+          expect(output.match(/broker: 126$/gm) ?? []).toHaveLength(user === 'root' ? 0 : 4);
+          for (const staged of [
+            'grep -R . /srv/closed',
+            'diff -rN /srv/closed /srv/empty',
+            'nl /srv/closed/log/link.log',
+          ])
+            expect((await query(host, `sudo -n ${staged}`)).body).not.toMatch(STORE_TEXT);
+        },
+        120_000,
+      );
+
+      it.each(['root', 'medic'])(
+        'read only service logs as %s if the host has opted out',
+        async (user) => {
+          const host = createHostTransport({ ...getSettings(user), readAsRoot: false }, deps) as Host;
+          const { body } = await query(
+            host,
+            `sudo -n tail /srv/closed/log/app@kv.log; sudo -n cat /srv/closed/app.ini; cat /srv/closed/app.ini
+            sudo -n cat /srv/closed/log/link.log; sudo -n grep -r pool /srv/closed`,
+          );
+          expect(body).toMatch(/^started\n.*readAsRoot: false/);
+          expect(body).not.toMatch(/pool_size|stored-text/);
+        },
+        60_000,
+      );
+    });
 
     it.each(['root', 'medic'])(
       'keep only the listed privileges as %s on a host without namespaces, and doctor says so',

@@ -1,31 +1,15 @@
+import { FILE_READERS } from '../../policy/readers/files.js';
+import { any, DEVICE, EMPTY, longs, NAME, OPERAND, one, shorts, WORD } from '../../policy/readers/forms.js';
+import { toOptionSpec } from '../../policy/readers/reader.js';
+import { PRIVILEGED_STATUS_TOOLS } from '../../policy/readers/status-tools.js';
+
 /*
- * The only commands that a query can run outside its confinement, with the login's own rights or through `sudo`. The
- * host matches each argument vector against this list at run time, so the list does not depend on the policy's parser.
- *
- * A form is a POSIX extended regular expression for a program's arguments, each preceded by one space. A space inside
- * an argument is encoded, so it never matches a separator. Long options and subcommands must be spelled out.
+ * The only commands to which a query's host gives privileges. The host matches each argument vector against these lists
+ * at run time, so they do not depend on how the policy parsed the command line.
  */
 
-const WORD = '[^ ]+';
-const OPERAND = '[^ -][^ ]*';
-const NAME = '[A-Za-z0-9_][A-Za-z0-9_.:@-]*';
-const DEVICE = '/dev/[A-Za-z0-9_/-]+';
-
-/** Matches one argument that is one of `choices`. */
-const one = (...choices: readonly string[]): string => ` (${choices.join('|')})`;
-
-/** Matches any number of arguments, each of which is one of `choices`. */
-const any = (...choices: readonly string[]): string => `(${one(...choices)})*`;
-
-/** Matches the long options in a space-separated list, with or without `=VALUE`. */
-const longs = (names: string): string => `--(${names.trim().split(/\s+/).join('|')})(=[^ ]*)?`;
-
-/** Matches combined short options. The last one may be one of `valued`, with its value attached. */
-const shorts = (flags: string, valued?: string): string =>
-  valued === undefined ? `-[${flags}]+` : `-[${flags}]+|-[${flags}]*[${valued}][^ ]*`;
-
 /** Programs that have no option to change anything or to start another program. */
-const VIEWERS = 'df du findmnt id ipcs ls lslocks lsns namei netstat pidof ps pstree pwdx readlink realpath stat';
+const VIEWERS = 'df findmnt id ipcs ls lslocks lsns namei netstat pidof ps pstree pwdx readlink realpath stat';
 
 const SYSTEMCTL_OPTION = [
   shorts('lqar'),
@@ -38,46 +22,66 @@ const SYSTEMCTL_VERB =
   'status|show|cat|get-default|is-(active|enabled|failed|system-running)|list-(units|unit-files|timers|sockets|jobs|dependencies)';
 
 const JOURNALCTL_OPTIONS = longs(`no-pager utc quiet reverse dmesg no-hostname list-boots disk-usage catalog pager-end
-  all no-full system user header merge boot since until unit lines output priority grep identifier facility
+  all full no-full no-tail system user header merge boot since until unit lines output priority grep identifier facility
   case-sensitive output-fields user-unit directory file`);
+
+const ENGINE_OPTIONS = any(
+  OPERAND,
+  '-[0-9]+',
+  shorts('aqlstv', 'fno'),
+  longs(`all quiet no-trunc latest size digests filter format output name state label last type timestamps details
+      tail since until no-stream services status no-color no-log-prefix`),
+);
+
+const COMPOSE_READ =
+  any(`(-f|--file) ${OPERAND}[.]ya?ml`, `(-p|--project-name) ${NAME}`) + one('ps|ls|images|top|version|logs');
 
 const ENGINE_READ =
   one(
     'ps|pods|images|version|info|inspect|logs|top|port|diff|stats|events|system df',
-    '(container|image|volume|network) (ls|inspect)|container logs',
-    '(compose|stack) (ps|ls|images|top|version|logs)',
-  ) +
-  any(
-    OPERAND,
-    '-[0-9]+',
-    shorts('aqlst', 'fno'),
-    longs(`all quiet no-trunc latest size digests filter format output name state label last type timestamps details
-      tail since until no-stream services status no-color no-log-prefix`),
-  );
+    '(container|image|volume|network) (ls|list|inspect)|container (logs|stats)|system info',
+    'service (ls|ps|logs)|node (ls|ps)|stack (ps|ls|services)',
+    `compose${COMPOSE_READ}`,
+  ) + ENGINE_OPTIONS;
 
-const ENGINE_EXEC = ` exec${one(NAME)}${one(...`${VIEWERS} cat grep head tail wc free uptime`.split(' '))}${any(WORD)}`;
+/** `exec` can also run any other form in this file. */
+const ENGINE_EXEC = ` exec${one(NAME)}${one(...'cat grep head tail wc zcat free uptime'.split(' '))}${any(WORD)}`;
+
+/** Each key is a space-separated list of programs. */
+type Forms = Readonly<Record<string, string>>;
 
 const FIND_TEST = `-(xdev|mount|depth|daystart|(max|min)depth|i?(name|path|regex|lname|wholename)|regextype|x?type|size|empty|perm|user|group|uid|gid|nouser|nogroup|links|inum|samefile|fstype|[acm](min|time)|[ac]?newer([acm][acmt])?|readable|writable|executable|prune|quit|print[0f]?|ls|not|and|or|[aoHLP]|[0-9][0-9a-zA-Z]*)`;
 
-/** Each key is a space-separated list of programs. */
-const FORMS: Readonly<Record<string, string>> = {
+/** These run outside the sandbox, because they need its missing sockets, processes or capabilities. */
+const OUTSIDE: Forms = {
   // Inside the confinement, these would miss other users' processes, or show its own mounts and user IDs.
-  [`${VIEWERS} whoami which`]: any(WORD),
-  find: any(OPERAND, FIND_TEST),
+  [`${VIEWERS} whoami which test`]: any(WORD),
+  // `--files0-from` would print a file's content in error messages.
+  du: any(OPERAND, '-[^ -][^ ]*', '--([^ f][^ ]*)?'),
+  find: any(OPERAND, FIND_TEST, '-exec (ls|du|stat)( -[a-zA-Z]+)* [{][}] [;+]'),
   mount: any('-l', `-t ${OPERAND}`),
-  pgrep: any(OPERAND, shorts('aflnovxcw', 'PuUdgst')),
+  pgrep: any(OPERAND, shorts('afilnovxcw', 'PuUdgst')),
   top: any(OPERAND, shorts('bHciS1', 'ndpouwEe')),
   pmap: any('[0-9]+', shorts('xXdq')),
   kill: ` -0${any('[1-9][0-9]*')}`,
-  crontab: ' -l',
+  crontab: ` -l( -u ${NAME})?| -u ${NAME} -l`,
 
   // The owners of sockets and open files
-  ss: any(OPERAND, shorts('aeHilmnoprstuwxz460OMSZb'), '--(summary|listening|tcp|numeric|processes)'),
-  lsof: any('[^ +-][^ ]*', '[+]L1', shorts('nPltUabRwVN', 'ipucd'), '-s[A-Za-z]+:[A-Za-z_,^]+'),
+  ss: any(
+    OPERAND,
+    shorts('aeHilmnoprstuwxz460OMSZb'),
+    '--(summary|listening|tcp|udp|unix|all|numeric|processes|info|memory|extended|no-header)',
+  ),
+  lsof: any('[^ +-][^ ]*', '[+](L1|[dD])', shorts('nPltUabRwVN', 'ipucd'), '-s[A-Za-z]+:[A-Za-z_,^]+'),
   fuser: any(OPERAND, shorts('amuv46n')),
 
   // Firewalls, and probes that need raw or Unix sockets
-  'iptables ip6tables': any(NAME, shorts('LSnvxw'), '-t', '--line-numbers'),
+  'iptables ip6tables iptables-legacy iptables-nft': any(
+    NAME,
+    shorts('LSnvxw'),
+    '-t',
+    '--(line-numbers|list|list-rules|numeric|verbose)',
+  ),
   'iptables-save ip6tables-save': any('-c', `-t ${NAME}`),
   nft: `${any(shorts('anjs'))} list${one('ruleset|tables?|chains?|sets|counters')}${any(NAME)}`,
   ping: any(OPERAND, shorts('nqDv46', 'cWwisItM')),
@@ -91,13 +95,9 @@ const FORMS: Readonly<Record<string, string>> = {
     'status|show|timesync-status|show-timesync|list-(sessions|users|seats)|time|blame',
     `critical-chain${any(NAME)}`,
   )})?${any('--no-pager')}`,
-  journalctl: any(OPERAND, '-[0-9]+[a-z]*', shorts('abekqrxm', 'bunptoSUgcD'), JOURNALCTL_OPTIONS),
-  dmesg: any(
-    OPERAND,
-    shorts('HkPTtxLue', 'lf'),
-    longs('nopager ctime human kernel decode reltime color level facility since until time-format'),
-  ),
+  journalctl: any(OPERAND, '-[0-9]+[a-z]*', shorts('abeklqrxm', 'bunptoSUgcD'), JOURNALCTL_OPTIONS),
   'docker podman nerdctl crictl': `${ENGINE_READ}|${ENGINE_EXEC}`,
+  'docker-compose': COMPOSE_READ + ENGINE_OPTIONS,
 
   // Disks
   smartctl: `${any(shorts('aHixAc'), '--(all|health|info|xall)', '-d [a-z]+(,[0-9]+)?', '-l [a-z]+')}${one(DEVICE)}`,
@@ -106,25 +106,71 @@ const FORMS: Readonly<Record<string, string>> = {
   blkid: any(DEVICE),
   tune2fs: ` -l${one(DEVICE)}`,
   xfs_info: one(OPERAND),
+
+  ...Object.fromEntries(Object.entries(PRIVILEGED_STATUS_TOOLS).map(([programs, [, form]]) => [programs, form])),
 };
 
-/** Files are read inside the confinement, unless the query asks for `sudo` or the file describes a process. */
-function buildFilePrinterPattern(before: string): string {
-  return `^(sudo${before} /${WORD}|login${before} /proc/[0-9]+/${WORD})$`;
-}
+/** These also run outside, and use Medic's root shell even without `sudo`, because most hosts deny them otherwise. */
+const ALWAYS_ROOT: Forms = {
+  dmesg: any(
+    OPERAND,
+    shorts('HkPTtxLue', 'lf'),
+    longs('nopager ctime human kernel decode reltime color level facility since until time-format'),
+  ),
+};
 
-interface PrivilegedRead {
-  readonly programs: readonly string[];
-  /** Matches the word `sudo` if the query used it or `login` if not, followed by the arguments. */
-  readonly pattern: string;
-}
+const EXCLUDE = `--(include|exclude|exclude-dir)[= ]${WORD}`;
+const TLS_FILE = `--(cacert|cert|key)[= ]${OPERAND}`;
+const ETCDCTL_OPTIONS = any(TLS_FILE, `(-w|--write-out|--endpoints)[= ]${OPERAND}`, '--cluster');
 
-export const PRIVILEGED_READS: readonly PrivilegedRead[] = [
-  ...Object.entries(FORMS).map(([programs, form]) => ({
-    programs: programs.split(' '),
-    pattern: `^(sudo|login)(${form})$`,
-  })),
-  // These need a file, because an unconfined command has no standard input. The first operand of grep is not a file.
-  { programs: ['cat', 'head', 'tail', 'wc'], pattern: buildFilePrinterPattern(any(WORD)) },
-  { programs: ['grep'], pattern: buildFilePrinterPattern(any(WORD) + one(OPERAND) + any(WORD)) },
-];
+/** These run inside the sandbox, with the right to read any file. They print no file's text. */
+const INSIDE: Forms = {
+  // The names of the files in a folder, and of those that differ between two folders
+  grep: ` -[sI]*lZ[rR]? -D skip${any(EXCLUDE)} -e ${EMPTY} --${any(WORD)}`,
+  diff: ` -rq${any(shorts('NsiwbB'), `-x ${WORD}`)} -- ${WORD} ${WORD}`,
+  'lsattr getfacl': any(OPERAND, shorts('adnpRe')),
+  tree: any(OPERAND, shorts('adfhpsugDCFi', 'LPI')),
+  file: any(OPERAND, shorts('biLk')),
+  pg_controldata: any(OPERAND, '-D'),
+  openssl: ` x509${any(
+    `-(in|inform|ext|nameopt|checkend) ${OPERAND}`,
+    '-(noout|text|dates|enddate|startdate|subject|issuer|serial|fingerprint|sha256|modulus|purpose)',
+  )}`,
+  // Clients that need a private key
+  curl: any('https?://[^ ]+', shorts('sSfikI'), TLS_FILE, '(-m|--max-time|--connect-timeout) [0-9.]+'),
+  etcdctl: ETCDCTL_OPTIONS + one('endpoint (status|health|hashkv)', '(member|alarm) list', 'version') + ETCDCTL_OPTIONS,
+};
+
+const VENUES = { outside: OUTSIDE, root: ALWAYS_ROOT, inside: INSIDE };
+
+export const PRIVILEGED_READS = Object.entries(VENUES).flatMap(([venue, forms]) =>
+  Object.entries(forms).map(([programs, form]) => ({ programs: programs.split(' '), venue, pattern: `^(${form})$` })),
+);
+
+/**
+ * These print files, and open none but their operands, so the host can keep them from credential stores. They are all
+ * that a read as root needs: any other filter, such as `awk`, is given what `cat` printed. `flag` matches a whole option,
+ * and `valued` one whose value is the next argument.
+ */
+export const FILE_PRINTERS = [
+  ...['cat', 'tac', 'head tail', 'wc', 'grep egrep fgrep', 'md5sum sha1sum sha256sum sha512sum cksum'],
+  ...['gzip zcat', 'bzcat xzcat zstdcat'],
+].map((names) => {
+  const programs = names.split(' ');
+  const { flags, valued, longs: switches, longValued, digits } = toOptionSpec(FILE_READERS[programs[0] ?? ''] ?? {});
+  const letters = `[${flags}${digits ? '0-9' : ''}]`;
+  const join = (...forms: readonly (string | false | undefined)[]) =>
+    `^(${['--', ...forms.filter(Boolean)].join('|')})$`;
+  const long = (options: readonly string[] = []) => options.length > 0 && `--(${options.join('|')})`;
+  const longValue = long(longValued);
+  return {
+    programs,
+    flag: join(
+      flags && `-${letters}+`,
+      valued && `-${letters}*[${valued}].+`,
+      long(switches),
+      longValue && `${longValue}=.*`,
+    ),
+    valued: join(valued && `-${letters}*[${valued}]`, longValue),
+  };
+});

@@ -5,10 +5,13 @@ import {
   type CommandClass,
   type CommandClassifier,
   type HttpClassifier,
+  READ,
   restrictedQuery,
   UNKNOWN_MUTATION,
+  type Word,
 } from '../classifier.js';
-import { findApiAtEndpoint, type Inventory } from '../inventory.js';
+import { findApiAtEndpoint, getEndpointHost, type Inventory, isKnownHost } from '../inventory.js';
+import { isStatusPath } from '../readers/status-paths.js';
 import { type ParsedOption, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
 import { classifyHttp } from './http.js';
@@ -48,8 +51,17 @@ function classifyRequest({ words }: Argv, sent: ParsedRequest | null, senders: H
     .filter((row) => !toolApis.includes(row.api))
     .map((row) => classifyHttp({ ...call, api: row.api }, [row]));
   const worse = verdicts.find((verdict) => verdict.kind !== 'read' && verdict !== UNKNOWN_MUTATION);
-  return worse ?? (call.method === 'GET' ? restrictedQuery(`${endpoint} is not in the inventory`) : null);
+  if (worse || call.method !== 'GET') return worse ?? null;
+  if (!isKnownHost(getEndpointHost(endpoint), senders)) return restrictedQuery(`${endpoint} is not in the inventory`);
+  return isStatusPath(call.path) && call.body === undefined
+    ? READ
+    : restrictedQuery(
+        `Medic does not know what serves ${endpoint}, where a GET could change something or return secrets; a status page such as /health, /status or /metrics needs no approval`,
+      );
 }
+
+export const CURL_ADVICE =
+  'a read is one GET of a URL that is written out, without credentials, redirects (-L) or files, as in `curl -sS http://HOST:PORT/health`';
 
 /** Matches options that can make a request something other than a GET. */
 const NON_GET_OPTION = /^-[a-zA-Z]*[XdFTK]|^--(request|data|json|form|upload|config|method|post|body)/;
@@ -59,8 +71,8 @@ const NON_GET_OPTION = /^-[a-zA-Z]*[XdFTK]|^--(request|data|json|form|upload|con
  * `-K`, `-T`, `-x` and `-u` are not recognized.
  */
 const CURL = {
-  flags: 'sSfikvgN46GI',
-  valued: 'XmdHowE',
+  flags: 'sSfikvgN46GIn',
+  valued: 'XmdHowEAD',
   longs: [
     ...[
       'silent',
@@ -75,7 +87,18 @@ const CURL = {
       'get',
       'head',
     ],
-    ...['compressed', 'http1.1', 'http2', 'no-progress-meter', 'tlsv1.2', 'ipv4'],
+    ...[
+      'compressed',
+      'http1.1',
+      'http2',
+      'no-progress-meter',
+      'tlsv1.2',
+      'tlsv1.3',
+      'ipv4',
+      'ipv6',
+      'http1.0',
+      'netrc',
+    ],
   ],
   longValued: [
     ...[
@@ -90,29 +113,45 @@ const CURL = {
       'header',
       'output',
     ],
-    ...['write-out', 'cacert', 'capath', 'cert', 'key', 'cert-type', 'key-type', 'url'],
+    ...['write-out', 'cacert', 'capath', 'cert', 'key', 'cert-type', 'key-type', 'url', 'user-agent', 'dump-header'],
   ],
   order: 'mixed',
 } as const;
 
 function parseCurl({ words }: Argv): ParsedRequest | null {
-  const options = readOptions(words.slice(1), CURL);
+  const options = readOptions(words.slice(1).map(readUnquotedUrl), CURL);
   const urls = [...(options?.operands ?? []), ...getOptionValues(options?.given ?? [], ['url']).map(literal)];
   const [url, second] = urls;
   if (!options || !url || second || !isLiteral(url) || !options.given.every(isHarmless)) return null;
+  const has = (names: RegExp) => options.given.some(({ name }) => names.test(name));
+  // With both, curl would print the password that it found.
+  if (has(/^(n|netrc)$/) && has(/^(v|verbose)$/)) return null;
   const data = getOptionValues(options.given, ['d', 'data', 'data-raw', 'data-urlencode']);
-  const isGetOrHead = options.given.some(({ name }) => /^(G|get|I|head)$/.test(name));
+  const isGetOrHead = has(/^(G|get|I|head)$/);
   const method =
     getLastOptionValue(options.given, ['X', 'request']) ?? (data.length === 0 || isGetOrHead ? 'GET' : 'POST');
   const more =
     isGetOrHead && data.length > 0 ? `${url.text.includes('?') ? '&' : '?'}${data.map(encodeURI).join('&')}` : '';
-  return toParsedRequest({ url: url.text + more, method, body: isGetOrHead ? null : (data.at(-1) ?? null) });
+  const written = has(/^(g|globoff)$/)
+    ? url.text.replace(/\?.*/s, (query) => query.replace(/[{}[\]]/g, encodeURI))
+    : url.text;
+  return toParsedRequest({ url: written + more, method, body: isGetOrHead ? null : (data.at(-1) ?? null) });
 }
+
+/** To the shell, the `?` in a URL is a glob. It stays as it is, because no folder is named like `http:` or `host:80`. */
+const readUnquotedUrl = (word: Word): Word =>
+  !word.dynamic && /^(https?:\/\/[\w.-]+(:\d+)?|[\w.-]+:\d+)\/[^*?[(]*\?[^*?[(]*$/.test(word.text)
+    ? literal(word.text)
+    : word;
+
+const HARMLESS_HEADER =
+  /^(Accept(-Encoding|-Language)?|Content-Type|Host|User-Agent|Origin|Cache-Control|X-Scope-OrgID):[^\r\n]*$/i;
 
 /** `@` makes curl read a file, `%output` makes it write one, and a header may override the method. */
 function isHarmless({ name, value }: ParsedOption): boolean {
-  if (name === 'o' || name === 'output') return value === '/dev/null' || value === '-';
-  if (name === 'H' || name === 'header') return /^(Accept|Content-Type|Host):[^\r\n]*$/i.test(value ?? '');
+  if (/^(o|output|D|dump-header)$/.test(name)) return value === '/dev/null' || value === '-';
+  if (name === 'H' || name === 'header') return HARMLESS_HEADER.test(value ?? '');
+  if (name === 'A' || name === 'user-agent') return !/[\r\n]/.test(value ?? '');
   if (name === 'w' || name === 'write-out') return !/^@|%output/.test(value ?? '');
   if (name === 'retry') return /^\d$/.test(value ?? '');
   if (name === 'data-urlencode') return !value?.includes('@');

@@ -6,12 +6,6 @@ import {
   restrictedQuery,
   type Word,
 } from '../classifier.js';
-import type { Inventory } from '../inventory.js';
-import { LOG_READERS } from '../readers/files.js';
-import { NETWORK_CLASSIFIERS, NETWORK_READERS } from '../readers/network.js';
-import { buildProgramClassifiers } from '../readers/reader.js';
-import { SERVICE_CLASSIFIERS } from '../readers/services.js';
-import { SYSTEM_READERS } from '../readers/system.js';
 import { readOptions } from '../shell/options.js';
 import { isFormattingVariable, isPublicVariable } from '../shell/variables.js';
 import { isLiteral, literal } from '../shell/words.js';
@@ -45,7 +39,6 @@ export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
   ),
   createClassifier('kill', classifyKill),
   createClassifier('tee', ({ words }) => (words.slice(1).every(({ text }) => text === '/dev/null') ? READ : null)),
-  { program: 'sudo', classify: classifySudo },
   createClassifier('xargs', ({ words }) => (isArgFileReadable(words.slice(1)) ? READ : null)),
   createClassifier('cd', ({ words }) => (words.length === 2 && words.slice(1).every(isReadable) ? READ : null)),
   createClassifier('systemctl', ({ words }) =>
@@ -84,16 +77,3 @@ const isArgFileReadable = (args: readonly Word[]): boolean =>
   (readOptions(args, XARGS)?.given ?? []).every(
     ({ name, value }) => !/^(a|arg-file)$/.test(name) || isReadable(literal(value ?? '')),
   );
-
-/** Programs that are safe to run as root, because the only file contents that they show are logs. */
-const ROOT_SAFE_CLASSIFIERS: readonly CommandClassifier[] = [
-  ...buildProgramClassifiers({ ...SYSTEM_READERS, ...NETWORK_READERS, ...LOG_READERS }),
-  ...NETWORK_CLASSIFIERS,
-  ...SERVICE_CLASSIFIERS,
-];
-
-function classifySudo(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null {
-  const words = readOptions(argv.words.slice(1), { flags: 'n' })?.operands ?? [];
-  const rows = ROOT_SAFE_CLASSIFIERS.filter(({ program }) => program === words[0]?.text);
-  return rows.some((one) => one.classify({ ...argv, words }, host, inventory)?.kind === 'read') ? READ : null;
-}

@@ -1,4 +1,5 @@
 import type { Word } from '../classifier.js';
+import { literal } from '../shell/words.js';
 import { normalisePath, RECURSIVE_GLOB } from './paths.js';
 
 /** Secrets, process internals, raw devices and endless files, with everything under them. `*` is any name. */
@@ -115,6 +116,37 @@ const CREDENTIAL_STORE = new RegExp(
 /** Like {@link getPathAccess}, but for printing a file in a query, which credential stores also need approval for. */
 export const getQueryAccess = (word: Word): PathAccess =>
   !word.pipe && CREDENTIAL_STORE.test(word.text) ? 'secret' : getPathAccess(word);
+
+/**
+ * Matches the absolute paths that {@link getQueryAccess} calls secret, if case is ignored. It is a POSIX extended regular
+ * expression, with which a host checks the files that a query really opens.
+ */
+export const SECRET_FILE_PATTERN = [
+  `^/(${RESTRICTED_PATHS.map((segments) => segments.join('/').replaceAll('*', '[^/]+')).join('|')})(/|$)`,
+  SECRET_NAME.source.replaceAll('^', '/').replaceAll('$', '(/|$)'),
+  CREDENTIAL_STORE.source.replaceAll('\\/', '/'),
+]
+  .join('|')
+  .replaceAll('\\w', '[a-z0-9_]');
+
+/** Folders that are mostly secrets, or hold too many kinds of them to recognise each by name. */
+const SECRET_FOLDERS =
+  /^\/(root|home(\/[^/]+)?)?$|^\/(proc|sys|dev|run|var\/run)(\/|$)|\/(tls|ssl|pki|private|certs?|keys?)$/;
+
+/**
+ * Like {@link getQueryAccess}, but for a filter, whose files Medic fetches one by one. It leaves out those that may hold
+ * secrets, so a filter may be given most folders, and globs in them.
+ */
+export function getFilterAccess(word: Word): PathAccess {
+  const access = getQueryAccess(word);
+  if (access !== 'secret' || !word.multi) return access;
+  const [, folder = '', rest = ''] = /^([^*?[(]*)\/(.*)$/s.exec(normalisePath(word.text)) ?? [];
+  const path = `${folder}/${rest}`;
+  const namesSecret = getQueryAccess(literal(path.replace(/[*?]+/g, 'x'))) !== 'open' || /(^|\/)\./.test(rest);
+  const reachesRestricted =
+    !rest.startsWith(RECURSIVE_GLOB) && isRestricted(path.slice(1).split('/').map(createGlobMatcher));
+  return SECRET_FOLDERS.test(folder || '/') || namesSecret || reachesRestricted ? 'secret' : 'open';
+}
 
 type NameMatcher = (name: string) => boolean;
 

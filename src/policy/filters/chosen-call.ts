@@ -3,7 +3,7 @@ import { restrictedQuery } from '../classifier.js';
 import { findHarm } from '../classifiers/harm.js';
 import { type Classification, type ClassificationRules, classify, parseCommand } from '../classify.js';
 import { redirectKubectl } from '../kubectl.js';
-import { planFilters } from './plan.js';
+import { type FilterPlan, planFilters } from './plan.js';
 
 /**
  * Classifies a call whose text a model may have chosen. A read needs approval if one of its filters could see text that
@@ -19,12 +19,10 @@ export function classifyChosenCall(call: Call, rules: ClassificationRules, runsA
   if (found.worst.kind === 'mutate' && runsAs === 'step') return refuseHarm(call.command, found);
   if (found.worst.kind !== 'read') return found;
   const plan = planFilters(call.command);
-  if (plan.kind === 'direct' || (plan.kind === 'staged' && runsAs === 'query')) return found;
-  const worst = restrictedQuery(
-    plan.kind === 'staged'
-      ? 'its filters may reveal secrets, because they see text that has not been redacted'
-      : `it may reveal secrets, because ${plan.why}`,
-  );
+  const why =
+    runsAs === 'step' ? explainUnguardedStep(call.command, plan) : plan.kind === 'unsupported' && explain(plan);
+  if (!why) return found;
+  const worst = restrictedQuery(why);
   return { ...found, worst, parts: [...found.parts, { text: call.command, class: worst, code: null }] };
 }
 
@@ -34,4 +32,14 @@ function refuseHarm(command: string, found: Classification): Classification {
   if (harm === null) return found;
   const reason = `${harm}. This is not temporary: an operator must do this manually, and Medic then verifies the result`;
   return { ...found, worst: { kind: 'forbidden', reason }, code: 'MEDIC_POLICY_FORBIDDEN' };
+}
+
+const explain = ({ why }: { readonly why: string }): string => `it may reveal secrets, because ${why}`;
+
+function explainUnguardedStep(command: string, plan: FilterPlan): string | null {
+  if (plan.kind === 'unsupported') return explain(plan);
+  if (plan.kind === 'staged') return 'its filters may reveal secrets, because they see text that has not been redacted';
+  return /\bsudo\b.*\b(\w*cat|g(un)?zip)\b/.test(command)
+    ? 'it prints a file as root, and a step does not check where a link leads'
+    : null;
 }

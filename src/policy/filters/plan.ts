@@ -1,13 +1,20 @@
 import type * as bash from 'unbash';
 import { forEachChild, parse } from 'unbash';
 import type { Word } from '../classifier.js';
-import { readWord } from '../shell/words.js';
+import { isLiteral, readWord } from '../shell/words.js';
 import { getProgramName, unwrapCommand } from '../shell/wrappers.js';
-import { hasPublicOutput, isPublicFile, readFilter } from './programs.js';
-import { describeFileFilter, type LineSelection, readStage, type Source, type Stage } from './sources.js';
+import { hasPublicOutput, isPublicFile, isRecursive, readFilter } from './programs.js';
+import {
+  describeFileFilter,
+  findByteWindow,
+  type LineSelection,
+  readStage,
+  type Source,
+  type Stage,
+} from './sources.js';
 
 /** A command that affects what later sources read, and so must also run before them. */
-interface Setup {
+export interface Setup {
   readonly kind: 'setup';
   readonly command: string;
 }
@@ -40,7 +47,8 @@ const PROBLEMS = {
     'a filter reads something that depends on a variable; write out each command, or give the filter several files',
   unclear: "a filter's arguments or files are known only at run time; write them out",
   piped: 'the output of a command in the middle of a pipeline goes to a filter; run that command in a query of its own',
-  mixed: 'a filter reads both a file and a pipe, or two folders; write each file as `<(cat FILE)`',
+  mixed: 'a filter reads both a file and a pipe; write each file as `<(cat FILE)`',
+  folders: 'a comparison of folders needs two paths that are written out, without globs',
   loop: 'a loop waits between filtered reads; write out each read and each `sleep`',
   syntax: 'a filter reads from a here-document or nested backquotes; use a plain pipeline, or `$(...)`',
 } as const;
@@ -123,8 +131,10 @@ const isStream = ({ pipe, text }: Word): boolean => pipe === true || text === '-
 function visitCommand(node: bash.Command, place: Place, found: Findings): void {
   const stage = readStage(node, place.line);
   // Text that another command prints just before a file would become part of the file's first line.
-  const isJoined = getProgramName(stage.words) === 'cat' && stage.text !== place.line.trim();
-  const role = getRole(stage, place.isCaptured || isJoined);
+  const isJoined = stage.text !== place.line.trim();
+  // The host checks the file only if it finds `cat` on its own PATH.
+  const isWrapped = !/^(sudo (-n )?)?cat /.test(stage.text);
+  const role = getRole(stage, place.isCaptured || (getProgramName(stage.words) === 'cat' && (isJoined || isWrapped)));
   if (typeof role === 'object') return void found.problems.push(role.problem);
   if (role === 'summary') return node.args.forEach((word) => void visit(word, { ...place, next: [] }, found));
   if (role === 'none') {
@@ -136,11 +146,14 @@ function visitCommand(node: bash.Command, place: Place, found: Findings): void {
   const filter = readFilter(stage.words);
   if (filter && filter !== 'unclear') {
     const selection = filter.picksLines ? selectLines(node, place) : undefined;
-    return addSource({ ...describeFileFilter(stage, filter), ...span, selection }, node, place, found);
+    return addSource(describeFileFilter(stage, filter, { ...span, selection }), node, place, found);
   }
   if (place.next === null) return void found.problems.push(PROBLEMS.piped);
   const selection = selectLines(node, place);
-  const source = { kind: 'command', ...span, command: stage.text } as const;
+  const [second] = place.next;
+  const next = second?.type === 'Command' ? readFilter(readStage(second, place.line).words) : null;
+  const window = next && next !== 'unclear' && next.inputs.length === 0 ? findByteWindow(next) : null;
+  const source = { kind: 'command', ...span, command: window ? `${stage.text} | ${window}` : stage.text } as const;
   addSource(selection.end > node.end ? { ...source, selection } : source, node, place, found);
 }
 
@@ -156,12 +169,15 @@ function getRole({ words }: Pick<Stage, 'words'>, isCaptured: boolean): Role {
   if (!filter) return getCommandRole(words, isCaptured);
   if (filter.isSummary) return 'summary';
   const { program, options, inputs } = filter;
-  if (inputs.every((input) => isStream(input) || isPublicFile(input))) return 'none';
+  if (!isRecursive(filter) && inputs.every((input) => isStream(input) || isPublicFile(input))) return 'none';
   // A glob must be expanded first, because it could match a file that may not be read.
   const isOneFile = inputs.length === 1 && !inputs[0]?.multi;
   if (program === 'cat' && options.length === 0 && isOneFile && !isCaptured) return 'none';
-  const comparesFolders = program === 'diff' && options.some(({ name }) => /^r/.test(name));
-  return inputs.some(isStream) || comparesFolders ? { problem: PROBLEMS.mixed } : 'source';
+  if (inputs.some(isStream)) return { problem: PROBLEMS.mixed };
+  const comparesFolders = program === 'diff' && isRecursive(filter);
+  return comparesFolders && !(inputs.length === 2 && inputs.every(isLiteral))
+    ? { problem: PROBLEMS.folders }
+    : 'source';
 }
 
 function getCommandRole(words: readonly Word[], isCaptured: boolean): Role {
@@ -186,7 +202,7 @@ function selectLines(first: bash.Command, { line, next }: Place): LineSelection 
     if (!filter || filter === 'unclear' || !filter.picksLines || filter.inputs.length > 0) break;
     end = stage.end;
   }
-  return { pos: first.pos, end, command: line.slice(first.pos, end) };
+  return { pos: first.pos, end, command: line.slice(first.pos, end), stages: line.slice(first.end, end) };
 }
 
 function addSource(source: Source, node: bash.SyntaxNode, { line }: Place, found: Findings): void {

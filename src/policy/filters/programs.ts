@@ -31,7 +31,7 @@ export function isPublicFile({ text, dynamic }: Word): boolean {
 const SUMMARISERS = /^(wc|cksum|md5sum|sha\d+sum)$/;
 
 /** Programs that print a compressed file whole. They count as commands whose output is redacted. */
-const DECOMPRESSORS = /^\w*z\w*cat$/;
+const DECOMPRESSORS = /^(\w*z\w*cat|gzip|gunzip)$/;
 
 export interface Filter {
   readonly program: string;
@@ -66,12 +66,30 @@ export const hasOption = ({ options }: Pick<Filter, 'options'>, names: RegExp): 
 export const isRecursive = (filter: Filter): boolean =>
   /grep$|^diff$/.test(filter.program) && hasOption(filter, /^([rR]|recursive)$/);
 
+const MAX_WINDOW_BYTES = 2 ** 20;
+
+/** Returns the number of bytes that `head -c` or `tail -c` prints from its end of the input, unless that is many. */
+export function getByteCount({ program, options }: Filter): number | null {
+  const [only, more] = options;
+  if (!/^(head|tail)$/.test(program) || more || !/^(c|bytes)$/.test(only?.name ?? '')) return null;
+  const [, digits, unit] = /^(\d+)([kK]|M)?$/.exec(only?.value ?? '') ?? [];
+  const bytes = Number(digits) * (unit === 'M' ? 2 ** 20 : unit ? 2 ** 10 : 1);
+  return bytes <= MAX_WINDOW_BYTES ? bytes : null;
+}
+
 const SED_ADDRESS = String.raw`(\d+|\$|/[^/\\]*/)`;
-const SED_PRINT = new RegExp(String.raw`^${SED_ADDRESS}(,(${SED_ADDRESS}|\+\d+))?p$`);
+const SED_RANGE = String.raw`${SED_ADDRESS}(,(${SED_ADDRESS}|\+\d+))?`;
+const SED_PRINT = new RegExp(String.raw`^(${SED_RANGE}[pd](; ?\d+q)?|\d+q)$`);
+
+/** An awk program without an action prints the lines that it matches. */
+const AWK_TEST = String.raw`!?(/[^/\\]*/|NR ?(<=?|>=?|==) ?\d+)`;
+const AWK_PRINT = new RegExp(String.raw`^${AWK_TEST}( ?(&&|\|\||,) ?${AWK_TEST})*$`);
 
 function isLinePicker(program: string, options: readonly ParsedOption[], [script]: readonly Word[]): boolean {
   const hasOnly = (names: RegExp) => options.every(({ name }) => names.test(name));
-  if (/grep$/.test(program)) return !hasOption({ options }, /^([obzZT]|only-matching|color)$/);
+  const hasColour = options.some(({ name, value }) => /^colou?r$/.test(name) && value === 'always');
+  if (/grep$/.test(program)) return !hasColour && !hasOption({ options }, /^([obzZT]|only-matching)$/);
+  if (/awk$/.test(program)) return options.length === 0 && !!script && isLiteral(script) && AWK_PRINT.test(script.text);
   if (/^(head|tail)$/.test(program)) return hasOnly(/^([nqv#]|lines|quiet|verbose)$/);
   if (program === 'wc') return options.length > 0 && hasOnly(/^(l|lines)$/);
   if (program === 'sed') return hasOnly(/^[nE]$/) && !!script && isLiteral(script) && SED_PRINT.test(script.text);

@@ -51,6 +51,9 @@ const GREP: ReadOnlySpec = {
     'no-messages',
     'perl-regexp',
     'line-buffered',
+    'line-regexp',
+    'files-without-match',
+    'no-group-separator',
   ],
   values: {
     'A B C e m regexp include exclude exclude-dir max-count color after-context before-context context': 'text',
@@ -70,7 +73,12 @@ const HEAD_TAIL: ReadOnlySpec = {
 
 const HASH: ReadOnlySpec = { flags: 'b', operands: ['file'] };
 
-const COMPRESSED_GREP: ReadOnlySpec = { ...GREP, flags: 'abcEFGHhiIlLnoPqsvwxz', descends: [] };
+const COMPRESSED_GREP: ReadOnlySpec = {
+  ...GREP,
+  flags: 'abcEFGHhiIlLnoPqsvwxz',
+  longs: GREP.longs?.filter((name) => name !== 'recursive'),
+  descends: [],
+};
 
 const JSON_TOOL: ReadOnlySpec = {
   values: { m: /^json\.tool$/ },
@@ -80,18 +88,10 @@ const JSON_TOOL: ReadOnlySpec = {
   order: 'first',
 };
 
-/** Matches service and system logs, but not authentication logs. */
-const LOG_PATH =
-  /^\/(?!.*\/(?:\.|auth|secure|audit|sudo))(?:var\/log|[\w./-]+\/log)\/(?:[\w-]+\/)*[\w-]+(?:\.log[\w.-]*)?$/;
+const DECOMPRESSOR: ReadOnlySpec = { operands: ['file'], printsFilesTogether: true };
 
-/** These may run as root, but only on logs, because file permissions do not protect secrets from root. */
-export const LOG_READERS: Readonly<Record<string, ReadOnlySpec>> = {
-  cat: { flags: 'n', operands: [LOG_PATH] },
-  head: { ...HEAD_TAIL, operands: [LOG_PATH] },
-  tail: { ...HEAD_TAIL, operands: [LOG_PATH], endless: ['f', 'F', 'follow'] },
-  wc: { flags: 'lwc', operands: [LOG_PATH] },
-  grep: { flags: 'abcEFHhiIlLnoPqsvwx', digits: true, values: { 'A B C e m': 'text' }, operands: ['text', LOG_PATH] },
-};
+/** Without `-c`, it would replace the file. */
+const GZIP: ReadOnlySpec = { ...DECOMPRESSOR, flags: 'cdfq', must: 'c' };
 
 export const FILE_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   cat: { flags: 'AbEensTtuv', longs: ['number', 'show-all'], operands: ['file'] },
@@ -139,23 +139,30 @@ export const FILE_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   xxd: { flags: 'bpu', values: { 'l s c g': 'text' }, operands: ['file'], maxOperands: 1 },
   cmp: { flags: 'ls', operands: ['file'] },
   diff: {
-    flags: 'uqrsiwbBNy',
-    longs: ['brief', 'recursive', 'unified', 'side-by-side'],
-    values: { 'U W': 'text' },
+    flags: 'uqrsiwbBNycp',
+    longs: [
+      ...['brief', 'recursive', 'unified', 'side-by-side', 'suppress-common-lines', 'new-file'],
+      ...['ignore-case', 'ignore-all-space', 'ignore-space-change', 'ignore-blank-lines'],
+    ],
+    values: { 'U W x exclude': 'text' },
     operands: ['file'],
     descends: ['r', 'recursive'],
   },
   md5sum: HASH,
   sha1sum: HASH,
   sha256sum: HASH,
+  sha512sum: HASH,
+  base64: { flags: 'di', longs: ['decode'], values: { w: 'text' }, operands: ['file'], maxOperands: 1 },
   cksum: { operands: ['file'] },
   grep: GREP,
   egrep: GREP,
   fgrep: GREP,
-  zcat: { operands: ['file'] },
-  bzcat: { operands: ['file'] },
-  xzcat: { operands: ['file'] },
-  zstdcat: { operands: ['file'] },
+  gzip: { ...GZIP, checkOptions: ({ given }) => (given.some(({ name }) => name === 'd') ? 'reads' : 'unknown') },
+  gunzip: GZIP,
+  zcat: { ...DECOMPRESSOR, flags: 'f' },
+  bzcat: DECOMPRESSOR,
+  xzcat: DECOMPRESSOR,
+  zstdcat: DECOMPRESSOR,
   zgrep: COMPRESSED_GREP,
   less: { flags: 'FRSXNn', operands: ['file'] },
   more: { operands: ['file'] },

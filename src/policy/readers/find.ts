@@ -1,5 +1,6 @@
 import type { CommandClassifier, Word } from '../classifier.js';
-import { classifyBySpec, type ReadOnlySpec } from './reader.js';
+import { explainArguments } from './explain.js';
+import { classifyBySpec, type ReadOnlySpec, toOptionSpec } from './reader.js';
 
 /** The `find` options that only search and print. Excludes `-delete`, `-fprint` and similar. */
 const FIND: ReadOnlySpec = {
@@ -41,6 +42,7 @@ const FIND: ReadOnlySpec = {
 export const FIND_CLASSIFIER: CommandClassifier = {
   program: 'find',
   classify: (argv, _, inventory) => classifyBySpec({ ...argv, words: withoutExec(argv.words) }, FIND, inventory),
+  explain: (argv) => explainArguments({ ...argv, words: withoutExec(argv.words) }, toOptionSpec(FIND)),
 };
 
 function withoutExec(words: readonly Word[]): readonly Word[] {

@@ -1,6 +1,8 @@
 import type { CommandClassifier } from '../classifier.js';
+import { getQueryAccess } from '../classifiers/restricted-paths.js';
 import type { Inventory } from '../inventory.js';
 import type { ParsedArguments } from '../shell/options.js';
+import { literal } from '../shell/words.js';
 import { buildSubcommandClassifiers, checkHost, type Finding, type ReadOnlySpec } from './reader.js';
 import { durationFromOptions } from './samples.js';
 
@@ -13,12 +15,12 @@ const PORTS = /^\d{1,5}$/;
 export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   ss: {
     flags: 'aeHilmnoprstuwxz460OMSZb',
-    longs: ['summary', 'listening', 'tcp', 'numeric', 'processes'],
+    longs: 'summary listening tcp udp unix all numeric processes info memory extended no-header'.split(' '),
     operands: ['text'],
   },
   netstat: { flags: 'aegilnoprstuwx46WN', endless: ['c'] },
   arp: { flags: 'anv' },
-  route: { flags: 'ne46' },
+  route: { flags: 'ne46v' },
   ping: {
     flags: 'nqDv46',
     values: { c: 20, 'W w': 60, i: /^(0\.[2-9]\d*|[1-9]\d*(\.\d+)?)$/, s: 9_000, 'I t M': 'text' },
@@ -44,13 +46,19 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
         : { ask: 'mtr does not exit unless it is run with --report' },
   },
   dig: { flags: '46', values: { x: 'host', t: 'text', p: PORTS }, operands: [checkDigOperand] },
-  nslookup: { operands: ['host'], minOperands: 1, maxOperands: 2 },
-  host: { flags: 'av46', values: { 't W': 'text' }, operands: ['host'], minOperands: 1, maxOperands: 2 },
-  getent: { operands: [/^a?hosts(v[46])?$/, 'host'], minOperands: 2 },
+  nslookup: {
+    dashes: 'one',
+    values: { 'type query port': /^\w+$/ },
+    operands: [checkDnsName, 'host'],
+    minOperands: 1,
+    maxOperands: 2,
+  },
+  host: { flags: 'av46', values: { 't W': 'text' }, operands: [checkDnsName, 'host'], minOperands: 1, maxOperands: 2 },
+  getent: { operands: [/^a?hosts(v[46])?$/, checkDnsName], minOperands: 2 },
   nc: buildPortProbeSpec(),
   ncat: buildPortProbeSpec(),
   ethtool: {
-    flags: 'Sikgcam',
+    flags: 'SikgcamlT',
     longs: ['statistics', 'driver', 'show-features', 'show-ring', 'show-coalesce', 'show-pause'],
     operands: [/^[\w.@-]+$/],
     minOperands: 1,
@@ -58,7 +66,10 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   },
   iptables: buildFirewallListSpec(),
   ip6tables: buildFirewallListSpec(),
+  'iptables-legacy': buildFirewallListSpec(),
+  'iptables-nft': buildFirewallListSpec(),
   'iptables-save': { flags: 'c', values: { t: 'text' } },
+  'ip6tables-save': { flags: 'c', values: { t: 'text' } },
   openssl: {
     dashes: 'one',
     longs: [
@@ -89,13 +100,13 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
       ],
     ],
     values: {
-      in: 'file',
-      'ext nameopt servername inform': 'text',
+      in: checkCertificateFile,
+      'ext nameopt servername inform starttls alpn': 'text',
       checkend: 'text',
-      'CAfile CApath cert key': 'place',
+      'CAfile CApath untrusted cert key': 'place',
       connect: 'host',
     },
-    operands: [/^(x509|s_client|verify|version|crl)$/, 'file'],
+    operands: [/^(x509|s_client|verify|version|crl)$/, checkCertificateFile],
     minOperands: 1,
     checkOptions: ({ operands, given }) =>
       operands[0]?.text === 's_client' && !given.some(({ name }) => name === 'connect') ? 'unknown' : 'reads',
@@ -115,20 +126,33 @@ function buildPortProbeSpec(): ReadOnlySpec {
 
 function buildFirewallListSpec(): ReadOnlySpec {
   return {
-    flags: 'LSnvx',
-    longs: ['line-numbers'],
+    flags: 'LSnvxw',
+    longs: ['line-numbers', 'list', 'list-rules', 'numeric', 'verbose'],
     values: { t: 'text' },
     operands: ['text'],
     maxOperands: 1,
     checkOptions: ({ given }: ParsedArguments): Finding =>
-      given.some(({ name }) => /^[LS]$/.test(name)) ? 'reads' : 'unknown',
+      given.some(({ name }) => /^([LS]|list|list-rules)$/.test(name)) ? 'reads' : 'unknown',
   };
 }
 
 /** Checks a `dig` operand, which is an option such as `+short`, a record type, `@server` or a name. */
 function checkDigOperand(text: string, inventory: Inventory): Finding {
   if (/^\+(no)?[a-z]+(=\d+)?$/.test(text) || /^(A|AAAA|SRV|PTR|CNAME|NS|SOA|MX|TXT|ANY|IN)$/.test(text)) return 'reads';
-  return checkHost(text.replace(/^@/, ''), inventory);
+  return text.startsWith('@') ? checkHost(text.slice(1), inventory) : checkDnsName(text, inventory);
+}
+
+/** Nobody outside can register these domains, so looking up a name in one sends it to no outsider's server. */
+const PRIVATE_NAME = /^([\w-]+\.)+(consul|internal|local|localdomain|svc|lan|home\.arpa)\.?$|^[a-z][\w-]*$/i;
+
+function checkDnsName(text: string, inventory: Inventory): Finding {
+  return PRIVATE_NAME.test(text) ? 'reads' : checkHost(text.replace(/\.$/, ''), inventory);
+}
+
+/** `openssl` prints only the certificate in a file, even if a key is beside it or in it. */
+function checkCertificateFile(text: string): Finding {
+  const isCertificate = /\.(pem|crt|cer|cert|crl|der)$/.test(text) && !/key[^/]*$/i.test(text);
+  return isCertificate || getQueryAccess(literal(text)) === 'open' ? 'reads' : { ask: `${text} may contain secrets` };
 }
 
 const TEXT_OPERANDS = { operands: ['text'] } as const satisfies ReadOnlySpec;

@@ -7,10 +7,11 @@ import {
   type Word,
 } from '../classifier.js';
 import { RECURSIVE_GLOB } from '../classifiers/paths.js';
-import { getQueryAccess } from '../classifiers/restricted-paths.js';
+import { getFilterAccess, getQueryAccess } from '../classifiers/restricted-paths.js';
 import { type Inventory, isKnownHost } from '../inventory.js';
 import { isOneWord, type OptionSpec, type ParsedArguments, type ParsedOption, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
+import { explainArguments } from './explain.js';
 
 /**
  * The kind of an argument, which determines how it is checked.
@@ -61,6 +62,8 @@ export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> 
   readonly checkOptions?: (options: ParsedArguments) => Finding;
   /** Set if the program never prints file contents. It may then take arguments known only at run time. */
   readonly harmless?: true;
+  /** Set if Medic does not fetch the program's files one by one, as it does a filter's, and so cannot leave any out. */
+  readonly printsFilesTogether?: true;
 }
 
 /** Maximum length of an awk, sed or jq program. Real one-liners are shorter. */
@@ -74,20 +77,15 @@ export const buildProgramClassifiers = (
   Object.entries(readers).map(([program, reader]) => ({
     program,
     classify: (argv, _, inventory) => classifyBySpec(argv, reader, inventory),
+    explain: (argv) => explainArguments(argv, toOptionSpec(reader)),
   }));
 
 /** Returns `null` if the command is not known to be read-only. */
-export function classifyBySpec(
-  { words, folder }: Argv,
-  reader: ReadOnlySpec,
-  inventory: Inventory,
-): CommandClass | null {
+export function classifyBySpec(argv: Argv, reader: ReadOnlySpec, inventory: Inventory): CommandClass | null {
+  const { words } = argv;
   const options = readOptions(words.slice(1), toOptionSpec(reader));
   if (!options) return reader.harmless && !words.every(isLiteral) ? READ : null;
-  const findings = [
-    ...checkValues(options, reader, inventory),
-    ...checkOperands(options, reader, { inventory, folder }),
-  ];
+  const findings = [...checkValues(options, reader, inventory), ...checkOperands(options, reader, argv, inventory)];
   findings.push(reader.checkOptions?.(options) ?? 'reads');
   if (reader.must && !hasOption(options, reader.must)) return null;
   if (findings.includes('unknown')) return null;
@@ -141,9 +139,23 @@ export const buildSubcommandClassifiers = (
           const verdict = classifyBySpec(argv, spec, inventory);
           return verdict && hasOnlyCommonOptionsFirst(argv.words.slice(1), subcommand.length, common) ? verdict : null;
         },
+        explain: (argv) => explainSubcommand(argv, common, subcommands),
       };
     }),
   );
+
+function explainSubcommand(
+  argv: Argv,
+  common: ReadOnlySpec,
+  subcommands: Readonly<Record<string, ReadOnlySpec>>,
+): string {
+  const [program, ...operands] = argv.words.map(({ text }) => text).filter((text) => !text.startsWith('-'));
+  const isGiven = (name: string) =>
+    name.split(' ').every((word, at) => new RegExp(`^(?:${word})$`).test(operands[at] ?? ''));
+  const [, reader] = Object.entries(subcommands).find(([names]) => names.split(', ').some(isGiven)) ?? [];
+  if (reader) return explainArguments(argv, toOptionSpec(withSubcommand([], common, reader)));
+  return `these subcommands of ${program} are reads: ${Object.keys(subcommands).filter(Boolean).join(', ')}`;
+}
 
 /**
  * Checks that a subcommand's own options come after it. Before it, a program may take such an option to have a value:
@@ -178,16 +190,7 @@ function checkValues({ given }: ParsedArguments, { values = {} }: ReadOnlySpec, 
   });
 }
 
-interface OperandContext {
-  readonly inventory: Inventory;
-  readonly folder: string | undefined;
-}
-
-function checkOperands(
-  options: ParsedArguments,
-  reader: ReadOnlySpec,
-  { inventory, folder }: OperandContext,
-): Finding[] {
+function checkOperands(options: ParsedArguments, reader: ReadOnlySpec, argv: Argv, inventory: Inventory): Finding[] {
   const { given, operands } = options;
   const { minOperands = 0, maxOperands = Number.POSITIVE_INFINITY, descends = [], operands: declared = [] } = reader;
   const kinds = typeof declared === 'function' ? declared(given) : declared;
@@ -195,9 +198,22 @@ function checkOperands(
   const whole = given.some(({ name }) => descends.includes(name));
   return operands.map((word, at) => {
     const kind = kinds[Math.min(at, kinds.length - 1)] ?? 'text';
-    const path = kind === 'file' ? resolveRelativePath(word, folder) : word;
-    return checkArgument(whole && kind === 'file' ? toRecursivePattern(path, given) : path, kind, inventory);
+    if (kind !== 'file') return checkArgument(word, kind, inventory);
+    const path = resolveFile(word.sample === undefined ? word : literal(word.sample), argv, whole);
+    // Medic does not fetch the files that `find -exec` passes on.
+    const isUnchecked = reader.printsFilesTogether || word.text.includes(RECURSIVE_GLOB);
+    return checkFile(whole ? toRecursivePattern(path, given) : path, isUnchecked);
   });
+}
+
+/**
+ * A query starts in a home folder or in `/`. What is secret in a home is so by its name, so a path is checked as if it were
+ * in `/`. A folder needs a slash, by which the policy recognises a path into Medic's own files.
+ */
+function resolveFile(word: Word, { folder, isInStartFolder }: Argv, isFolder: boolean): Word {
+  const isPlain =
+    isLiteral(word) && /^[\w.]/.test(word.text) && !word.text.includes('..') && (!isFolder || word.text.includes('/'));
+  return resolveRelativePath(word, folder ?? (isInStartFolder && isPlain ? '' : undefined));
 }
 
 export const resolveRelativePath = (word: Word, folder: string | undefined): Word =>
@@ -212,7 +228,7 @@ function toRecursivePattern(word: Word, given: readonly ParsedOption[]): Word {
 
 function checkArgument(given: Word, kind: ArgumentKind, inventory: Inventory): Finding {
   const word = given.sample === undefined ? given : literal(given.sample);
-  if (kind === 'file') return checkFile(word);
+  if (kind === 'file') return checkFile(word, true);
   if (kind === 'place') return checkPath(word);
   if (kind === 'text') return isOneWord(word) ? 'reads' : 'unknown';
   if (!isLiteral(word)) return 'unknown';
@@ -222,8 +238,8 @@ function checkArgument(given: Word, kind: ArgumentKind, inventory: Inventory): F
   return kind.test(word.text) ? 'reads' : 'unknown';
 }
 
-function checkFile(word: Word): Finding {
-  const openness = getQueryAccess(word);
+function checkFile(word: Word, isUnchecked: boolean): Finding {
+  const openness = isUnchecked ? getQueryAccess(word) : getFilterAccess(word);
   if (openness === 'open') return 'reads';
   const advice = word.text.includes('*') ? '; list the files, and name those that you need' : '';
   return openness === 'secret'

@@ -43,10 +43,10 @@ const ETCDCTL: ReadOnlySpec = {
 };
 
 export const ETCDCTL_CLASSIFIERS = buildSubcommandClassifiers('etcdctl', ETCDCTL, {
-  'endpoint (status|health|hashkv), (member|alarm) list, version': {},
+  'endpoint (status|health|hashkv), (member|alarm) list, version, cluster-health': {},
 });
 
-const KAFKA_BROKERS = { 'bootstrap-server': 'host' } as const;
+const KAFKA_BROKERS = { 'bootstrap-server zookeeper': 'host', 'command-config': 'place' } as const;
 
 const KAFKA_TOPICS: ReadOnlySpec = {
   longs: [
@@ -90,6 +90,12 @@ export const SERVER_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
     ...buildProgramClassifiers({
       [`kafka-topics${suffix}`]: KAFKA_TOPICS,
       [`kafka-consumer-groups${suffix}`]: KAFKA_GROUPS,
+      [`kafka-log-dirs${suffix}`]: {
+        longs: ['describe'],
+        values: { ...KAFKA_BROKERS, 'broker-list topic-list': 'text' },
+        must: 'describe',
+      },
+      [`kafka-broker-api-versions${suffix}`]: { values: KAFKA_BROKERS },
     }),
     ...buildSubcommandClassifiers(
       `kafka-metadata-quorum${suffix}`,

@@ -1,4 +1,6 @@
 import type { CommandClassifier } from '../classifier.js';
+import { type OptionSpec, readOptions } from '../shell/options.js';
+import { literal } from '../shell/words.js';
 import {
   checkInspectFormat,
   checkKubernetesFormat,
@@ -30,7 +32,7 @@ const SYSTEMD: readonly CommandClassifier[] = [
   ),
   ...buildProgramClassifiers({
     journalctl: {
-      flags: 'abekqrxm',
+      flags: 'abeklqrxm0',
       digits: true,
       longs: [
         'no-pager',
@@ -44,7 +46,9 @@ const SYSTEMD: readonly CommandClassifier[] = [
         'catalog',
         'pager-end',
         'all',
+        'full',
         'no-full',
+        'no-tail',
         'system',
         'user',
         'header',
@@ -68,13 +72,48 @@ const SYSTEMD: readonly CommandClassifier[] = [
   ),
 ];
 
-const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
-  'ps|pods|images|version|info, (container|image|volume|network) ls, system df, (volume|network) inspect': {
-    flags: 'aqlsn',
-    longs: ['all', 'quiet', 'no-trunc', 'latest', 'size', 'digests'],
-    values: { 'f filter format o output name state label last': 'text' },
+const COMPOSE: Readonly<Record<string, ReadOnlySpec>> = {
+  'ps|ls|images|top|version': {
+    flags: 'aq',
+    longs: ['all', 'quiet', 'services'],
+    values: { 'format status filter': 'text' },
     operands: [NAME],
   },
+  logs: {
+    flags: 't',
+    longs: ['no-color', 'timestamps', 'no-log-prefix'],
+    values: { 'n tail since until': 'text' },
+    endless: ['f', 'follow'],
+    operands: [NAME],
+  },
+};
+
+/** Before the subcommand, `-f` names a file. After `logs`, it follows the log. */
+const COMPOSE_PROJECT: OptionSpec = { valued: 'fp', longValued: ['file', 'project-name'] };
+
+/** @param start - The words before Compose's own options. */
+const buildComposeClassifiers = (...start: readonly [string, ...string[]]): readonly CommandClassifier[] =>
+  buildSubcommandClassifiers(start[0], {}, COMPOSE).map(({ program, classify }) => ({
+    program,
+    classify(argv, host, inventory) {
+      if (!start.slice(1).every((text, at) => argv.words[at + 1]?.text === text)) return null;
+      const { given = [], operands } = readOptions(argv.words.slice(start.length), COMPOSE_PROJECT) ?? {};
+      // Compose quotes a file that it cannot parse, and can fetch one from a URL.
+      const areLocal = given.every(({ name, value }) => !name.startsWith('f') || /^[\w./-]+\.ya?ml$/.test(value ?? ''));
+      return operands && areLocal
+        ? classify({ ...argv, words: [literal(program), ...operands] }, host, inventory)
+        : null;
+    },
+  }));
+
+const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
+  'ps|pods|images|version|info, (container|image|volume|network) (ls|list), system (df|info), (volume|network) inspect':
+    {
+      flags: 'aqlsnv',
+      longs: ['all', 'quiet', 'no-trunc', 'latest', 'size', 'digests'],
+      values: { 'f filter format o output name state label last': 'text' },
+      operands: [NAME],
+    },
   top: { operands: [NAME, /^-?[\w,]+$/], minOperands: 1, checkOptions: checkTopArguments },
   'port|diff': { operands: [NAME, /^-?[\w,]+$/], minOperands: 1 },
   'inspect, (container|image) inspect': {
@@ -85,7 +124,7 @@ const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
     operands: [NAME],
     minOperands: 1,
   },
-  'logs, container logs': {
+  'logs, (container|service) logs': {
     flags: 't',
     longs: ['timestamps', 'details'],
     values: { 'n tail since until': 'text' },
@@ -96,24 +135,17 @@ const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
   },
   // Without `--until`, it never ends.
   events: { values: { 'f filter since until': 'text' }, needs: 'until' },
-  stats: {
+  'stats, container stats': {
     flags: 'a',
     longs: ['no-stream', 'all', 'no-trunc'],
     values: { format: 'text' },
     operands: [NAME],
     needs: 'no-stream',
   },
-  '(compose|stack) (ps|ls|images|top|version)': {
-    flags: 'aq',
-    longs: ['all', 'quiet', 'services'],
-    values: { 'format status filter': 'text' },
-    operands: [NAME],
-  },
-  'compose logs': {
-    flags: 't',
-    longs: ['no-color', 'timestamps', 'no-log-prefix'],
-    values: { 'n tail since until': 'text' },
-    endless: ['f', 'follow'],
+  'service (ls|ps), node (ls|ps), stack (ls|ps|services)': {
+    flags: 'q',
+    longs: ['no-trunc', 'quiet'],
+    values: { 'f filter format': 'text' },
     operands: [NAME],
   },
 };
@@ -177,5 +209,7 @@ export const SERVICE_CLASSIFIERS: readonly CommandClassifier[] = [
   ...['docker', 'podman', 'crictl', 'nerdctl'].flatMap((program) =>
     buildSubcommandClassifiers(program, {}, CONTAINERS),
   ),
+  ...['docker', 'podman', 'nerdctl'].flatMap((program) => buildComposeClassifiers(program, 'compose')),
+  ...buildComposeClassifiers('docker-compose'),
   ...KUBERNETES,
 ];

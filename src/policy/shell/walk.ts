@@ -11,7 +11,7 @@ import { countIterations, getUnboundedReason } from './termination.js';
 import { checkText, type Refusal } from './text.js';
 import { checkVariableName, isPublicVariable } from './variables.js';
 import { formatAssignment, getSampleValue, isLiteral, isPidLookup, literal, readWord } from './words.js';
-import { inferWorkingDirectory } from './working-directory.js';
+import { changesDirectory, inferWorkingDirectory } from './working-directory.js';
 import type { Invocation } from './wrapped-command.js';
 import { getProgramName, unwrapCommand } from './wrappers.js';
 
@@ -23,6 +23,8 @@ export interface FlatArgv extends Argv {
   readonly env: readonly string[];
   /** True if the command only starts another command, in which case only the inner command is classified. */
   readonly transparent: boolean;
+  /** How many of the commands that follow in the list are started by this one. */
+  readonly starts?: number;
   /** The host that a wrapper such as `ssh` connects to in order to start its inner command. */
   readonly host?: string;
   /** Maximum number of times that the command runs, or `Infinity` if that is decided at run time. */
@@ -165,11 +167,9 @@ function addCommand(node: bash.Command, walkContext: WalkContext, out: Flattened
   const redirects = readRedirections(node.redirects);
   if (node.name) {
     const words = [readWord(node.name), ...node.args.flatMap((argument) => readArgument(argument, walkContext))];
-    addArgv(
-      { words, env, ...redirects, ...(walkContext.folder ? { folder: walkContext.folder } : {}) },
-      walkContext,
-      out,
-    );
+    const { folder, depth, script } = walkContext;
+    const isInStartFolder = depth === 0 && !changesDirectory(script);
+    addArgv({ words, env, ...redirects, folder, isInStartFolder }, walkContext, out);
   } else
     out.commands.push({
       words: [],
@@ -210,11 +210,13 @@ function addArgv(argv: BareArgv, walkContext: WalkContext, out: Flattened): void
   const carried = unwrapCommand(argv.words, walkContext.shell);
   const transparent = carried.kind === 'runs' && carried.transparent;
   const host = carried.kind === 'runs' && carried.host ? { host: carried.host } : {};
-  out.commands.push({ ...argv, where: walkContext.where, times: walkContext.times, transparent, ...host });
+  const listed = { ...argv, where: walkContext.where, times: walkContext.times, transparent, ...host };
+  const end = out.commands.push(listed);
   if (carried.kind === 'unclear') addRefusal(out, createUnclearRefusal(argv.words, carried.reason));
   if (carried.kind !== 'runs') return;
   const times = carried.often ? Number.POSITIVE_INFINITY : walkContext.times;
   for (const run of carried.runs) flattenInvocation(run, argv, { ...walkContext, times }, out);
+  out.commands[end - 1] = { ...listed, starts: out.commands.length - end };
 }
 
 function refuseArguments({ words, env }: BareArgv, out: Flattened): void {
@@ -228,8 +230,21 @@ function flattenInvocation(run: Invocation, carrier: BareArgv, walkContext: Walk
   const inner = { ...walkContext, where, isShared, depth: walkContext.depth + 1 };
   if (run.kind === 'script') flattenScript(run.text, { ...inner, shell: run.shell }, out);
   else if (inner.depth > MAX_DEPTH) addRefusal(out, createTooDeepRefusal());
-  else addArgv({ words: run.words, env: [...carrier.env, ...run.env], reads: [], writes: [] }, inner, out);
+  else {
+    const { folder, isInStartFolder } = keepsFolder(carrier, run.words) ? carrier : {};
+    const env = [...carrier.env, ...run.env];
+    addArgv({ words: run.words, env, reads: [], writes: [], folder, isInStartFolder }, inner, out);
+  }
 }
+
+/** Other wrappers, and other options of sudo, may start their command in another folder. */
+const keepsFolder = ({ words }: BareArgv, started: readonly Word[]): boolean =>
+  /^sudo( -n)?$/.test(
+    words
+      .slice(0, -started.length)
+      .map(({ text }) => text)
+      .join(' '),
+  );
 
 function readArgument(argument: bash.CommandArgument, { known, patterns }: WalkContext): readonly Word[] {
   if (argument.type !== 'Word') return [readAssignment(argument)];

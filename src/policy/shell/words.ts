@@ -38,16 +38,20 @@ const PID_LOOKUP = /\$\((?:pidof|pgrep)((?: -[onxs]+| -d,?)*) (?!medic|temporal|
 const DATE_SUBSTITUTION =
   /\$\(date(?: -u)?(?: -d '[\w ]+')? (?:'\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/ ])*'|\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/])*)\)/g;
 
+/** Matches lookups that print one plain word each: a unit's PID, the host's name or kernel, and IDs of containers. */
+const NAME_LOOKUP =
+  /\$\((?:systemctl show (?:-p |--property[= ])MainPID --value (?!medic|temporal)\w[\w@.-]*|hostname(?: -[sf])?|uname -r|(?:docker|podman) ps -[al]*q[al]*(?: (?:-f |--filter[= ])(?:[\w=.-]+|"[\w=.-]+"|'[\w=.-]+'))*)\)/g;
+
 /** Checks whether text consists only of substitutions that expand to PIDs, such as `$(pidof redis-server)`. */
 export const isPidLookup = (text: string): boolean => text.replace(PID_LOOKUP, '') === '' && text !== '';
 
-/** Gives `/proc/1/status` for `/proc/$(pidof x)/status`. Only PID lookups and dates have a sample value. */
+/** Gives `/proc/1/status` for `/proc/$(pidof x)/status`. Only these lookups and dates have a sample value. */
 export function getSampleValue(text: string): string | undefined {
-  const sample = text.replace(PID_LOOKUP, '1').replace(DATE_SUBSTITUTION, '1');
+  const sample = text.replace(PID_LOOKUP, '1').replace(NAME_LOOKUP, '1').replace(DATE_SUBSTITUTION, '1');
   if (sample === text) return undefined;
   // Allow spaces in the example value only if it is in double quotes, because bash does not split a quoted word.
   const [, quoted] = /^"([\w./][\w ./:-]*)"$/.exec(sample) ?? [];
-  return quoted ?? (/^[\w./][\w./-]*$/.test(sample) ? sample : undefined);
+  return quoted ?? (/^[\w./][\w./@-]*$/.test(sample) ? sample : undefined);
 }
 
 export const literal = (text: string): Word => ({ text, dynamic: false, multi: false });

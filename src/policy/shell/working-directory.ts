@@ -14,6 +14,8 @@ export function inferWorkingDirectory(
   return getDirectoryChangeCount(script) === 1 ? { folder: folder.value } : {};
 }
 
+export const changesDirectory = (script: bash.SyntaxNode): boolean => getDirectoryChangeCount(script) > 0;
+
 const directoryChangeCache = new WeakMap<bash.SyntaxNode, number>();
 
 function getDirectoryChangeCount(script: bash.SyntaxNode): number {

@@ -39,7 +39,7 @@ const WRAPPER_PARSERS: Readonly<Record<string, WrapperParser>> = {
   nohup: createPrefixParser({}),
   time: createPrefixParser({ flags: 'pv' }),
   setsid: createPrefixParser({ flags: 'cfw', longs: ['fork', 'wait', 'ctty'] }, { transparent: false }),
-  sudo: createPrefixParser({ flags: 'nEHS', valued: 'ug' }, { transparent: false }),
+  sudo: unwrapSudo,
   doas: createPrefixParser({ flags: 'n', valued: 'u' }, { transparent: false }),
   busybox: createPrefixParser({}),
   builtin: createPrefixParser({}),
@@ -76,6 +76,16 @@ function createPrefixParser(
     if (words[0]?.text.includes('=')) return unclear('the command sets a variable in a way that Medic cannot parse');
     return { kind: 'runs', transparent, runs: [{ kind: 'argv', words, env: [] }] };
   };
+}
+
+export const SUDO: OptionSpec = { flags: 'nEHSi', valued: 'ug' };
+
+/** With `-i`, a login shell expands the variables in the command, or reads commands from standard input. */
+function unwrapSudo(args: readonly Word[], shell: Shell): WrappedCommand {
+  const { given = [], operands = [] } = readOptions(args, SUDO) ?? {};
+  const isPlain = operands.length > 0 && operands.every((word) => isLiteral(word) && !word.text.includes('$'));
+  if (given.some(({ name }) => name === 'i') && !isPlain) return unclear('leave out `-i`, which starts a login shell');
+  return createPrefixParser(SUDO, { transparent: false })(args, shell);
 }
 
 const isLookup = (args: readonly Word[]): boolean => /^-[vV]$/.test(args[0]?.text ?? '');

@@ -18,10 +18,10 @@ subjects:
 `;
 
 const EXPECTED = {
-  'curl -sI http://127.0.0.2/': 'read',
+  'curl -sI http://127.0.0.2/orders': 'read',
   'curl -s http://localhost/nginx_status': 'read',
-  'curl -s https://127.0.0.2/': 'mutate',
-  'curl -s http://127.0.0.2:9999/': 'mutate',
+  'curl -s https://127.0.0.2/orders': 'mutate',
+  'curl -s http://127.0.0.2:9999/orders': 'mutate',
   'curl -s -X POST http://127.0.0.2:9999/': 'mutate',
   'curl -s http://127.0.0.1:1/api/v1/query?query=up': 'read',
   'curl -s -X POST http://127.0.0.1:1/-/quit': 'forbidden',

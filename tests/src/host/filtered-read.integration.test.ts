@@ -1,5 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -26,6 +26,7 @@ const FILES: Readonly<Record<string, string>> = {
   'app.log': 'INFO started\nERROR disk full\nINFO stopped\n',
 };
 const BIG_LINES = 200_000;
+const RELEASE_FILES = 300;
 
 const root = mkdtempSync(join(tmpdir(), 'medic-filters-'));
 /** `raw` holds the files, and `masked` holds what the redactor makes of each. */
@@ -51,6 +52,18 @@ beforeAll(() => {
   writeFileSync(join(raw, 'web/.htpasswd'), `admin:${SECRET}\n`);
   writeFileSync(join(raw, 'web/userlist.txt'), `"admin" "${SECRET}"\n`);
   writeFileSync(join(raw, 'web/site.conf'), 'user admin\n');
+  mkdirSync(join(raw, 'links'));
+  symlinkSync('../web/userlist.txt', join(raw, 'links/app.log'));
+  for (const release of [1, 2]) {
+    const write = (name: string, text: string) => writeFileSync(join(raw, `v${release}`, name), text);
+    mkdirSync(join(raw, `v${release}/__pycache__`), { recursive: true });
+    for (let at = 0; at < RELEASE_FILES; at += 1) write(`module-${at}.py`, `limit = ${at === 7 ? release : 0}\n`);
+    write('__pycache__/app.pyc', `\0${release}`);
+    write('.env', `LIMIT=${SECRET}${release}\n`);
+    write('db.toml', `password = "${SECRET}${release}"\n`);
+    write('app.toml', `password = "${SECRET}"\nlimit = ${release}\n`);
+    write(`only-${release}.txt`, 'new\n');
+  }
 });
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
@@ -107,6 +120,11 @@ describe('a filtered query prints what it would if the files on the host were re
     'grep -s port DIR/missing DIR/conf/app.toml',
     'test -f DIR/missing && rev DIR/missing; rev DIR/missing 2> /dev/null; echo done',
     'od -An -tx1 DIR/binary',
+    "grep -rc 'password = \"Z' DIR/conf | sort",
+    "grep -rho -e '= .*' DIR/conf | sort",
+    'grep -r nothing DIR/conf',
+    "sed -n '/pass/p' DIR/conf/app.toml",
+    "awk '/ERROR/' DIR/app.log",
   ])('%s', async (command) => {
     expect(await query(command)).toEqual(runOnMaskedFiles(command));
   });
@@ -132,10 +150,63 @@ describe('a filtered query', () => {
     'withholds a credential store that it reaches indirectly: %s',
     async (command) => {
       const { output } = await query(command);
-      expect(output).toContain('userlist.txt was not read');
+      expect(output).toMatch(/userlist\.txt (was|were) not read/);
       expect(output).not.toMatch(/Zq7|7qZ/);
     },
   );
+});
+
+it.each([
+  'cat DIR/links/app.log',
+  'tail DIR/links/*',
+  'env -i /usr/bin/cat DIR/links/app.log',
+  'grep -R admin DIR/links',
+  'zcat -f DIR/links/app.log',
+  'zgrep admin DIR/links/app.log',
+  'diff -rN DIR/conf DIR/links',
+])('the host withholds a credential store behind a link: %s', async (command) => {
+  const { output } = await query(command);
+  expect(output).toContain('DIR/links/app.log was not read');
+  expect(output).not.toContain('Zq7');
+});
+
+describe('a query on folders', () => {
+  it('searches hundreds of files, and says which it left out', async () => {
+    const { exit, output } = await query("grep -rniE 'limit ?= ?[1-9]|password' DIR/v2 | sort");
+    expect(exit).toBe(0);
+    expect(output.split('\n')).toEqual([
+      'DIR/v2/app.toml:1:password = "[redacted]"',
+      'DIR/v2/app.toml:2:limit = 2',
+      'DIR/v2/db.toml:1:password = "[redacted]"',
+      'DIR/v2/module-7.py:1:limit = 2',
+      expect.stringContaining('DIR/v2/.env was not read'),
+      expect.stringContaining('DIR/v2/__pycache__/app.pyc was not read'),
+      '',
+    ]);
+  });
+
+  it('does not claim that nothing matches if a file was left out', async () => {
+    expect(await query('grep -rq Zq7 DIR/web')).toMatchObject({ exit: 2 });
+  });
+
+  it('compares redacted copies of the files that differ', async () => {
+    const { exit, output } = await query('diff -r -x __pycache__ DIR/v1 DIR/v2');
+    expect(exit).toBe(1);
+    expect(output.split('\n')).toEqual([
+      'Files DIR/v1/.env and DIR/v2/.env differ',
+      ...['diff DIR/v1/app.toml DIR/v2/app.toml', '2c2', '< limit = 1', '---', '> limit = 2'],
+      'Files DIR/v1/db.toml and DIR/v2/db.toml differ only in redacted values',
+      ...['diff DIR/v1/module-7.py DIR/v2/module-7.py', '1c1', '< limit = 1', '---', '> limit = 2'],
+      ...['Only in DIR/v1: only-1.txt', 'Only in DIR/v2: only-2.txt'],
+      expect.stringContaining('DIR/v2/.env was not read'),
+      '',
+    ]);
+  });
+
+  it('shows a new file with -N, and passes the comparison to a filter', async () => {
+    const { output } = await query('cd DIR && diff -ruN v1 v2 | grep -A2 "^+++ v2/only-2"');
+    expect(output).toMatch(/^\+\+\+ v2\/only-2.txt\n@@ .*\n\+new\n/);
+  });
 });
 
 describe('a query on a log that is too large to redact whole', () => {
@@ -149,6 +220,14 @@ describe('a query on a log that is too large to redact whole', () => {
     ["grep ERROR DIR/big.log | head -n 2 | awk '{print $3}'", '0\n1000\n'],
     ['tail -n 1 DIR/big.log | cut -d= -f2', '[redacted]\n'],
     ['grep -A1 BEGIN DIR/big.log | tail -n 1', '[redacted]\n'],
+    ["awk 'NR<=1' DIR/big.log", 'ERROR request 0 was served\n'],
+    ['head -c 13 DIR/big.log', 'ERROR request'],
+    ['zcat -f DIR/big.log DIR/big.log | head -c 13', 'ERROR request'],
+    ['tail -c 12 DIR/big.log', '=[redacted]\n'],
+    ['grep -h "request 7 \\|MII" DIR/conf/tls.pem DIR/big.log', 'INFO request 7 was served\n[redacted]\n'],
+    ['grep -hc Zq7hunter DIR/conf/app.toml DIR/app.log DIR/big.log | head -n 2', '0\n0\n'],
+    ['tail -1 DIR/big.log DIR/conf/app.toml | tail -n 2', '==> DIR/conf/app.toml <==\nworkers = 4\n'],
+    ['grep -rh "request 7 " DIR/big.log DIR/conf', 'INFO request 7 was served\n'],
   ])('picks whole lines on the host, and redacts them before other filters: %s', async (command, output) => {
     expect(await query(command)).toEqual({ exit: 0, output, failure: null });
   });
@@ -168,12 +247,14 @@ describe('a query on a log that is too large to redact whole', () => {
     expect(sizes[0]).toBeLessThan(10_000);
   });
 
-  it.each(['grep -o "=.*" DIR/big.log', 'tail -c 13 DIR/big.log', 'grep -h MII DIR/big.log DIR/conf/tls.pem'])(
-    'fails if a filter would see raw text: %s',
-    async (command) => {
-      expect(await query(command)).toEqual({ exit: null, output: '', failure: expect.stringContaining('too large') });
-    },
-  );
+  it.each([
+    'grep -o "=.*" DIR/big.log',
+    'tail -c +13 DIR/big.log',
+    'sed -n /MII/p DIR/big.log DIR/conf/tls.pem',
+    'grep request DIR/big.log',
+  ])('fails if a filter would see raw text: %s', async (command) => {
+    expect(await query(command)).toEqual({ exit: null, output: '', failure: expect.stringContaining('too large') });
+  });
 });
 
 describe('a query on a slow link', () => {

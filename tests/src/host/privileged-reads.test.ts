@@ -1,16 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import { PRIVILEGED_READS } from '../../../src/host/read/privileged-reads.js';
 import { parseCommand } from '../../../src/policy/classify.js';
+import { encodeArguments } from '../../../src/policy/readers/forms.js';
 import { isLiteral } from '../../../src/policy/shell/words.js';
 import { loadPolicyCases } from '../policy/cases.js';
 
-const findPattern = (program: string) => PRIVILEGED_READS.find(({ programs }) => programs.includes(program))?.pattern;
+const findPatterns = (program: string) =>
+  PRIVILEGED_READS.filter(({ programs }) => programs.includes(program)).map(({ pattern }) => new RegExp(pattern));
 
-/** Matches an argument vector as the host does. */
+/** Matches an argument vector as the host does. `exec` may run any listed form in a container. */
 const isListed = ([program = '', ...args]: readonly string[]): boolean =>
-  new RegExp(findPattern(program) ?? '$^').test(
-    ['sudo', ...args.map((word) => word.replaceAll(' ', '\x1f'))].join(' '),
-  );
+  findPatterns(program).some((pattern) => pattern.test(encodeArguments(args))) ||
+  (program === 'docker' && args[0] === 'exec' && isListed(args.slice(2)));
 
 const listArgvs = (command: string): readonly (readonly string[])[] =>
   parseCommand(command)
@@ -22,7 +23,7 @@ describe('the list of privileged reads', () => {
     const argvs = [...loadPolicyCases('reads-run'), ...loadPolicyCases('reads-classified')]
       .flatMap(({ command }) => listArgvs(command))
       // These also work inside the confinement.
-      .filter(([program = '']) => findPattern(program) && !/^(cat|grep|head|tail|wc|kill)$/.test(program))
+      .filter(([program = '']) => findPatterns(program).length > 0 && !/^(grep|diff|kill|curl|openssl)$/.test(program))
       .filter((argv) => !argv.includes('-exec'));
     expect(argvs.length).toBeGreaterThan(200);
     expect(argvs.filter((argv) => !isListed(argv)).map((argv) => argv.join(' '))).toEqual([]);
@@ -37,6 +38,8 @@ describe('the list of privileged reads', () => {
     ...['hostnamectl hostname a', 'timedatectl set-ntp 0', 'loginctl kill-user a', 'crontab -r', 'mount -a'],
     ...['docker rm a', 'docker container -l ls rm a', 'docker exec a rm /b', 'docker exec a sh -c ls'],
     ...['podman ps --cpu-profile=/tmp/a', 'podman info --runtime /tmp/a', 'docker system prune'],
+    ...['du --files0-from=/etc/shadow', 'grep -r password /etc', 'diff -r /etc /tmp', 'curl file:///etc/shadow'],
+    ...['docker exec a rabbitmqctl stop', 'docker compose -f /etc/shadow ps', 'docker compose -p ps down'],
     ...['find / -delete', 'find / -fprint /tmp/a', 'find / -exec rm {} +', 'mount -t tmpfs a /mnt'],
     ...[
       'smartctl -l scterc,70,70 /dev/sda',
@@ -46,7 +49,7 @@ describe('the list of privileged reads', () => {
     ],
   ])('does not include `%s`', (command) => {
     const words = command.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? [];
-    expect(findPattern(words[0] ?? '')).toBeDefined();
+    expect(findPatterns(words[0] ?? '')).not.toEqual([]);
     expect(isListed(words)).toBe(false);
   });
 });

@@ -110,7 +110,7 @@ describe('the policy decision on a step', () => {
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PHASE',
       reason:
-        'the query needs approval (the command keeps running until it is interrupted): propose it as a step in a plan',
+        'the query needs approval (the command keeps running until it is interrupted): propose it as a step in a plan. The same query will be refused again',
     });
   });
 
@@ -340,7 +340,7 @@ describe('the policy decision on a proposal or query', () => {
     expect(evaluateQueryPolicy(step('labctl ps; labctl stop tikv-1').call, RULES)).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PHASE',
-      reason: 'it is not a read-only command: `labctl stop tikv-1`',
+      reason: expect.stringMatching(/^it is not a read-only command: `labctl stop tikv-1`\. /),
     });
   });
 });

@@ -1,5 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../src/policy/classify.js';
+import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
+import { STATUS_TOOLS } from '../../../src/policy/readers/status-tools.js';
 import { type Case, loadPolicyCases, PROD } from './cases.js';
 
 /**
@@ -49,5 +51,30 @@ describe('a command that only appears to be read-only', () => {
     const { worst } = classify({ kind: 'shell', host: 'kv-1', command: 'env; rm /x' }, PROD);
     expect(worst).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
     expect(worst).not.toHaveProperty('query');
+  });
+});
+
+describe('a refused query', () => {
+  const explain = (command: string) => evaluateQueryPolicy({ kind: 'shell', host: 'kv-1', command }, PROD).reason;
+
+  it.each([
+    [
+      'sudo -n diff --to-file=/a /b',
+      /^[^(]*`diff --to-file=.* is not known to be a read-only option of diff; these are: -u /,
+    ],
+    ['cat "$(ls -t /srv | head -1)"', /is known only at run time; look it up in a query of its own/],
+    ['df -h > /tmp/x', /it writes to a file; leave out the redirection/],
+    ['docker history db', /these subcommands of docker are reads: .*logs/],
+    ['rabbitmqctl eval x', /such as `rabbitmqctl list_queues name messages`/],
+    ['tcpdump -c 5', /a capture shows secrets and customer data; use `ss -tin`/],
+    ['sudo -u postgres cat /etc/hosts', /a read can use sudo as `sudo -n COMMAND`/],
+    ['curl http://localhost:8080/orders', /a status page such as \/health/],
+  ])('says why, what is allowed, and that trying again will not help: %s', (command, reason) => {
+    expect(explain(command)).toMatch(reason);
+    expect(explain(command)).toContain('will be refused again');
+  });
+
+  it('suggests only forms of a status command that are reads', () => {
+    expect(listMisclassified(STATUS_TOOLS.map(({ example }) => ({ command: example, expect: 'read' })))).toEqual([]);
   });
 });
