@@ -98,6 +98,7 @@ const TOPICS_BY_KIND: Readonly<Record<string, readonly string[]>> = {
   'set-sysctl': ['network', 'limits'],
   'set-process-limit': ['limits'],
   mount: ['disks'],
+  'reload-unit-files': ['files'],
 };
 
 function describeChanges(): Passage[] {

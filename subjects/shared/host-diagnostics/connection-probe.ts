@@ -1,5 +1,3 @@
-import { buildShellScript } from '../../../src/util/shell-file.js';
-
 /** TCP connection attempts to one port. Nothing is sent over a connection that succeeds. */
 export interface Probe {
   readonly address: string;
@@ -16,13 +14,6 @@ export interface ProbeResult {
 
 /** Each attempt is a process, and a query may start at most 250 processes. */
 export const MAX_ATTEMPTS_PER_HOST = 128;
-
-export const buildProbeCommand = (probes: readonly Probe[]): string =>
-  buildShellScript('subjects/shared/host-diagnostics/connection-probe.sh', {
-    addresses: probes.map(({ address }) => address),
-    ports: probes.map(({ port }) => port),
-    attempts: probes.map(({ attempts }) => attempts),
-  });
 
 export function parseProbeResults(output: string, probes: readonly Probe[]): readonly ProbeResult[] | null {
   const lines = output.split('\n');

@@ -3,14 +3,14 @@ import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js
 import { SUDO_REFUSAL } from '../../../src/domain/text/sudo.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
+import { buildShellScript } from '../../../src/util/shell-file.js';
 import { dropStragglers } from '../../../src/util/stragglers.js';
 import type { Service } from '../processes/manager.js';
 import { LATE_HOST } from '../processes/observe.js';
 import { NFT } from './firewall/nftables.js';
-import { measureTraffic } from './measure-traffic.js';
 import { END_OF_READING, hasNft, isComplete, NFT_FOLLOWS, parseNetworkReading } from './network-reading.js';
+import { measureTraffic } from './observe-traffic.js';
 import { LIST_QUEUES } from './queue.js';
-import { buildRoutesCommand } from './routes.js';
 import {
   buildHostStateQuery,
   buildIptablesSaveCommand,
@@ -171,3 +171,7 @@ function orderByTrouble(
     (complaints.get(from.address) ?? 0) + (complaints.get(to.address) ?? 0);
   return [...connections].sort((a, b) => countComplaints(b) - countComplaints(a));
 }
+
+/** Resolves each name on the host and asks its kernel for the route. Sends no packet to the targets. */
+const buildRoutesCommand = (names: readonly string[]): string =>
+  buildShellScript('subjects/shared/host-diagnostics/routes.sh', { names: [...new Set(names)] });

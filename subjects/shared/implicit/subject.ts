@@ -5,6 +5,7 @@ import type { Contribution } from '../../../src/subject/contribution.js';
 import { defineService, type ServiceDefinition } from '../../../src/subject/definition.js';
 import type { Symptom } from '../../../src/subject/failure-mode.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
+import { condenseHostState } from '../host-diagnostics/condense.js';
 import { buildHostStateQuery } from '../host-diagnostics/state.js';
 import { describeProcessResponse } from '../processes/describe-response.js';
 import { describeRunner } from '../processes/describe-runner.js';
@@ -43,6 +44,7 @@ export function defineImplicitSubject(getState: () => ImplicitState): ServiceDef
     modes: [diskFull],
     commandClassifiers: manager.rows,
     exampleHostCommands: () => ['systemctl status UNIT', 'journalctl -q -n 50 --no-pager -u UNIT'],
+    condenseResponse: condenseHostState,
     describeResponse: (call, body) => (call.kind === 'shell' ? describeProcessResponse(manager, call, body) : null),
   };
   return defineService<ImplicitState>(name, [MEMBERS, ALERTS, ...(host ? [hostParts, contributeUnits()] : [])]);

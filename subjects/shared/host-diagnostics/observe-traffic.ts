@@ -1,5 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { buildProbeCommand, MAX_ATTEMPTS_PER_HOST, type ProbeResult, parseProbeResults } from './connection-probe.js';
+import { buildShellScript } from '../../../src/util/shell-file.js';
+import { MAX_ATTEMPTS_PER_HOST, type Probe, type ProbeResult, parseProbeResults } from './connection-probe.js';
 import { type ConnectionHit, mayBlockOutsiders, type Readings, traceConnection } from './firewall/connection.js';
 import { evaluateRules, type Trial } from './firewall/findings.js';
 import { ANY_ADDRESS, ANY_PORT, parseAddressRange, type Range } from './firewall/packet.js';
@@ -218,3 +219,10 @@ function listGaps([first, last]: Range, values: readonly number[]): readonly Ran
     return end - start > 1 ? [[start + 1, end - 1] as const] : [];
   });
 }
+
+const buildProbeCommand = (probes: readonly Probe[]): string =>
+  buildShellScript('subjects/shared/host-diagnostics/connection-probe.sh', {
+    addresses: probes.map(({ address }) => address),
+    ports: probes.map(({ port }) => port),
+    attempts: probes.map(({ attempts }) => attempts),
+  });
