@@ -77,5 +77,7 @@ export async function replaceClaim(
 function deleteClaim({ client, namespace, signal, isDryRun }: ChangeContext, ref: ObjectRef, claim: KubernetesObject) {
   const { uid, resourceVersion } = claim.metadata ?? {};
   const body = { preconditions: { uid, resourceVersion }, dryRun: isDryRun ? ['All'] : undefined };
-  return sendJson(client, { method: 'DELETE', path: getObjectPath(namespace, ref), body, signal });
+  // The server reads the options from the path if the body does not reach it, as a proxy may cause.
+  const path = getObjectPath(namespace, ref) + (isDryRun ? '?dryRun=All' : '');
+  return sendJson(client, { method: 'DELETE', path, body, signal });
 }

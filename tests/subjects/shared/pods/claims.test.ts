@@ -36,7 +36,7 @@ class ClaimCluster extends MockCluster {
       PATCH: () => applyPatch(this.claim, body),
     };
     const result = results[method]();
-    if (!path.includes('dryRun') && !body.dryRun) {
+    if (!path.includes('dryRun') || (method === 'DELETE' && !body.dryRun)) {
       this.writes.push(request);
       this.claim = result;
     }
