@@ -90,7 +90,7 @@ export function createKubernetes(
       return `${client.location}, ${formatCountWithNoun(table.rows.length, 'pod')} in ${namespace}`;
     },
     usage: () =>
-      `\`${KUBERNETES}\` runs kubectl get, describe, logs, events, top, rollout status or history, auth can-i and api-resources, on any kind, but lists Secrets only by name: GET ${KUBECTL_PATH}?command=describe svc/NAME. The namespace is ${namespace} unless you pass -n. You can pipe to grep, head, tail, sort, uniq, wc, cut, awk and sed, and \`logs POD | grep\` or \`| head\` reads the whole log. API paths such as ${own}/pods also work.`,
+      `\`${KUBERNETES}\` runs kubectl get, describe, logs, events, top, rollout status or history, auth can-i and api-resources, on any kind, but lists Secrets only by name: GET ${KUBECTL_PATH}?command=describe svc/NAME. The namespace is ${namespace} unless you pass -n. You can pipe to grep, head, tail, sort, uniq, wc, cut, awk, sed and jq, and \`logs POD | grep\` or \`| head\` reads the whole log. API paths such as ${own}/pods also work.`,
   };
 }
 

@@ -48,6 +48,22 @@ it.each([
   expect(`${(await pipe([TABLE], filters)).text}\n`).toBe(expected.toString());
 });
 
+describe('jq', () => {
+  const PODS = '{"items": [{"name": "web", "token": "zzz-top-9"}]}';
+
+  it('sees masked text', async () => {
+    expect((await pipe([PODS], "jq -r '.items[] | [.name, .token[:3]] | @tsv'")).text).toBe('web\t[re');
+  });
+
+  it("has none of Medic's environment", async () => {
+    expect((await pipe([PODS], 'jq -r env.PATH')).text).not.toBe(process.env.PATH);
+  });
+
+  it('reports a mistake in the program', async () => {
+    await expect(pipe([PODS], "jq '.items['")).rejects.toThrow('syntax error');
+  });
+});
+
 describe('a search', () => {
   const ROUTINE = 'GET /basket 200 in 3 ms\n';
   const BODY = 'MIIEowIBAAKCAQEAx7QzzzterZk2MIIEowIBAAKCAQEAx7QzzzterZk2abcdefgh\n';

@@ -4,6 +4,7 @@ import type { Word } from '../../../policy/classifier.js';
 import { type OptionSpec, readOptions } from '../../../policy/shell/options.js';
 import { buildAwk } from './awk.js';
 import { buildGrep, GREP_OPTIONS } from './grep.js';
+import { buildJq } from './jq.js';
 import { buildCut, buildHead, buildSort, buildTail, buildTr, buildUniq, buildWc } from './lines.js';
 import { buildSed } from './sed.js';
 import { type Arguments, type Filter, refuse } from './stage.js';
@@ -31,6 +32,7 @@ const PROGRAMS: Readonly<Record<string, Program>> = {
   tr: { options: { flags: 'ds' }, hasOperands: true, build: buildTr },
   awk: { options: { valued: 'F' }, hasOperands: true, build: buildAwk },
   sed: { options: { flags: 'nEr', valued: 'e' }, hasOperands: true, build: buildSed },
+  jq: { options: { flags: 'rcsSjRCM' }, hasOperands: true, build: buildJq },
   cat: PAGER,
   less: PAGER,
   more: PAGER,
