@@ -5,7 +5,7 @@
 - ticket: tikv/1
   about: a killed store
   home: home
-  evidence: &killed ['exited with code 137, no stop was requested', 'process ended: SIGKILL']
+  evidence: &killed ["exited with code 137, no stop was requested", "process ended: SIGKILL"]
 - ticket: tikv/2
   about: the same store killed again, recorded without a comparison
   home: home
@@ -13,7 +13,7 @@
 - ticket: tikv/4
   about: an alert about a healthy TiKV cluster
   home: home
-  evidence: [CheckoutSlow, '3 of 3 stores Up', 'tikv-2: 0 differences']
+  evidence: [CheckoutSlow, "3 of 3 stores Up", "tikv-2: 0 differences"]
 - ticket: alerts.k8s/1
   about: an alert about a workload, without access to its cluster
   home: home
@@ -22,7 +22,7 @@
   about: Redis with too low a maxmemory
   home: web-host/after/watched
   baselineHome: web-host/0.4.0/watched
-  evidence: ['setting maxmemory: 1, was 0', 'maxmemory_policy:noeviction']
+  evidence: ["setting maxmemory: 1, was 0", "maxmemory_policy:noeviction"]
 - ticket: nginx/1
   about: nginx with a mistyped directive
   home: web-host/after/watched
@@ -32,4 +32,4 @@
   about: a question about uploads, which fail on a folder's owner
   home: web-host/after/asked
   baselineHome: web-host/0.4.0/asked
-  evidence: ['13: Permission denied', '/var/lib/nginx/body is a directory, root:root 0700']
+  evidence: ["13: Permission denied", "/var/lib/nginx/body is a directory, root:root 0700"]

@@ -15,7 +15,7 @@ import type { OpenSubject } from '../../../src/subject/type.js';
 import { openTools } from '../../../src/tools/open.js';
 import type { Tool } from '../../../src/tools/tool.js';
 import { getSubjectType } from '../../../subjects/registry.js';
-import { buildAccessCommand, parseAccess } from '../../../subjects/shared/processes/access.js';
+import { buildAccessCommand, parseAccess } from '../../../subjects/shared/processes/observe-access.js';
 import { loadSubjectChecks, NO_STATE, OFFLINE_SELF } from '../../config/checks.js';
 import { listGrantedHosts } from '../../config/grants.js';
 import { createHostTransport, openHosts, type TransportDeps } from '../../config/hosts.js';

@@ -17,7 +17,8 @@ const list = (harm: string, entries: readonly (readonly [string, string?])[]): r
     arguments: words === undefined ? undefined : new RegExp(` (${words}) `, 'i'),
   }));
 
-const REDIS = '(\\w+-)?(redis|valkey|keydb)-cli';
+/** The clients of key-value stores share their commands. */
+const STORE_CLIENT = '\\S+-cli';
 const ENGINE = 'docker|podman|nerdctl';
 const KUBECTL = 'kubectl|oc|k3s|microk8s';
 
@@ -36,11 +37,11 @@ export const HARMFUL_COMMANDS: readonly HarmfulCommand[] = [
     ['xtrabackup|mariabackup', '--(copy|move)-back'],
     ['mongo(sh)?', '.*\\.(drop\\w*|remove|delete\\w+|update\\w*|replaceOne)\\(.*'],
     ['nodetool', 'removenode|assassinate|clearsnapshot|truncatehints|decommission'],
-    [REDIS, 'flush(all|db)|del|unlink|[hxz]del|[lx]trim|[lsz]rem\\w*|cluster reset|shutdown nosave|--pipe'],
-    ['redis-check-aof', '--fix'],
+    [STORE_CLIENT, 'flush(all|db)|del|unlink|[hxz]del|[lx]trim|[lsz]rem\\w*|cluster reset|shutdown nosave|--pipe'],
+    ['\\S+-check-aof', '--fix'],
     ['etcd(ctl|utl)', 'del|rm|put|snapshot restore|member remove'],
     ['consul', 'kv delete|snapshot restore'],
-    ['tikv-ctl|pd-ctl', 'unsafe\\S*|tombstone'],
+    ['\\w+-ctl', 'unsafe\\S*|tombstone'],
     ['pd-recover'],
     [
       'curl',
@@ -80,7 +81,7 @@ export const HARMFUL_COMMANDS: readonly HarmfulCommand[] = [
     ['passwd|chpasswd|(user|group)(add|mod|del)|adduser|deluser|gpasswd|htpasswd|ssh-copy-id|createuser|dropuser'],
     ['ssh-keygen', '-[tpA]'],
     ['(mysql|mariadb-)admin', 'password'],
-    [REDIS, 'acl (set|del)user|config set (requirepass|masterauth)'],
+    [STORE_CLIENT, 'acl (set|del)user|config set (requirepass|masterauth)'],
     ['etcdctl', '(user|role) (add|delete|passwd|grant\\S*|revoke\\S*)|auth (en|dis)able'],
     ['rabbitmqctl', '(add|delete)_user|(change|clear)_password|(set|clear)_(\\w+_)?permissions|set_user_tags'],
     ['kubeadm', 'certs renew|token create'],

@@ -67,9 +67,6 @@ export const formatWorkload = ({ kind, name }: Pick<Workload, 'kind' | 'name'>):
 export const isProblem = (health: PodHealth): health is PodProblem =>
   health.kind !== 'ready' && health.kind !== 'starting';
 
-/** Also covers a pod whose first attempts to start have failed. */
-export const isFailing = (health: PodHealth): boolean => isProblem(health) || 'hasFailed' in health;
-
 /** The pods that a Deployment or DaemonSet lacks have no names, so one entry has the workload's, as `deployment/web`. */
 export const isPlaceholder = ({ name }: Pick<Pod, 'name'>): boolean => name.includes('/');
 

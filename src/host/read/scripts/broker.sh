@@ -123,7 +123,7 @@ run_with_sudo() {
   if ! within_level "$@"; then
     echo 'medic: this will not change until the host has "access: repair"; try the command without sudo' >&2
     return 1
-  elif [ $EUID = 0 ] && ! type -P sudo > /dev/null; then
+  elif [ "$EUID" = 0 ] && ! type -P sudo > /dev/null; then
     # A builtin such as "test" would evaluate its arguments.
     (exec "$@")
   elif [ -n "$has_root_shell" ] && ! sudo -n -l "$@" > /dev/null 2>&1; then

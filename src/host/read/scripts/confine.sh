@@ -43,7 +43,7 @@ confine() {
   [ ! -x "$permitted" ] || enter[0]=$permitted
   if [ "$login" = 0 ]; then
     drop=("${as_reader[@]}")
-  elif [ $EUID = 0 ]; then
+  elif [ "$EUID" = 0 ]; then
     drop+=("--reuid=$login" "--regid=$unused_group" "--groups=$groups")
   else
     enter+=(--user --map-root-user)
@@ -139,7 +139,7 @@ list_sockets() {
 # Starts the reader: a second broker, inside the sandbox, that can read any file and has no other privilege. The query
 # runs as another user, so it can only send requests. The reader ends with the namespace.
 start_reader() {
-  [ $EUID = 0 ] && works "${as_reader[@]}" || return
+  [ "$EUID" = 0 ] && works "${as_reader[@]}" || return
   "${as_reader[@]}" mkdir -m 755 "$dir/tmp/.reader" || return
   mkfifo -m 622 "$dir/tmp/.reader/requests" || return
   env -i "PATH=$PATH" "${as_reader[@]}" "$BASH" --noprofile --norc "$dir/functions" serve_files \

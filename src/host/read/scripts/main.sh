@@ -99,7 +99,7 @@ main() {
   if [ -n "$has_root_shell" ]; then
     sudo -n bash "$dir/functions" confine 2> /dev/null
     code=$?
-    [ ! -e "$dir/started" ] || exit $code
+    [ ! -e "$dir/started" ] || exit "$code"
   fi
   (
     confine

@@ -67,8 +67,8 @@ run_sudo() {
   fi
   (exec "$@")
   code=$?
-  [ $code = 0 ] || echo "medic: $1 ran without root, which a query has only for files and listed status commands" >&2
-  exit $code
+  [ "$code" = 0 ] || echo "medic: $1 ran without root, which a query has only for files and listed status commands" >&2
+  exit "$code"
 }
 
 # Sets "arguments". A request must be shorter than 4,096 bytes, so that it is written atomically. Arguments that cannot be

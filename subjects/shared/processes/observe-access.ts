@@ -1,6 +1,6 @@
-import { buildEngineAccessCommand, parseEngineAccess } from './containers/access.js';
 import type { HostAccess, HostServices } from './manager.js';
-import { buildSystemdAccessCommand, parseSystemdAccess } from './systemd/access.js';
+import { buildEngineAccessCommand, parseEngineAccess } from './observe-access/containers.js';
+import { buildSystemdAccessCommand, parseSystemdAccess } from './observe-access/systemd.js';
 
 /**
  * The caller defines `sudo_allows` (src/host/sudo-rules.ts). The service names are safe in a shell command, because they

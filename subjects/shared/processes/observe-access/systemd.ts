@@ -7,7 +7,7 @@ const getRepairArguments = (services: readonly string[]): readonly string[] =>
   services.flatMap((unit) => [`start ${unit}`, `kill --signal=CONT ${unit}`]);
 
 export const buildSystemdAccessCommand = (host: HostServices): string =>
-  buildShellScript('subjects/shared/processes/systemd/access.sh', {
+  buildShellScript('subjects/shared/processes/observe-access/systemd.sh', {
     units: host.services,
     is_user_unit: getUserFlag(host) !== '',
     asks_sudo: host.sudo,

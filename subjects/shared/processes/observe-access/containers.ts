@@ -19,7 +19,7 @@ const usesSudo = ({ sudo, container }: HostServices): boolean => sudo && contain
 export function buildEngineAccessCommand(host: HostServices): string {
   const { services, containers = 'docker' } = host;
   const sudo = usesSudo(host);
-  const script = buildShellScript('subjects/shared/processes/containers/access.sh', {
+  const script = buildShellScript('subjects/shared/processes/observe-access/containers.sh', {
     engine: containers,
     engine_command: getEngineCommand({ sudo, engine: containers }).split(' '),
     containers: services,
