@@ -2,8 +2,10 @@ import { recogniseSql } from '../changes/sql-statement.js';
 import type { Word } from '../classifier.js';
 import { resolveRelativePath } from '../readers/reader.js';
 import type { FlatArgv } from '../shell/walk.js';
+import { literal } from '../shell/words.js';
 import { getProgramName } from '../shell/wrappers.js';
 import { CREDENTIALS, DATA, HARMFUL_COMMANDS, PRIVILEGE } from './harmful-commands.js';
+import { getPathAccess } from './restricted-paths.js';
 
 /**
  * Says why a free-form step is a person's job: it destroys or rewrites data, changes credentials, or widens privilege.
@@ -35,8 +37,11 @@ const DATA_PATH =
 /** What a program makes again, or keeps only for diagnosis. */
 const DISPOSABLE_PATH =
   /\/(logs?|te?mp|\.?cache|crash|coredump|apt|dpkg|run)(\/|$)|\.(log|pid|lock|sock|tmp|hprof)([.*-][^/]*)?$|\/(core|lock)(\.[^/]*)?$/i;
-const CREDENTIAL_PATH = /\/(g?shadow|passwd|authorized_keys2?|\.pgpass|\.?htpasswd|userlist\.txt)$/;
 const PRIVILEGE_PATH = /^\/etc\/(sudoers|pam\.d\/|polkit-1\/|group$)/;
+
+/** A typed change may not touch these either. Devices and kernel settings are closed to queries for other reasons. */
+const holdsCredentials = (path: string): boolean =>
+  path === '/etc/passwd' || (!/^\/(dev|proc|sys)\//.test(path) && getPathAccess(literal(path)) === 'secret');
 
 function findFileHarm(argv: FlatArgv): string | null {
   const program = getProgramName(argv.words);
@@ -46,11 +51,11 @@ function findFileHarm(argv: FlatArgv): string | null {
   const editsInPlace = program === 'sed' && listArguments(argv).some((text) => /^(-[a-zA-Z]*i|--in-place)/.test(text));
   const written = [
     ...argv.writes,
-    ...(program === 'tee' || editsInPlace ? paths : []),
-    ...(/^(cp|mv|install)$/.test(program) ? paths.slice(-1) : []),
+    ...(/^(tee|mv)$/.test(program) || DELETING_PROGRAM.test(program) || editsInPlace ? paths : []),
+    ...(/^(cp|install)$/.test(program) ? paths.slice(-1) : []),
   ];
-  if (written.some((path) => CREDENTIAL_PATH.test(path))) return CREDENTIALS;
   if (written.some((path) => PRIVILEGE_PATH.test(path))) return PRIVILEGE;
+  if (written.some(holdsCredentials)) return CREDENTIALS;
   const isFind = program === 'find' && listArguments(argv).some((text) => /^(-delete|(\S*\/)?rm)$/.test(text));
   if (!isFind && !DELETING_PROGRAM.test(program)) return null;
   // The names that `find` looks for say as much about the files as its folder does.

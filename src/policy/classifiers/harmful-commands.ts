@@ -71,7 +71,8 @@ export const HARMFUL_COMMANDS: readonly HarmfulCommand[] = [
     ['parted|sgdisk|sfdisk', 'rm|mklabel|--zap(-all)?|--delete'],
     ['mdadm', '--create|--zero-superblock'],
     ['zfs|zpool', 'destroy|rollback'],
-    ['xfs_repair', '-L'],
+    // A repair of a file system discards what it cannot make sense of. With `-n`, it only looks.
+    ['(e2)?fsck(\\.\\w+)?|xfs_repair', '(?<! -\\w*n\\w* .*)(?!.* -\\w*n\\w* )[^-\\s]\\S*'],
     ['cryptsetup', 'luksFormat|erase'],
     ['ceph|rbd|rados', 'purge|destroy|rm|delete|lost|mark_unfound_lost'],
     ['aws|gsutil|gcloud|s3cmd|mc|rclone', 'rm|rb|del|delete\\S*|purge|terminate\\S*'],

@@ -208,7 +208,12 @@ export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     operands: [/^[\w.*+:/-]+$/],
     checkOptions: ({ given }) => (given.length > 0 ? 'reads' : 'unknown'),
   },
-  'dpkg-query': { flags: 'lWs', values: { 'f showformat': 'text' }, operands: [/^[\w.*+:-]+$/] },
+  'dpkg-query': {
+    flags: 'lWs',
+    longs: ['list', 'show', 'status'],
+    values: { 'f showformat': 'text' },
+    operands: [/^[\w.*+:-]+$/],
+  },
   which: { flags: 'a', operands: ['text'], harmless: true },
   whereis: { flags: 'bms', operands: ['text'] },
   crontab: { flags: 'l', values: { u: /^\w[\w.-]*$/ }, must: 'l' },

@@ -24,6 +24,8 @@ describe('a free-form step', () => {
     ["find /var/backups -name '*.tar' -delete", 'data'],
     ['psql -c "alter role app password \'x\'"', 'credentials'],
     ['echo app:x | chpasswd', 'credentials'],
+    ['mv /etc/app/tls/server.key /tmp/', 'credentials'],
+    ['fsck.ext4 -y /dev/vdb', 'data'],
     ['rabbitmqctl change_password app x', 'credentials'],
     ["mysql -e 'GRANT ALL ON *.* TO app'", 'privileges'],
     ['chmod -R 777 /opt/app', 'privileges'],
@@ -50,6 +52,8 @@ describe('a free-form step', () => {
     'ssh-keygen -R db-2',
     'certbot renew',
     'resize2fs /dev/vdb',
+    'e2fsck -fn /dev/vdb',
+    'echo 1 > /proc/sys/vm/overcommit_memory',
   ])('can be approved: %s', (command) => expect(judge(command).kind).toBe('mutate'));
 
   it("does not limit the team's own playbooks", () =>
