@@ -35,6 +35,9 @@ export const HELP_TOPICS: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
+/** Commands that no one needs on call. The first screen only names them, and completion still offers them. */
+const RARE_COMMANDS = ['lab', 'agent', 'completion'];
+
 /** The width of one of the two columns of groups, which together fill 80 characters. */
 const COLUMN_WIDTH = 39;
 
@@ -46,8 +49,7 @@ export function formatHelp(untyped: CommandUnknownOpts, helper: Help): string {
 }
 
 function formatProgramHelp(program: Command): string {
-  // The last line mentions `completion`, which a person runs only once.
-  const commands = listVisibleCommands(program).filter((command) => command.name() !== 'completion');
+  const commands = listVisibleCommands(program).filter((command) => !RARE_COMMANDS.includes(command.name()));
   const [width, groupWidth] = [getNameWidth(commands), getNameWidth(commands.filter(isGroup))];
   const everyday = commands.filter((command) => !isGroup(command)).map((command) => formatRow(command, width));
   const groups = commands.filter(isGroup).map((group) => formatRow(group, groupWidth));
@@ -57,7 +59,8 @@ function formatProgramHelp(program: Command): string {
     ...everyday,
     'Or: medic GROUP COMMAND [options]    `medic GROUP` lists its commands',
     ...groups.slice(0, half).map((left, row) => `${left.padEnd(COLUMN_WIDTH)}${groups[half + row] ?? ''}`.trimEnd()),
-    `More: medic help ${['COMMAND', ...HELP_TOPICS.keys(), 'completion'].join(' | ')}   or --version`,
+    `More: medic help ${['COMMAND', ...HELP_TOPICS.keys(), ...RARE_COMMANDS].join(' | ')}`,
+    '      medic --version',
   ].join('\n');
 }
 

@@ -8,8 +8,10 @@ const movedTo = (group: string, names: string) =>
 export const OLD_COMMANDS: Readonly<Record<string, string>> = {
   ...movedTo('ticket', 'watch timeline evidence patch decide amend hint reset take abort close'),
   ...movedTo('service', 'review diff ask freeze unfreeze maintenance'),
-  ...movedTo('history', 'whatif backtest trust budget export import'),
+  ...movedTo('history', 'whatif backtest budget export import'),
   ...movedTo('server', 'observe worker mcp'),
+  trust: 'history score',
+  'history trust': 'history score',
   trail: 'ticket timeline',
   route: 'agent route',
   schema: 'config schema',

@@ -74,7 +74,7 @@ export function addHistoryCommands(parent: ParentCommand, { screen, done, run }:
     .action(run(async () => (await import('../prompts.js')).promptsDiff));
   history.commandsGroup('Measure:');
   history
-    .command('trust')
+    .command('score')
     .summary('Show how often Medic was right, and what to pre-approve')
     .description("Show Medic's score and each action's success rate, and suggest which to pre-approve")
     .addOption(serviceOption('Count only this service'))

@@ -140,7 +140,7 @@ describe('the score', () => {
   });
 });
 
-describe('`medic history trust` and the page', () => {
+describe('`medic history score` and the page', () => {
   const createWeb = withTestWeb();
   const runCli = createCommandRunner(['trust']);
 
