@@ -49,8 +49,9 @@ async function listConfiguredServices(config: string): Promise<string[]> {
   const file = await stat(config);
   if (!file.isFile() || file.size > MAX_CONFIG_BYTES) return [];
   const { parse } = await import('yaml');
-  const { subjects = [] }: { subjects?: readonly { name?: unknown }[] } = parse(await readFile(config, 'utf8'));
-  return subjects.flatMap(({ name }) => (typeof name === 'string' && /^\w[\w-]*$/.test(name) ? [name] : []));
+  const { services, subjects } = parse(await readFile(config, 'utf8'));
+  const entries: readonly { name?: unknown }[] = services ?? subjects ?? [];
+  return entries.flatMap(({ name }) => (typeof name === 'string' && /^\w[\w-]*$/.test(name) ? [name] : []));
 }
 
 /** Lists the names of the running workflows of one type, or nothing if Temporal does not answer in time. */

@@ -44,7 +44,7 @@ export async function writeDraft(text: string, { out, append }: { out: string; a
 async function appendServices(text: string, file: string): Promise<void> {
   const taken = (await loadMedicConfig(file)).subjects.map(({ name }) => name);
   const draft = parseForEditing(text);
-  const clash = draft.toJS().subjects.find(({ name }: { name: string }) => taken.includes(name));
+  const clash = draft.toJS().services.find(({ name }: { name: string }) => taken.includes(name));
   if (clash)
     throw new MedicError(
       'MEDIC_INIT_EXISTS',
@@ -52,9 +52,10 @@ async function appendServices(text: string, file: string): Promise<void> {
       'Name this one with --service.',
     );
   const isWritten = await editConfig(file, (document) => {
-    for (const key of ['inventory', 'hosts', 'tools', 'subjects']) {
+    for (const key of ['inventory', 'hosts', 'tools', 'services']) {
       const added = draft.get(key);
-      if (isSeq(added)) addToList(document, [key], added.items);
+      const isOldSpelling = key === 'services' && document.has('subjects');
+      if (isSeq(added)) addToList(document, [isOldSpelling ? 'subjects' : key], added.items);
       else if (added && !document.get(key)) document.set(key, added);
     }
   });

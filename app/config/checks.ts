@@ -6,8 +6,8 @@ import { type Entry, type LoadContext, selectEntry } from '../../src/checks/load
 import { collectEntries } from '../../src/checks/load/files.js';
 import { compileCheckSet } from '../../src/checks/load/load.js';
 import { keepError } from '../../src/config/config-issue.js';
+import { parseMedicYaml } from '../../src/config/services-key.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
-import { parseYamlSource } from '../../src/config/yaml-source.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { SelfScope } from '../../src/policy/classifiers/self.js';
 import type { KnownType } from '../../src/subject-type/type.js';
@@ -114,7 +114,7 @@ async function findRoot(
   const { sources, checks, queries, sql } = subject ?? {};
   if (file === null || (subject && (sources ?? checks ?? queries ?? sql) === undefined))
     return { root: null, mistakes: [] };
-  const parse = (text: string): Entry => ({ file, origin: 'config', yaml: parseYamlSource({ path: file, text }) });
+  const parse = (text: string): Entry => ({ file, origin: 'config', yaml: parseMedicYaml({ path: file, text }) });
   const useStartupEntries = (why: string) => ({
     root: parse(JSON.stringify({ sources, checks, queries, sql })),
     mistakes: [

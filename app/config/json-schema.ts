@@ -58,10 +58,28 @@ function convert(schema: z.ZodType): object {
         jsonSchema.required = jsonSchema.required?.filter((key) => key !== 'type');
         jsonSchema.anyOf = [{ required: ['type'] }, { required: ['use'] }];
       }
+      allowServicesKey(jsonSchema);
       if (zodSchema === COMMON_FIELDS.hosts) allowSharedHosts(jsonSchema);
       if (actual) Object.assign(jsonSchema, convert(actual), { $schema: undefined });
     },
   });
+}
+
+/** People write `services` for the schema's `subjects`. Either is valid, but not both. */
+function allowServicesKey(schema: z.core.JSONSchema.BaseSchema): void {
+  const { properties, required } = schema;
+  if (!properties?.subjects || properties.services) return;
+  // The list at the top level of medic.yaml is most of the schema, so it is not repeated.
+  const same = properties.version ? { $ref: '#/properties/services' } : properties.subjects;
+  const renamed = Object.entries(properties).map(([key, value]) => [key === 'subjects' ? 'services' : key, value]);
+  schema.properties = {
+    ...Object.fromEntries(renamed),
+    subjects: { description: 'The older name of `services`.', allOf: [same] },
+  };
+  schema.not = { required: ['services', 'subjects'] };
+  if (!required?.includes('subjects')) return;
+  schema.required = required.filter((key) => key !== 'subjects');
+  schema.allOf = [{ anyOf: [{ required: ['services'] }, { required: ['subjects'] }] }];
 }
 
 /** A service's own schema does not know names and groups, because they are replaced before it is validated. */

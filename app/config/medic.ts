@@ -17,12 +17,13 @@ import { listMeasurableDeploys } from '../../src/config/measured-deploys.js';
 import { checkUniqueNames } from '../../src/config/name.js';
 import { DEFAULT_PAGED_KINDS, type NotifyTarget, Target } from '../../src/config/notify.js';
 import { AUTHORITY, checkPeople, toAuthority } from '../../src/config/people.js';
+import { parseMedicYaml } from '../../src/config/services-key.js';
 import { checkSlackApp, SlackApp, type SlackAppConfig } from '../../src/config/slack.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { checkEscalationTargets, toWaitsConfig, Waits, type WaitsConfig } from '../../src/config/waits.js';
 import { DEFAULT_WEB_CONFIG, Web, type WebConfig } from '../../src/config/web.js';
 import { readConfigText, validateYaml } from '../../src/config/yaml-file.js';
-import { parseYamlSource, type YamlText } from '../../src/config/yaml-source.js';
+import type { YamlText } from '../../src/config/yaml-source.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
 import type { SeverityWords } from '../../src/domain/dispatch/alert-severity.js';
 import type { FleetLimits } from '../../src/domain/fleet/state.js';
@@ -51,7 +52,7 @@ const Alerts = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Investigates every alert in `tools.alertmanager`, or else in `tools.prometheus`. The default is `true` if there are no `subjects`.',
+      'Investigates every alert in `tools.alertmanager`, or else in `tools.prometheus`. The default is `true` if there are no `services`.',
     ),
   severities: Severities.optional().describe(
     'Maps your own values of the `severity` label, such as `{ red: critical }`. An `info` alert opens no ticket.',
@@ -86,7 +87,7 @@ export const buildMedicConfigSchema = () =>
       ...AUTHORITY,
       ...ESTATE_FIELDS,
       subjects: buildSubjectsSchema().describe(
-        'The services to monitor. With no services, `tools` or hosts, Medic monitors the lab.',
+        "The services to monitor. With no services, `tools` or hosts, Medic monitors the lab. A host's own `services` is a different setting.",
       ),
       intake: Intake.describe('The server for incoming alerts, webhooks and files. Read at startup.'),
       alerts: Alerts.optional().describe('How Medic learns of alerts without a webhook. Read at startup.'),
@@ -215,7 +216,7 @@ export class InvalidMedicConfig extends ConfigError {
 /** Validates the settings and the names that they refer to in one pass, so that one error lists every mistake. */
 function validateMedicConfig(text: YamlText, known: KnownNames): ResolvedConfig<Settings> & Pick<MedicConfig, 'hosts'> {
   const schema = buildMedicConfigSchema();
-  const source = parseYamlSource(text);
+  const source = parseMedicYaml(text);
   const shared = applySharedHosts(source, text.path);
   const early = [...shared.issues, ...applyPacks(source, text.path)];
   // Without its hosts or its pack's defaults, an entry would also be reported for every setting that it leaves out.
@@ -228,7 +229,7 @@ function validateMedicConfig(text: YamlText, known: KnownNames): ResolvedConfig<
   const resolved = resolveFilePaths(places, text.path);
   const value = { ...resolved.value, deploys };
   const references = unlessInvalid(() => listConfigReferences(guardInvalid(value, flaws), known));
-  const { typos, warnings } = findUnknownNames(text, references ?? []);
+  const { typos, warnings } = findUnknownNames(text, references ?? [], parseMedicYaml);
   const issues = [...('issues' in result ? result.issues : []), ...typos];
   if (issues.length === 0)
     return { value, hosts: shared.hosts, warnings: [...shared.warnings, ...resolved.warnings, ...warnings] };
@@ -243,7 +244,7 @@ function listUnusedSettings(config: Settings): readonly string[] {
   const { deploys = [], subjects, checks, sources } = config;
   return [
     ...((checks ?? sources) && subjects.length > 0
-      ? ['`checks` and `sources` at the top level apply only to a lab: move them into an entry under `subjects`']
+      ? ['`checks` and `sources` at the top level apply only to a lab: move them into an entry under `services`']
       : []),
     ...(listMeasurableDeploys(config).length === deploys.length
       ? []

@@ -1,5 +1,6 @@
+import { parsePlaybookYaml } from '../../src/config/services-key.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
-import { parseYamlSource, type YamlPath } from '../../src/config/yaml-source.js';
+import type { YamlPath } from '../../src/config/yaml-source.js';
 import { type Finding, fix } from '../../src/domain/finding.js';
 import { type LoadedPlaybook, readPlaybooks } from '../../src/playbooks/load.js';
 import { badDeploy } from '../../src/source/candidates.js';
@@ -24,8 +25,10 @@ export async function checkPlaybookReferences(
       for (const { path, message } of listProblems(playbook, types, causes)) {
         const { file } = playbook;
         const { text } = await readConfigText(file);
-        const { line, column } = parseYamlSource({ path: file, text }).getPosition(path);
-        findings.push(fix(playbook.name, `${file}:${line}:${column}  ${message}`));
+        const source = parsePlaybookYaml({ path: file, text });
+        const { line, column } = source.getPosition(path);
+        const key = String(source.getWrittenPath(path)[0]);
+        findings.push(fix(playbook.name, `${file}:${line}:${column}  \`${key}\` ${message}`));
       }
   }
   return findings;
@@ -50,7 +53,7 @@ function listProblems(
       .filter((type) => !findKnownType(type))
       .map((type) => ({
         path: ['subjects', subjects.indexOf(type)],
-        message: `\`subjects\` lists \`${type}\`, which is not a service type such as \`${types[0]}\`.`,
+        message: `lists \`${type}\`, which is not a service type such as \`${types[0]}\`.`,
       }));
   // A playbook with a probe (its own test for a fault) defines a new cause, so there is no cause name to look up.
   if (probe) return [];
@@ -61,7 +64,7 @@ function listProblems(
     .filter((cause) => !causes.includes(cause))
     .map((cause) => {
       const closest = findClosestMatch(cause, causes);
-      const message = `\`cures\` lists \`${cause}\`, which is neither a known cause nor the ID of a YAML check.${closest ? ` Did you mean \`${closest}\`?` : ''}`;
+      const message = `lists \`${cause}\`, which is neither a known cause nor the ID of a YAML check.${closest ? ` Did you mean \`${closest}\`?` : ''}`;
       return { path: ['cures', cures.indexOf(cause)], message };
     });
 }

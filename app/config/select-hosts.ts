@@ -50,7 +50,7 @@ export function applySharedHosts(
     report: (path, message) =>
       issues.set(`${path.join()} ${message}`, { code: 'MEDIC_CONFIG_INVALID', at: source.getPosition(path), message }),
     getEnvironment(path) {
-      const name = formatYamlPath([...path, 'environment']);
+      const name = formatYamlPath(source.getWrittenPath([...path, 'environment']));
       if (other)
         context.report(
           path,
@@ -123,9 +123,10 @@ function parseSelector(path: YamlPath, { source, report }: Context): Selector | 
   return null;
 }
 
-function findHosts({ group, host }: Selector, path: YamlPath, { shared, report }: Context): readonly KnownHost[] {
+function findHosts({ group, host }: Selector, path: YamlPath, context: Context): readonly KnownHost[] {
+  const { source, shared, report } = context;
   if ((group === undefined) === (host === undefined)) {
-    report(path, `\`${formatYamlPath(path)}\` needs either \`group\` or \`host\`.`);
+    report(path, `\`${formatYamlPath(source.getWrittenPath(path))}\` needs either \`group\` or \`host\`.`);
     return [];
   }
   const matches = ({ name, alias, groups }: Pick<KnownHost, 'name' | 'alias' | 'groups'>) =>

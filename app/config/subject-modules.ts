@@ -4,7 +4,8 @@ import * as z from 'zod';
 import { buildConfigError } from '../../src/config/config-issue.js';
 import { resolveFilePaths } from '../../src/config/file-paths.js';
 import { NAME } from '../../src/config/name.js';
-import { parseYamlSource, type YamlText } from '../../src/config/yaml-source.js';
+import { parseMedicYaml } from '../../src/config/services-key.js';
+import type { YamlText } from '../../src/config/yaml-source.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { adaptPluginType, type PluginType } from '../../src/subject-type/define-type.js';
 import type { SubjectType } from '../../src/subject-type/type.js';
@@ -37,7 +38,7 @@ export interface ModuleProblem {
 export async function loadConfigModules(text: YamlText): Promise<void> {
   // Most configuration files have no `module` setting, so skip the extra YAML parse for them.
   if (!text.text.includes('module')) return;
-  const source = parseYamlSource(text);
+  const source = parseMedicYaml(text);
   const problems = await loadSubjectModules(resolveFilePaths(source.value, text.path).value);
   if (problems.length === 0) return;
   throw buildConfigError(

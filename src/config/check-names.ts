@@ -44,13 +44,15 @@ export function checkNames(text: YamlText, uses: readonly NameReference[]): read
 export function findUnknownNames(
   text: YamlText,
   uses: readonly NameReference[],
+  parse = parseYamlSource,
 ): { readonly typos: readonly ConfigIssue[]; readonly warnings: readonly string[] } {
   const lost = uses.filter(({ name, known }) => known && !known.includes(name));
   if (lost.length === 0) return { typos: [], warnings: [] };
-  const source = parseYamlSource(text);
+  const source = parse(text);
   const found = lost.map(({ known = [], ...use }) => ({
     ...use,
     known,
+    path: source.getWrittenPath(use.path),
     meant: suggestName(use.name, known),
     at: use.isKey ? source.getKeyPosition(use.path.slice(0, -1), use.name) : source.getPosition(use.path),
   }));

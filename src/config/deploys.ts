@@ -45,7 +45,7 @@ export const Deploys = z
         })
           .default(30 * MINUTE_MS)
           .describe('How long to measure, from `5m` to `1h`. The default is `30m`.'),
-        subject: z.string().min(1).optional().describe('The service in `subjects`, for an automatic rollback.'),
+        subject: z.string().min(1).optional().describe('The service in `services`, for an automatic rollback.'),
         objectives: z.array(Objective).min(1).max(MAX_OBJECTIVES).describe('The thresholds to check.'),
       })
       .describe('a deploy rule')

@@ -38,7 +38,7 @@ export function checkDependencies({ subjects }: { readonly subjects: Services },
       const refuse = (message: string) => addIssue(context, ['subjects', at, 'dependsOn', index], message, upstream);
       if (!graph.has(upstream)) {
         const close = findClosestMatch(upstream, [...graph.keys()]);
-        refuse(`must be the name of an entry in \`subjects\`${close ? `, such as \`${close}\`` : ''}`);
+        refuse(`must be the name of an entry in \`services\`${close ? `, such as \`${close}\`` : ''}`);
       }
       const cycle = findPath(graph, upstream, name, new Set());
       if (!cycle || cycle.every((service) => reported.has(service))) continue;

@@ -27,7 +27,7 @@ export function renderMedicConfig({ settings, subjects }: ConfigDraft): string {
     '# Check this file with `./medic doctor`; `./medic up` loads it. See docs/services.md, docs/team.md',
     ...formatSettings({ version: 1, ...settings }),
     '',
-    'subjects:',
+    'services:',
     ...subjects.flatMap(formatSubjectLines),
     '',
     '# Who is notified about tickets. Refer to secrets by variable or file; never put their values here.',

@@ -57,8 +57,8 @@ function throwUnreadable(path: string, why: string): never {
  * Throws `MEDIC_CONFIG_SYNTAX`, `MEDIC_CONFIG_UNKNOWN_KEY` or `MEDIC_CONFIG_INVALID`, with the line and column of each
  * problem. The first problem determines the error code.
  */
-export function parseYaml<S extends z.ZodType>(text: YamlText, schema: S): z.output<S> {
-  const result = validateYaml(parseYamlSource(text), schema);
+export function parseYaml<S extends z.ZodType>(text: YamlText, schema: S, parse = parseYamlSource): z.output<S> {
+  const result = validateYaml(parse(text), schema);
   if ('data' in result) return result.data;
   throw buildConfigError(text.path, result.issues);
 }
@@ -100,10 +100,12 @@ function reportUnknownKeys(
 ) {
   const given = Object.keys((issue.input ?? {}) as object);
   const free = mapping?.keys.filter((key) => !given.includes(key)) ?? [];
+  const toWritten = (key: string) => String(source.getWrittenPath([...issue.path, key]).at(-1));
+  const spellings = new Map(free.flatMap((key) => [key, toWritten(key)].map((name) => [name, key] as const)));
   return issue.keys.map((key): { complaint: ConfigIssue; meant: string | null } => {
-    const near = findClosestMatch(key, free);
-    const known = mapping?.keys.map((name) => `\`${name}\``).join(', ') || 'none';
-    const advice = near ? `Did you mean \`${near}\`?` : `Valid settings: ${known}.`;
+    const near = spellings.get(findClosestMatch(key, [...spellings.keys()]) ?? '') ?? null;
+    const known = mapping?.keys.map((name) => `\`${toWritten(name)}\``).join(', ') || 'none';
+    const advice = near ? `Did you mean \`${toWritten(near)}\`?` : `Valid settings: ${known}.`;
     const errorText = `\`${key}\` is not a setting of ${mapping?.noun ?? 'this mapping'}. ${advice}`;
     const complaint = {
       code: 'MEDIC_CONFIG_UNKNOWN_KEY',
@@ -115,7 +117,7 @@ function reportUnknownKeys(
 }
 
 function reportInvalidValue(issue: z.core.$ZodIssue, source: YamlSource): ConfigIssue {
-  const name = issue.path.length === 0 ? 'The file' : `\`${formatYamlPath(issue.path)}\``;
+  const name = issue.path.length === 0 ? 'The file' : `\`${formatYamlPath(source.getWrittenPath(issue.path))}\``;
   const errorText =
     issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${describeReceived(issue)}.`;
   return { code: 'MEDIC_CONFIG_INVALID', at: source.getPosition(issue.path), message: errorText };

@@ -16,6 +16,8 @@ export type YamlPath = readonly PropertyKey[];
 
 export interface YamlSource {
   readonly value: unknown;
+  /** Returns a path as the file spells it, for messages. It differs for a key that has two names. */
+  getWrittenPath(path: YamlPath): YamlPath;
   /** Returns a scalar's source text, such as `0.10` or `yes`. */
   getSourceText(path: YamlPath): string | undefined;
   /** Returns the position of a value, or of its nearest ancestor if the value does not exist. */
@@ -41,6 +43,7 @@ export function parseYamlSource({ path, text: given, firstLine = 1 }: YamlText):
   if (complaints.length > 0) throw buildConfigError(path, complaints);
   return {
     value: toPlainValue(document, path, at),
+    getWrittenPath: (where) => where,
     getSourceText: (where) => {
       const node = document.getIn(where, true);
       return isScalar(node) ? node.source : undefined;
@@ -160,6 +163,7 @@ function getCharacterOffset(node: unknown, text: string, offset: number): number
 export function selectYaml(source: YamlSource, root: YamlPath): YamlSource {
   return {
     value: root.reduce((holder, key) => (holder as Record<PropertyKey, unknown> | null)?.[key], source.value),
+    getWrittenPath: (path) => source.getWrittenPath([...root, ...path]).slice(root.length),
     getSourceText: (path) => source.getSourceText([...root, ...path]),
     getPosition: (path) => source.getPosition([...root, ...path]),
     getTextPosition: (path, offset) => source.getTextPosition([...root, ...path], offset),

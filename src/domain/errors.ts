@@ -64,7 +64,7 @@ export const ERRORS = {
   },
   MEDIC_SUBJECT_UNKNOWN: {
     what: 'Medic monitors no service with this name.',
-    next: 'Use a name listed under `subjects` in medic.yaml, or `tikv` for the lab.',
+    next: 'Use a name listed under `services` in medic.yaml, or `tikv` for the lab.',
   },
   MEDIC_RESET_ACTING: {
     what: 'A ticket cannot be reset while it is running an action on a host.',

@@ -179,7 +179,7 @@ function formatDraft({ probe, difference, changes }: Repair, origin: Origin): Pl
     version: 1,
     name,
     title: toOneLine(repair.steps.map(({ change }) => describeChange(change)).join(', then '), MAX_LINE_LENGTH),
-    subjects: [type],
+    services: [type],
     ...(node.role !== 'unknown' && { roles: [node.role] }),
     cures: [causeClass],
     claim,

@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { buildConfigError, keepError, mergeConfigErrors } from '../config/config-issue.js';
 import { type PlaybookDefinition, PlaybookSchema, type PlaybookStep } from '../config/playbook.js';
+import { parsePlaybookYaml } from '../config/services-key.js';
 import { parseYaml, readConfigText } from '../config/yaml-file.js';
 import { parseYamlSource, type YamlPath, type YamlText } from '../config/yaml-source.js';
 import { MedicError } from '../domain/errors.js';
@@ -102,7 +103,7 @@ export function parsePlaybook(text: YamlText): PlaybookDefinition {
     path: ['name'],
     error: `must be \`${called}\` to match the file name`,
   });
-  return parseYaml(text, schema);
+  return parseYaml(text, schema, parsePlaybookYaml);
 }
 
 const listPlays = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play].filter((file) => file !== undefined);

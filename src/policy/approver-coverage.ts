@@ -103,4 +103,4 @@ function listGrantedActions({ roles, anonymous }: Authority): string[] {
 
 const describeNoApprover = ({ subject, autonomy }: Scope): string =>
   `${subject} has \`autonomy: ${autonomy}\`, but no one is allowed to approve its repairs. Run \`medic auth create-identity\`, ` +
-  `add the person to \`people\`, and give them a role with \`approve: [reversible]\` and \`subjects: [${isImplicitSubject(subject) ? 'all' : subject}]\``;
+  `add the person to \`people\`, and give them a role with \`approve: [reversible]\` and \`services: [${isImplicitSubject(subject) ? 'all' : subject}]\``;

@@ -1,5 +1,5 @@
 version: 1
-subjects:
+services:
   - name: etcd
     use: etcd
     environment: production

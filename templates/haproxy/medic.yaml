@@ -1,5 +1,5 @@
 version: 1
-subjects:
+services:
   - name: haproxy
     use: haproxy
     environment: production

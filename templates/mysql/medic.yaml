@@ -1,5 +1,5 @@
 version: 1
-subjects:
+services:
   - name: mysql
     use: mysql
     environment: production

@@ -1,5 +1,5 @@
 version: 1
-subjects:
+services:
   - name: nginx
     use: nginx
     environment: production

@@ -1,5 +1,5 @@
 version: 1
-subjects:
+services:
   - name: patroni
     use: patroni
     params: { version: 15, cluster: main } # add `scope: NAME` unless Patroni calls the cluster VERSION-CLUSTER

@@ -1,5 +1,5 @@
 version: 1
-subjects:
+services:
   - name: postgresql
     use: postgresql # not for managed failover; with Patroni, start from `--template patroni`
     params: { version: 15, cluster: main }

@@ -161,7 +161,7 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
       out: [`${subject} m1 has ended; 1 check still failing, so tickets will be opened`],
     });
     expect((await medic(home, 'maintenance', '--all', ...hour, '--subject', 'nobody')).err[0]).toBe(
-      'MEDIC_SUBJECT_UNKNOWN  no service named nobody is monitored here. Use a name listed under `subjects` in medic.yaml, or `tikv` for the lab.',
+      'MEDIC_SUBJECT_UNKNOWN  no service named nobody is monitored here. Use a name listed under `services` in medic.yaml, or `tikv` for the lab.',
     );
   });
 });

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { dirname, relative, resolve } from 'node:path';
+import { parseMedicYaml } from '../../../src/config/services-key.js';
 import { readConfigText } from '../../../src/config/yaml-file.js';
-import { parseYamlSource } from '../../../src/config/yaml-source.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { toOneLine } from '../../../src/domain/text/plain-text.js';
 import type { HostSettings, KnownHost } from '../../../src/host/settings.js';
@@ -48,7 +48,7 @@ export async function listTargets(options: HostOptions): Promise<Targets> {
   const path = resolve(options.out);
   const isNew = !existsSync(path);
   const { subjects } = await loadMedicConfig(path);
-  const source = parseYamlSource({ path, text: isNew ? '{}' : (await readConfigText(path)).text });
+  const source = parseMedicYaml({ path, text: isNew ? '{}' : (await readConfigText(path)).text });
   const existing = applySharedHosts(source, path);
   const { environment = DEFAULT_ENVIRONMENT } = source.value as EstateSettings;
   // A relative path in medic.yaml would start at that file's directory.

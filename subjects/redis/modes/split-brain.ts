@@ -52,7 +52,7 @@ const findDisagreeingSentinels = (state: RedisState): readonly RedisProblem[] =>
         severity: 'critical',
         claim: `the Sentinels disagree about which server is the primary of ${name}`,
         message: `split brain: the Sentinels name ${primaries.length} different primaries for ${name}: ${formatList(claims, '; ')}`,
-        advice: `${ADVICE}, and correct their Sentinels with SENTINEL REMOVE and SENTINEL MONITOR. If these are separate deployments, give each its own entry under \`subjects\` in medic.yaml`,
+        advice: `${ADVICE}, and correct their Sentinels with SENTINEL REMOVE and SENTINEL MONITOR. If these are separate deployments, give each its own entry under \`services\` in medic.yaml`,
         query: buildRedisCall(sentinel.name, 'SENTINEL', 'MASTERS'),
         lasts: { samples: SETTLE_SAMPLES, id: `sentinels ${name}` },
       },

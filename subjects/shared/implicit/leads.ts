@@ -141,7 +141,7 @@ function advise(state: ImplicitState): string {
     return `Check that ${host?.name} is up, from its console if need be. \`medic doctor\` tests Medic's login.`;
   const findings = listFindings(state).join('; ');
   const missing = listMissingSources(state).map(({ name, reason }) => `${name} (${reason})`);
-  const unchecked = [...missing, "the program's own state (it is not declared under `subjects`)"].join(', ');
+  const unchecked = [...missing, "the program's own state (it is not declared under `services`)"].join(', ');
   return `${findings && `Also on ${host?.name}, and perhaps unrelated: ${findings}. `}Not checked: ${unchecked}.`;
 }
 

@@ -79,7 +79,7 @@ function checkCluster(name: string, endpoints: readonly Endpoint[], found: Readi
   const ids = new Map(endpoints.flatMap(({ origin, clusterId }) => (clusterId === null ? [] : [[origin, clusterId]])));
   if (new Set(ids.values()).size > 1) {
     const clusterIdsText = [...ids].map(([origin, id]) => `${origin} belongs to cluster ${id}`).join(', ');
-    const advice = 'Give each cluster its own entry under `subjects`';
+    const advice = 'Give each cluster its own entry under `services`';
     return [fix(`${name} cluster`, `the endpoints belong to different clusters: ${clusterIdsText}. ${advice}`)];
   }
   const { clusterId, inventory, versions } = found.value;

@@ -23,7 +23,7 @@ const DOCUMENTED_CONFIGS = readdirSync('docs')
   .filter((name) => name.endsWith('.md'))
   .concat('../packs/README.md')
   .flatMap((name) => [...readFileSync(`docs/${name}`, 'utf8').matchAll(/^```yaml\n(.*?)^```$/gms)])
-  .flatMap(([, text = '']) => (/^subjects:\n/m.test(text) && /environment:/.test(text) ? [text] : []))
+  .flatMap(([, text = '']) => (/^services:\n/m.test(text) && /environment:/.test(text) ? [text] : []))
   .map((text) => (/^version:/m.test(text) ? text : `version: 1\n${text}`));
 
 const withChecks = (checks: string) =>
@@ -51,6 +51,19 @@ describe('the JSON Schema', () => {
     expect(await isValid('medic', '{ version: 1, web: { listen: 8470, auth: Passkey } }')).toBe(true);
     expect(await isValid('medic', withChecks('[{ id: full, severity: HIGH }]').replace('tikv', 'TiKV'))).toBe(true);
     expect(await isValid('medic', '{ version: 1, web: { auth: Passkeys } }')).toBe(false);
+  });
+
+  it.each([
+    ['services: []', true],
+    ['subjects: []', true],
+    ['subjects: [{ name: a }]', false],
+    ['services: [], subjects: []', false],
+    ['roles: { a: { approve: [reversible], services: [all] } }', true],
+    ['roles: { a: { approve: [reversible], subjects: [all] } }', true],
+    ['roles: { a: { approve: [reversible] } }', false],
+    ['anonymous: { approve: [], services: [all] }', true],
+  ])('takes one of `services` and `subjects`: %s', async (settings, expected) => {
+    expect(await isValid('medic', `{ version: 1, ${settings} }`)).toBe(expected);
   });
 
   it('knows the shape of checks, in medic.yaml and in their own file', async () => {

@@ -21,7 +21,8 @@ export async function renderSettings(): Promise<string> {
     '# Settings',
     '[Connect a service](../services.md#draft-medicyaml) explains how to write `medic.yaml`. A *secret* is ' +
       '`{ env: NAME }` or `{ file: PATH }`. *TLS* has `ca`, `cert` and `key`, which are secrets in PEM format, and ' +
-      '`serverName`, for a certificate that does not include the address.',
+      '`serverName`, for a certificate that does not include the address. `subjects` is the older name of `services`, ' +
+      "and still works everywhere except for a host's `services`.",
     renderTable('medic.yaml', top),
     ...parts,
     renderTable('Playbook file', listRows((await loadJsonSchema('playbook', null)) as Schema, { sections })),
@@ -48,8 +49,10 @@ interface Place {
 function listRows(schema: Schema, { sections, prefix = '', isTop = false }: Place): readonly Row[] {
   const variants = listMappings(schema);
   const found = new Map<string, { row: Row; types: string[] }>();
-  for (const { properties = {}, required = [] } of variants)
+  for (const { properties = {}, required = [], allOf } of variants)
     for (const [key, value] of Object.entries(properties) as [string, Schema][]) {
+      if (key === 'subjects') continue;
+      const isRequired = required.includes(key) || (key === 'services' && allOf !== undefined);
       const hasKeys = !OPAQUE.includes(key) && listMappings(value).some((one) => !nameShape(one));
       const isSection = hasKeys && (isTop || (prefix === '' && SHARED.includes(key)));
       if (isSection && !sections.has(key)) sections.set(key, value);
@@ -59,11 +62,7 @@ function listRows(schema: Schema, { sections, prefix = '', isTop = false }: Plac
       const isNamed = typeof value.additionalProperties === 'object';
       const below = { sections, prefix: `${prefix}${key}${value.items ? '[]' : ''}.${isNamed ? 'NAME.' : ''}` };
       const rows: readonly Row[] = [
-        [
-          prefix + key,
-          `${kind}${required.includes(key) && key !== 'type' ? ' (required)' : ''}`,
-          describeMeaning(value),
-        ],
+        [prefix + key, `${kind}${isRequired && key !== 'type' ? ' (required)' : ''}`, describeMeaning(value)],
         ...(hasKeys && !isSection ? listRows(value, below) : []),
       ];
       for (const row of rows) {

@@ -124,9 +124,9 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
 function allowRepairs(folder: string, clients: string): void {
   const file = join(folder, 'medic.yaml');
   const config = parseDocument(readFileSync(file, 'utf8'));
-  config.deleteIn(['subjects', 1]);
+  config.deleteIn(['services', 1]);
   for (const [key, value] of Object.entries({ autonomy: 'playbooks', policy: 'policy.yaml', clients }))
-    config.setIn(['subjects', 0, key], value);
+    config.setIn(['services', 0, key], value);
   writeFileSync(file, String(config));
   writeFileSync(join(folder, 'policy.yaml'), JSON.stringify(POLICY));
 }

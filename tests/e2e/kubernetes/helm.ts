@@ -42,7 +42,7 @@ export function describeHelmChart(getNode: () => KubernetesNode, image: MedicIma
       expect(await cli('init', '--kube', CACHE)).toMatchObject({ exitCode: 0 });
       const config = join(folder, 'medic.yaml');
       const draft = readFileSync(config, 'utf8');
-      subject = parse(draft).subjects[0].name;
+      subject = parse(draft).services[0].name;
       const edited = draft.replace(/^ +kubeconfig:.*\n/m, '').replace('autonomy: observe', 'autonomy: ask');
       writeFileSync(config, edited + (await createApprover(cli)));
       await node.kubectl(
