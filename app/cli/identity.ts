@@ -9,6 +9,7 @@ import {
 } from '../../src/config/identity.js';
 import { PERSON_NAME } from '../../src/config/people.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { APPROVABLE } from '../../src/policy/authority.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { getLoginName } from './author.js';
 import { resolveConfigFile } from './config-file.js';
@@ -75,7 +76,7 @@ async function printIdentity(
   if (roles.length > 1) screen.err(`Available roles: ${roles.join(', ')}.`);
   if (roles.length === 0)
     screen.err(
-      'No roles are defined yet. Also add this line under `roles:`: approver: { approve: [reversible], subjects: [all] }',
+      `Unless that file has the role, also add this line under \`roles:\`: approver: { approve: [${APPROVABLE.join(', ')}], services: [all] }`,
     );
 }
 

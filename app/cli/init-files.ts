@@ -52,7 +52,7 @@ async function appendServices(text: string, file: string): Promise<void> {
       'Name this one with --service.',
     );
   const isWritten = await editConfig(file, (document) => {
-    for (const key of ['inventory', 'hosts', 'tools', 'services']) {
+    for (const key of ['inventory', 'hosts', 'tools', 'people', 'roles', 'services']) {
       const added = draft.get(key);
       const isOldSpelling = key === 'services' && document.has('subjects');
       if (isSeq(added)) addToList(document, [isOldSpelling ? 'subjects' : key], added.items);

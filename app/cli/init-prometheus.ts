@@ -17,7 +17,7 @@ import { findAlertmanager } from '../../src/tools/alert-rules/find-alertmanager.
 import { predictLabels } from '../../src/tools/alert-rules/predict-labels.js';
 import { createPrometheus } from '../../src/tools/prometheus.js';
 import { editConfig } from '../config/edit-config.js';
-import { loadMedicConfig } from '../config/medic.js';
+import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
 import { buildAlertEstate } from '../intake/alert-estate.js';
 import { type AlertSource, describeGaps, fetchAlerts, listAlertSources } from '../intake/list-alerts.js';
 import type { DiscoveryCliOptions } from './discovery-options.js';
@@ -28,8 +28,15 @@ import type { Screen } from './screen.js';
 
 type Options = HostOptions & DiscoveryCliOptions;
 
-/** Writes a medic.yaml without services, and reports what the team's alerts would be about. It logs in to no host. */
-export async function initFromPrometheus(address: string, options: Options, screen: Screen): Promise<void> {
+export interface AlertTools {
+  readonly tools: { readonly prometheus: WebTool; readonly alertmanager?: WebTool };
+  readonly status: string;
+  /** The Alertmanager that Prometheus names, even if it cannot be read. */
+  readonly found: Awaited<ReturnType<typeof findAlertmanager>>;
+}
+
+/** Tests the team's Prometheus, and asks it for its Alertmanager. */
+export async function findAlertTools(address: string, options: Options): Promise<AlertTools> {
   const prometheus = buildSettings(address, options);
   const status = await createPrometheus(prometheus, process.env)
     .checkStatus()
@@ -41,19 +48,26 @@ export async function initFromPrometheus(address: string, options: Options, scre
       );
     });
   const found = await findAlertmanager(prometheus, process.env);
-  await writeSettings({ prometheus, ...(found && !found.failure && { alertmanager: { url: found.url } }) }, options);
-  screen.out(options.out);
-  screen.err(`Prometheus: ${status}`);
-  const problem = found ? found.failure && `cannot read ${found.url}: ${found.failure}` : 'Prometheus names none';
-  screen.err(
-    `Alertmanager: ${problem ? `${problem}. Medic sees silences only with \`tools.alertmanager\`.` : found?.url}`,
-  );
+  return { tools: { prometheus, ...(found && !found.failure && { alertmanager: { url: found.url } }) }, status, found };
+}
+
+/** Says where the written file gets its alerts from, and what they would be about. It logs in to no host. */
+export async function reportAlerts(
+  { tools, status, found }: AlertTools,
+  options: Options,
+  screen: Screen,
+): Promise<void> {
   const config = await loadMedicConfig(resolve(options.out));
+  const problem = found ? `cannot read ${found.url}: ${found.failure}` : 'Prometheus names none';
+  screen.err(`Prometheus: ${status}`);
+  screen.err(
+    `Alertmanager: ${config.tools?.alertmanager?.url ?? `${problem}. Medic sees silences only with \`tools.alertmanager\`.`}`,
+  );
   if (options.inventory) screen.err(`Inventory: ${formatCountWithNoun(config.hosts.length, 'host')}`);
-  for (const line of [...(config.warnings ?? []), ...(await describeRules(prometheus, buildAlertEstate(config)))])
-    screen.err(line);
+  for (const line of [...(config.warnings ?? []), ...(await describeRules(config))]) screen.err(line);
   const warnings = await Promise.all(listAlertSources(config).map(checkSource));
-  if (found && found.url === config.tools?.alertmanager?.url) warnings.push(checkAddress(found.url, prometheus.url));
+  if (found && found.url === config.tools?.alertmanager?.url)
+    warnings.push(checkAddress(found.url, tools.prometheus.url));
   for (const warning of warnings.flat()) screen.err(`warning: ${warning}`);
 }
 
@@ -81,7 +95,11 @@ function buildSettings(address: string, { ca, cert, key, serverName }: Options):
   return { url, ...(Object.keys(tls).length > 0 && { tls }) };
 }
 
-async function writeSettings(tools: Readonly<Record<string, WebTool>>, options: Options): Promise<void> {
+/** Writes a medic.yaml without services, or adds the same settings to the existing one. */
+export async function writeAlertSettings(
+  tools: Readonly<Record<string, WebTool>>,
+  options: HostOptions,
+): Promise<void> {
   const { out, access = 'read', sshConfig } = options;
   if (sshConfig && !existsSync(sshConfig))
     throw new MedicError('MEDIC_USAGE', `--ssh-config: ${sshConfig} does not exist`);
@@ -128,7 +146,11 @@ const SURVEY_MS = 30_000;
 const QUERIES_AT_ONCE = 4;
 const MAX_NAMED = 3;
 
-async function describeRules(prometheus: WebTool, estate: AlertEstate): Promise<string[]> {
+/** Counts the alert rules that Medic can tie to the file's hosts and workloads. */
+export async function describeRules(config: MedicConfig): Promise<string[]> {
+  const prometheus = config.tools?.prometheus;
+  if (!prometheus) return [];
+  const estate = buildAlertEstate(config);
   const ask = connectPrometheus(prometheus, process.env, AbortSignal.timeout(SURVEY_MS));
   const rules = await listAlertRules(ask).catch((error: Error) => error);
   if (rules instanceof Error) return [`The alert rules cannot be listed: ${rules.message}`];

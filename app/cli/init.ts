@@ -20,9 +20,10 @@ import {
   requireDiscoveryTarget,
 } from './discovery-options.js';
 import { EXIT } from './exit-codes.js';
-import { formatCliCommand } from './format-command.js';
+import { formatCliCommand, type InstanceLocation } from './format-command.js';
+import { draftApprover } from './init-approver.js';
 import { readTemplate, refuseExisting, writeDraft } from './init-files.js';
-import type { HostOptions } from './init-host/targets.js';
+import { getAutonomy, type HostOptions } from './init-host/targets.js';
 import { askForSource } from './init-questions.js';
 import { createTerminalPrompter, type Prompter } from './prompter.js';
 import type { Screen } from './screen.js';
@@ -38,8 +39,12 @@ export interface InitOptions extends HostOptions {
   readonly kube?: string | readonly string[];
   /** Compose files, or the names of Compose projects. */
   readonly compose?: string | readonly string[];
-  /** The URL of the team's Prometheus. No services are drafted then. */
+  /** The URL of the team's Prometheus. Services are then drafted only with `host` or `access`. */
   readonly prometheus?: string;
+  /** The services that have no data, each entry separated by commas. */
+  readonly stateless?: readonly string[];
+  /** The caller's key file, which is created if a new approver needs it. */
+  readonly identity?: string;
 }
 
 type Options = InitOptions & DiscoveryCliOptions;
@@ -56,8 +61,10 @@ export async function init(options: Options, screen: Screen): Promise<number> {
     throw new MedicError('MEDIC_USAGE', `--service must be a short name like \`prod-east\`, not \`${subject}\``);
   if (options.kube === undefined && (options.kubeconfig ?? options.context) !== undefined)
     throw new MedicError('MEDIC_USAGE', '--kubeconfig and --context need --kube');
-  if (subject !== undefined && options.prometheus !== undefined)
+  if (subject !== undefined && options.prometheus !== undefined && !inspectsHosts(options))
     throw new MedicError('MEDIC_USAGE', '--prometheus drafts no service, so it cannot be combined with --service');
+  if (options.stateless && !inspectsHosts(options))
+    throw new MedicError('MEDIC_USAGE', '--stateless needs --host, or --inventory and --access');
   const hosts = [options.host ?? []].flat();
   if (options.access && options.inventory === undefined && hosts.length === 0)
     throw new MedicError('MEDIC_USAGE', '--access needs --host or --inventory');
@@ -92,25 +99,70 @@ async function initFromAnswers(options: Options, prompter: Prompter, screen: Scr
 
 async function initFromSource(options: Options, screen: Screen): Promise<number> {
   if (options.template !== undefined) return initFromTemplate(options.template, options, screen);
-  if (options.prometheus !== undefined) {
-    await (await import('./init-prometheus.js')).initFromPrometheus(options.prometheus, options, screen);
-    printNextSteps(options.out, screen, options.access !== undefined, ['investigate', 'up']);
-    return EXIT.ok;
-  }
+  if (options.prometheus !== undefined) return initFromPrometheus(options.prometheus, options, screen);
   const draft = await draftServices(options, screen);
-  await writeDraft(renderMedicConfig(draft), options);
-  screen.out(options.out);
-  for (const { name, sketch, autonomy = 'observe' } of draft.subjects) {
-    const hosts = sketch.hosts.length > 0 ? `, ${formatCountWithNoun(sketch.hosts.length, 'host')}` : '';
-    screen.err(`${name}: ${sketch.summary}${hosts}, autonomy ${autonomy}`);
-  }
+  const notes = await writeServices(draft, options, screen);
+  const config = options.append ? await loadMedicConfig(resolve(options.out)) : null;
+  const rules = config?.pollsAlerts ? await (await import('./init-prometheus.js')).describeRules(config) : [];
+  for (const line of [...rules, ...notes]) screen.err(line);
   printNextSteps(options.out, screen, draft.needsAccess);
   return EXIT.ok;
 }
 
+/** With Prometheus, an inventory alone only names the hosts of its alerts. */
+const inspectsHosts = ({ host, inventory, prometheus, access }: Options): boolean =>
+  host !== undefined || (inventory !== undefined && (prometheus === undefined || access !== undefined));
+
+async function initFromPrometheus(address: string, options: Options, screen: Screen): Promise<number> {
+  const { findAlertTools, reportAlerts, writeAlertSettings } = await import('./init-prometheus.js');
+  const { out } = options;
+  const alerts = await findAlertTools(address, options);
+  const draft = inspectsHosts(options) ? await draftBesideAlerts(options, screen) : null;
+  const notes: string[] = [];
+  if (draft) {
+    if (existsSync(out)) await writeAlertSettings(alerts.tools, { out });
+    const tools = { ...draft.settings.tools, ...alerts.tools };
+    const settings = { ...draft.settings, tools, alerts: { poll: true } };
+    notes.push(...(await writeServices({ ...draft, settings }, options, screen)));
+  } else {
+    await writeAlertSettings(alerts.tools, options);
+    screen.out(out);
+  }
+  await reportAlerts(alerts, options, screen);
+  for (const line of notes) screen.err(line);
+  if (draft) printNextSteps(out, screen, draft.needsAccess);
+  else printNextSteps(out, screen, options.access !== undefined, ['investigate', 'up']);
+  return EXIT.ok;
+}
+
+/** The alerts of an inventory's hosts are worth explaining even if no service can be drafted now. */
+async function draftBesideAlerts(options: Options, screen: Screen) {
+  const { draftFromHosts } = await import('./init-host/draft.js');
+  const draft = await draftFromHosts(options, screen).catch(keepError);
+  if (!(draft instanceof MedicError)) return draft;
+  if (draft.code !== 'MEDIC_INIT_HOST' || options.host !== undefined) throw draft;
+  screen.err(`warning: no service was drafted, and Medic will repair nothing: ${draft.message}`);
+  return null;
+}
+
+/** Adds an approver if the access level allows repairs. Returns what the user should know about that. */
+async function writeServices(draft: ConfigDraft, options: Options, screen: Screen): Promise<readonly string[]> {
+  const { out, access, identity } = options;
+  const approver =
+    getAutonomy(access) &&
+    (await draftApprover((await loadMedicConfig(resolve(out))).authority, identity, locate(out)));
+  await writeDraft(renderMedicConfig({ ...draft, settings: { ...draft.settings, ...approver?.settings } }), options);
+  screen.out(out);
+  for (const { name, sketch, autonomy = 'observe' } of draft.subjects) {
+    const hosts = sketch.hosts.length > 0 ? `, ${formatCountWithNoun(sketch.hosts.length, 'host')}` : '';
+    screen.err(`${name}: ${sketch.summary}${hosts}, autonomy ${autonomy}`);
+  }
+  return approver?.notes ?? [];
+}
+
 async function draftServices(options: Options, screen: Screen): Promise<ConfigDraft> {
-  const { host, inventory, compose, kube, subject } = options;
-  if ((host ?? inventory) !== undefined) return (await import('./init-host/draft.js')).draftFromHosts(options, screen);
+  const { compose, kube, subject } = options;
+  if (inspectsHosts(options)) return (await import('./init-host/draft.js')).draftFromHosts(options, screen);
   if ((compose ?? kube) !== undefined) return { subjects: await draftFromPlatform(options, screen) };
   const entered = requireDiscoveryTarget('init', options);
   const [type, sketch] = [entered.type.name, await buildConfigDraft(entered)];
@@ -119,9 +171,10 @@ async function draftServices(options: Options, screen: Screen): Promise<ConfigDr
 
 /** Throws if more than one option says where the service is, such as `--kube` together with `--compose`. */
 function hasSource(options: Options): boolean {
-  const own = INIT_SOURCES.filter(
-    (flag) => options[flag] !== undefined && (flag !== 'inventory' || options.prometheus === undefined),
-  );
+  const given = INIT_SOURCES.filter((flag) => options[flag] !== undefined);
+  // Prometheus goes with one source of hosts.
+  const hasHosts = given.includes('host') || given.includes('inventory');
+  const own = given.filter((flag) => flag !== 'prometheus' || !hasHosts);
   const target = parseDiscoveryTarget('init', options);
   const [first, second] = [...own, ...(target ? [target.flags.flag] : [])];
   if (second) throw new MedicError('MEDIC_USAGE', `--${first} cannot be combined with --${second}`);
@@ -138,8 +191,12 @@ async function initFromTemplate(template: string, options: Options, screen: Scre
   return EXIT.ok;
 }
 
+const locate = (out: string): InstanceLocation => ({
+  config: resolve(out) === getDefaultConfigFile() ? undefined : out,
+});
+
 function printNextSteps(out: string, screen: Screen, needsAccess = false, next = ['doctor', 'up']): void {
-  const config = resolve(out) === getDefaultConfigFile() ? undefined : out;
+  const { config } = locate(out);
   if (needsAccess)
     screen.err(`first: ${formatCliCommand('access', { config })} > access.sh, and run that as root on each host`);
   screen.err(`next: ${next.map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);

@@ -6,6 +6,7 @@ import {
   collect,
   configOption,
   homeOption,
+  identityOption,
   isDefaultValue,
   jsonOption,
   labTypeOption,
@@ -67,7 +68,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     )
     .option(
       '--prometheus <url>',
-      "Explain this Prometheus's alerts, without drafting services. Add --inventory for the hosts",
+      "Explain this Prometheus's alerts. Add --inventory for the hosts, and --access to also draft their services",
     )
     .option(
       '--host <host>',
@@ -76,10 +77,13 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     )
     .option('--inventory <path>', 'Draft the systemd services of every host in an Ansible inventory')
     .addOption(
-      new Option('--access <level>', 'What Medic may do on these hosts, with approval (default: read)').choices(
-        ACCESS_LEVELS,
-      ),
+      new Option(
+        '--access <level>',
+        'What Medic may do on these hosts. With restart or repair, you become an approver (default: read)',
+      ).choices(ACCESS_LEVELS),
     )
+    .option('--stateless <services>', 'The services on these hosts that have no data, separated by commas', collect)
+    .addOption(identityOption())
     .option('--ssh-config <file>', 'SSH configuration file for these hosts (default: as for ssh)')
     .option(
       '--template <name>',

@@ -6,12 +6,14 @@ import { formatCountWithNoun } from '../../../src/domain/render/format-values.js
 import type { HostSettings } from '../../../src/host/settings.js';
 import { formatAddress } from '../../../src/subject/address.js';
 import { TYPED_PROGRAMS } from '../../../subjects/shared/host-programs.js';
+import { createTerminalPrompter } from '../prompter.js';
 import type { Screen } from '../screen.js';
 import { describeHost, type InspectedHost, inspectHost } from './connect.js';
+import { draftDataDirs } from './data.js';
 import { draftPlain, type HostService, mergeUnits } from './plain.js';
-import { getLoginKey, type HostOptions, listTargets, type Targets } from './targets.js';
+import { getAutonomy, getLoginKey, type HostOptions, listTargets, type Targets } from './targets.js';
 import { discoverTyped } from './typed.js';
-import { classifyUnit, findToolName, type ProbedUnit, probeUnit } from './units.js';
+import { classifyUnit, findHelped, findToolName, type ProbedUnit, probeUnit } from './units.js';
 
 const MAX_UNITS = 50;
 const MAX_LISTED = 20;
@@ -21,9 +23,9 @@ const limit = pLimit(8);
 
 /** Drafts the systemd services of the hosts. Changes nothing there. */
 export async function draftFromHosts(
-  options: HostOptions & { readonly subject?: string },
+  options: HostOptions & { readonly subject?: string; readonly stateless?: readonly string[] },
   screen: Screen,
-): Promise<ConfigDraft> {
+): Promise<ConfigDraft & { readonly settings: { readonly hosts?: object; readonly tools?: object } }> {
   const targets = await listTargets(options);
   for (const warning of targets.warnings) screen.err(warning);
   const hosts = nameHosts(await inspectAll(targets, screen), targets, options);
@@ -36,16 +38,30 @@ export async function draftFromHosts(
     }
   services.push(...(await Promise.all(mergeUnits([...left]).map((units) => limit(draftPlain, units, targets.shared)))));
   const claimName = createNamer(targets.subjects.map(({ name }) => name));
-  const subjects = services.map(({ name, type, units, lines, summary }) => {
+  const named = services.map((service) => {
     // A name from the command line names a single service, and is a prefix for several.
     const given =
-      options.subject && (services.length === 1 ? options.subject : toShortName(`${options.subject}-${name}`, 's'));
+      options.subject &&
+      (services.length === 1 ? options.subject : toShortName(`${options.subject}-${service.name}`, 's'));
+    return { ...service, name: claimName(given ?? service.name) };
+  });
+  // Only a root shell can change files.
+  const changesFiles = options.access === 'repair';
+  const { services: drafted, unknown } = await draftDataDirs(named, {
+    stateless: (options.stateless ?? []).flatMap((list) => list.split(/, */)),
+    prompter: changesFiles ? createTerminalPrompter(screen) : null,
+  });
+  if (changesFiles && unknown.length > 0)
+    screen.err(
+      `It is not known where these services keep data, so Medic will change only their configuration files: ${unknown.join(', ')}. Set \`dataDirs\` for each, or name those without data with --stateless.`,
+    );
+  const subjects = drafted.map(({ name, type, units, lines, summary }) => {
     const count = formatCountWithNoun(new Set(units.map(({ host }) => host)).size, 'host');
     return {
-      name: claimName(given ?? name),
+      name,
       type,
       environment: targets.settings.environment ? null : units[0]?.host.entry.environment,
-      autonomy: (options.access ?? 'read') === 'read' ? ('observe' as const) : ('ask' as const),
+      autonomy: getAutonomy(options.access) ?? ('observe' as const),
       sketch: { from: formatCountWithNoun(hosts.length, 'host'), lines, hosts: [], summary: `${summary}, ${count}` },
     };
   });
@@ -103,6 +119,8 @@ async function findNewUnits(
     for (const port of host.otherPorts)
       omit(`ports with no known unit${host.isRoot ? '' : ' (root may see more)'}`, port);
     const wanted = host.units.flatMap((unit) => {
+      // The summary of the service that it helps names it.
+      if (findHelped(unit, host.units)) return [];
       const keys = [unit.unit, ...unit.sockets.map(({ port }) => port)].flatMap((one) => listKeys(host.entry, one));
       const kind = keys.some((key) => monitored.has(key)) ? ALREADY_THERE : classifyUnit(unit);
       return kind === 'service' ? unit : omit(kind, unit.unit);
@@ -152,7 +170,9 @@ function listHostEntries(hosts: readonly InspectedHost[], { shared, settings }: 
   const entries = hosts.flatMap(({ target, entry }): object[] => {
     const { name, address, environment } = entry;
     if (!shared.hosts.includes(target))
-      return [{ ...describeHost(entry), ...(!settings.environment && { environment }) }];
+      return [
+        { ...describeHost(entry), autonomy: getAutonomy(entry.access), ...(!settings.environment && { environment }) },
+      ];
     return settings.inventory && address !== target.address
       ? [{ name, address, ssh: { address: target.address } }]
       : [];

@@ -9,6 +9,9 @@ type Paths = Partial<Record<(typeof PATH_KEYS)[number], readonly string[]>>;
 
 export const findPack = (unit: string): ResolvedPack | null => resolvePack({ unit });
 
+/** Whether the pack's program is a web server, whose checks request the page at `params.path`. */
+export const hasPageSource = (pack: ResolvedPack | null): boolean => pack?.params.path !== undefined;
+
 interface Layout {
   /** One of the service's hosts. */
   readonly host: InspectedHost;

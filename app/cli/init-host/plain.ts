@@ -2,7 +2,7 @@ import { createNamer, formatSettings, toShortName } from '../../../src/config/re
 import type { SharedHosts } from '../../config/shared-hosts.js';
 import { describeHost } from './connect.js';
 import { draftPack, findPack } from './pack.js';
-import type { ProbedUnit } from './units.js';
+import { findHelped, type ProbedUnit } from './units.js';
 
 export interface HostService {
   readonly name: string;
@@ -10,6 +10,8 @@ export interface HostService {
   readonly units: readonly ProbedUnit[];
   readonly lines: readonly string[];
   readonly summary: string;
+  /** Set unless its type or its pack says where its data is. */
+  readonly needsDataDirs?: boolean;
 }
 
 /** The most `nodes` that a service may list. */
@@ -46,7 +48,27 @@ export function mergeUnits(units: readonly ProbedUnit[]): Units[] {
 const getOwnAddress = ({ open, host }: ProbedUnit) =>
   open?.address === host.entry.address ? undefined : open?.address;
 
-export async function draftPlain(units: Units, shared: SharedHosts): Promise<HostService> {
+/** The certificate is watched on a service's `port`, so that is its TLS port, if all nodes have the same two ports. */
+function preferTls(units: Units): { readonly units: Units; readonly plainPort?: number } {
+  const [first, ...others] = units;
+  const { open, tlsPort } = first;
+  if (!open || !tlsPort || others.some((one) => one.tlsPort !== tlsPort || one.open?.port !== open.port))
+    return { units };
+  const move = (one: ProbedUnit) => ({ ...one, open: one.open && { ...one.open, port: tlsPort } });
+  return { units: [move(first), ...others.map(move)], plainPort: open.port };
+}
+
+/** A request over TLS fails unless Medic trusts the certificate for the host's address, so the plain port is asked. */
+const draftPage = (plainPort: number | undefined): string[] =>
+  plainPort === undefined
+    ? ['sources: { page: { http: "http://{{address}}/" } } # opens a ticket if this request fails']
+    : [
+        `sources: { page: { http: "http://{{hostname}}:${plainPort}/" } } # opens a ticket if this request fails`,
+        '# To request it over TLS: { http: "https://{{address}}/", tlsConfig: { serverName: NAME, ca: { file: PATH } } }',
+      ];
+
+export async function draftPlain(found: Units, shared: SharedHosts): Promise<HostService> {
+  const { units, plainPort } = preferTls(found);
   const [first] = units;
   const names = [...new Set(units.map(({ unit }) => unit))];
   const ports = [...new Set(units.map(({ open }) => open?.port))];
@@ -56,7 +78,13 @@ export async function draftPlain(units: Units, shared: SharedHosts): Promise<Hos
   const open = ports.filter(Boolean).join(', ');
   const failing = units.find(({ httpStatus = 0 }) => isServerError(httpStatus));
   const hasPage = units.every(({ httpStatus = 400 }) => httpStatus < 400 || isServerError(httpStatus));
-  const unused = [...new Set(first.sockets.map(({ port }) => port))].filter((port) => port !== first.open?.port);
+  const unused = [...new Set(first.sockets.map(({ port }) => port))].filter(
+    (port) => port !== first.open?.port && port !== plainPort,
+  );
+  const helpers = first.host.units
+    .filter((one) => findHelped(one, first.host.units) === first.unit)
+    .map(({ unit }) => unit)
+    .join(', ');
   return {
     name: toShortName(names.length > 1 ? getStem(first.unit) : first.unit.replace(/\.socket$/, ''), 's'),
     type: 'service',
@@ -67,12 +95,14 @@ export async function draftPlain(units: Units, shared: SharedHosts): Promise<Hos
       ...(unused.length > 0 && !pack
         ? [`# Ports that Medic does not check, or cannot reach: ${unused.slice(0, 8).join(', ')}`]
         : []),
-      ...(hasPage ? ['sources: { page: { http: "http://{{address}}/" } } # opens a ticket if this request fails'] : []),
-      ...(pack ? [] : ['# dataDirs: [] # the folders with its data; with none, Medic may roll a release back']),
+      ...(hasPage || (pack && plainPort) ? draftPage(plainPort) : []),
+      ...(helpers ? [`# Its helper units have no entry of their own: ${helpers}`] : []),
     ],
+    needsDataDirs: pack?.defaults.dataDirs === undefined,
     summary: [
       `unit ${names.join(', ')}`,
-      open && `port ${open}`,
+      helpers && `helper ${helpers}`,
+      open && `port ${open}${plainPort ? ' (TLS)' : ''}`,
       pack && `${pack.name} pack${packLines[0]?.startsWith('#') ? ' (commented out: no reachable port)' : ''}`,
       hasPage && 'checks GET /',
       failing && `GET / now returns ${failing.httpStatus} on ${failing.host.entry.name}`,

@@ -7,7 +7,39 @@ list_units() {
   systemctl list-units --type="$1" --state="$2" --no-legend --plain
 }
 
-# Prints the main process of the service $1, with its user and name, and the service's unit file.
+# get_property UNIT NAME
+get_property() {
+  systemctl show -p "$2" -- "$1" | sed -n "s/^$2=//p"
+}
+
+# Prints the folders of the files that the process $1 writes, apart from logs and temporary files.
+# Only root and the process's own user can see them.
+list_written_folders() {
+  find "/proc/$1/fd" -type l -perm -u+w ! -name '[012]' -printf '%l\n' 2> /dev/null |
+    grep '^/' |
+    grep -vE '^/(dev|proc|sys|run|tmp|var/(tmp|run|cache))/|/logs?/|\.(log|out|err|pid|lock)$|\(deleted\)$' |
+    sed -E 's|/[^/]*$||; s|^(/var/lib/[^/]+)/.*|\1|'
+}
+
+# Prints the folders in /var/lib that the unit $1 names for its state.
+list_state_folders() {
+  get_property "$1" StateDirectory | tr ' ' '\n' | sed -n 's|^.|/var/lib/&|p'
+  get_property "$1" WorkingDirectory | grep -E '^/var/lib/[^/]+$'
+}
+
+# list_data_folders UNIT PID
+list_data_folders() {
+  local folder files
+  { list_written_folders "$2"; list_state_folders "$1"; } | sort -u | while read -r folder; do
+    # Medic does not start a node whose data directory is empty. A folder that cannot be listed may have files.
+    files=$(ls -A -- "$folder" 2> /dev/null) || files=unknown
+    if [ -d "$folder" ] && [ -n "$files" ]; then
+      echo "data $1 $folder"
+    fi
+  done
+}
+
+# Prints the main process of the service $1, with its user and name, and the service's unit file, ties and data.
 describe_service() {
   local pid user program
   pid=$(systemctl show -p MainPID -- "$1")
@@ -16,6 +48,8 @@ describe_service() {
   program=$(cat "/proc/$pid/comm" 2> /dev/null)
   echo "unit $1 $pid $user $program"
   echo "file $1 $(systemctl show -p FragmentPath -- "$1")"
+  echo "ties $1 $(systemctl show -p Requires -p Wants -p PartOf -- "$1" | tr '\n' ';')"
+  list_data_folders "$1" "$pid"
 }
 
 # `ss` names another user's process only for root, so it runs with sudo where that needs no password.

@@ -10,6 +10,10 @@ export interface SurveyedUnit {
   readonly program: string;
   /** Lowest port first. */
   readonly sockets: readonly Socket[];
+  /** The folders in which it was seen to keep data. It may have others. */
+  readonly dataDirs: readonly string[];
+  /** The services that want its socket, or that it is `PartOf`. */
+  readonly serves: readonly string[];
 }
 
 export interface Socket {
@@ -29,6 +33,7 @@ export interface HostSurvey {
 
 const UNIT_LINE = /^unit (\w[\w.@-]{0,200})\.service (\d+) (\S+) ?(.*)$/gm;
 const CUSTOM_FILE_LINE = /^file (?!snap\.)(\S+)\.service FragmentPath=\/(?!(?:usr\/)?lib\/|run\/|nix\/)/gm;
+const DATA_LINE = /^data (\S+)\.service ((?:\/[\w.@+-]{1,200}){2,20})$/gm;
 const SOCKET_LINE = /^LISTEN +\d+ +\d+ +\[?([\da-f.:*]+)\]?(?:%\S+?)?:(\d+) (.*)$/gm;
 
 /** Parses the output of survey.sh. */
@@ -40,6 +45,8 @@ export function parseSurvey(output: string): HostSurvey {
     program,
   }));
   const custom = [...output.matchAll(CUSTOM_FILE_LINE)].map(([, unit]) => unit);
+  const data = [...output.matchAll(DATA_LINE)];
+  const ties = parseTies(output);
   const activated = mapActivatedPorts(output);
   const groups = new Map([...output.matchAll(/^process (\d+) (.*)$/gm)].map(([, pid, group]) => [pid, group]));
   const sockets = [...output.matchAll(SOCKET_LINE)].map(([, address = '', port, details = '']) => {
@@ -66,11 +73,38 @@ export function parseSurvey(output: string): HostSurvey {
     const own = sockets.filter((one) => one.unit === unit);
     const main = running.find((one) => one.unit === unit);
     const program = own[0]?.program ?? main?.program ?? '';
-    return { unit, program, isCustom: custom.includes(unit), isIdle: !main, sockets: own.map(({ socket }) => socket) };
+    return {
+      unit,
+      program,
+      isCustom: custom.includes(unit),
+      isIdle: !main,
+      sockets: own.map(({ socket }) => socket),
+      dataDirs: data.flatMap(([, owner, folder = '']) => (owner === unit ? folder : [])),
+      serves: listServed(unit, ties),
+    };
   });
   const otherPorts = [...new Set(sockets.filter(({ unit }) => !unit).map(({ socket }) => socket.port))];
   const failedUnits = [...output.matchAll(/^failed \W*(\w[\w.@-]{0,200})\.service/gm)].map(([, unit = '']) => unit);
   return { hostname, failedUnits, isRoot: uid === '0', units, otherPorts };
+}
+
+interface Ties {
+  readonly unit: string;
+  readonly wants: readonly string[];
+  readonly partOf: readonly string[];
+}
+
+const parseTies = (output: string): Ties[] =>
+  [...output.matchAll(/^ties (\S+)\.service (.*)$/gm)].map(([, unit = '', settings = '']) => {
+    const list = (key: string) => new RegExp(`\\b${key}=([^;]*)`).exec(settings)?.[1]?.split(' ') ?? [];
+    return { unit, wants: [...list('Requires'), ...list('Wants')], partOf: list('PartOf') };
+  });
+
+function listServed(unit: string, ties: readonly Ties[]): string[] {
+  const partOf = ties.find((one) => one.unit === unit)?.partOf ?? [];
+  return ties
+    .filter((other) => other.wants.includes(`${unit}.socket`) || partOf.includes(`${other.unit}.service`))
+    .flatMap((other) => (other.unit === unit ? [] : other.unit));
 }
 
 /** Such a port belongs to systemd itself, so `ss` does not name the service. */

@@ -40,6 +40,10 @@ export interface Targets {
 
 const TARGET = /^(?:(\w[\w.-]{0,63})@)?(?:(\w[\w.-]{0,252})|\[([\da-f:]{2,45})\])(?::(\d{1,5}))?$/i;
 
+/** A level that can repair is pointless unless approved plans may run. `undefined` leaves the default, `observe`. */
+export const getAutonomy = (access: HostOptions['access']): 'ask' | undefined =>
+  access === 'restart' || access === 'repair' ? 'ask' : undefined;
+
 export const getLoginKey = ({ transport, address, ssh, container }: HostSettings): string =>
   [container, transport === 'local' ? '' : [ssh?.address ?? address, ssh?.port ?? 22, ssh?.jump]].join().toLowerCase();
 
@@ -58,6 +62,7 @@ export async function listTargets(options: HostOptions): Promise<Targets> {
     ? {
         ansible: relative(dirname(path), options.inventory) || '.',
         access: options.access ?? 'read',
+        autonomy: getAutonomy(options.access),
         ...(!isNew && { environment }),
         ...(config && { ssh: { config } }),
       }

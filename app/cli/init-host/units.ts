@@ -1,11 +1,14 @@
-import { get } from 'node:http';
+import { get, type IncomingMessage } from 'node:http';
+import { probeTls } from '../../../src/checks/sources/probes.js';
 import { probePort } from '../../../src/host/probe-port.js';
+import { formatAddress } from '../../../src/subject/address.js';
 import { TYPED_PROGRAMS } from '../../../subjects/shared/host-programs.js';
 import type { InspectedHost } from './connect.js';
-import { findPack } from './pack.js';
+import { findPack, hasPageSource } from './pack.js';
 import type { SurveyedUnit } from './survey.js';
 
 const PROBE_TIMEOUT_MS = 2_000;
+const HTTPS_PORTS = [443, 8443];
 
 /** The host's own plumbing, and Medic. The ports of a container engine belong to its containers. */
 const SYSTEM_UNITS =
@@ -30,6 +33,18 @@ export function classifyUnit({ unit: name, sockets, isCustom }: SurveyedUnit): U
   return isWanted ? 'service' : 'packaged units without a port';
 }
 
+/**
+ * Finds the service that a unit only helps, as epmd helps RabbitMQ. Only ties that packages declare count, because a
+ * team's own unit also wants the databases that it uses.
+ */
+export function findHelped(helper: SurveyedUnit, units: readonly SurveyedUnit[]): string | undefined {
+  const isPackaged = (one: SurveyedUnit) => !one.isCustom && classifyUnit(one) === 'service';
+  const isKnown = findPack(helper.unit) || TYPED_PROGRAMS.some(({ program }) => program.test(helper.program));
+  const [helped, another] = units.filter(({ unit }) => helper.serves.includes(unit));
+  if (isKnown || !helped || another || helped.serves.length > 0) return undefined;
+  return isPackaged(helper) && isPackaged(helped) ? helped.unit : undefined;
+}
+
 export const findToolName = ({ unit }: SurveyedUnit): string | undefined =>
   /^(?:prometheus-)?(prometheus|alertmanager)(-\d+)?$/.exec(unit)?.[1];
 
@@ -44,6 +59,8 @@ export interface ProbedUnit extends SurveyedUnit {
   readonly open: Endpoint | null;
   /** The status of `GET /`, if the unit was asked and answered. */
   readonly httpStatus?: number;
+  /** Another port on which a web server completes a TLS handshake. */
+  readonly tlsPort?: number;
 }
 
 /** A remote host is contacted only at the address that the user gave, because its others may mean something else here. */
@@ -61,16 +78,33 @@ export async function probeUnit(unit: SurveyedUnit, host: InspectedHost): Promis
   if (unit.isIdle) return { ...closed, open: host.entry.ssh?.jump ? null : (candidates[0] ?? null) };
   const known = [NOT_HTTP, ...TYPED_PROGRAMS.flatMap(({ program, members }) => [program, members])];
   const isKnown = pack || known.some((pattern) => pattern?.test(unit.program));
-  for (const open of candidates.slice(0, 8))
-    if ((await probePort({ host: open.address, port: open.port }, { timeoutMs: PROBE_TIMEOUT_MS })).kind === 'open')
-      return { ...closed, open, httpStatus: isKnown ? undefined : await fetchStatus(open) };
+  for (const open of candidates.slice(0, 8)) {
+    const { kind } = await probePort({ host: open.address, port: open.port }, { timeoutMs: PROBE_TIMEOUT_MS });
+    if (kind !== 'open') continue;
+    const others = candidates.filter(({ port }) => port !== open.port);
+    const isAsked = !isKnown || (others.length > 0 && hasPageSource(pack));
+    const page = isAsked ? await fetchPage(open) : undefined;
+    const tlsPort = page && (await findTlsPort(others, page));
+    return { ...closed, open, httpStatus: isKnown ? undefined : page?.statusCode, tlsPort };
+  }
   return closed;
 }
 
-const fetchStatus = ({ address, port }: Endpoint): Promise<number | undefined> =>
+/** A server logs a handshake on a plain port as an error, so only a redirect's target and the usual ports get one. */
+async function findTlsPort(endpoints: readonly Endpoint[], { headers }: IncomingMessage): Promise<number | undefined> {
+  const { location = '' } = headers;
+  const redirected = /^https:/i.test(location) && URL.canParse(location) ? [Number(new URL(location).port || 443)] : [];
+  const [likely] = [...redirected, ...HTTPS_PORTS].flatMap((wanted) => endpoints.filter(({ port }) => port === wanted));
+  if (!likely) return undefined;
+  const address = formatAddress({ host: likely.address, port: String(likely.port) });
+  const { kind } = await probeTls(address, { timeoutMs: PROBE_TIMEOUT_MS, nowMs: Date.now() });
+  return kind === 'response' ? likely.port : undefined;
+}
+
+const fetchPage = ({ address, port }: Endpoint): Promise<IncomingMessage | undefined> =>
   new Promise((resolve) => {
     get({ host: address, port, agent: false, signal: AbortSignal.timeout(3 * PROBE_TIMEOUT_MS) }, (response) => {
-      resolve(response.statusCode);
+      resolve(response);
       response.destroy();
     })
       .on('error', () => resolve(undefined))

@@ -9,8 +9,8 @@ const run = createCommandRunner(['identity']);
 
 describe('the line printed by identity create', () => {
   it.each([
-    ['roles:\n  dba: { approve: [reversible], subjects: [all] }\n', ''],
-    ['', 'roles:\n  approver: { approve: [reversible], subjects: [all] }\n'],
+    ['roles:\n  dba: { approve: [reversible], services: [all] }\n', ''],
+    ['', 'roles:\n  approver: { approve: [reversible, irreversible, unproven], services: [all] }\n'],
   ])('is accepted by medic.yaml with its existing roles or the suggested ones: %j', (roles, expectedText) =>
     withHome(async (home) => {
       const path = join(home, 'medic.yaml');

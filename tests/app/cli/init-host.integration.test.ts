@@ -1,13 +1,20 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join, relative } from 'node:path';
+import { createServer as createTlsServer } from 'node:tls';
 import { describe, expect, it } from '@jest/globals';
+import { parse } from 'yaml';
+import type { InspectedHost } from '../../../app/cli/init-host/connect.js';
+import { draftDataDirs } from '../../../app/cli/init-host/data.js';
+import { draftPlain } from '../../../app/cli/init-host/plain.js';
 import { parseSurvey } from '../../../app/cli/init-host/survey.js';
+import { type ProbedUnit, probeUnit } from '../../../app/cli/init-host/units.js';
 import { askForSource } from '../../../app/cli/init-questions.js';
 import { loadMedicConfig } from '../../../app/config/medic.js';
+import { readIdentity } from '../../../src/config/identity.js';
 import { withHome } from '../../src/evidence/home.js';
-import { refusingServer } from '../../support/http-server.js';
+import { refusingServer, serveHttp } from '../../support/http-server.js';
 import { startRecordedPd } from '../../support/recorded-pd.js';
 import { runCli } from './command-runner.js';
 import { createMockScreen } from './mock-screen.js';
@@ -19,6 +26,8 @@ interface MockUnit {
   readonly address?: string;
   /** If omitted, the unit runs on every host. */
   readonly host?: string;
+  /** What `systemctl show` prints for its dependencies. A unit that has them was installed by a package. */
+  readonly ties?: string;
 }
 
 /** Runs `medic init` on a machine whose `systemctl` and `ss` report these units. `null` is one without systemd. */
@@ -33,7 +42,8 @@ async function init(folder: string, units: readonly MockUnit[] | null, ...argv: 
 while [ "$1" != -- ]; do shift; done; export ON=$2; shift 2
 [ $ON = dead ] && { echo 'Connection timed out' >&2; exit 255; }; exec sh -c "$*"`,
     systemctl: units
-      ? `[ "$3" = FragmentPath ] && exec echo FragmentPath=/etc/unit
+      ? `${units.map(({ unit, ties }) => (ties === undefined ? '' : `case "$*" in *FragmentPath*' ${unit}.service') exit;; *Wants*' ${unit}.service') exec echo '${ties}';; esac`)).join('\n')}
+[ "$3" = FragmentPath ] && exec echo FragmentPath=/etc/unit
 [ "$3" = --state=failed ] && exec echo cache.service
 [ "$2" = --type=socket ] && exit
 [ "$1" = show ] && exec echo MainPID=0\n${print(({ unit }) => `${unit}.service loaded`)}`
@@ -49,7 +59,14 @@ while [ "$1" != -- ]; do shift; done; export ON=$2; shift 2
   const { PATH } = process.env;
   process.env.PATH = `${join(folder, 'bin')}:${PATH}`;
   try {
-    const { code, err } = await runCli('init', '--out', join(folder, 'medic.yaml'), ...argv);
+    const { code, err } = await runCli(
+      'init',
+      '--out',
+      join(folder, 'medic.yaml'),
+      '--identity',
+      join(folder, 'key'),
+      ...argv,
+    );
     return { code, err: err.join('\n') };
   } finally {
     process.env.PATH = PATH;
@@ -155,6 +172,84 @@ describe('medic init on several hosts', () => {
       expect(readFileSync(join(folder, 'medic.yaml'), 'utf8')).toContain('hosts: { group: db }');
     }));
 
+  it('drafts services, hosts, alerts and an approver of every kind of plan in one run', () =>
+    withHome(async (folder) => {
+      const rules = [{ type: 'alerting', name: 'Down', query: 'up == 0', health: 'ok' }];
+      const result = [{ metric: { instance: 'web:9100' }, values: [[0, '1']] }];
+      const data = { groups: [{ rules }], alerts: [], resultType: 'matrix', result };
+      const prometheus = await serveHttp((_, response) => response.end(JSON.stringify({ status: 'success', data })));
+      writeFileSync(join(folder, 'hosts'), 'web');
+      const units = [
+        { unit: 'shop', program: 'node', address: closed },
+        { unit: 'broker', program: 'beam', address: closed, ties: 'Wants=mapper.socket cache.service' },
+        { unit: 'mapper', program: 'mapper', address: closed, ties: 'Requires=mapper.socket' },
+        { unit: 'cache', program: 'cache', address: closed, ties: '' },
+      ];
+      const run = (...flags: string[]) =>
+        init(
+          folder,
+          units,
+          '--inventory',
+          join(folder, 'hosts'),
+          '--prometheus',
+          prometheus.origin,
+          '--access',
+          'repair',
+          ...login(folder),
+          ...flags,
+        );
+      const mistyped = await run('--stateless', 'shpo');
+      const { code, err } = await run('--stateless', 'shop').finally(() => prometheus.close());
+      expect([mistyped.code, code]).toEqual([2, 0]);
+      expect(err).toMatch(
+        /configuration files: broker, cache\..*helper mapper.*tie 1 of 1 alert rule.*a new key.*second person/s,
+      );
+      const config = await loadMedicConfig(join(folder, 'medic.yaml'));
+      expect(config).toMatchObject({
+        pollsAlerts: true,
+        hosts: [{ name: 'web', access: 'repair', autonomy: 'ask' }],
+        subjects: [{ name: 'shop', autonomy: 'ask', dataDirs: [] }, { name: 'broker' }, { name: 'cache' }],
+        authority: {
+          people: [{ key: (await readIdentity(join(folder, 'key')))?.publicKey, roles: ['approver'] }],
+          roles: { approver: { approve: ['reversible', 'irreversible', 'unproven'], subjects: ['all'] } },
+        },
+      });
+      expect(config.subjects[1]).not.toHaveProperty('dataDirs');
+    }));
+
+  it('creates no key for read access, and adds no approver to a file that says who approves', () =>
+    withHome(async (folder) => {
+      const [path, units] = [join(folder, 'medic.yaml'), [{ unit: 'shop', program: 'node', address: closed }]];
+      await init(folder, units, '--host', 'a', ...login(folder));
+      appendFileSync(path, 'roles: { approver: { approve: [reversible], subjects: [all] } }\n');
+      expect((await init(folder, units, '--host', 'b', '--append', '--access', 'repair', ...login(folder))).code).toBe(
+        0,
+      );
+      expect([(await loadMedicConfig(path)).authority.people, existsSync(join(folder, 'key'))]).toEqual([[], false]);
+    }));
+
+  it('follows a redirect to the TLS port, and keeps requesting the page from the plain one', async () => {
+    const [cert, key] = ['pem', 'key'].map((end) => readFileSync(`tests/fixtures/tls/server.${end}`));
+    const secure = createTlsServer({ cert, key }, (socket) => socket.on('error', () => {}).end());
+    await new Promise<void>((resolve) => secure.listen(0, '127.0.0.1', resolve));
+    const { port } = secure.address() as AddressInfo;
+    const plain = await serveHttp((_, response) =>
+      response.writeHead(301, { location: `https://shop:${port}/` }).end(),
+    );
+    const plainPort = Number(new URL(plain.origin).port);
+    const unit = { unit: 'shop', program: 'node', isCustom: true, isIdle: false, dataDirs: [], serves: [] };
+    const sockets = [plainPort, port].map((one) => ({ address: null, port: one }));
+    const entry = { name: 'web', address: '127.0.0.1', transport: 'local' };
+    const probed = await probeUnit({ ...unit, sockets }, { entry, units: [] } as unknown as InspectedHost);
+    secure.close();
+    await plain.close();
+    const { lines } = await draftPlain([probed], { hosts: [], unusable: [], warnings: [] });
+    expect(parse(lines.join('\n'))).toMatchObject({
+      port,
+      sources: { page: { http: `http://{{hostname}}:${plainPort}/` } },
+    });
+  });
+
   it('appends only new units, under free names, and leaves the access of known hosts alone', () =>
     withHome(async (folder) => {
       const shop = { unit: 'shop', program: 'node', address: closed };
@@ -172,6 +267,33 @@ describe('medic init on several hosts', () => {
         ['shop-2', 'c repair'],
       ]);
     }));
+});
+
+it('infers data directories, and declares that a service has none only if the user says so', async () => {
+  const { units } =
+    parseSurvey(`${['db', 'web', 'job', 'mail', 'api', 'cron'].map((name) => `unit ${name}.service 1 0 p`).join('\n')}
+data db.service /var/lib/db`);
+  const services = units.map((one) => ({
+    name: one.unit,
+    type: 'service',
+    units: [one as ProbedUnit],
+    lines: [],
+    summary: '',
+    needsDataDirs: true,
+  }));
+  const typed = ['no', 'none', '/srv/a, /srv/b', ''];
+  const prompter = { ask: async () => typed.shift() ?? null };
+  const drafted = await draftDataDirs(services, { stateless: ['cron'], prompter });
+  expect(drafted.services.map(({ lines }) => parse(lines.join('\n'))?.dataDirs)).toEqual([
+    ['/var/lib/db'],
+    [],
+    ['/srv/a', '/srv/b'],
+    undefined,
+    undefined,
+    [],
+  ]);
+  expect(drafted.unknown).toEqual(['mail', 'api']);
+  await expect(draftDataDirs(services, { stateless: ['db'], prompter })).rejects.toMatchObject({ code: 'MEDIC_USAGE' });
 });
 
 it('finds the units that a socket starts, and those that no package installed', () => {
