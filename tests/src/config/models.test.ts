@@ -143,7 +143,7 @@ describe('a prompt file', () => {
   it('has a version, and a name that matches its file name', async () => {
     const shipped = await loadPrompt(join(packageRoot(), 'agents', 'prompts', 'system.md'));
     expect(shipped).toMatchObject({ name: 'system', version: expect.any(Number) });
-    expect(shipped.text).toMatch(/^You are the reasoner of Medic/);
+    expect(shipped.text).toMatch(/^You diagnose for Medic/);
     expect(await getLoadError('system.md', '---\nname: other\nversion: 1\n---\nText\n', loadPrompt)).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: ['system.md:2:7  `name` must be `system` to match the file name.'],
