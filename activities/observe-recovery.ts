@@ -31,11 +31,11 @@ const listSuspected = (hypotheses: readonly Pick<Hypothesis, 'status' | 'cause'>
 /** Stores how the nodes look during the fault. While a ticket's own queries may still read a node, this does not. */
 export async function keepBrokenNodes(
   contexts: SubjectContexts,
-  input: Symptoms & Pick<ReasonerInput, 'ticket' | 'reopenedAt' | 'hypotheses'>,
+  input: Symptoms & Pick<ReasonerInput, 'ticket' | 'reopenedAt' | 'hypotheses' | 'followUp'>,
   { nextStep, hypotheses = [] }: Partial<ReasonerResult> = {},
 ): Promise<void> {
   const { ticket, subject, violations, reopenedAt } = input;
-  if (violations.length === 0 || isInquiry(ticket)) return;
+  if (violations.length === 0 || isInquiry(ticket) || input.followUp) return;
   const [start = ''] = listAllViolations(input)
     .map((one) => one.since)
     .sort();

@@ -39,7 +39,9 @@ import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Severity, Violation } from '../src/domain/monitor/violation.js';
 import type { Section } from '../src/domain/render/card.js';
 import type { StoredReasonerInput, StoredTicket } from '../src/domain/stored-keys.js';
+import type { FollowUpInput } from '../src/domain/ticket/follow-up.js';
 import type { NoticeKind, Notification } from '../src/domain/ticket/notification.js';
+import type { AskedQuestion, QuestionKey, TicketAnswer } from '../src/domain/ticket/question.js';
 import type { AppliedStep, TicketSettings, Upstream } from '../src/domain/ticket/ticket.js';
 import type { SymptomKey, TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { Restart } from '../src/domain/ticket/timeline.js';
@@ -378,6 +380,22 @@ export interface ExaminationResult {
 
 export interface ReasonerActivities {
   think(input: { readonly digest: StoredReasonerInput; readonly pictureSha: string }): Promise<ReasonerResult>;
+}
+
+export interface QuestionBrief {
+  readonly input: FollowUpInput;
+  /** The part of the cluster state that concerns the ticket. */
+  readonly scope: Pick<TicketScope, 'checks' | 'onlyChecks'> & { readonly about: readonly Target[] };
+  readonly ownerQueue?: string;
+}
+
+/** None of these sends the ticket a message. */
+export interface QuestionActivities {
+  /** Fails, with a reason for the person who asked, if the question cannot be put to a model. */
+  openQuestion(question: AskedQuestion): Promise<QuestionBrief>;
+  saveAnswer(input: { readonly question: QuestionKey; readonly answer: TicketAnswer }): Promise<void>;
+  /** Posts the stored answer in the Slack thread in which the question was asked. */
+  postAnswer(question: QuestionKey): Promise<void>;
 }
 
 export interface PolicyActivities {

@@ -27,6 +27,7 @@ import type {
   PolicyActivities,
   ProbeActivities,
   QueryActivities,
+  QuestionActivities,
   ReasonerActivities,
   TrialActivities,
   WatchActivities,
@@ -66,6 +67,12 @@ export const bookkeepingActivities = proxyWithPatience<BookkeepingActivities & G
 export const authoriseActivities = proxyActivities<AuthoriseActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '200ms', maximumInterval: '5s' },
+});
+
+/** These are retried until the question's workflow times out. */
+export const questionActivities = proxyActivities<QuestionActivities>({
+  startToCloseTimeout: '40s',
+  retry: { initialInterval: '500ms', maximumInterval: '10s' },
 });
 
 /** Runbooks and post-mortems are helpful but optional, so nothing waits long for them. */

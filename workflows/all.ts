@@ -5,6 +5,7 @@ export { desk } from './dispatcher.js';
 export { fleetGate } from './fleet-gate.js';
 export { patrol } from './monitor.js';
 export { notice } from './notice.js';
+export { question } from './question.js';
 export { relay } from './relay.js';
 export { ticket } from './ticket/ticket.js';
 export { workerHeartbeat } from './worker-heartbeat.js';

@@ -55,6 +55,7 @@ export const WORKFLOWS = {
   campaign: 'campaign',
   workerHeartbeat: 'workerHeartbeat',
   relay: 'relay',
+  question: 'question',
 } as const;
 
 /** `watch` has its own queue, so that a busy worker never blocks monitoring. */
@@ -340,6 +341,8 @@ export interface TicketStatus {
   readonly brief: string | null;
   /** Set if the ticket tracks an agent's task, such as verifying a deploy, rather than a service incident. */
   readonly isErrand?: true;
+  /** Set if the ticket is a question to `medic investigate` that a model has answered. */
+  readonly isAnswered?: true;
 }
 
 /** One row of `medic tickets`, stored in the workflow's `row` memo. */
@@ -357,6 +360,7 @@ export interface TicketRow
     | 'restoredAt'
     | 'effectOf'
     | 'effects'
+    | 'isAnswered'
   > {
   readonly pending: { readonly expiresAt: Instant | null } | null;
   /** This field and `taken` are missing in the memo of a ticket that an older version started. */

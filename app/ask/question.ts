@@ -3,17 +3,21 @@ import { listViolations, observeImpact } from '../../activities/health.js';
 import { getSubjectContext, type SubjectContext } from '../../activities/subject-context.js';
 import { assessWatched, type Watched } from '../../src/checks/watched.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
-import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
-import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
-import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
+import { MAX_CALLS_PER_QUERY, type NextStep } from '../../src/domain/diagnosis/next-step.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
+import {
+  MAX_QUESTION_TURNS,
+  pursueQuestion,
+  QUESTION_BUDGET,
+  type QuestionProgress,
+} from '../../src/domain/diagnosis/question-loop.js';
 import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
-import { listKnowledgeEvidence, listRunbookQueries } from '../../src/domain/diagnosis/runbook.js';
+import { listRunbookQueries } from '../../src/domain/diagnosis/runbook.js';
 import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Impact } from '../../src/domain/monitor/health.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { MAX_STATE_AGE_SAMPLES } from '../../src/domain/profile.js';
-import { MAX_INQUIRY_WAIT_MS } from '../../src/domain/ticket/inquiry.js';
 import { parseState } from '../../src/subject/definition.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { buildAssumedViolations, findNamedTarget } from './assumed-violations.js';
@@ -55,13 +59,11 @@ export interface Answer {
   readonly usd: number;
 }
 
-const MAX_TURNS = 6;
 /**
  * The model or rules are told that they have this many more investigation rounds left than they really do. The built-in
  * rules save their last few rounds for finishing a ticket, which is unnecessary when answering a user's question.
  */
 const RESERVED_TURNS = 3;
-const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
 
 /**
  * Investigates a user's question in the same way as a ticket, but never makes a repair. If the user reports a problem
@@ -69,13 +71,19 @@ const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 3
  */
 export async function answerQuestion(inquiry: Inquiry, question: Question): Promise<Answer> {
   const questionState = await startInvestigation(inquiry, question);
-  for (let turn = 1; ; turn++) {
-    const reasonerResult = await runReasonerTurn(questionState, turn);
-    const shouldContinue = reasonerResult.nextStep.kind === 'look' || reasonerResult.nextStep.kind === 'wait';
-    if (turn === MAX_TURNS || !shouldContinue || isCleared(questionState))
-      return { ...questionState, end: reasonerResult.nextStep, reasoner: reasonerResult.reasoner };
-    await applyNextStep(questionState, reasonerResult.nextStep);
-  }
+  const { nextStep, reasoner } = await pursueQuestion(questionState, {
+    sampleMs: questionState.subjectContext.watch.sampleMs,
+    buildInput: (turn) => buildReasonerInput(questionState, turn),
+    think: inquiry.think,
+    query: (call) => inquiry.query(question.subject, call),
+    async observe() {
+      questionState.observation = await inquiry.observeState(question.subject);
+      questionState.stateEvidence.push(questionState.observation.evidence);
+    },
+    pause,
+    isOver: () => isCleared(questionState),
+  });
+  return { ...questionState, end: nextStep, reasoner };
 }
 
 /** A ticket would keep monitoring at this point, but the investigation of a question stops. */
@@ -83,19 +91,20 @@ const isCleared = ({ broken, hypotheses }: Pick<Answer, 'broken' | 'hypotheses'>
   broken.length === 0 && hypotheses.length > 0 && hypotheses.every(({ status }) => status === 'refuted');
 
 interface QuestionState
-  extends Pick<
-    Answer,
-    | 'target'
-    | 'state'
-    | 'broken'
-    | 'brokenElsewhere'
-    | 'notChecked'
-    | 'watched'
-    | 'intent'
-    | 'quorum'
-    | 'impact'
-    | 'changes'
-  > {
+  extends QuestionProgress,
+    Pick<
+      Answer,
+      | 'target'
+      | 'state'
+      | 'broken'
+      | 'brokenElsewhere'
+      | 'notChecked'
+      | 'watched'
+      | 'intent'
+      | 'quorum'
+      | 'impact'
+      | 'changes'
+    > {
   readonly inquiry: Inquiry;
   readonly question: Question;
   readonly subjectContext: SubjectContext;
@@ -103,11 +112,7 @@ interface QuestionState
   readonly about: readonly Violation[];
   readonly memory: ReasonerInput['memory'];
   readonly stateEvidence: Evidence[];
-  readonly queries: Evidence[];
   observation: StateObservation;
-  hypotheses: readonly Hypothesis[];
-  transcript: string | null;
-  usd: number;
 }
 
 async function startInvestigation(inquiry: Inquiry, question: Question): Promise<QuestionState> {
@@ -170,37 +175,8 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
 const runQueries = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
   Promise.all(calls.slice(0, MAX_CALLS_PER_QUERY).map((call) => inquiry.query(subject, call)));
 
-async function runReasonerTurn(questionState: QuestionState, turn: number): Promise<ReasonerResult> {
-  const evidence = [...questionState.stateEvidence, ...questionState.queries];
-  const reasonerResult = await questionState.inquiry.think(buildReasonerInput(questionState, turn, evidence));
-  const known = new Set(evidence.map(({ id }) => id));
-  questionState.hypotheses = updateHypotheses(questionState.hypotheses, reasonerResult.hypotheses, {
-    turn,
-    known,
-    documents: listKnowledgeEvidence(evidence),
-  }).hypotheses;
-  questionState.transcript = reasonerResult.transcript ?? questionState.transcript;
-  questionState.usd += reasonerResult.usage.usd;
-  return reasonerResult;
-}
-
-async function applyNextStep(questionState: QuestionState, step: NextStep): Promise<void> {
-  const { inquiry, question, subjectContext, queries } = questionState;
-  const before = new Set(queries.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
-  const calls = step.kind === 'look' ? step.calls : [];
-  if (step.kind === 'wait') await pause(Math.min(step.forMs, MAX_INQUIRY_WAIT_MS));
-  // If every query has already been run, wait one sample interval so that the results have time to change.
-  else if (calls.every((call) => before.has(serializeCall(call)))) await pause(subjectContext.watch.sampleMs);
-  queries.push(...(await runQueries(inquiry, question.subject, calls)));
-  questionState.observation = await inquiry.observeState(question.subject);
-  questionState.stateEvidence.push(questionState.observation.evidence);
-}
-
-function buildReasonerInput(
-  { ticket, question, about, observation, hypotheses, transcript, quorum, impact, memory }: QuestionState,
-  turn: number,
-  evidence: readonly Evidence[],
-): ReasonerInput {
+function buildReasonerInput(questionState: QuestionState, turn: number): ReasonerInput {
+  const { ticket, question, about, observation, hypotheses, transcript, quorum, impact, memory } = questionState;
   const at = instant(Date.now());
   const facts = [...(question.facts ?? []), ...(impact ? [impact.clients.text, impact.quorum.text] : [])];
   return {
@@ -217,7 +193,7 @@ function buildReasonerInput(
     neighbours: observation.neighbours,
     memory,
     hypotheses,
-    evidence,
+    evidence: [...questionState.stateEvidence, ...questionState.queries],
     proposals: [],
     refusals: [],
     hints: [
@@ -225,7 +201,7 @@ function buildReasonerInput(
       ...facts.map((text) => ({ by: "Medic's checks", text, at })),
       ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
     ],
-    left: { ...QUESTION_BUDGET, turns: MAX_TURNS - turn + RESERVED_TURNS },
+    left: { ...QUESTION_BUDGET, turns: MAX_QUESTION_TURNS - turn + RESERVED_TURNS },
     agent: 'on-call-triage',
     transcript,
   };

@@ -2,8 +2,7 @@ import { resolve } from 'node:path';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { describeAnsweredCall } from '../../src/domain/diagnosis/query.js';
 import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
-import { createFileStore } from '../../src/evidence/file-store.js';
-import { type FullEvidence, readFullEvidence } from '../client/evidence.js';
+import { type FullEvidence, listEvidence, openEvidenceSources, readFullEvidence } from '../client/evidence.js';
 import type { CliOptions } from './cli-options.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
@@ -18,14 +17,15 @@ export interface EvidenceOptions extends CliOptions {
 export const runEvidenceCommand = (text: string, { home, json, id }: EvidenceOptions, screen: Screen) =>
   withSession({ home, screen }, async ({ repository: tickets }) => {
     const ticket = await tickets.resolve(text);
+    const sources = openEvidenceSources(tickets, resolve(home));
     if (id === undefined) {
-      const { evidence } = await tickets.ticket(ticket);
+      const evidence = await listEvidence(sources, ticket);
       if (json) printJson(screen, 'evidence-list', evidence);
       else if (evidence.length === 0) screen.err(`${ticket} has no evidence yet`);
       else printEvidenceList(evidence, screen);
       return EXIT.ok;
     }
-    const full = await readFullEvidence({ tickets, store: createFileStore({ home: resolve(home) }) }, ticket, id);
+    const full = await readFullEvidence(sources, ticket, id);
     if (json) printJson(screen, 'evidence', { ticket, ...full.evidence, text: full.text });
     else printEvidence(full, screen);
     return EXIT.ok;

@@ -3,9 +3,11 @@ import { instant, type TicketId } from '../../src/domain/ids.js';
 import type { Section } from '../../src/domain/render/card.js';
 import { listNextCommands } from '../../src/domain/render/next-commands.js';
 import { buildOverviewParts, formatSectionsAsText, getLabelWidth } from '../../src/domain/render/overview.js';
+import { buildQuestionSections, describeQuestion } from '../../src/domain/render/questions.js';
 import { type SummaryContext, summariseTicket } from '../../src/domain/summary/summary.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
+import type { TicketQuestion } from '../../src/domain/ticket/question.js';
 import { buildRatingSections, type Rating } from '../../src/domain/ticket/rating.js';
 import { describeStatus, toHeadingStatus } from '../../src/domain/ticket/status.js';
 import {
@@ -16,6 +18,7 @@ import {
 } from '../../src/domain/ticket/stuck.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { openQuestions } from '../../src/evidence/questions.js';
 import { openRatings } from '../../src/evidence/ratings.js';
 import type { TicketRow, TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
@@ -50,8 +53,13 @@ export const showTicket = (text: string, options: CliOptions, screen: Screen): P
     const rating = await openRatings(store)
       .read(ticket)
       .catch(() => null);
-    if (options.json) printJson(screen, 'ticket', { ...status, board: ticket.hypotheses, structuredSummary, rating });
-    else printTicket({ status, ticket, impact, rating, home: options.home, now: Date.now() }, screen);
+    const asked = await openQuestions(store)
+      .list(ticket)
+      .catch(() => []);
+    const questions = asked.map((one) => describeQuestion(ticket, one));
+    if (options.json)
+      printJson(screen, 'ticket', { ...status, board: ticket.hypotheses, structuredSummary, rating, questions });
+    else printTicket({ status, ticket, impact, rating, asked, home: options.home, now: Date.now() }, screen);
     return EXIT.ok;
   }).catch((error: unknown) => {
     if (!(error instanceof StuckTicketError)) throw error;
@@ -97,6 +105,7 @@ export interface TicketView extends Pick<SummaryContext, 'impact'> {
   readonly status: Pick<TicketStatus, 'waitsFor' | 'pending'>;
   readonly ticket: Ticket;
   readonly rating?: Rating | null;
+  readonly asked?: readonly TicketQuestion[];
   readonly home: string;
   /** Current time, in epoch ms. */
   readonly now: number;
@@ -112,6 +121,7 @@ export function printTicket(view: TicketView, screen: Screen): void {
       groups: [
         [...diagnosis, ...buildRatingSections(ticket, view.rating, instant(now))],
         [...response, ...buildReportSection(view)],
+        buildQuestionSections(ticket, view.asked),
       ],
       foot: packCommands(
         listNextCommands(ticket).map(({ args }) => formatCliCommand(args, home)),

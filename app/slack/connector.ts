@@ -1,16 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client } from '@temporalio/client';
 import type { Logger } from 'pino';
 import type { SlackAppConfig } from '../../src/config/slack.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
+import type { QuestionKey } from '../../src/domain/ticket/question.js';
 import type { Rating } from '../../src/domain/ticket/rating.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { Delivery } from '../../src/notify/post.js';
 import { getBackoffMs } from '../../src/util/backoff.js';
 import { withCommandName } from '../../src/util/command-name.js';
 import { pause } from '../../src/util/pause.js';
+import type { QuestionAccess } from '../client/questions.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import type { MedicConfig } from '../config/medic.js';
 import { answerTicket } from './answers.js';
@@ -18,6 +19,7 @@ import { describeFailure, openWebClient } from './api.js';
 import { LITERAL_TEXT } from './blocks.js';
 import { type Incoming, parseIncoming } from './incoming.js';
 import { buildTextMessage } from './messages.js';
+import { postAnswer } from './post-answer.js';
 import { createSlackRecords } from './records.js';
 import { keepConnected } from './socket.js';
 import { deliverToChannel, refreshThreads, type ThreadDeps } from './threads.js';
@@ -84,10 +86,8 @@ export function createRefreshQueue({ refresh, pauseMs, warn, signal }: RefreshQu
   };
 }
 
-export interface ConnectorOptions extends Omit<ThreadDeps, 'getApp' | 'tickets'> {
+export interface ConnectorOptions extends Omit<ThreadDeps, 'getApp' | 'tickets'>, QuestionAccess {
   readonly getConfig: () => Promise<Pick<MedicConfig, 'slack' | 'authority'>>;
-  readonly client: Client;
-  readonly secrets: readonly string[];
   readonly tickets: Pick<TicketRepository, 'ticket' | 'listRunning'>;
   readonly log: Pick<Logger, 'info' | 'warn'>;
   /**
@@ -101,6 +101,8 @@ export interface ConnectorOptions extends Omit<ThreadDeps, 'getApp' | 'tickets'>
 /** Connects one worker to Slack. Each worker has its own connection, and Slack sends each payload to one of them. */
 export interface SlackConnector {
   deliver(notification: Notification, channel: string): Promise<Delivery>;
+  /** Throws if another attempt may succeed. */
+  postAnswer(question: QuestionKey): Promise<void>;
   /** Schedules an update of the ticket's messages, if the event changes what they show. */
   onTicketEvent(ticket: TicketId, event: Pick<TimelineEvent, 'type'>): void;
   close(): Promise<void>;
@@ -149,7 +151,6 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
         if (incoming.kind !== 'reply') updates.schedule(ticket, true);
         return describeRefusal(error, ticket);
       });
-    if (response === null) return;
     if (incoming.kind === 'rate') updates.schedule(ticket);
     log.info({ ticket, member: incoming.member, kind: incoming.kind }, `Slack: ${response}`);
     await respond(incoming, response);
@@ -198,6 +199,13 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
   runInBackground('show ratings in Slack', followRatings());
   return {
     deliver: (notification, channel) => deliverToChannel(notification, channel, deps),
+    postAnswer: (question) =>
+      postAnswer(question, { ...deps, questions: options.questions }).catch((error: unknown) => {
+        const { why, isPermanent } = describeFailure(error);
+        // The SDK's own error may quote a request header.
+        if (!isPermanent) throw new Error(why);
+        log.warn(`could not post an answer about ${question.ticket} in Slack: ${why}`);
+      }),
     onTicketEvent(ticket, { type }) {
       if (SHOWN_EVENTS.includes(type)) updates.schedule(ticket);
     },

@@ -28,7 +28,13 @@ export interface RatingClick extends MemberAction {
   readonly correction?: string;
 }
 
-export type Incoming = Click | RatingClick | Reply;
+/** A click on the button under an answer. `thread` is that answer's own message. */
+export interface HintClick extends MemberAction {
+  readonly kind: 'hint';
+  readonly question: number;
+}
+
+export type Incoming = Click | RatingClick | HintClick | Reply;
 
 const Id = z.string().min(1).max(64);
 
@@ -37,7 +43,7 @@ const BlockActions = z.object({
   user: z.object({ id: Id }),
   container: z.object({ type: z.literal('message'), channel_id: Id, message_ts: Id }),
   actions: z.tuple([
-    z.object({ action_id: z.enum(['approve', 'deny', ...VERDICTS]), value: z.string(), action_ts: Id }),
+    z.object({ action_id: z.enum(['approve', 'deny', 'hint', ...VERDICTS]), value: z.string(), action_ts: Id }),
   ]),
 });
 
@@ -69,6 +75,7 @@ export function parseIncoming(payload: unknown): Incoming | null {
     const { channel_id: channel, message_ts: ts } = click.container;
     const action = { id: `click ${click.user.id} ${action_ts}`, member: click.user.id, thread: { channel, ts } };
     if (kind === 'approve' || kind === 'deny') return { ...action, kind, card: value };
+    if (kind === 'hint') return { ...action, kind, question: Number(value) };
     const correction = TypedCorrection.safeParse(payload).data?.state.values.rating.correction.value;
     return { ...action, kind: 'rate', verdict: kind, diagnosisId: value, correction };
   }

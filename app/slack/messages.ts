@@ -14,7 +14,6 @@ import { getHeadline } from '../../src/domain/summary/diagnosis.js';
 import { getIncidentFields } from '../../src/domain/summary/incident.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { getTextAfterTitle, type Notification } from '../../src/domain/ticket/notification.js';
-import { isClosed } from '../../src/domain/ticket/phases.js';
 import {
   buildRatingSections,
   getRatableDiagnosis,
@@ -186,9 +185,7 @@ const buildDenyButton = (open: OpenProposal): Button => ({
 });
 
 function buildFooter(ticket: Ticket): KnownBlock {
-  const warning = getOpenProposal(ticket) ? 'Replying also withdraws this plan. ' : '';
-  const replies =
-    isClosed(ticket.phase) || ticket.taken ? '' : `A reply in this thread goes to Medic as a hint. ${warning}`;
+  const replies = ticket.agentRun ? '' : 'Reply in this thread to ask Medic a question. That changes nothing. ';
   return { type: 'context', elements: [toLabel(`${replies}Details: ${MEDIC} show ${ticket.id}`)] };
 }
 

@@ -21,6 +21,8 @@ export interface Thread extends MessageRef {
 export interface SlackRecords {
   listThreads(ticket: TicketId): Promise<Thread[]>;
   saveThread(thread: Thread): Promise<void>;
+  /** Lets `findTicket` recognise a message whose buttons can be clicked. */
+  saveMessage(message: MessageRef, ticket: TicketId): Promise<void>;
   findTicket(message: MessageRef): Promise<TicketId | null>;
   /** Only the first claim returns true, even if Slack delivers an event several times or to several workers. */
   claimIncoming(id: string): Promise<boolean>;
@@ -33,7 +35,12 @@ export const getDigest = (value: unknown): string =>
 export function createSlackRecords(objects: ObjectStore): SlackRecords {
   const getThreadsFolder = (ticket: TicketId) => `slack/threads/${ticket}`;
   const getOwnerName = ({ channel, ts }: MessageRef) => `slack/messages/${getDigest([channel, ts])}`;
+  async function saveMessage(message: MessageRef, ticket: TicketId): Promise<void> {
+    const owner = getOwnerName(message);
+    if (!(await objects.has(owner))) await objects.write(owner, JSON.stringify(ticket));
+  }
   return {
+    saveMessage,
     async listThreads(ticket) {
       const folder = getThreadsFolder(ticket);
       const names = (await objects.list(folder)).filter((name) => /^\w+\.json$/.test(name));
@@ -41,8 +48,7 @@ export function createSlackRecords(objects: ObjectStore): SlackRecords {
       return threads.filter((thread) => thread !== null);
     },
     async saveThread(thread) {
-      const owner = getOwnerName(thread);
-      if (!(await objects.has(owner))) await objects.write(owner, JSON.stringify(thread.ticket));
+      await saveMessage(thread, thread.ticket);
       await objects.write(`${getThreadsFolder(thread.ticket)}/${thread.channel}.json`, JSON.stringify(thread));
     },
     findTicket: (message) => readJson<TicketId>(objects, getOwnerName(message)),

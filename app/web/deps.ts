@@ -23,6 +23,7 @@ export interface AccessList {
 export interface WebDeps {
   readonly settings: WebSettings;
   readonly client: Client;
+  readonly taskQueue: string;
   readonly gate: GateControls;
   readonly repository: TicketRepository;
   readonly archive: Archive;

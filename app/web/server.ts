@@ -17,6 +17,7 @@ export interface WebOptions
     WebDeps,
     | 'settings'
     | 'client'
+    | 'taskQueue'
     | 'gate'
     | 'archive'
     | 'evidence'

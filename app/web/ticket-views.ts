@@ -13,6 +13,7 @@ import { formatEvidenceLine, renderTimelineEvent } from '../../src/domain/render
 import { canHintHelp } from '../../src/domain/render/next-commands.js';
 import { buildOverviewParts } from '../../src/domain/render/overview.js';
 import { formatPlanTitle } from '../../src/domain/render/proposal-lines.js';
+import { describeQuestion } from '../../src/domain/render/questions.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { toStoredPending } from '../../src/domain/stored-keys.js';
 import { buildTicketGraph, type TicketGraph } from '../../src/domain/summary/graph.js';
@@ -61,6 +62,7 @@ export async function toTicketDetail(deps: WebDeps, ticket: Ticket): Promise<Tic
     card,
     diagnosisId: ratable && getDiagnosisId(ratable),
     rating: await readRating(deps, ticket),
+    questions: (await deps.archive.questions.list(ticket).catch(() => [])).map((one) => describeQuestion(ticket, one)),
     verification: ticket.proof?.result ?? null,
     isCauseGone: ticket.proof?.causeGone === true,
     fixedBy: ticket.fixedBy?.by ?? null,
@@ -180,7 +182,7 @@ export async function readEvidence(
   evidenceId: string,
   tickets: EvidenceSources['tickets'] = deps.repository,
 ): Promise<FullEvidence> {
-  const sources = { tickets, store: deps.evidence };
+  const sources = { tickets, questions: deps.archive.questions, store: deps.evidence };
   const { evidence, text } = await readFullEvidence(sources, id, evidenceId.slice(0, 20));
   const summary = sanitizeForDisplay(toEvidenceSummary(evidence), { known: deps.secrets });
   return { ...summary, sha256: evidence.sha256, text: escapeControls(text) };

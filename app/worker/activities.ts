@@ -19,6 +19,7 @@ import { createPlaybookActivities } from '../../activities/playbook.js';
 import type { PolicyDecisionDeps } from '../../activities/policy-decision.js';
 import { createProbeActivities, createProbeRunner } from '../../activities/probe.js';
 import { createQueryActivities, type QueryDeps, startFirstReads } from '../../activities/query.js';
+import { createQuestionActivities } from '../../activities/question.js';
 import { createReasoningActivities } from '../../activities/reasoning.js';
 import { getCurrentEventId } from '../../activities/run-id.js';
 import { createSampleActivities } from '../../activities/sample.js';
@@ -42,13 +43,14 @@ import { cacheBriefly } from '../../src/util/cache-briefly.js';
 import { MEDIC } from '../../src/util/command-name.js';
 import { quoteIfNeeded } from '../../src/util/quote.js';
 import { inferSubjectType } from '../../subjects/registry.js';
-import type { MainActivities, WatchActivities } from '../../workflows/activity-contract.js';
+import type { MainActivities, QuestionActivities, WatchActivities } from '../../workflows/activity-contract.js';
 import type { DispatcherPort, GatePort } from '../../workflows/contract.js';
 import { examineInThread } from '../agents/examine-in-thread.js';
 import { fetchHistoryText } from '../client/history.js';
 import { createNeedsAttributeCheck } from '../client/needs-attribute.js';
 import { hasEnded } from '../client/open-run.js';
 import type { Outbox } from '../client/outbox.js';
+import { createTicketRepository } from '../client/ticket-repository.js';
 import { reloadMedicConfig } from '../config/config-reloader.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
@@ -227,7 +229,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
   };
 }
 
-export function createMainActivities(deps: ActivityDeps): MainActivities {
+export function createMainActivities(deps: ActivityDeps): MainActivities & QuestionActivities {
   const { settings, client, dispatcher, outbox, selfMonitor, subjectContexts, evidence, log, now } = deps;
   const { policyDeps, queryDeps, journalDir } = buildSharedDeps(deps);
   const describeDeps = { store: evidence, known: deps.secrets };
@@ -280,6 +282,15 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
       ...createMeasureActivities({ getMedicConfig: deps.getConfig, env: process.env, now, evidence: describeDeps }),
       ...createSettleActivities({ subjectContexts, journalDir, httpJournal }),
+    }),
+    ...createQuestionActivities({
+      hasModel: settings.reasoner.kind === 'claude',
+      readTicket: createTicketRepository({ client, archive: deps.archive }).ticket,
+      questions: deps.archive.questions,
+      getOwnerQueue: deps.getOwnerQueue,
+      postToSlack: deps.slack?.postAnswer,
+      secrets: deps.secrets,
+      now,
     }),
     ...createAuthoriseActivities({ ...policyDeps, listServices: () => [...subjectContexts.keys()] }),
     ...createActActivities({ ...policyDeps, subjectContexts, journalDir, httpJournal, evidence: describeDeps }),

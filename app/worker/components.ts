@@ -129,6 +129,8 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     client,
     tickets,
     ratings: archive.ratings,
+    questions: archive.questions,
+    taskQueue: main,
     secrets,
     objects: openHomeStore(settings.stateDir),
     env: process.env,

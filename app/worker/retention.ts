@@ -4,6 +4,7 @@ import { removeOldSnapshots } from '../../src/drift/snapshot/store.js';
 import { findHashes } from '../../src/evidence/bundle.js';
 import { removeOldEvidence } from '../../src/evidence/file-store.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { openQuestions } from '../../src/evidence/questions.js';
 import { pause } from '../../src/util/pause.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import type { Retention } from '../config/medic.js';
@@ -55,18 +56,21 @@ export async function removeExpiredData(options: RetentionOptions): Promise<{ ev
     removed.evidence = await removeOldEvidence({
       home,
       beforeMs: now() - evidenceMs,
-      kept: await listHashesInUse(tickets, open),
+      kept: await listHashesInUse(options, open),
     });
   return removed;
 }
 
 async function listHashesInUse(
-  tickets: RetentionOptions['tickets'],
+  { home, tickets }: RetentionOptions,
   open: readonly TicketId[],
 ): Promise<ReadonlySet<string>> {
+  const questions = openQuestions(openHomeStore(home));
   const hashes = new Set<string>();
-  for (const ticket of open)
-    for (const hash of findHashes(JSON.stringify([await tickets.ticket(ticket), await tickets.timeline(ticket)])))
-      hashes.add(hash);
+  for (const id of open) {
+    const ticket = await tickets.ticket(id);
+    const records = [ticket, await tickets.timeline(id), await questions.list({ ...ticket, id })];
+    for (const hash of findHashes(JSON.stringify(records))) hashes.add(hash);
+  }
   return hashes;
 }

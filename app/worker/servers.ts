@@ -25,6 +25,7 @@ export async function startWebServer(
     configFile: settings.configFile,
     settings: settings.web,
     client,
+    taskQueue: settings.taskQueue,
     gate,
     archive,
     evidence,

@@ -94,6 +94,10 @@ export const ERRORS = {
     what: 'The rating was not recorded.',
     next: 'Read the ticket again, and rate the diagnosis that it shows.',
   },
+  MEDIC_QUESTION_REFUSED: {
+    what: 'The question was not asked, or was not sent as a hint.',
+    next: "Read the ticket's questions and answers with `./medic ticket ask TICKET`.",
+  },
   MEDIC_AMEND_SHAPE: {
     what: 'The amended plan has an invalid format.',
     next: 'See docs/tickets.md#amend-a-plan for the plan format.',

@@ -16,6 +16,7 @@ import type { ArchiveRecord } from './archive-record.js';
 import { openClosedRecordsCache } from './closed-records.js';
 import { openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
+import { openQuestions, type Questions } from './questions.js';
 import { openRatings, type Ratings } from './ratings.js';
 import { isUnreadableRecord, type OnUnreadable, skipUnreadable } from './unreadable-record.js';
 
@@ -46,6 +47,7 @@ export type ArchivedSummary = Omit<ArchivedTicket, 'history'>;
  */
 export interface Archive {
   readonly ratings: Ratings;
+  readonly questions: Questions;
   /**
    * Writes the record and the report, and returns the report's path. It is safe to repeat. The last write wins, except
    * that a late retry cannot replace a closed record with an open one from the same run. A record from another run is
@@ -139,6 +141,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
   return {
     ratings,
+    questions: openQuestions(objects),
 
     // Run saves one at a time, because each save reads the existing record and relies on it not changing. Two saves can
     // be requested at once if a ticket ends while its handoff is still being saved.

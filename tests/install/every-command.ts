@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from '@commander-js/extra-typings';
+import { expect } from '@jest/globals';
 import { EXIT } from '../../app/cli/exit-codes.js';
 import { findSubcommand, getCommandWords } from '../../app/cli/find-command.js';
 import { createProgram } from '../../app/cli/program.js';
@@ -121,6 +122,7 @@ async function handleTicket({ run, read, start, listOpenTickets, write }: Sessio
   await run('service review', OK_OR_FINDINGS);
   await run('service diff tikv-1', OK_OR_FINDINGS);
   await run(`ticket patch ${ticket}`, 'MEDIC_DECIDE_NOTHING_PENDING');
+  expect(await run(`ticket ask ${ticket} why`, [EXIT.failure])).toContain('only a model can answer');
   await run(`deny ${ticket} --reason test`);
   await run(`ticket hint ${ticket} killed`);
   await run(`retry ${ticket} changed`);

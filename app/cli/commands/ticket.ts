@@ -41,6 +41,14 @@ export function addTicketCommands(parent: ParentCommand, { screen, done, run }: 
       done(await runEvidenceCommand(ticketId, { ...options, id }, screen));
     });
   ticket
+    .command('ask <ticket> [question]')
+    .summary('Ask about the ticket; its plan and approvals stay')
+    .description('Ask about an open or closed ticket, in at most 1000 characters, or list its questions and answers')
+    .addOption(byOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(run(async () => (await import('../ticket-questions.js')).askTicket));
+  ticket
     .command('patch <ticket> [file]')
     .summary('Save the offered patch to a file')
     .description("Save a ticket's patch for your code or configuration to a file and show how to apply it")
@@ -69,12 +77,13 @@ export function addTicketCommands(parent: ParentCommand, { screen, done, run }: 
     .addOption(homeOption())
     .action(run(async () => (await import('../amend.js')).amend));
   ticket
-    .command('hint <ticket> <text>')
+    .command('hint <ticket> [text]')
     .summary('Tell the model what you know; it keeps its evidence')
     .description('Give Medic a hint for its investigation; also resumes an escalated ticket')
+    .option('--question <number>', 'Send this question and its answer instead of a text')
     .addOption(byOption())
     .addOption(homeOption())
-    .action(run(async () => (await import('../messages.js')).hint));
+    .action(run(async () => (await import('../ticket-questions.js')).sendHint));
   ticket
     .command('reset <ticket>')
     .summary('Go back to an earlier turn, with a hint and fresh data')

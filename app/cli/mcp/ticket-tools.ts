@@ -2,10 +2,9 @@ import { resolve } from 'node:path';
 import * as z from 'zod';
 import { MedicError } from '../../../src/domain/errors.js';
 import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
-import { createFileStore } from '../../../src/evidence/file-store.js';
 import { markUntrusted } from '../../../src/reasoner/claude/untrusted.js';
 import type { Decision } from '../../../workflows/contract.js';
-import { readFullEvidence } from '../../client/evidence.js';
+import { openEvidenceSources, readFullEvidence } from '../../client/evidence.js';
 import { sendDecision } from '../../client/ticket-messages.js';
 import { runDecideCommand } from '../decide.js';
 import { EXIT } from '../exit-codes.js';
@@ -81,7 +80,7 @@ export const TICKET_TOOLS = [
 
 const showEvidence = (text: string, id: string, home: string, screen: Screen) =>
   withSession({ home, screen }, async ({ repository }) => {
-    const sources = { tickets: repository, store: createFileStore({ home: resolve(home) }) };
+    const sources = openEvidenceSources(repository, resolve(home));
     const { evidence, text: body } = await readFullEvidence(sources, await repository.resolve(text), id);
     screen.out(`${id} at ${evidence.at}: ${evidence.line}\n${markUntrusted(body, id)}`);
     return EXIT.ok;

@@ -10,7 +10,7 @@ const INFO_FILE = 'instance.json';
 /** The entries of a home directory that can hold ticket data, cluster data or credentials. */
 const PRIVATE_ENTRIES = new Set([
   ...['temporal.db', 'temporal.db-wal', 'temporal.db-shm', 'temporal.db-journal'],
-  ...['tickets', 'ratings', 'evidence', 'journal', 'knowledge', 'playbooks', 'spending', 'cache', 'logs'],
+  ...['tickets', 'ratings', 'questions', 'evidence', 'journal', 'knowledge', 'playbooks', 'spending', 'cache', 'logs'],
   ...['snapshots', 'subjects', 'settings', 'alerts', 'firing-alerts.json', 'spool', 'slack', 'web'],
   ...['eval', 'demo', 'matrix', 'chaos', 'lab', 'lists.json', 'worker.json', 'worker-error.json'],
 ]);

@@ -155,6 +155,23 @@ export const FullEvidence = named(
   }),
 );
 
+const Question = named(
+  'Question',
+  z.object({
+    number: z.number(),
+    by: z.string(),
+    at: Time,
+    question: z.string(),
+    status: z
+      .enum(['pending', 'answered', 'unknown', 'failed'])
+      .describe('With `unknown`, the model says that it cannot tell. With `failed`, `answer` says why there is none.'),
+    answer: z.string().nullable(),
+    evidence: z.array(z.object({ id: z.string(), line: z.string() })).describe('What the answer cites.'),
+    notes: Lines,
+    usd: z.number(),
+  }),
+);
+
 export const TicketDetail = named(
   'Ticket',
   TicketSummary.extend({
@@ -181,6 +198,7 @@ export const TicketDetail = named(
         lines: Lines,
       })
       .nullable(),
+    questions: z.array(Question),
     verification: z.enum(['healthy', 'unhealthy', 'unknown']).nullable(),
     isCauseGone: z.boolean().describe('Whether the verification observed that the cause is gone.'),
     fixedBy: z.string().nullable().describe('The person who fixed the service by hand.'),

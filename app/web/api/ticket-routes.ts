@@ -2,9 +2,11 @@ import * as z from 'zod';
 import { instant, proposalId } from '../../../src/domain/ids.js';
 import { maskSecrets } from '../../../src/domain/text/clean.js';
 import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
+import { MAX_QUESTION_LENGTH, toHintText } from '../../../src/domain/ticket/question.js';
 import { MAX_CORRECTION_LENGTH, VERDICT_LABELS, VERDICTS } from '../../../src/domain/ticket/rating.js';
 import { rateTicket } from '../../../src/evidence/ratings.js';
 import { MESSAGES } from '../../../workflows/contract.js';
+import { askQuestion } from '../../client/questions.js';
 import { resetTicket } from '../../client/reset.js';
 import { sendRetry } from '../../client/retry.js';
 import { getDecisionExpiry, getPendingProposal, sendDecision, signalOpenTicket } from '../../client/ticket-messages.js';
@@ -75,6 +77,38 @@ export const TICKET_ROUTES: readonly Route[] = [
     },
     async ({ c, deps, input, caller }) => {
       await signalOpenTicket(deps, getTicketParam(c), { name: MESSAGES.hint, message: { by: caller.name, ...input } });
+      return { message: 'Hint sent.' };
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'ask',
+      path: `${TICKET_PATH}/questions`,
+      summary:
+        "Ask about an open or closed ticket, without changing it. The answer appears in the ticket's `questions`",
+      input: z.strictObject({ text: z.string().trim().min(1).max(MAX_QUESTION_LENGTH) }),
+      output: z.object({ message: z.string(), number: z.number() }),
+    },
+    async ({ c, deps, input, caller }) => {
+      const ticket = await deps.repository.ticket(getTicketParam(c));
+      const access = { ...deps, questions: deps.archive.questions };
+      const { number } = await askQuestion(access, ticket, { by: caller.name, text: input.text });
+      return { message: 'Question sent.', number };
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'hintFromQuestion',
+      path: `${TICKET_PATH}/questions/hint`,
+      summary: 'Send a question and its answer as a hint, and withdraw any pending plan',
+      input: z.strictObject({ number: z.number().int().min(1) }),
+    },
+    async ({ c, deps, input, caller }) => {
+      const ticket = await deps.repository.ticket(getTicketParam(c));
+      const text = toHintText(await deps.archive.questions.list(ticket), input.number);
+      await signalOpenTicket(deps, ticket.id, { name: MESSAGES.hint, message: { by: caller.name, text } });
       return { message: 'Hint sent.' };
     },
   ),

@@ -96,7 +96,8 @@ async function poll() {
 /** The worker that serves the page also runs the tickets, so a page that is slow to render is fetched less often. */
 function schedulePoll(tookMs = 0) {
   if (!content.hasAttribute('data-live')) return;
-  const isWaiting = content.querySelector('[data-waiting]') !== null && Date.now() >= quickUntil;
+  const isQuick = Date.now() < quickUntil || content.querySelector('[data-pending]') !== null;
+  const isWaiting = content.querySelector('[data-waiting]') !== null && !isQuick;
   clearTimeout(timer);
   timer = setTimeout(poll, isWaiting ? WAITING_POLL_MS : Math.min(MAX_POLL_MS, Math.max(POLL_MS, 10 * tookMs)));
 }

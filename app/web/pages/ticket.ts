@@ -27,6 +27,7 @@ import {
 } from './parts.js';
 import { renderActions, renderDetails, renderEvidenceLinks } from './ticket-details.js';
 import { renderOrigins } from './ticket-origins.js';
+import { renderQuestions } from './ticket-questions.js';
 import { renderRating } from './ticket-rating.js';
 import { renderManualSteps, renderNotes, renderRepair, renderRunbooks } from './ticket-repair.js';
 import { renderSections } from './timeline.js';
@@ -58,7 +59,7 @@ ${renderReasons(detail)}
 ${summary.alert.length > 0 && renderCard('Alert', html`<ul class="plain text-break">${summary.alert.map((line) => html`<li>${omitSparkline(line)}</li>`)}</ul>`)}
 </div>
 <div class="stack side">${!isClosed && renderNodes(ticket, nodes)}${renderGraph(detail)}</div>
-<div class="stack">${renderRating(detail)}${!isClosed && renderActions(detail)}${renderDetails(detail)}</div>
+<div class="stack">${renderQuestions(detail)}${renderRating(detail)}${!isClosed && renderActions(detail)}${renderDetails(detail)}</div>
 </div>`,
   );
 }

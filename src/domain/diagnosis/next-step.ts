@@ -33,6 +33,12 @@ export type NextStep =
       /** What the person should do, given what was found. It takes the place of the built-in advice. */
       readonly advice?: string;
       readonly runbook?: RunbookUse;
+      /** Set if a model answers a person's question. */
+      readonly answer?: {
+        readonly text: string;
+        readonly evidence: readonly EvidenceId[];
+        readonly isUnknown: boolean;
+      };
     };
 
 export interface ReasonerResult {

@@ -69,6 +69,12 @@ export interface ReasonerInput {
    */
   readonly sentBack?: number;
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
+  /** Set if the only hint is a question about the ticket, which is answered outside its investigation. */
+  readonly followUp?: {
+    /** What the ticket shows to people, with its plan and timeline. */
+    readonly ticket: string;
+    readonly earlier: readonly { readonly by: string; readonly question: string; readonly answer: string }[];
+  };
   readonly left: Limits;
   readonly agent: string;
   /** Hash of the transcript of earlier investigation rounds, or `null` if there is none. */

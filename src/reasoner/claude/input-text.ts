@@ -36,6 +36,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
       ...formatRetry(reasonerInput),
       reasonerInput.running?.length ? RUNNING_NOTE : '',
       reasonerInput.memory?.isSearchable && !wasShown?.(DOCUMENTS_GUIDE) ? DOCUMENTS_GUIDE : '',
+      reasonerInput.followUp && !wasShown?.(FOLLOW_UP_GUIDE) ? FOLLOW_UP_GUIDE : '',
       newGuides.length > 0 ? ['GUIDE', ...newGuides].join('\n') : '',
       ...formatOutcomes(reasonerInput, (line) => !hasUntrustedText(line)),
       formatSection(
@@ -82,6 +83,7 @@ function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions
       formatKnowledge(reasonerInput).filter((note) => !wasShown?.(note)),
     ),
     formatEarlierEpisodes(reasonerInput, wasShown),
+    ...formatFollowUp(reasonerInput).filter((section) => !wasShown?.(section)),
     formatSection('HYPOTHESES', reasonerInput.hypotheses.map(formatHypothesis)),
     formatSection('EVIDENCE', evidence.lines),
     evidence.excerpts,
@@ -132,6 +134,20 @@ function formatEarlierEpisodes({ episode }: ReasonerInput, wasShown: RenderOptio
   );
   return wasShown?.(section) ? '' : section;
 }
+
+function formatFollowUp({ followUp }: ReasonerInput): string[] {
+  if (!followUp) return [];
+  return [
+    `THE TICKET, as the person sees it\n${markUntrusted(followUp.ticket, 'ticket')}`,
+    formatSection(
+      'EARLIER QUESTIONS and your answers, oldest first',
+      followUp.earlier.map(({ by, question, answer }) => markUntrustedLine(`${by}: ${question} ANSWER: ${answer}`)),
+    ),
+  ];
+}
+
+const FOLLOW_UP_GUIDE =
+  'FOLLOW-UP The question is about THE TICKET, and may build on EARLIER QUESTIONS. Only the cluster state and your own queries are current, so look again if it asks about now, or about something that the evidence does not show. Put everything in answer, in at most four plain sentences, without Markdown, advice or diagnosis. Cite evidence ids in brackets after what they show, as in (e7, e12). Say so if the diagnosis or the plan is wrong. If no query can tell, set unknown, and say what is missing instead of guessing. Your answer changes nothing: if the person asks for a change or tells you something new, say that they can send this as a hint.';
 
 const RUNNING_NOTE =
   'The queries that are still running will be sent in a later turn: do not repeat or cite them. Propose now only if the plan does not depend on them, since an accepted plan cancels them. Otherwise look at something else, or wait, which ends when they do. Do not conclude or escalate yet.';

@@ -240,8 +240,14 @@ function buildToolSpecs(catalogue: Catalogue) {
     answer: defineTool({
       description: `Answers the question. Give a diagnosis only if you found a fault. ${NOTATION}`,
       isLarge: true,
-      schema: z.strictObject({ answer: Text, ...Handover.omit({ why: true }).shape }),
-      toRequest: ({ answer, ...rest }) => handOver({ why: answer, ...rest }),
+      schema: z.strictObject({
+        answer: Text,
+        evidence: z.array(EvidenceIdText).optional(),
+        unknown: z.boolean().optional().describe('true if you cannot tell'),
+        ...Handover.omit({ why: true }).shape,
+      }),
+      toRequest: ({ answer: text, evidence = [], unknown: isUnknown = false, ...rest }) =>
+        withAnswer(handOver({ why: text, ...rest }), { text, evidence, isUnknown }),
     }),
   };
 }
@@ -254,6 +260,12 @@ function defineTool<S extends z.ZodType>(tool: {
 }): ToolSpec {
   return tool as ToolSpec;
 }
+
+/** An inquiry's ticket ends on a handover, so an answer is one. */
+const withAnswer = (request: ToolRequest, answer: Extract<NextStep, { kind: 'escalate' }>['answer']): ToolRequest =>
+  request.kind === 'next' && request.step.kind === 'escalate'
+    ? { ...request, step: { ...request.step, answer } }
+    : request;
 
 const toStepRequest = (step: NextStep): ToolRequest => ({ kind: 'next', step });
 

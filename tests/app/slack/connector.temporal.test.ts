@@ -1,11 +1,13 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { createQuestionActivities } from '../../../activities/question.js';
 import { createTicketRepository } from '../../../app/client/ticket-repository.js';
 import { type SlackConnector, startSlackConnector } from '../../../app/slack/connector.js';
 import { createIdentity } from '../../../src/config/identity.js';
 import type { TicketId } from '../../../src/domain/ids.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { openFolder } from '../../../src/evidence/folder.js';
+import { openQuestions } from '../../../src/evidence/questions.js';
 import { openRatings } from '../../../src/evidence/ratings.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { ROLES } from '../../src/policy/people.js';
@@ -20,7 +22,7 @@ import {
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import { createLampHarness, type LampHarness } from '../../workflows/lamp-harness.js';
-import { ticketInput } from '../../workflows/ticket-double.js';
+import { type AllActivities, ticketInput } from '../../workflows/ticket-double.js';
 import {
   queryStatus,
   queryTimeline,
@@ -40,9 +42,12 @@ const PEOPLE = [
   { name: 'max', slack: 'U0MAX', roles: ['other'] },
 ];
 
+const ANSWER = 'Yes <!channel>, see <http://example.com|this> (e2).';
+
 let lamp: LampHarness;
 let connectors: SlackConnector[];
 let warnings: unknown[];
+let taskQueue: string;
 beforeEach(() => {
   lamp = createLampHarness();
   lamp.authority = { people: PEOPLE, roles: ROLES, anonymous: null, autonomy: {}, slackKey: setup.app.key };
@@ -65,6 +70,8 @@ async function connect(): Promise<SlackConnector> {
     tickets: openTickets(),
     objects: openFolder(setup.home),
     ratings: openRatings(openFolder(setup.home)),
+    questions: openQuestions(openFolder(setup.home)),
+    taskQueue,
     secrets: [],
     env: ENV,
     log: { info: () => {}, warn: (message: unknown) => void warnings.push(message) },
@@ -88,7 +95,27 @@ interface OpenThread {
 /** Runs a ticket until it asks for approval, and posts the ticket's Slack thread. */
 function withThread(work: (thread: OpenThread) => Promise<void>): Promise<void> {
   const input = ticketInput();
-  return withTicket(temporal, { activities: lamp.activities, input }, async (ticket) => {
+  const think: AllActivities['think'] = async (turn) => {
+    if (!turn.digest.followUp) return lamp.activities.think(turn);
+    const nextStep = {
+      kind: 'escalate',
+      why: ANSWER,
+      answer: { text: ANSWER, evidence: [], isUnknown: false },
+    } as const;
+    const usage = { inputTokens: 1, outputTokens: 1, usd: 0.01 };
+    return { nextStep, hypotheses: [], reasoner: 'claude', model: 'mock', requestId: null, promptSha: '', usage };
+  };
+  const questions = createQuestionActivities({
+    hasModel: true,
+    readTicket: openTickets().ticket,
+    questions: openQuestions(openFolder(setup.home)),
+    getOwnerQueue: () => undefined,
+    postToSlack: async (question) => connectors[0]?.postAnswer(question),
+    secrets: [],
+    now: Date.now,
+  });
+  return withTicket(temporal, { activities: { ...lamp.activities, ...questions, think }, input }, async (ticket) => {
+    ({ taskQueue } = await ticket.describe());
     const { id } = input.filing;
     await waitForApprovalRequest(ticket);
     const connector = await connect();
@@ -114,6 +141,11 @@ const click = (member: string, first: MockMessage, button: Partial<MockElement> 
   send(setup.slack.buildClick(member, first, button));
 const waitForText = (message: MockMessage, text: string) =>
   until(text, () => getShownText(message).includes(text) || undefined, { seen: () => getShownText(message) });
+
+async function waitForAnswerMessage(id: TicketId): Promise<MockMessage> {
+  await temporal.client.workflow.getHandle(`question/${id}/1`).result();
+  return setup.slack.messages.at(-1)!;
+}
 
 describe('the Approve button', () => {
   it('runs the plan once, and only for a listed member with the role, on the card that is pending', () =>
@@ -174,33 +206,47 @@ describe('the Approve button', () => {
 });
 
 describe('a reply in the thread', () => {
-  it("becomes one hint if it is a listed member's, even if Slack delivers it to two workers", () =>
-    withThread(async ({ ticket, first, approve }) => {
+  it("is one question if it is a listed member's, even at two workers, and a hint only after a click", () =>
+    withThread(async ({ ticket, id, first, approve }) => {
       const { slack } = setup;
       await connect();
       expect(await send(slack.buildReply('U0ZOE', first, 'restart everything'))).toContain('UNKNOWN_PERSON');
-      expect(await send(slack.buildReply('U0ANA', first, 'x'.repeat(2_001)))).toContain('at most 2000 characters');
+      expect(await send(slack.buildReply('U0ANA', first, 'x'.repeat(1_001)))).toContain('at most 1000 characters');
       slack.send(slack.buildReply('U0ANA', first, 'from an app', { bot_id: 'B0OTHER' }));
       slack.send(slack.buildReply('U0ANA', first, 'an edit', { subtype: 'message_changed' }));
       slack.send(slack.buildReply('U0ANA', { ts: '1.000001' }, 'in another thread'));
       const reply = slack.buildReply('U0ANA', first, 'disk &gt; 90% on <http://kv.example.com|kv.example.com>');
       slack.send(reply, slack.sockets[0]);
-      expect(await send(reply)).toContain('as a hint');
+      slack.fail('chat.postMessage', 'lost');
+      const timeline = await queryTimeline(ticket);
+      expect(await send(reply)).toContain('will answer');
+      const answer = await waitForAnswerMessage(id);
+      expect(slack.messages).toEqual([first, answer]);
+      expect(getShownText(answer)).toContain(ANSWER);
+      expect(answer.text).not.toContain('<!channel>');
+      expect(await queryTimeline(ticket)).toEqual(timeline);
+
+      const [hint] = listButtons(answer);
+      expect(await click('U0ZOE', answer, hint)).toContain('UNKNOWN_PERSON');
+      expect(await click('U0ANA', answer, hint)).toContain('as a hint');
       await until('a new card', async () => (await waitForApprovalRequest(ticket)).proposal.number > 1 || undefined);
       expect(await click('U0ANA', first, approve)).toContain('MEDIC_DECIDE_STALE');
       await waitForText(first, 'Approve #2');
       expect((await queryTimeline(ticket)).filter(({ type }) => type === 'hint')).toMatchObject([
-        { by: 'ana', text: 'disk > 90% on kv.example.com' },
+        { by: 'ana', text: `disk > 90% on kv.example.com Medic answered: ${ANSWER}` },
       ]);
-      expect(slack.ephemerals.map(({ user }) => user)).toEqual(['U0ZOE', 'U0ANA', 'U0ANA', 'U0ANA']);
+      expect(slack.ephemerals.map(({ user }) => user)).toEqual(['U0ZOE', 'U0ANA', 'U0ANA', 'U0ZOE', 'U0ANA', 'U0ANA']);
       expect(lamp.commandCount()).toBe(0);
     }));
 
   it('does not hand back a ticket that its author has taken over', () =>
-    withThread(async ({ ticket, first }) => {
+    withThread(async ({ ticket, id, first }) => {
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'replacing the disk' });
       await waitForPhase(ticket, 'escalated');
-      expect(await send(setup.slack.buildReply('U0ANA', first, 'still working on it'))).toContain('has taken over');
+      expect(await send(setup.slack.buildReply('U0ANA', first, 'still working on it'))).toContain('will answer');
+      const answer = await waitForAnswerMessage(id);
+      expect(listButtons(answer)).toEqual([]);
+      expect(await click('U0ANA', answer, { action_id: 'hint', value: '1' })).toContain('has taken over');
       expect((await queryTimeline(ticket)).filter(({ type }) => type === 'hint')).toEqual([]);
     }));
 });

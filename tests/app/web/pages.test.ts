@@ -36,7 +36,7 @@ describe('a ticket', () => {
     const { text } = await web.get(PATH);
     for (const part of ['tikv-0 exited 137', '$0.00', 'labctl start tikv-0', 'Repair verified', workflowUrl])
       expect(text).toContain(part);
-    expect(text.match(/data-api="[^"]*"/g)).toEqual([`data-api="${PATH}/rating"`]);
+    expect(text.match(/data-api="[^"]*"/g)).toEqual([`data-api="${PATH}/questions"`, `data-api="${PATH}/rating"`]);
     const { events } = (await web.get(`/api/v1${PATH}/timeline?after=${TIMELINE.length - 1}`)).json;
     expect(events).toMatchObject([{ type: 'closed' }]);
     const turn = (await web.get(`/api/v1${PATH}/turns/1`)).json;

@@ -46,6 +46,7 @@ interface TestWebOptions {
    * something to Temporal.
    */
   readonly client?: Client;
+  readonly taskQueue?: string;
   readonly subjects?: readonly string[];
   readonly codec?: WebDeps['codec'];
 }
@@ -73,6 +74,7 @@ export function withTestWeb() {
     settings = LOCAL,
     access,
     client,
+    taskQueue = 'unused',
     codec,
     subjects = ['tikv'],
     problems = [],
@@ -93,6 +95,7 @@ export function withTestWeb() {
       settings,
       codec,
       client: client ?? ({ options: { namespace: 'default' }, workflow: { getHandle } } as unknown as Client),
+      taskQueue,
       gate: client ? getGateControls({ client, taskQueue: 'unused' }) : NO_GATE,
       repository,
       archive,
