@@ -8,7 +8,7 @@ import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { findHandoverReason } from '../../src/domain/summary/request.js';
 import { summariseTicket, type TicketSummary } from '../../src/domain/summary/summary.js';
 import { formatAge } from '../../src/domain/text/age.js';
-import { isInquiry } from '../../src/domain/ticket/inquiry.js';
+import { isAnsweredQuestion, isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { Incident } from '../investigate/incidents.js';
@@ -40,10 +40,10 @@ export function describeSurvey(
 }
 
 /** Builds what `--json` prints. The cost leaves out the tickets that were already open. */
-export function buildReport({ skipped, unreadable, incomplete }: Survey, findings: readonly Finding[]) {
+export function buildReport({ skipped, unreadable, incomplete, question }: Survey, findings: readonly Finding[]) {
   const own = findings.flatMap(({ ticket }) => (ticket && isInquiry(ticket.id) ? ticket : []));
   return {
-    incidents: findings.map(describeFinding),
+    incidents: findings.map((finding) => describeFinding(finding, question !== undefined)),
     skipped,
     unreadable,
     incomplete,
@@ -52,22 +52,30 @@ export function buildReport({ skipped, unreadable, incomplete }: Survey, finding
   };
 }
 
-function describeFinding({ incident: { subject, severity, since, alerts, violations }, ticket }: Finding) {
+function describeFinding(
+  { incident: { subject, severity, since, alerts, violations }, ticket }: Finding,
+  isQuestion: boolean,
+) {
   const summary = ticket && summariseTicket(ticket, { now: instant(Date.now()) });
   const hasCause = Boolean(summary?.cause && summary.cause.certainty !== 'suspected');
   const isUnfinished = ['filed', 'investigating', 'aborted'].includes(ticket?.phase ?? '');
-  const lack = ticket ? `No cause found${isUnfinished ? ' yet' : ''}` : 'Not investigated';
+  const lack = ticket
+    ? `${isQuestion ? 'Not answered' : 'No cause found'}${isUnfinished ? ' yet' : ''}`
+    : 'Not investigated';
   const thoughts = ticket?.trail.events.filter((event) => event.type === 'thought') ?? [];
   // The rules' last words only repeat a cause and its advice. A model's may hold the answer.
   const hasAnswer =
     ticket && !summary?.refusedPlan && (thoughts.at(-1)?.model || (!hasCause && summary?.advice.length === 0));
+  const answer = (ticket && isAnsweredQuestion(ticket) && findHandoverReason(ticket)) || null;
+  const withoutCause = answer ?? `${lack}: ${violations[0]?.message.replace(/^alert /, '')}`;
   return {
     ticket: ticket?.id ?? null,
     status: ticket && describeStatus(ticket),
     subject,
     severity,
     since,
-    headline: summary && hasCause ? summary.headline : `${lack}: ${violations[0]?.message.replace(/^alert /, '')}`,
+    headline: summary && hasCause ? summary.headline : withoutCause,
+    answer,
     hasCause,
     conclusion: (hasAnswer && (findHandoverReason(ticket) ?? summary?.outcome?.text)) || null,
     warnings: [...new Set(thoughts.flatMap(({ isFallback, notes = [] }) => (isFallback ? notes : [])))],
@@ -87,25 +95,19 @@ const MAX_UNINVESTIGATED = 10;
 
 export function printReport(
   { incidents, investigations, usd }: InvestigationReport,
-  home: string,
+  { home, isQuestion }: { readonly home: string; readonly isQuestion: boolean },
   screen: Screen,
 ): void {
   if (incidents.length === 0) return;
   const left = incidents.filter(({ ticket }) => !ticket);
   const hidden = new Set(left.slice(MAX_UNINVESTIGATED));
   for (const [at, incident] of incidents.filter((one) => !hidden.has(one)).entries()) {
-    const { ticket, status, severity, since, headline, conclusion, warnings, alerts, structuredSummary } = incident;
-    const names = formatNames([...new Set(alerts.map(({ name }) => name))]);
-    const firing = `${formatCountWithNoun(alerts.length, 'alert')}, ${severity}, for ${formatAge(Date.now() - Date.parse(since))}: ${names}`;
-    const sections: Section[] = [
-      ['Firing', alerts.length > 0 ? [firing, ...listOtherAlerts(incident)] : []],
-      ...(structuredSummary ? listSections(structuredSummary) : []),
-      ['Note', [...(conclusion ? [conclusion] : []), ...warnings]],
-      ['Ticket', ticket ? [isInquiry(ticket) ? ticket : `${ticket} (already open: ${status})`] : []],
-    ];
-    screen.out('');
-    printLine(screen, `${at + 1}  ${headline}`, screen.paint.bold);
-    for (const [name, lines] of sections) printSection(screen, `   ${name}`, lines);
+    if (at > 0 || !isQuestion) screen.out('');
+    const number = isQuestion && incidents.length === 1 ? '' : `${at + 1}  `;
+    const [heading = '', ...rest] = incident.answer?.split(/\n+/) ?? [incident.headline];
+    printLine(screen, `${number}${heading}`, screen.paint.bold);
+    for (const line of rest) printLine(screen, `   ${line}`);
+    for (const [name, lines] of listIncidentSections(incident)) printSection(screen, `   ${name}`, lines);
   }
   screen.out('');
   if (left.length > 0)
@@ -118,6 +120,22 @@ export function printReport(
   screen.out(
     `${formatCountWithNoun(investigations, 'investigation')}, ${formatUsd(usdToMicros(usd))}. Nothing was changed.${details}`,
   );
+}
+
+function listIncidentSections(incident: InvestigationReport['incidents'][number]): Section[] {
+  const { ticket, status, severity, since, headline, answer, conclusion, warnings, alerts, structuredSummary } =
+    incident;
+  const names = formatNames([...new Set(alerts.map(({ name }) => name))]);
+  const firing = `${formatCountWithNoun(alerts.length, 'alert')}, ${severity}, for ${formatAge(Date.now() - Date.parse(since))}: ${names}`;
+  const sections: Section[] = [
+    ['Cause', answer && incident.hasCause ? [headline] : []],
+    ['Firing', alerts.length > 0 ? [firing, ...listOtherAlerts(incident)] : []],
+    ...(structuredSummary ? listSections(structuredSummary) : []),
+    ['Note', [...(conclusion ? [conclusion] : []), ...warnings]],
+    ['Ticket', ticket ? [isInquiry(ticket) ? ticket : `${ticket} (already open: ${status})`] : []],
+  ];
+  // An answer is also the ticket's conclusion, and its advice if the model gave no other.
+  return sections.map(([name, lines]) => [name, lines.filter((line) => line !== answer)]);
 }
 
 const MAX_OTHER_ALERTS = 5;

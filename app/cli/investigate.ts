@@ -76,11 +76,14 @@ async function explain(args: readonly string[], options: InvestigateOptions, scr
       async (inquiry) => {
         const search = { inquiry, session, limit: options.limit, screen, signal };
         const found = await findIncidents(selector, isWatched, search);
-        (options.json ? screen.err : screen.out)(describeSurvey(found, args));
+        const print = options.json ? screen.err : screen.out;
+        if (!found.question) print(describeSurvey(found, args));
         if (found.incidents.length > 0) screen.err(`reasoner: ${describeReasoner(choice, process.env)}`);
         const report = buildReport(found, await findCauses(found, search));
         if (options.json) printJson(screen, 'investigation', report);
-        else printReport(report, home, screen);
+        else printReport(report, { home, isQuestion: Boolean(found.question) }, screen);
+        // A matching alert that is not part of the answer may still be what the person is asking about.
+        if (found.question && Object.values(found.skipped).some(Boolean)) print(describeSurvey(found, args));
         return chooseExitCode(report);
       },
     );

@@ -99,7 +99,7 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number): Table =
     .flat()
     .map((t) => [
       t.ticket,
-      describeStatus(t),
+      t.isAnswered ? 'answered' : describeStatus(t),
       t.severity ?? '-',
       formatAge(now - Date.parse(t.openedAt)),
       t.headline ?? t.current ?? t.symptom,
@@ -111,7 +111,7 @@ export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Ta
   heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (CONFIDENCE)', 'AGE', 'WAITING FOR'],
   rows: tickets.map((t) => [
     t.ticket,
-    t.phase,
+    t.isAnswered ? 'answered' : t.phase,
     t.current ?? t.symptom,
     t.belief ? `${t.belief.cause} (${t.belief.confidence.toFixed(2)})` : '-',
     formatAge(now - Date.parse(t.openedAt)),

@@ -4,7 +4,7 @@ import { formatRecalledKnowledge, isKnowledgeEmpty } from '../diagnosis/memory.j
 import { getHeadline } from '../summary/diagnosis.js';
 import { getIncidentFields } from '../summary/incident.js';
 import { REPAIRED_NOT_VERIFIED } from './alerts.js';
-import { isInquiry } from './inquiry.js';
+import { isAnsweredQuestion, isInquiry } from './inquiry.js';
 import type { Ticket } from './ticket.js';
 
 /** Builds the part of a ticket's status that is the same whether it comes from the workflow or from the archive. */
@@ -29,6 +29,7 @@ export function buildCommonStatus(ticket: Ticket) {
     ...(ticket.restoredAt && { restoredAt: ticket.restoredAt }),
     brief: ticket.brief,
     ...(ticket.agentRun && { isErrand: true as const }),
+    ...(isAnsweredQuestion(ticket) && { isAnswered: true as const }),
   };
 }
 
