@@ -126,6 +126,7 @@ const CASES: Record<keyof typeof workflows, Case> = {
   patrol: { input: { subject: 'tikv', watchQueue: 'q' } },
   notice: { input: { target: 'slack', notification: { event: 'e', kind: 'closed', ticket, at, text: '' } } },
   campaign: { input: { name: 'c', trials: ['one'] } },
+  question: { input: { ticket, openedAt: at, number: 1, by, text: 'why?', at } },
   relay: { input: { subject: 'duty', sha256: '0' } },
   workerHeartbeat: { input: { worker: 'w', taskQueue: 'q', timeoutMs: 1_000 } },
 };

@@ -4,7 +4,7 @@ import { checkDisk } from '../../../app/worker/self-checks.js';
 import { itOnSmallDisk } from '../../support/small-disk.js';
 import { createCommandRunner } from './command-runner.js';
 
-const runCli = createCommandRunner(['status', 'tickets', 'show', 'messages']);
+const runCli = createCommandRunner(['status', 'tickets', 'show', 'ticket-questions']);
 const isDiskFullLine = (line: string) => line.startsWith('MEDIC_DISK_FULL');
 
 describe('a home directory on a full disk', () => {

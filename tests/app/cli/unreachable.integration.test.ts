@@ -11,7 +11,16 @@ import { startSilentServer } from '../../support/silent-server.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
 import { createCommandRunner } from './command-runner.js';
 
-const runCli = createCommandRunner(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'timeline']);
+const runCli = createCommandRunner([
+  'budget',
+  'bundle',
+  'doctor',
+  'ticket-questions',
+  'replay',
+  'show',
+  'tickets',
+  'timeline',
+]);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 
 /**
