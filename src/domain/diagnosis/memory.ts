@@ -1,4 +1,5 @@
 import type { Instant } from '../ids.js';
+import { toOneLine } from '../text/plain-text.js';
 import { type Cause, formatCause } from './cause.js';
 import type { NamedRunbook } from './runbook.js';
 
@@ -105,8 +106,11 @@ function formatOrdinal(number: number): string {
   return `${number}${suffix && Math.floor(number / 10) % 10 !== 1 ? suffix : 'th'}`;
 }
 
-export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledKnowledge): string[] {
-  return [...recurring.map(describeRecurrence), ...hits.map(formatHit), ...settings.map(formatSetting)];
+export function formatRecalledKnowledge(
+  { hits, recurring, settings }: RecalledKnowledge,
+  format = formatHit,
+): string[] {
+  return [...recurring.map(describeRecurrence), ...hits.map((hit) => format(hit)), ...settings.map(formatSetting)];
 }
 
 /**
@@ -123,6 +127,20 @@ export function formatHit(hit: KnowledgeHit): string {
   const details = [claim, error && `error: ${error}`, repair && `repair: ${repair}`, lead].filter(Boolean);
   const isIncident = hit.at !== null || cause || outcome || hit.rating;
   return `${mark}${isIncident ? `${age} ${facts}` : 'Document'}: ${[title, ...details].join('; ')} (${because}; ${name})`;
+}
+
+/** The most characters that a list of earlier tickets spends on one cause, verdict or repair. */
+export const MAX_BRIEF_LENGTH = 60;
+
+/** Like {@link formatHit}, for a person: when, how it ended, the cause, and the name of the document with the rest. */
+export function formatBriefHit(hit: KnowledgeHit): string {
+  const { title, age, outcome, cause, contradicted, corrected, name, claim, rating, observed } = hit;
+  const shorten = (text: string) => toOneLine(text, MAX_BRIEF_LENGTH);
+  const verdict = contradicted ? `contradicted by ${contradicted}` : (rating ?? (corrected ? 'corrected' : outcome));
+  const heading = [hit.at === null ? 'Document' : age, shorten(verdict)].filter(Boolean).join(', ');
+  // A correction replaces the cause, but not the sentence that Medic wrote about it.
+  const what = (corrected ? cause : claim) || title;
+  return `${heading}: ${shorten(what)}${observed ? `; a lead: ${shorten(observed)}` : ''} (${name})`;
 }
 
 export const formatSetting = ({ name, value, shipped, history }: NonDefaultSetting): string =>

@@ -1,8 +1,10 @@
+import { MAX_BRIEF_LENGTH } from '../diagnosis/memory.js';
 import { getLongestGapMs } from '../episodes/gaps.js';
 import type { EarlierEpisode, FaultComparison, Likeness } from '../episodes/state.js';
 import type { Instant } from '../ids.js';
 import { formatViolationName } from '../monitor/violation.js';
 import { formatUtcTime } from '../render/format-time.js';
+import { toOneLine } from '../text/plain-text.js';
 import { isClosed } from '../ticket/phases.js';
 import { listUnseenSymptoms } from '../ticket/reopening.js';
 import type { Ticket } from '../ticket/ticket.js';
@@ -42,5 +44,11 @@ export function summariseEpisodes(ticket: Ticket, now?: Instant): readonly strin
     lines.push('the symptom is flapping, so the ticket stays open until it has been gone for twice its longest gap');
   // Other tickets are listed with their post-mortems.
   const own = count > 1 ? episodes.earlier.filter((one) => one.ticket === id && one.cause) : [];
-  return [...lines, ...own.slice(-MAX_SHOWN).map((one) => `earlier, in ${describeEarlierEpisode(one, now)}`)];
+  return [...lines, ...own.slice(-MAX_SHOWN).map((one) => `earlier, in ${describeEarlierEpisode(shorten(one), now)}`)];
 }
+
+const shorten = (episode: EarlierEpisode): EarlierEpisode => ({
+  ...episode,
+  cause: episode.cause && toOneLine(episode.cause, MAX_BRIEF_LENGTH),
+  repair: episode.repair && toOneLine(episode.repair, MAX_BRIEF_LENGTH),
+});

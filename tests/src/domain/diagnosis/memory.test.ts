@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import {
   EMPTY_KNOWLEDGE,
   explainRepeatedRepair,
+  formatBriefHit,
   formatHit,
   formatRecalledKnowledge,
   type KnowledgeHit,
@@ -45,6 +46,16 @@ describe('the summary of past incidents', () => {
       'process-dead/tikv-2 was confirmed 3 times within 7 days (tikv/1, tikv/4, tikv/9): if the cause is the same now, this is occurrence 4',
       '4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom on the same node; post-mortems/2026-12-20-tikv-1)',
     ]);
+  });
+
+  it.each<[Partial<KnowledgeHit>, string]>([
+    [{ claim: 'tikv-2 was killed', error: 'a long trace', repair: 'start it' }, 'resolved: tikv-2 was killed'],
+    [{ claim: 'x'.repeat(400) }, `resolved: ${'x'.repeat(59)}…`],
+    [{ claim: 'a wrong claim', corrected: 'by a person' }, 'corrected: process-dead/tikv-2'],
+    [{ rating: 'rated wrong' }, 'rated wrong: tikv-2 does not answer'],
+    [{ contradicted: 'tikv/7' }, 'contradicted by tikv/7: tikv-2 does not answer'],
+  ])('gives a person one short line for each: %#', (part, text) => {
+    expect(formatBriefHit({ ...hit, ...part })).toBe(`4 days ago, ${text} (${hit.name})`);
   });
 
   it('marks entries that are contradicted', () => {
