@@ -332,6 +332,8 @@ export interface TicketStatus {
   readonly effectOf?: TicketId;
   /** The tickets that this one investigates for. */
   readonly effects?: readonly TicketId[];
+  /** The other services that the cause or the plan names. A host's ticket can also name a unit. */
+  readonly blames?: readonly string[];
   readonly fixedBy?: Ticket['fixedBy'];
   readonly taken?: Takeover;
   readonly violations: readonly Violation[];
@@ -361,6 +363,7 @@ export interface TicketRow
     | 'effectOf'
     | 'effects'
     | 'isAnswered'
+    | 'blames'
   > {
   readonly pending: { readonly expiresAt: Instant | null } | null;
   /** This field and `taken` are missing in the memo of a ticket that an older version started. */

@@ -1,5 +1,5 @@
 import { describeWaitReason } from '../src/domain/render/wait-reason.js';
-import { getHeadline } from '../src/domain/summary/diagnosis.js';
+import { getBlameField, getHeadline } from '../src/domain/summary/diagnosis.js';
 import { getIncidentFields } from '../src/domain/summary/incident.js';
 import { describeCurrentSymptom } from '../src/domain/summary/symptoms.js';
 import { getLeadingCause } from '../src/domain/ticket/status.js';
@@ -23,5 +23,6 @@ export function buildTicketRow(ticket: Ticket): TicketRow {
     ...(proof?.blockedBy && { proof: { blockedBy: proof.blockedBy } }),
     ...(restoredAt && { restoredAt }),
     ...getIncidentFields(ticket),
+    ...getBlameField(ticket),
   };
 }

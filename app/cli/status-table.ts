@@ -49,6 +49,8 @@ export interface MedicStatus {
 interface WatchedSubject extends Partial<Coverage & ServiceLinks> {
   readonly name: string;
   readonly lastLook: Instant | null;
+  /** Its own open tickets, and others that blame it. */
+  readonly blamedBy?: readonly string[];
   /**
    * The worker that monitors the service, or `null` if none does. `since` is the time at which this worker started
    * monitoring the service, or at which the service became unmonitored. Both fields are present only in multi-worker
@@ -89,7 +91,12 @@ export const statusTable = (seen: MedicStatus, tableOptions: StatusTableOptions)
     ...(seen.estate ? [['alerts', seen.estate]] : []),
     ...seen.subjects.map((subject) => [
       subject.name,
-      [formatWatchStatus(subject, tableOptions.now), ...formatCoverage(subject), ...formatLinks(subject)].join(' · '),
+      [
+        formatWatchStatus(subject, tableOptions.now),
+        ...formatBlame(subject),
+        ...formatCoverage(subject),
+        ...formatLinks(subject),
+      ].join(' · '),
     ]),
     ...(seen.medic?.isUp ? [['frozen', formatFreezes(seen)], ...listGateRows(seen.gate, tableOptions)] : []),
     ...formatOpenWindows(seen.maintenance ?? []).map((line) => ['maintenance', line]),
@@ -132,6 +139,9 @@ function formatWatchStatus({ lastLook, by, since }: WatchedSubject, now: number)
     ? `not monitored since ${lastLook} (${formatAge(agoMs)})`
     : `monitored, last polled ${formatAge(agoMs)} ago`;
 }
+
+const formatBlame = ({ blamedBy = [] }: WatchedSubject): string[] =>
+  blamedBy.length > 0 ? [`open ticket${blamedBy.length > 1 ? 's' : ''} ${formatNames(blamedBy)}`] : [];
 
 const formatCoverage = ({ unknownChecks = [], missingSources = [] }: WatchedSubject): string[] => [
   ...(unknownChecks.length > 0 ? [`cannot check: ${unknownChecks.join(', ')}`] : []),

@@ -4,6 +4,7 @@ import pTimeout, { TimeoutError } from 'p-timeout';
 import { connectToLab } from '../../chaos/labs.js';
 import type { GateView } from '../../src/domain/fleet/gate.js';
 import { listOpenWindows } from '../../src/domain/render/open-windows.js';
+import { listBlamingTickets } from '../../src/domain/summary/diagnosis.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
@@ -56,6 +57,7 @@ async function collectStatus(home: string, onUnreadable: OnUnreadable): Promise<
   const subjects = watchers
     ? toWatchedSubjects(watchers)
     : Object.entries(worker?.watched ?? {}).map(([name, lastLook]) => ({ name, lastLook }));
+  const open = await createArchiveRepository(home).listOpen(running ?? [], onUnreadable);
   return {
     home: resolve(home),
     ...(full && { homeError: full.code }),
@@ -69,14 +71,12 @@ async function collectStatus(home: string, onUnreadable: OnUnreadable): Promise<
       ...subject,
       ...worker?.coverage?.[subject.name],
       ...worker?.links?.[subject.name],
+      blamedBy: listBlamingTickets(open, subject.name),
     })),
     frozen: desks && [...listFleetFreeze(gate), ...listFrozenSubjects(desks)],
     maintenance: desks && listOpenWindows(desks),
     gate,
-    tickets: summariseTickets(
-      await createArchiveRepository(home).listOpen(running ?? [], onUnreadable),
-      running ? 'temporal' : 'archive',
-    ),
+    tickets: summariseTickets(open, running ? 'temporal' : 'archive'),
   };
 }
 

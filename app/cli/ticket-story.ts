@@ -1,6 +1,7 @@
 import { msBetween } from '../../src/domain/ids.js';
 import { findWorst } from '../../src/domain/monitor/violation.js';
 import { startSentence, toSentence } from '../../src/domain/render/format-values.js';
+import { describeImpact } from '../../src/domain/summary/impact.js';
 import { summariseStep } from '../../src/domain/summary/repair.js';
 import { summariseTicket, type TicketSummary } from '../../src/domain/summary/summary.js';
 import { formatAge } from '../../src/domain/text/age.js';
@@ -81,7 +82,7 @@ export function createStoryteller(readTicket: () => Promise<Ticket>) {
 }
 
 const tellImpact = ({ impact }: TicketSummary): StoryLine[] =>
-  impact ? [{ label: 'Impact', lines: [`${impact.clients.text} ${impact.quorum.text}`.trim()] }] : [];
+  impact ? [{ label: 'Impact', lines: [describeImpact(impact)] }] : [];
 
 /** Shows only the changed lines of a diff, and the whole of any command that a model or a person wrote. */
 function tellRepair({ proposal }: EventOf<'proposed'>): StoryLine {

@@ -1,6 +1,7 @@
 import { type DispatcherState, getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { getTicketSubject, instant, type TicketId } from '../../src/domain/ids.js';
+import { listBlamingTickets } from '../../src/domain/summary/diagnosis.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { skipUnreadable, type UnreadableRecord } from '../../src/evidence/unreadable-record.js';
 import type { TicketRow } from '../../workflows/contract.js';
@@ -96,6 +97,7 @@ function toSubject(
     name,
     ...health.latest.describe(name, now()),
     openTickets: tickets.filter(({ ticket }) => getTicketSubject(ticket) === name).length,
+    blamedBy: listBlamingTickets(tickets, name),
     frozen: dispatcher?.frozen ?? null,
     maintenance: windows.map(({ id, target, until, by, reason }) => ({ id, target, until, by, reason })),
   };

@@ -4,7 +4,7 @@ import { buildCharts } from '../../src/domain/summary/graph.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { AuditQuery, toPeriod } from './api/read-routes.js';
 import { parseInput } from './api/route.js';
-import type { TicketSummary } from './api/schemas.js';
+import type { Subject, TicketSummary } from './api/schemas.js';
 import { exportAudit } from './audit.js';
 import type { WebDeps } from './deps.js';
 import { computeFigures } from './figures.js';
@@ -35,14 +35,18 @@ const withNodes = (deps: WebDeps, service: ListedService): ServiceRow => ({
   nodes: listNodes(deps, service.name),
 });
 
+/** Passing checks make a service healthy only if nothing is known against it. */
+function toListedService(deps: WebDeps, service: Subject): ListedService {
+  const { name, state, failing, blamedBy } = service;
+  const risks = deps.health.latest.listRisks(name, deps.now());
+  if (state !== 'unknown' && risks.length > 0 && failing.every((failure) => risks.includes(failure)))
+    return { ...service, state: 'at risk' };
+  return state === 'healthy' && blamedBy.length > 0 ? { ...service, state: 'open ticket' } : service;
+}
+
 const listServices = (deps: WebDeps, overview: OverviewSnapshot): ListedService[] =>
   toSubjects(deps, overview)
-    .map((service): ListedService => {
-      const risks = deps.health.latest.listRisks(service.name, deps.now());
-      const isAtRisk =
-        service.state !== 'unknown' && risks.length > 0 && service.failing.every((failure) => risks.includes(failure));
-      return isAtRisk ? { ...service, state: 'at risk' } : service;
-    })
+    .map((service) => toListedService(deps, service))
     .sort(byHealth);
 
 export async function readOverviewView(deps: WebDeps): Promise<OverviewView> {
@@ -76,9 +80,9 @@ export async function readServiceView(deps: WebDeps, name: string): Promise<Serv
   const { values } = await deps.health.readHistory(name);
   const charts = buildCharts(values, { from: now - SERVICE_CHART_MS, to: now });
   return {
-    subject,
+    subject: toListedService(deps, subject),
     stops: sanitise(overview.gate?.stops ?? [], deps),
-    tickets: toOpenTickets(deps, overview).tickets.filter(({ ticket }) => ticket.startsWith(`${name}/`)),
+    tickets: toOpenTickets(deps, overview).tickets.filter(({ ticket }) => subject.blamedBy.includes(ticket)),
     ...sanitise({ health: deps.health.latest.inspect(name, now), charts }, deps),
   };
 }

@@ -237,6 +237,7 @@ export const Subject = named(
   SubjectHealth.extend({
     name: z.string(),
     openTickets: z.number(),
+    blamedBy: Lines.describe('Its own open tickets, and others that blame it. `state` covers only its checks.'),
     frozen: z.object({ by: z.string(), reason: z.string(), at: Time }).nullable(),
     maintenance: z.array(
       z.object({ id: z.string(), target: z.string().nullable(), until: Time, by: z.string(), reason: z.string() }),

@@ -24,7 +24,7 @@ export const StructuredSummary = named(
       headline: z.string(),
       symptoms: Lines,
       alert: Lines,
-      impact: z.object({ clients: Statement, quorum: Statement, at: Time }).nullable(),
+      impact: z.object({ clients: Statement, quorum: Statement, alert: Statement.optional(), at: Time }).nullable(),
       cause: Cause.extend({ certainty: z.enum(['confirmed', 'supported', 'suspected']) }).nullable(),
       facts: listOf(
         z.object({ text: z.string(), evidence: Lines, quote: z.string().optional(), changedAt: Time.optional() }),
@@ -139,8 +139,11 @@ export const Graph = named(
         unit: z.string(),
         times: listOf(z.number()).describe('In milliseconds since 1970.'),
         series: listOf(z.object({ name: z.string(), values: listOf(z.number().nullable()) })),
+        onset: z.object({ kind: z.enum(['moved', 'appeared']), at: Time }).optional(),
       }),
     ),
-    marks: listOf(z.object({ kind: z.enum(['change', 'fault', 'repair']), at: Time })),
+    marks: listOf(
+      z.object({ kind: z.enum(['change', 'fault', 'repair']), at: Time, isAlert: z.literal(true).optional() }),
+    ),
   }),
 );

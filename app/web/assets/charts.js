@@ -4,14 +4,14 @@ const Plot = /** @type {typeof import('uplot')} */ (Reflect.get(window, 'uPlot')
 
 /**
  * @typedef {import('uplot')} Plot
- * @typedef {{ kind: 'change' | 'fault' | 'repair', at: string }} Mark
+ * @typedef {{ kind: 'change' | 'onset' | 'fault' | 'repair', at: string, label: string }} Mark
  * @typedef {{ name: string, values: (number | null)[] }} Line
  * @typedef {{ unit: string, times: number[], series: Line[], marks: Mark[], isDaily: boolean }} Chart
  */
 
 const HEIGHT = 150;
 const LINE_COLOURS = ['--line-1', '--line-2', '--line-3', '--line-4', '--line-5', '--line-6'];
-const MARK_COLOURS = { change: '--warning', fault: '--bad', repair: '--ok' };
+const MARK_COLOURS = { change: '--warning', onset: '--line-1', fault: '--bad', repair: '--ok' };
 const MARK_ROW_HEIGHT = 12;
 const WHOLE_STEPS = Array.from({ length: 16 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
 const HALF_DAY_MS = 43_200_000;
@@ -60,7 +60,7 @@ function draw(element, { unit, times, series, marks, isDaily }) {
     width: element.clientWidth,
     height: HEIGHT,
     ms: 1,
-    padding: [marks.length > 0 ? 3 * MARK_ROW_HEIGHT : 8, 22, 0, 0],
+    padding: [Math.max(8, listMarkRows(marks).length * MARK_ROW_HEIGHT), 22, 0, 0],
     tzDate: (at) => Plot.tzDate(new Date(at), 'Etc/UTC'),
     cursor: { y: false, drag: { x: false } },
     scales: { x: { range: [from, to] }, y: { range: (_, min, max) => [Math.min(0, min), max > 0 ? max * 1.05 : 1] } },
@@ -103,6 +103,9 @@ function findLonePoints(values) {
   return [...values.keys()].filter((index) => isKnown(index) && !isKnown(index - 1) && !isKnown(index + 1));
 }
 
+/** @param {Mark[]} marks */
+const listMarkRows = (marks) => Object.keys(MARK_COLOURS).filter((row) => marks.some(({ kind }) => kind === row));
+
 /**
  * Each kind of mark has its label on a row of its own, because the marks can be a second apart.
  *
@@ -115,17 +118,18 @@ function drawMarks(plot, marks) {
   ctx.save();
   ctx.setLineDash([3 * scale, 3 * scale]);
   Object.assign(ctx, { font: `${11 * scale}px system-ui`, lineWidth: scale, textBaseline: 'top' });
-  for (const { kind, at } of marks) {
+  for (const { kind, at, label } of marks) {
     const x = plot.valToPos(Date.parse(at), 'x', true);
-    const y = Object.keys(MARK_COLOURS).indexOf(kind) * MARK_ROW_HEIGHT * scale;
-    const isLeft = kind === 'change' ? x > 60 * scale : x > bbox.left + bbox.width - 16 * scale;
+    const y = listMarkRows(marks).indexOf(kind) * MARK_ROW_HEIGHT * scale;
+    const width = ctx.measureText(label).width + 4 * scale;
+    const isLeft = kind === 'change' || kind === 'onset' ? x > width : x + width > ctx.canvas.width;
     const colour = getColour(MARK_COLOURS[kind]);
     Object.assign(ctx, { strokeStyle: colour, fillStyle: colour, textAlign: isLeft ? 'right' : 'left' });
     ctx.beginPath();
     ctx.moveTo(x, y);
     ctx.lineTo(x, bbox.top + bbox.height);
     ctx.stroke();
-    ctx.fillText(kind, x + (isLeft ? -4 : 4) * scale, y);
+    ctx.fillText(label, x + (isLeft ? -4 : 4) * scale, y);
   }
   ctx.restore();
 }

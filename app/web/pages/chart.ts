@@ -10,14 +10,20 @@ interface ChartOptions {
   readonly isDaily?: boolean;
 }
 
+const ONSET_LABELS = { moved: 'began to move', appeared: 'first value' } as const;
+
 /** `charts.js` draws the chart from `data-chart`. The label gives its gist to a screen reader. */
 export function renderChart(chart: Chart, { marks = [], isDaily = false }: ChartOptions = {}): Html {
   const title = chart.unit === '' ? chart.title : `${chart.title} (${chart.unit})`;
   const label = [`${chart.title}.`, ...chart.series.map((line) => describeLine(line, chart.unit))];
-  const marked = marks.map(({ kind, at }) => `${kind} at ${formatUtcTime(at, at)}.`);
+  const labelled = [
+    ...(chart.onset ? [{ kind: 'onset', at: chart.onset.at, label: ONSET_LABELS[chart.onset.kind] }] : []),
+    ...marks.map(({ kind, at, isAlert }) => ({ kind, at, label: isAlert ? 'alert' : kind })),
+  ];
+  const marked = labelled.map(({ label: what, at }) => `${what} at ${formatUtcTime(at, at)}.`);
   return renderCard(
     title,
-    html`<div class="chart" role="img" aria-label="${[...label, ...marked].join(' ')}" data-chart="${JSON.stringify({ ...chart, marks, isDaily })}"></div>`,
+    html`<div class="chart" role="img" aria-label="${[...label, ...marked].join(' ')}" data-chart="${JSON.stringify({ ...chart, marks: labelled, isDaily })}"></div>`,
     'graph',
   );
 }

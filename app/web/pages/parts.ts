@@ -1,6 +1,7 @@
 import { html } from 'hono/html';
 import type { Impact, NodeStatus, Tone } from '../../../src/domain/monitor/health.js';
 import { startSentence } from '../../../src/domain/render/format-values.js';
+import { listImpactStatements } from '../../../src/domain/summary/impact.js';
 import type { Risk } from '../../../src/domain/summary/repair.js';
 import { formatAge } from '../../../src/domain/text/age.js';
 import type { Html } from './layout.js';
@@ -21,6 +22,7 @@ const BADGE_COLOURS: Readonly<Record<string, string>> = {
   'service restored': 'success',
   frozen: 'warning',
   'at risk': 'warning',
+  'open ticket': 'warning',
   maintenance: 'warning',
   medium: 'warning',
   'went wrong': 'warning',
@@ -70,8 +72,8 @@ export const renderSign = (tone: Risk['tone']): Html =>
 export const renderStatements = (statements: readonly Risk[]): Html =>
   html`<ul class="signed">${statements.map(({ tone, text }) => html`<li>${renderSign(tone)}<span>${renderProse(text)}</span></li>`)}</ul>`;
 
-export const renderImpact = ({ clients, quorum }: Impact): Html =>
-  html`${[clients, quorum].map(({ tone, text }) => html`<span class="${tone === 'bad' || tone === 'warning' ? `${tone} fw-semibold` : ''}">${text}</span> `)}`;
+export const renderImpact = (impact: Impact): Html =>
+  html`${listImpactStatements(impact).map(({ tone, text }) => html`<span class="${tone === 'bad' || tone === 'warning' ? `${tone} fw-semibold` : ''}">${text}</span> `)}`;
 
 const DIFF_CLASSES: Readonly<Record<string, string>> = { '+': 'added', '-': 'removed' };
 

@@ -24,11 +24,11 @@ import {
   renderTiles,
   selectNodes,
 } from './parts.js';
-import { renderServiceBadges } from './services.js';
+import { type ListedService, renderServiceBadges } from './services.js';
 import { renderTicketList } from './tickets.js';
 
 export interface ServiceView {
-  readonly subject: Subject;
+  readonly subject: ListedService;
   /** The stops that apply to every service. */
   readonly stops: readonly Stop[];
   /** `null` if this worker has no recent sample. */
@@ -116,7 +116,7 @@ const renderCheck = ({ name, title, state, failures }: CheckStatus): Html =>
       : renderSentence(title)
   } <span class="dim">${name}${failures.length > MAX_FAILURES_PER_CHECK && `, and ${failures.length - MAX_FAILURES_PER_CHECK} more failures`}</span></span></li>`;
 
-function renderFreeze({ name, frozen }: Subject, viewer: Viewer): Html {
+function renderFreeze({ name, frozen }: ListedService, viewer: Viewer): Html {
   const path = getSubjectPath(name);
   if (!frozen)
     return renderTextAction({

@@ -3,6 +3,7 @@ import { omitSparkline } from '../../../src/domain/diagnosis/alert-reading.js';
 import { getTicketSubject, type TicketId } from '../../../src/domain/ids.js';
 import type { NodeStatus } from '../../../src/domain/monitor/health.js';
 import { formatUtcTime } from '../../../src/domain/render/format-time.js';
+import { describeImpact } from '../../../src/domain/summary/impact.js';
 import { describeApprovers } from '../../../src/domain/summary/outcome.js';
 import { formatAge } from '../../../src/domain/text/age.js';
 import { toHeadingStatus } from '../../../src/domain/ticket/status.js';
@@ -88,7 +89,7 @@ function describeWait({ card, phase, waitsFor }: TicketDetail, { now }: Viewer):
 function renderTicketImpact({ structuredSummary: { impact }, isClosed }: TicketDetail, { now }: Viewer): Html {
   if (!impact) return html``;
   if (isClosed)
-    return html`<p id="impact" class="mb-0 text-body-secondary">During the incident, at ${formatUtcTime(impact.at, new Date(now).toISOString())}: ${impact.clients.text} ${impact.quorum.text}</p>`;
+    return html`<p id="impact" class="mb-0 text-body-secondary">During the incident, at ${formatUtcTime(impact.at, new Date(now).toISOString())}: ${describeImpact(impact)}</p>`;
   const isOld = now - Date.parse(impact.at) > IMPACT_CURRENT_FOR_MS;
   return html`<p id="impact" class="mb-0">${renderImpact(impact)}${isOld && html`<span class="dim">As of ${formatTimeSince(impact.at, now)} ago.</span>`}</p>`;
 }

@@ -1,7 +1,9 @@
 import { type AlertFacts, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { formatAge } from '../text/age.js';
 import { parseJsonOrUndefined } from '../text/json.js';
-import type { AlertGraph, AlertReading } from './evidence.js';
+import { formatSize } from '../text/size.js';
+import { findOnset, listPoints } from './alert-onset.js';
+import type { AlertGraph, AlertReading, AlertUnit } from './evidence.js';
 import type { Call } from './query.js';
 
 /** Medic answers this query itself, from several requests to the configured Prometheus. The question follows, as JSON. */
@@ -51,14 +53,26 @@ export function describeAlertReading({ expression, graph, related }: AlertReadin
   ];
 }
 
-function describeGraph({ values, threshold, stepMs }: AlertGraph): string {
-  const format = (value?: number | null) => (typeof value === 'number' ? Number(value.toPrecision(4)) : 'no data');
-  const shown = values.slice(values.findIndex((value) => value !== null));
+function describeGraph(graph: AlertGraph): string {
+  const { values, threshold, fromMs, stepMs, unit } = graph;
+  const format = (value?: number | null) => (typeof value === 'number' ? formatAlertValue(value, unit) : 'no data');
   const limit = threshold?.values.findLast((value) => value !== null);
   const fires = limit === undefined ? '' : `, fires at ${threshold?.operator} ${format(limit)}`;
-  const last = format(shown.at(-1));
-  const course = `${drawSparkline(shown)} from ${format(shown[0])} to ${last} in ${formatAge((shown.length - 1) * stepMs)}`;
-  return `${shown.length > 1 ? course : `value ${last}`}${fires}`;
+  const last = format(values.at(-1));
+  const onset = findOnset(graph);
+  const start = onset ?? listPoints(graph)[0];
+  const spanMs = start ? fromMs + (values.length - 1) * stepMs - start.at : 0;
+  if (spanMs === 0) return `value ${last}${fires}`;
+  const isNew = onset?.kind === 'appeared';
+  const sparkline = drawSparkline(isNew ? values : values.slice(values.findIndex((value) => value !== null)));
+  return `${sparkline} from ${format(isNew ? null : start?.value)} to ${last} in ${formatAge(spanMs)}${fires}`;
+}
+
+export function formatAlertValue(value: number, unit?: AlertUnit): string {
+  if (unit === 'ratio') return formatAlertValue(value * 100, '%');
+  if (unit === 'bytes') return formatSize(value);
+  if (unit === 's' && value >= 120) return formatAge(value * 1000);
+  return `${Number(value.toPrecision(4))}${unit === 's' ? ' ' : ''}${unit ?? ''}`;
 }
 
 const BARS = '▁▂▃▄▅▆▇█';

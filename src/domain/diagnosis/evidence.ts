@@ -48,6 +48,9 @@ export interface AlertReading {
 
 type Values = readonly (number | null)[];
 
+/** A `ratio` of 1 is 100%. */
+export type AlertUnit = 'ratio' | '%' | 'bytes' | 's' | '/s';
+
 export interface AlertGraph {
   /** The part of the expression that is graphed. */
   readonly of: string;
@@ -57,6 +60,8 @@ export interface AlertGraph {
   readonly fromMs: number;
   readonly stepMs: number;
   readonly values: Values;
+  /** Omitted if the expression does not reveal it. */
+  readonly unit?: AlertUnit;
   readonly threshold?: { readonly operator: string; readonly values: Values };
 }
 

@@ -17,6 +17,8 @@ export interface Impact {
   readonly clients: Statement;
   /** How many nodes are up, and how close the service is to losing quorum. */
   readonly quorum: Statement;
+  /** Only on a ticket: what its main alert measured, and when. The tone is `unknown` once it no longer fires. */
+  readonly alert?: Statement;
 }
 
 export interface ObservedImpact extends Impact {

@@ -4,6 +4,7 @@ import { formatCause } from '../diagnosis/cause.js';
 import type { Instant } from '../ids.js';
 import { formatNames } from '../monitor/self-monitor.js';
 import type { ListedCause } from '../summary/diagnosis.js';
+import { describeImpact } from '../summary/impact.js';
 import { formatNote } from '../summary/notes.js';
 import { describeApprovers, type Outcome } from '../summary/outcome.js';
 import type { Repair } from '../summary/repair.js';
@@ -137,7 +138,7 @@ function formatEffects({ incident }: TicketSummary): readonly string[] {
 
 function formatImpact({ impact, outcome }: TicketSummary, now?: Instant): readonly string[] {
   if (!impact) return [];
-  const line = `${impact.clients.text} ${impact.quorum.text}`.trim();
+  const line = describeImpact(impact);
   return [outcome ? `At ${formatUtcTime(impact.at, now)}: ${line}` : withAge(line, impact.at, now)];
 }
 

@@ -1,5 +1,5 @@
 import { describeAlertReading, isAlertQuery } from '../diagnosis/alert-reading.js';
-import type { Evidence } from '../diagnosis/evidence.js';
+import type { AlertGraph, Evidence } from '../diagnosis/evidence.js';
 import { isSameQuery } from '../diagnosis/query.js';
 import { type Instant, msBetween } from '../ids.js';
 import { type AlertFacts, sortBySeverity } from '../monitor/violation.js';
@@ -10,6 +10,7 @@ const MAX_ALERTS = 2;
 
 interface ShownAlert extends AlertFacts {
   readonly name: string;
+  readonly fingerprint: string;
   readonly evidence?: Evidence;
 }
 
@@ -23,10 +24,21 @@ export function listShownAlerts(ticket: Ticket): ShownAlert[] {
       // The first query is Medic's own. A model could repeat it with another expression.
       const first = current.find((one) => one.alert?.fingerprint === fingerprint)?.call;
       const evidence = current.findLast((one) => first && one.alert && one.call && isSameQuery(one.call, first));
-      return { ...alert, name: alert.labels.alertname ?? 'unnamed', evidence };
+      return { ...alert, name: alert.labels.alertname ?? 'unnamed', fingerprint, evidence };
     })
     .sort((a, b) => Number(!a.evidence) - Number(!b.evidence))
     .slice(0, MAX_ALERTS);
+}
+
+/** Lists the values of an alert's graphed condition that verification has measured since the graph was drawn. */
+export function listLaterValues({ trail }: Ticket, fingerprint: string, graph: AlertGraph) {
+  const drawnAt = graph.fromMs + (graph.values.length - 1) * graph.stepMs;
+  return trail.events.flatMap((event) => {
+    if (event.type !== 'sampled') return [];
+    const check = event.sample.alerts?.find((one) => one.fingerprint === fingerprint);
+    const [at, value] = [Date.parse(event.sample.at), check?.values?.[graph.term ?? -1]];
+    return value === undefined || at <= drawnAt ? [] : { at, value, isPast: check?.state === 'firing' };
+  });
 }
 
 /** Gives each main alert's value, expression, related alerts and runbook, or says what is missing. */

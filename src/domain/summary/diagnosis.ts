@@ -3,7 +3,7 @@ import { getLeadingHypothesis, isUntested } from '../diagnosis/hypotheses.js';
 import { type Hypothesis, type KeyFact, MAX_KEY_FACTS } from '../diagnosis/hypothesis.js';
 import { describeAnsweredCall } from '../diagnosis/query.js';
 import { isKnowledgeQuery } from '../diagnosis/runbook.js';
-import type { EvidenceId, Target } from '../ids.js';
+import { type EvidenceId, getTicketSubject, isImplicitSubject, type Target, type TicketId } from '../ids.js';
 import { getLastDiagnosis } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
 import { listCurrentEvidence } from '../ticket/retry.js';
@@ -41,6 +41,33 @@ export function getHeadline(ticket: Ticket): string {
   const leading = findLeadingCause(ticket);
   return leading && leading.status !== 'open' ? leading.claim : (describeCurrentSymptom(ticket) ?? ticket.symptom);
 }
+
+/**
+ * Lists the other services that a ticket's supported cause names, or that its plan changes. A host's ticket also lists
+ * the unit that it blames, which may be the name of a service. A ticket that blames none gets no field.
+ */
+export function getBlameField(ticket: Ticket): { blames?: readonly string[] } {
+  const { subject, upstream, pending } = ticket;
+  const leading = findLeadingCause(ticket);
+  const cause = leading && leading.status !== 'open' && !isOnlySymptom(leading) ? leading.cause : null;
+  const unit = isImplicitSubject(subject) && subject !== `host.${cause?.target}` ? cause?.target : undefined;
+  const named = [
+    cause?.service ?? unit?.replace(/\.service$/, ''),
+    upstream?.state === 'down' ? upstream.service : undefined,
+    ...(pending?.proposal.steps.map(({ service }) => service) ?? []),
+  ];
+  const blames = [...new Set(named.flatMap((name) => (name && name !== subject ? name : [])))];
+  return blames.length > 0 ? { blames } : {};
+}
+
+/** Lists those of the open tickets that belong to a service, or blame it. */
+export const listBlamingTickets = (
+  open: readonly { readonly ticket: TicketId; readonly blames?: readonly string[] }[],
+  service: string,
+): TicketId[] =>
+  open.flatMap(({ ticket, blames }) =>
+    getTicketSubject(ticket) === service || blames?.includes(service) ? ticket : [],
+  );
 
 export const findBlamedUpstream = ({ upstream }: Ticket): Upstream | undefined =>
   upstream?.state === 'over' ? undefined : upstream;

@@ -1,8 +1,9 @@
+import { findOnset, type Onset } from '../diagnosis/alert-onset.js';
 import { type Instant, instant, type Target } from '../ids.js';
 import type { Series, ValueHistory } from '../monitor/value-history.js';
-import { sortBySeverity } from '../monitor/violation.js';
+import { isAlert, sortBySeverity } from '../monitor/violation.js';
 import { getIncidentStart, listAllViolations, type Ticket } from '../ticket/ticket.js';
-import { listShownAlerts } from './alerts.js';
+import { listLaterValues, listShownAlerts } from './alerts.js';
 import { summariseDiagnosis } from './diagnosis.js';
 
 /** The values of a ticket's alerts, and its part of its service's history of values. */
@@ -18,11 +19,15 @@ export interface Chart {
   readonly times: readonly number[];
   /** `null` means that the value was not observed. */
   readonly series: readonly { readonly name: string; readonly values: readonly (number | null)[] }[];
+  /** When an alert's value began to move, or first existed. */
+  readonly onset?: { readonly kind: Onset['kind']; readonly at: Instant };
 }
 
 export interface Mark {
   readonly kind: 'change' | 'fault' | 'repair';
   readonly at: Instant;
+  /** Set on a `fault` whose time is that of an alert. The fault itself may have begun earlier. */
+  readonly isAlert?: true;
 }
 
 const MAX_TICKET_CHARTS = 2;
@@ -30,7 +35,7 @@ const MAX_LINES = 6;
 /** Within these bounds, the graph starts half of the incident's duration before it. */
 const LEAD_MS = { min: 20_000, max: 30 * 60_000 };
 
-/** Returns `null` if none of the values that concern the ticket was observed during the incident. */
+/** Returns `null` if none of the values that concern the ticket changed during the incident. */
 export function buildTicketGraph(ticket: Ticket, history: ValueHistory, now: number): TicketGraph | null {
   const marks = listMarks(ticket);
   const began = Math.min(...marks.map(({ at }) => Date.parse(at)));
@@ -45,7 +50,7 @@ export function buildTicketGraph(ticket: Ticket, history: ValueHistory, now: num
   const charts = [
     ...buildAlertCharts(ticket),
     ...buildCharts({ times: history.times, series }, { from, to: ended, targets }),
-  ];
+  ].filter(hasChanged);
   return charts.length > 0 ? { charts: charts.slice(0, MAX_TICKET_CHARTS), marks } : null;
 }
 
@@ -54,12 +59,11 @@ const buildAlertCharts = (ticket: Ticket): Chart[] =>
   listShownAlerts(ticket).flatMap(({ name, evidence }) => {
     if (!evidence?.alert?.graph) return [];
     const { fingerprint, graph } = evidence.alert;
-    const { fromMs, stepMs, term = -1, threshold } = graph;
+    const { fromMs, stepMs, threshold } = graph;
     const points = graph.values.map((value, index) => ({ at: fromMs + index * stepMs, value }));
-    for (const { sample } of ticket.trail.events.filter((event) => event.type === 'sampled')) {
-      const value = sample.alerts?.find((one) => one.fingerprint === fingerprint)?.values?.[term];
-      const [at, lastAt = 0] = [Date.parse(sample.at), points.at(-1)?.at];
-      if (value === undefined || at <= lastAt) continue;
+    for (const { at, value } of listLaterValues(ticket, fingerprint, graph)) {
+      const lastAt = points.at(-1)?.at ?? 0;
+      if (at <= lastAt) continue;
       if (at - lastAt > 2 * stepMs) points.push({ at: lastAt + stepMs, value: null });
       points.push({ at, value });
     }
@@ -68,14 +72,18 @@ const buildAlertCharts = (ticket: Ticket): Chart[] =>
       .slice(points.findIndex(({ value }) => value !== null));
     const fixed = new Set(threshold?.values).size === 1 ? threshold?.values[0] : null;
     const limits = shown.map(({ index }) => threshold?.values[index] ?? fixed ?? null);
+    const isRatio = graph.unit === 'ratio';
+    const scale = (value: number | null) => (isRatio && value !== null ? value * 100 : value);
+    const onset = findOnset(graph);
     return {
       title: name,
-      unit: '',
+      unit: isRatio ? '%' : (graph.unit ?? ''),
       times: shown.map(({ at }) => at),
       series: [
-        { name: graph.series, values: shown.map(({ value }) => value) },
-        ...(threshold ? [{ name: `threshold (${threshold.operator})`, values: limits }] : []),
+        { name: graph.series, values: shown.map(({ value }) => scale(value)) },
+        ...(threshold ? [{ name: `threshold (${threshold.operator})`, values: limits.map(scale) }] : []),
       ],
+      ...(onset && { onset: { kind: onset.kind, at: instant(onset.at) } }),
     };
   });
 
@@ -109,16 +117,18 @@ export function buildCharts({ times, series }: ValueHistory, { from, to, targets
     .sort((a, b) => Number(hasChanged(b)) - Number(hasChanged(a)));
 }
 
-const hasChanged = ({ series: [first] }: Chart): boolean =>
-  new Set(first?.values.filter((value) => value !== null)).size > 1;
+const hasChanged = ({ series }: Chart): boolean =>
+  series.some(({ values }) => new Set(values.filter((value) => value !== null)).size > 1);
 
 /** A plan is marked once, at its first step. */
 function listMarks(ticket: Ticket): Mark[] {
   const changedAt = summariseDiagnosis(ticket).facts.find((fact) => fact.changedAt)?.changedAt;
   const actions = ticket.trail.events.filter((event) => event.type === 'acted' && event.outcome !== 'refused');
+  const start = getIncidentStart(ticket);
+  const beganWithAlert = listAllViolations(ticket).some((one) => one.since === start && isAlert(one));
   return [
     ...(changedAt ? [{ kind: 'change', at: changedAt } as const] : []),
-    { kind: 'fault', at: getIncidentStart(ticket) },
+    { kind: 'fault', at: start, ...(beganWithAlert && { isAlert: true }) },
     ...actions.flatMap((event): Mark[] =>
       event.type === 'acted' && event.step === 1 ? [{ kind: 'repair', at: event.at }] : [],
     ),

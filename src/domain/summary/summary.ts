@@ -1,4 +1,4 @@
-import { formatRecalledKnowledge } from '../diagnosis/memory.js';
+import { formatBriefHit, formatRecalledKnowledge } from '../diagnosis/memory.js';
 import type { Instant } from '../ids.js';
 import type { ObservedImpact } from '../monitor/health.js';
 import { formatUtcTime } from '../render/format-time.js';
@@ -8,6 +8,7 @@ import { listAllViolations, type Ticket } from '../ticket/ticket.js';
 import { summariseAlerts } from './alerts.js';
 import { type Diagnosis, getHeadline, summariseDiagnosis } from './diagnosis.js';
 import { summariseEpisodes } from './episodes.js';
+import { addAlertValue } from './impact.js';
 import { type IncidentSummary, summariseIncident } from './incident.js';
 import { listNotes, type Note } from './notes.js';
 import { listOrigins, type ShownOrigin } from './origins.js';
@@ -63,7 +64,7 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
   return {
     headline: getHeadline(ticket),
     symptoms: ticket.agentRun ? [ticket.symptom] : listSymptoms(ticket, now),
-    impact: attributeImpact(ticket, selectImpact(ticket, impact)),
+    impact: addAlertValue(ticket, attributeImpact(ticket, selectImpact(ticket, impact)), now),
     ...summariseDiagnosis(ticket),
     alert: summariseAlerts(ticket, now),
     incident: summariseIncident(ticket),
@@ -75,10 +76,13 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
       ...summariseEpisodes(ticket, now),
       ...describeRelation(ticket),
       ...(ticket.memory
-        ? formatRecalledKnowledge({
-            ...ticket.memory,
-            hits: ticket.memory.hits.filter((hit) => !(hit.isAlertRunbook && ticket.memory?.runbooks)),
-          })
+        ? formatRecalledKnowledge(
+            {
+              ...ticket.memory,
+              hits: ticket.memory.hits.filter((hit) => !(hit.isAlertRunbook && ticket.memory?.runbooks)),
+            },
+            formatBriefHit,
+          )
         : []),
     ],
     repair: ticket.pending && summariseRepair(ticket.pending),

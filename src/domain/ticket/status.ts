@@ -1,7 +1,7 @@
 import { formatCause } from '../diagnosis/cause.js';
 import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { formatRecalledKnowledge, isKnowledgeEmpty } from '../diagnosis/memory.js';
-import { getHeadline } from '../summary/diagnosis.js';
+import { getBlameField, getHeadline } from '../summary/diagnosis.js';
 import { getIncidentFields } from '../summary/incident.js';
 import { REPAIRED_NOT_VERIFIED } from './alerts.js';
 import { isAnsweredQuestion, isInquiry } from './inquiry.js';
@@ -21,6 +21,7 @@ export function buildCommonStatus(ticket: Ticket) {
     belief: getLeadingCause(ticket),
     taken: ticket.taken,
     ...getIncidentFields(ticket),
+    ...getBlameField(ticket),
     ...(ticket.retry && { retries: ticket.retry.count }),
     ...(ticket.fixedBy && { fixedBy: ticket.fixedBy }),
     violations: ticket.violations,

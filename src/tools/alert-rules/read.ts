@@ -12,6 +12,7 @@ import {
 } from './client.js';
 import { type AlertExpression, findExpression, getPlace } from './match.js';
 import { listTerms, type Term } from './terms.js';
+import { inferUnit } from './unit.js';
 
 const POINTS = 60;
 const MIN_LEAD_SECONDS = 900;
@@ -74,6 +75,7 @@ const draw = (series: Series, query: string, period: Period): AlertGraph => ({
   fromMs: period.start * 1000,
   stepMs: period.step * 1000,
   values: listValues(series, period),
+  unit: inferUnit(query),
 });
 
 function listValues({ points }: Series, { start, step }: Period): (number | null)[] {

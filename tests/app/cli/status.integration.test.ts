@@ -71,6 +71,11 @@ describe('medic status', () => {
     });
   });
 
+  it('names the open tickets that blame a service', () => {
+    const subjects = [{ ...RUNNING.subjects[0]!, blamedBy: ['host.kv-1/2'] }];
+    expect(rows({ ...RUNNING, subjects }).tikv).toBe('monitored, last polled 1 s ago · open ticket host.kv-1/2');
+  });
+
   it('names unknown checks and coverage gaps', () => {
     const subjects = [{ ...RUNNING.subjects[0]!, unknownChecks: ['store-up'], missingSources: ['host access'] }];
     expect(rows({ ...RUNNING, subjects }).tikv).toBe(

@@ -87,5 +87,7 @@ it("graphs the values of a ticket's own checks that moved, with the change, the 
     ],
     marks: [{ kind: 'change' }, { kind: 'fault' }, { kind: 'repair' }],
   });
+  const flat = { ...history, series: history.series.filter(({ title }) => title === 'Flat') };
+  expect(buildTicketGraph(ticket, flat, filed)).toBeNull();
   expect(buildTicketGraph(ticket, createValueHistory(), filed)).toBeNull();
 });

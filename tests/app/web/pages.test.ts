@@ -245,6 +245,30 @@ describe('the lists', () => {
     expect(page).not.toContain('Everything that Medic watches is healthy');
   });
 
+  it.each([
+    ['its own ticket', 'tikv', {}, {}, true],
+    ["another service's cause", 'shop', { service: 'tikv' }, {}, true],
+    ["a host's cause", 'host.kv-1', { service: 'tikv' }, {}, true],
+    ["a host's unit", 'host.kv-1', { target: 'tikv.service' }, {}, true],
+    ['a cause without evidence', 'shop', { service: 'tikv' }, { status: 'open' }, false],
+    ["another service's node of that name", 'shop', { target: 'tikv' }, {}, false],
+  ])('do not call a service healthy while a ticket blames it: %s', async (_, subject, cause, part, isBlamed) => {
+    const web = await createWeb();
+    web.health.record('tikv', buildSample([{ invariant: 'up', known: true, broken: [] }]));
+    const [first] = HYPOTHESES.settled;
+    const hypotheses = [{ ...first, cause: { ...first.cause, ...cause }, ...part }];
+    const id = ticketId(subject, 1);
+    await web.archive.save(buildRecord({ id, subject, phase: 'escalated', hypotheses }));
+    expect((await web.get('/')).text).toContain(`<b>${isBlamed ? 0 : 1} of 1</b>`);
+    for (const path of ['/subjects', '/subjects/tikv']) {
+      const { text } = await web.get(path);
+      expect([text.includes('>healthy<'), text.includes(id)]).toEqual([!isBlamed, isBlamed]);
+    }
+    expect((await web.get('/api/v1/subjects')).json.subjects).toMatchObject([
+      { state: 'healthy', openTickets: Number(subject === 'tikv'), blamedBy: isBlamed ? [id] : [] },
+    ]);
+  });
+
   it("count only Medic's own repairs of the last 30 days on the overview", async () => {
     const web = await createWeb();
     const repair = { proposals: [{ ...PROPOSAL, end: 'ran', note: '' }], openedAt: new Date().toISOString() };
