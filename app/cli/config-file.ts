@@ -13,6 +13,7 @@ import { DEFAULT_CONFIG_FILE, type MedicConfig } from '../config/medic.js';
 import { checkPlaybookReferences } from '../config/playbook-references.js';
 import { approvalFindings } from './doctor/approvals.js';
 import { checkFindings } from './doctor/checks.js';
+import { mergeFindings } from './doctor/report.js';
 import type { Screen } from './screen.js';
 
 /** Returns an absolute path, or `null` if no default exists. Throws if a requested file does not exist. */
@@ -49,7 +50,9 @@ async function loadAllConfig(path: string | null): Promise<{ readonly warnings: 
   ]).catch(async (error) => {
     throw await addOtherMistakes(keepError(error), medic.subjects, path);
   });
-  const approvals = approvalFindings(medic).flatMap(({ state, seen }) => (state === 'fix' ? [seen] : []));
+  const approvals = mergeFindings(approvalFindings(medic)).flatMap(({ check, state, seen }) =>
+    state === 'fix' ? [`${check}: ${seen}`] : [],
+  );
   const skipped = (await checkFindings(medic.subjects, path)).flatMap(({ state, seen }) =>
     state === 'fix' ? [`skipped because of a configuration error: ${seen}`] : [],
   );

@@ -28,14 +28,15 @@ import { checkFile, errorFindings, warningsToFindings } from './doctor/files.js'
 import { installationFindings } from './doctor/installation.js';
 import type { ModelCheckScope } from './doctor/model.js';
 import { policyFindings } from './doctor/policies.js';
+import { repairFindings } from './doctor/repairs.js';
+import { printFindings, type ReportOptions } from './doctor/report.js';
 import { noSubjectFinding, subjectFindings } from './doctor/subjects.js';
 import { workflowFindings } from './doctor/workflows.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
-import { printJson, type Screen } from './screen.js';
-import { printTable } from './table.js';
+import type { Screen } from './screen.js';
 
-export interface DoctorOptions extends CliOptions {
+export interface DoctorOptions extends CliOptions, ReportOptions {
   /** Checks only files and makes no network connections. */
   readonly offline?: boolean;
   /** Makes a paid test call to the named model, or to the primary model if `true`. */
@@ -43,7 +44,7 @@ export interface DoctorOptions extends CliOptions {
 }
 
 export async function doctor(options: DoctorOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
-  const { home, json, model } = options;
+  const { home, model } = options;
   const { policyFile, agentFile, ...files } = contentFiles();
   const reach = options.offline ? 'files' : 'everything';
   const read = await checkMedicConfig(options);
@@ -78,25 +79,15 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
     ...(await subjectFindings(read.config.subjects, reach, { configFile: read.path, usesClaude })),
     ...(reach === 'files' ? [] : await checkRunningInstance(home)),
   ];
-  if (json) printJson(screen, 'doctor', findings);
-  else
-    printTable(screen, {
-      heads: ['CHECK', 'STATE', 'DETAILS'],
-      rows: findings.map((f) => [f.check, screen.isTty ? formatState(f) : f.state, f.seen]),
-    });
-  for (const script of new Set(json ? [] : findings.flatMap((f) => f.script ?? [])))
-    for (const line of ['', ...script.split('\n')]) screen.out(line);
+  printFindings([...findings, ...(await repairFindings(read.config, findings))], options, screen);
   if (findings.some((f) => f.state === 'unreachable')) return EXIT.connection;
   return findings.some((f) => f.state === 'fix') ? EXIT.findings : EXIT.ok;
 }
 
-/** `absent` reads like a failure, but marks something optional. Output for scripts keeps the released word. */
-const formatState = ({ state }: Finding): string => (state === 'absent' ? 'note' : state);
-
 /** Runs the model check. Imports it lazily, because the Anthropic SDK takes half a second to load. */
 async function runModelCheck(scope: ModelCheckScope, model: string | true): Promise<Finding> {
   const { modelFinding } = await import('./doctor/model.js');
-  return modelFinding(scope, model === true ? null : model);
+  return { ...(await modelFinding(scope, model === true ? null : model)), isProminent: true };
 }
 
 /** Describes the Temporal CLI, which is needed only if Medic starts Temporal itself. */

@@ -213,7 +213,7 @@ sql:
       \echo database: :DBNAME
       select translate(public.medic_read(:'statement', $MEDIC_MAX_ROWS)::text, chr(10), ' ');
       \else
-      \echo the function medic_read is missing here: run the setup from medic doctor
+      \echo the function medic_read is missing here: run the setup from medic doctor --sql
       \endif
       rollback;
       END

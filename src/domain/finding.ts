@@ -11,6 +11,8 @@ export interface Finding {
   readonly seen: string;
   /** Statements to copy and run. They are printed below the table, with their line breaks. */
   readonly script?: string;
+  /** Shows it without `--all`, although it is not a problem. */
+  readonly isProminent?: boolean;
 }
 
 export const ok = (check: string, seen: string): Finding => ({ check, state: 'ok', seen });

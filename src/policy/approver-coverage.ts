@@ -19,6 +19,8 @@ export interface ApproverCoverage {
   /** `partial`: no one may approve some kinds of plan, which can be deliberate. `broken`: it cannot work. */
   readonly kind: 'complete' | 'partial' | 'broken';
   readonly message: string;
+  /** Set if no plan of any kind can be approved. */
+  readonly hasNoApprover?: true;
 }
 
 type Scope = Pick<ApprovalRequest, 'subject' | 'environment' | 'autonomy'>;
@@ -48,6 +50,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
   if (!hasEnoughApprovers(reversible) && actions.length === 0)
     return {
       kind: 'broken',
+      hasNoApprover: true,
       message: enrolment[0]
         ? `no one can approve repairs on ${scope.subject}: ${enrolment[0]}`
         : describeNoApprover({ ...scope, autonomy }),
@@ -65,7 +68,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
     );
     return {
       kind: 'broken',
-      message: `on ${scope.subject}, ${problems.join('; ')}. ${enrolment[0] ?? SECOND_APPROVER_ADVICE}`,
+      message: `${problems.join('; ')}. ${enrolment[0] ?? SECOND_APPROVER_ADVICE}`,
     };
   }
   const lines = needs.map(
@@ -82,7 +85,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
 }
 
 const SECOND_APPROVER_ADVICE =
-  "Give a second person a role that can approve them, or remove that permission from each role's `approve` list";
+  "Have a second person run `medic auth create-identity`, and give them such a role under `people`. Or remove that permission from each role's `approve` list";
 
 /** A role is not enough: an approval must be signed with a key, with a passkey or by the Slack app. */
 function canSign(authority: Authority, name: string, request?: ApprovalRequest): boolean {

@@ -80,7 +80,7 @@ describe("the tutorial's module, outside the checkout", () => {
   });
 
   it('is sampled by doctor', async () => {
-    expect((await tutorial.medic(['doctor'])).stdout).toMatch(/^mail coverage\tok\t/m);
+    expect((await tutorial.medic(['doctor', '--all'])).stdout).toMatch(/^mail coverage\tok\t/m);
   });
 
   it("classifies commands with the module's classifier", async () => {

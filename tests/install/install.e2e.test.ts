@@ -84,6 +84,6 @@ describe('Medic, built from a Git URL and installed by npm', () => {
   }, 1_200_000);
 
   it('has a build that `doctor` accepts', async () => {
-    expect(await there.medic(['doctor'])).toMatch(/^build\tok\t/m);
+    expect(await there.medic(['doctor', '--all'])).toMatch(/^build\tok\t/m);
   });
 });

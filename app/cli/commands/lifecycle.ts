@@ -122,6 +122,8 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done, run 
     .description('Check the installation and configuration, and suggest fixes')
     .addOption(homeOption())
     .addOption(configOption())
+    .option('--all', 'Also show the checks that passed, and the notes')
+    .option('--sql', 'Also print the optional SQL that lets Claude write its own queries')
     .option('--model [name]', 'Make one small paid call to a model (default: the primary model)')
     .option('--offline', 'Check only files and make no connections, for example in CI')
     .addOption(jsonOption())

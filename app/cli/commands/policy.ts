@@ -4,8 +4,18 @@ export function addPolicyCommands(parent: ParentCommand, { run }: CommandDeps): 
   const policy = addGroup(parent, {
     name: 'policy',
     summary: 'What Medic may run',
-    description: 'Show how policy classifies commands, without running them.',
+    description: 'Show what Medic may repair, and how it classifies commands.',
   });
+  policy
+    .command('repairs [service]')
+    .summary('Show whether Medic may repair each service, and what is missing')
+    .description(
+      'Show whether Medic may repair each service or `host.NAME`, and which setting or permission is missing',
+    )
+    .option('--offline', 'Do not log in to the hosts to test sudo')
+    .addOption(configOption())
+    .addOption(jsonOption())
+    .action(run(async () => (await import('../repairs.js')).showRepairRights));
   policy
     .command('explain <command>')
     .summary('Show whether a command is read-only, a change or forbidden')

@@ -7,10 +7,15 @@ import { askSudo } from '../../../src/host/sudo-rules.js';
 import type { Env } from '../../../src/util/env.js';
 import { readShellFile } from '../../../src/util/shell-file.js';
 import { openHosts } from '../../config/hosts.js';
+import type { SudoState } from '../../config/repair-rights.js';
 import type { FleetSubject } from '../../config/subject.js';
 
+export interface AccessFinding extends Finding {
+  readonly grant: { readonly subject: string; readonly host: HostSettings; readonly state: SudoState };
+}
+
 /** Compares each host's level with what sudo allows there. The hosts must have their `grants`. */
-export function accessFindings(subject: Pick<FleetSubject, 'name' | 'hosts'>, env: Env): Promise<Finding[]> {
+export function accessFindings(subject: Pick<FleetSubject, 'name' | 'hosts'>, env: Env): Promise<AccessFinding[]> {
   const hosts = subject.hosts.filter(({ access, sudo, container }) => access && sudo && !container);
   // Without its level, a host also answers about the commands that the level hides.
   const unlimited = openHosts(
@@ -20,24 +25,32 @@ export function accessFindings(subject: Pick<FleetSubject, 'name' | 'hosts'>, en
   return Promise.all(
     hosts.flatMap((settings) => {
       const host = unlimited.get(settings.name);
-      return host ? [compareLevel(`${subject.name} access to ${host.name}`, settings, host)] : [];
+      return host ? [compareLevel(subject.name, settings, host)] : [];
     }),
   );
 }
 
-export async function compareLevel(check: string, { access, grants = [] }: HostSettings, host: Host): Promise<Finding> {
+export async function compareLevel(subject: string, settings: HostSettings, host: Host): Promise<AccessFinding> {
+  const { access, grants = [] } = settings;
+  const check = `${subject} access to ${host.name}`;
+  const report = (state: SudoState, finding: Finding) => ({ ...finding, grant: { subject, host: settings, state } });
   const commands = ['bash', ...grants];
   const { answers } = await askSudo(
     withSudoWrapper(host),
     commands.map((command) => command.replace(/\*$/, 'x').split(' ')),
   );
-  if (answers[0] === 'unknown') return { check, state: 'absent', seen: `${access}: sudo could not be asked` };
+  if (answers[0] === 'unknown')
+    return report('untested', { check, state: 'absent', seen: `${access}: sudo could not be asked` });
   const missing = commands.find((_, at) => answers[at] === 'denied' && (at > 0 || access === 'repair'));
   const remedy = `run the output of \`medic access --host ${host.name}\` there as root`;
-  if (missing) return fix(check, `${access} is configured, but sudo does not allow \`${missing}\`: ${remedy}`);
+  if (missing)
+    return report(
+      answers.includes('allowed') ? 'partial' : 'denied',
+      fix(check, `${access} is configured, but sudo does not allow \`${missing}\`: ${remedy}`),
+    );
   return access !== 'repair' && answers[0] === 'allowed'
-    ? { check, state: 'absent', seen: `Medic keeps to ${access}, but its login can become root` }
-    : ok(check, `${access} is granted`);
+    ? report('granted', { check, state: 'absent', seen: `Medic keeps to ${access}, but its login can become root` })
+    : report('granted', ok(check, `${access} is granted`));
 }
 
 /** Finds out why a host does not enforce reads, and returns what to do about it. */

@@ -7,10 +7,15 @@ import type { MedicConfig } from '../../config/medic.js';
 
 const STATES = { complete: 'ok', partial: 'absent', broken: 'fix' } as const;
 
-export function approvalFindings({ subjects, hosts, tools, authority: listed, web }: MedicConfig): Finding[] {
-  // A passkey signs only on the web page.
-  const people = listed.people.map((person) => (web?.enabled === false ? { ...person, passkeys: [] } : person));
-  const authority = { ...listed, people };
+/** A passkey signs only on the web page. */
+export const getUsableAuthority = ({ authority, web }: MedicConfig): Authority => ({
+  ...authority,
+  people: authority.people.map((person) => (web?.enabled === false ? { ...person, passkeys: [] } : person)),
+});
+
+export function approvalFindings(config: MedicConfig): Finding[] {
+  const { subjects, hosts, tools } = config;
+  const authority = getUsableAuthority(config);
   if (!watchesEstate({ subjects, hosts, tools })) return labFindings(authority);
   // The same roles cover every host, so one stands for them all.
   const host = hosts.find(({ autonomy }) => autonomy === 'ask');

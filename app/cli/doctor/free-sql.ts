@@ -37,6 +37,11 @@ export function explainWhyOff(
   if (problem.kind === 'can-write')
     return { state: 'fix', seen: `${off}. Give the role exactly the grants below`, script };
   const optional = 'optional, and only for Claude, which can then write its own read-only statements';
-  if (!usesClaude) return { state: 'absent', seen: `${optional}. Its setup is shown here once Claude is configured` };
-  return { state: 'absent', seen: `${optional}. It is ${off}. To turn it on, run the SQL below`, script };
+  if (!usesClaude)
+    return { state: 'absent', seen: `${optional}. \`medic doctor --sql\` prints its setup once Claude is configured` };
+  return {
+    state: 'absent',
+    seen: `${optional}. It is ${off}. To turn it on, run what \`medic doctor --sql\` prints`,
+    script,
+  };
 }

@@ -74,7 +74,8 @@ async function hostFinding(check: string, host: HostSettings, deps: TransportDep
   const summary = [...seen, isEnforced ? 'reads enforced' : describeUnenforced(await findReadRemedy(transport))].join(
     ', ',
   );
-  return advice === null ? ok(check, summary) : fix(check, `${summary}: ${advice}`);
+  if (advice !== null) return fix(check, `${summary}: ${advice}`);
+  return isEnforced ? ok(check, summary) : { ...ok(check, summary), isProminent: true };
 }
 
 interface SubjectScope {
@@ -109,6 +110,7 @@ export async function subjectFindings(
 /** The user may not expect to get only a lab, because this also happens when medic.yaml is not found. */
 export const noSubjectFinding = (path: string | null): Finding => ({
   check: 'subjects',
+  isProminent: true,
   state: 'absent',
   seen: `${path ?? 'no medic.yaml found, so the configuration'} defines no service: \`medic up\` will start a practice cluster. To add yours, run \`./medic init\``,
 });

@@ -174,7 +174,7 @@ describeMachines('the service packs and Redis, with the real programs', () => {
 
   let beforeFaults: readonly { stdout: string }[];
   beforeAll(async () => {
-    beforeFaults = await Promise.all([medic.cli('doctor'), medic.cli('check', 'run')]);
+    beforeFaults = await Promise.all([medic.cli('doctor', '--all'), medic.cli('check', 'run')]);
   }, TEST_TIMEOUT_MS);
 
   it('pass doctor with only the permissions that they list, and all of their checks pass', () => {

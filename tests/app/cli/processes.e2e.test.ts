@@ -240,7 +240,7 @@ describe('medic as a process', () => {
   );
 
   it('passes doctor when Medic is not running, and exits with 3 if the home directory is unwritable', async () => {
-    const { code, stdout } = await spawnMedic(['doctor', '--home', home]);
+    const { code, stdout } = await spawnMedic(['doctor', '--all', '--home', home]);
     const states = stdout
       .trimEnd()
       .split('\n')

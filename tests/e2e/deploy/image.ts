@@ -27,7 +27,7 @@ export function describeImage(image: MedicImage): void {
     it('runs as a non-root user, with a read-only root file system and no capabilities', async () => {
       const run = ['run', '--init', '--rm', '--read-only', '--tmpfs=/tmp', '--cap-drop=ALL', '--network=none'];
       expect(await engine.docker(...run, '--entrypoint=id', MEDIC_IMAGE, '-u')).toBe('1000');
-      expect(await engine.docker(...run, MEDIC_IMAGE, 'doctor')).toMatch(/^temporal cli\tok/m);
+      expect(await engine.docker(...run, MEDIC_IMAGE, 'doctor', '--all')).toMatch(/^temporal cli\tok/m);
     }, 360_000);
 
     it('starts the Compose files, whose three workers share one ticket and its evidence', async () => {

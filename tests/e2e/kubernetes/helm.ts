@@ -92,7 +92,7 @@ export function describeHelmChart(getNode: () => KubernetesNode, image: MedicIma
     }, 120_000);
 
     it('passes `doctor` with the repair role', async () => {
-      const { exitCode, stdout } = await runInPod(['medic', 'doctor']);
+      const { exitCode, stdout } = await runInPod(['medic', 'doctor', '--all']);
       expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringMatching(/permissions to repair\tok/) });
     }, 120_000);
 

@@ -213,7 +213,7 @@ export async function runPodFaults(node: KubernetesNode): Promise<PodFaults> {
       );
     }
     await Promise.allSettled(results.values());
-    return { results, doctorOutput: (await lab.medic.cli('doctor')).stdout };
+    return { results, doctorOutput: (await lab.medic.cli('doctor', '--all')).stdout };
   } finally {
     await lab.medic.stop();
     await node.kubectl('delete', 'namespace', NAMESPACE, '--wait=false');

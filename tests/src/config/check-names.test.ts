@@ -133,8 +133,8 @@ describe('a name that refers to something that no longer exists', () => {
         expect.stringMatching(
           /^warning: \/medic.yaml:8:13 {2}`subjects\[1\].policy`: `rome.yaml` is not a file in .*, so no actions can run on kv-rome$/,
         ),
-        expect.stringMatching(/^warning: kv-paris has .* no one is allowed to approve/),
-        expect.stringMatching(/^warning: kv-rome has .* no one is allowed to approve/),
+        expect.stringMatching(/^warning: kv-paris approvals: kv-paris has .* no one is allowed to approve/),
+        expect.stringMatching(/^warning: kv-rome approvals: kv-rome has .* no one is allowed to approve/),
       ]);
     }
   });

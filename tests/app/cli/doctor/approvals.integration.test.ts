@@ -61,7 +61,7 @@ describe('an approval that can never be given', () => {
     withHome(async (home) => {
       await runDoctor(home, EAST + buildTeamYaml(1, 'reversible'));
       const { screen, out } = createMockScreen({ columns: 200 });
-      await doctor({ offline: true, home, config: join(home, 'medic.yaml') }, screen);
+      await doctor({ offline: true, all: true, home, config: join(home, 'medic.yaml') }, screen);
       expect(out()).toContainEqual(expect.stringMatching(/^east approvals +note /));
     }));
 

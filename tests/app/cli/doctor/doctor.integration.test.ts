@@ -78,6 +78,26 @@ describe('medic doctor', () => {
       });
     }));
 
+  it('gives the same answer about repairs as `policy repairs`', () =>
+    withHome(async (home) => {
+      const path = join(home, 'medic.yaml');
+      const hosts = 'hosts: [{ name: a, address: 192.0.2.1, access: repair }]';
+      writeFileSync(
+        path,
+        `version: 1\n${hosts}\nalerts: { poll: true }\nservices: [{ name: web, use: nginx, hosts: [a], minUp: 0 }]`,
+      );
+      const ask = (...argv: string[]) => run('policy', 'repairs', '--offline', '--config', path, ...argv);
+      const [web, host] = JSON.parse((await ask('--json')).out.join('\n')).value;
+      expect([web, host]).toMatchObject([
+        { name: 'web', answer: 'no', gaps: [{ setting: 'autonomy' }, { setting: 'dataDirs' }, { setting: 'roles' }] },
+        { name: 'host.a', answer: 'no', gaps: [{ setting: 'autonomy' }, { setting: 'roles' }] },
+      ]);
+      const details = (await ask('web')).out[0]?.split('\t')[2];
+      const { out } = await run('doctor', '--offline', '--home', home, '--config', path);
+      expect(out).toContain(`repairs\tabsent\tweb: no. ${details}`);
+      expect((await ask('wbe')).err[0]).toContain('MEDIC_SUBJECT_UNKNOWN');
+    }));
+
   it('checks a PD given on the command line without a config file', () =>
     withHome(async (home) => {
       const pd = await startRecordedPd();
