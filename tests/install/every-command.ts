@@ -87,7 +87,10 @@ async function runOffline({ run, write }: Session): Promise<void> {
   await run('agent route webhook.json');
   await run('policy explain uptime');
   await run('policy test cases.jsonl');
-  write('one.yaml', 'version: 1\nservices: [{name: web, type: service, port: 80, hosts: [{name: a, address: 192.0.2.1}]}]\n');
+  write(
+    'one.yaml',
+    'version: 1\nservices: [{name: web, type: service, port: 80, hosts: [{name: a, address: 192.0.2.1}]}]\n',
+  );
   await run('policy repairs --offline --config one.yaml');
   await run('playbook list');
   await run('playbook show restart-dead-store');

@@ -1,6 +1,5 @@
 import { html } from 'hono/html';
 import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
-import { MEDIC } from '../../../src/util/command-name.js';
 import type { Html, Viewer } from './layout.js';
 import { renderFold } from './parts.js';
 
@@ -31,8 +30,8 @@ export function renderSignerField({ signers }: Viewer): Html {
   return html`<label class="field">Sign as<select class="form-select" name="by">${signers.map((name) => html`<option>${name}</option>`)}</select></label>`;
 }
 
-export const renderEnrolmentHelp = (): Html =>
-  html`<p class="dim">This action must be signed, but no one has a passkey for this page. Run <code>${MEDIC} auth enrol-passkey NAME</code>, or take this action from the command line.</p>`;
+const renderEnrolmentHelp = (): Html =>
+  html`<p class="dim">This action must be signed, but no one has a passkey for this page. <a href="/passkey">Set one up</a>, or take this action from the command line.</p>`;
 
 export const renderSelect = (
   label: string,

@@ -1,4 +1,5 @@
 import type { Hono } from 'hono';
+import { parseTicketId } from '../../../src/domain/ids.js';
 import { getSourcePatch } from '../../../src/domain/summary/origins.js';
 import { sanitizeForDisplay } from '../../../src/domain/text/clean.js';
 import { ReplayQuery, readReplay } from '../api/replay-route.js';
@@ -17,7 +18,7 @@ import {
 import { readScoreView } from '../score-view.js';
 import { SearchQuery, searchTickets } from '../search.js';
 import { readEvidence, readTurn, toTicketDetail } from '../ticket-views.js';
-import { renderEnrolmentPage, renderLoginPage } from './access.js';
+import { type PasskeyHelp, renderEnrolmentPage, renderLoginPage, renderPasskeyHelpPage } from './access.js';
 import { renderAuditPage } from './audit.js';
 import { renderEvidencePage } from './evidence.js';
 import type { Html, Viewer } from './layout.js';
@@ -66,6 +67,7 @@ export function addPages(app: Hono<WebEnv>, deps: WebDeps): void {
     (found, viewer) => renderServicesPage(...found, viewer),
   );
   addPage('/subjects/:subject', (c) => readServiceView(deps, getSubjectParam(c, deps)), renderSubjectPage);
+  addPage('/passkey', (c) => readPasskeyHelp(deps, c.req.query('ticket')), renderPasskeyHelpPage);
   addPage('/score', (c) => readScoreView(deps, parseInput(SearchQuery, c.req.query())), renderScorePage);
   addPage(
     '/audit',
@@ -121,6 +123,15 @@ export function addPages(app: Hono<WebEnv>, deps: WebDeps): void {
   });
   app.get('/enrol', (c) => c.html(renderEnrolmentPage()));
   if (deps.settings.auth === 'passkey') app.get('/login', (c) => c.html(renderLoginPage({ isAutomatic: false })));
+}
+
+async function readPasskeyHelp(deps: WebDeps, ticket = ''): Promise<PasskeyHelp> {
+  const access = await deps.readAccess();
+  const holders = listPasskeyHolders(access, deps.settings).map(({ name }) => name);
+  return {
+    names: access.people.flatMap(({ name }) => (holders.includes(name) ? [] : name)),
+    ticket: parseTicketId(ticket) ? ticket : undefined,
+  };
 }
 
 async function getViewer(c: WebContext, deps: WebDeps): Promise<Viewer> {

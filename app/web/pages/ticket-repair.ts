@@ -6,7 +6,8 @@ import type { Note } from '../../../src/domain/summary/notes.js';
 import type { Repair, RepairStep } from '../../../src/domain/summary/repair.js';
 import type { Card, TicketDetail } from '../api/schemas.js';
 import { getTicketPath } from '../links.js';
-import { renderEnrolmentHelp, renderSignerField, renderTextField } from './forms.js';
+import { renderPasskeyLink } from './access.js';
+import { renderSignerField, renderTextField } from './forms.js';
 import type { Html, Viewer } from './layout.js';
 import { renderCard, renderDiff, renderFold, renderHeadline, renderList, renderStatements } from './parts.js';
 import { renderOrigins } from './ticket-origins.js';
@@ -89,12 +90,13 @@ ${isDenialSigned && html`<button class="btn btn-plain btn-sm" name="answer" valu
 ${!isAdvice && approvers && approvers.people > 1 && html`<p class="note">${approvedBy.length > 0 ? `Approved by ${approvedBy.join(' and ')}: ${approvedBy.length} of ${approvers.people}.` : `Needs ${describeRequiredApprovers(approvers)}.`}</p>`}
 ${hasSigner && (isSigned || isDenialSigned) && renderSignerField(viewer)}
 ${isIrreversible && html`<label class="form-check my-2"><input class="form-check-input" type="checkbox" required>I understand that this plan cannot be rolled back.</label>`}
-${isAdvice ? html`<p class="note">${structuredSummary.request?.next}</p>` : !canApprove && renderEnrolmentHelp()}
+${isAdvice && html`<p class="note">${structuredSummary.request?.next}</p>`}
 <div class="answers ${isPinned && 'pinned'}">
 ${canApprove && html`<button class="btn btn-success flex-grow-1" name="answer" value="approve" ${isSigned && 'data-signed'}>${isSigned ? 'Approve with passkey' : 'Approve'}</button>`}
-${!canApprove && !isAdvice && html`<button class="btn btn-success flex-grow-1" disabled>Approve needs a passkey</button>`}
+${!canApprove && !isAdvice && renderPasskeyLink(ticket, viewer)}
 <button class="btn btn-plain" name="answer" value="deny" formnovalidate ${isDenialSigned && 'data-signed'}>Deny</button>
 </div>
+${canApprove && isSigned && viewer.caller.kind !== 'passkey' && renderPasskeyLink(ticket, viewer)}
 ${renderFold('answer-note', 'Add a note', note)}
 </form>`;
 }

@@ -35,6 +35,7 @@ describe('passkey login', () => {
       '/',
       '/archive',
       '/audit',
+      '/passkey',
       '/subjects/tikv',
       ticket,
       `${ticket}/turns/1`,
@@ -108,6 +109,14 @@ describe('an API token', () => {
     web.clock.aheadMs = 3_600_000;
     expect((await web.get('/api/v1/tickets', { headers })).status).toBe(401);
   });
+});
+
+it('shows a first-time approver the command for their name, and the way back only to a ticket', async () => {
+  const web = await createWeb({ access: () => ({ people: [{ name: 'ben', roles: ['oncall'] }] }) });
+  const { text } = await web.get('/passkey?ticket=tikv/7');
+  expect(text).toMatch(/auth enrol-passkey ben<.*href="\/tickets\/tikv\/7"/s);
+  for (const other of ['../audit', 'a;id/7', 'a b/7'])
+    expect((await web.get(`/passkey?ticket=${other}`)).text).not.toContain(other);
 });
 
 describe('an enrolment link', () => {
