@@ -158,7 +158,7 @@ async function reviewTicket({ run, write }: Session, ticket: string): Promise<vo
   await run(`ticket timeline ${ticket}`);
   await run(`ticket evidence ${ticket} e1`);
   await run(`replay ${ticket}`);
-  await run('history trust');
+  await run('history score');
   await run(`history export ${ticket} ticket.medic`);
   await run('history import ticket.medic --home imported');
   await run(`history whatif ${ticket} --turn 1`, OK_OR_FINDINGS);
