@@ -9,7 +9,12 @@ import { getTicketSubject, type TicketId } from '../src/domain/ids.js';
 import { formatNames } from '../src/domain/monitor/self-monitor.js';
 import { formatCountWithNoun } from '../src/domain/render/format-values.js';
 import { shortHash } from '../src/domain/text/short-hash.js';
-import { type Findings, isPage } from '../src/domain/ticket/notification.js';
+import {
+  type Findings,
+  formatNotificationTitle,
+  getTextAfterTitle,
+  isPage,
+} from '../src/domain/ticket/notification.js';
 import { listAlertReferences } from '../src/domain/ticket/second-responder.js';
 import type { NotifyActivities, TicketNotice } from '../workflows/activity-contract.js';
 import type { DispatcherPort, GatePort } from '../workflows/contract.js';
@@ -65,17 +70,20 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
       const cover = await findCover({ ...deps, gate }, { ...given, incident: shared });
       switch (cover.by) {
         case 'alert': {
-          const text = `${ticket} has findings for an alert\n\n${findings?.text ?? notice.text}`;
+          const text = explainSilence(
+            notice,
+            'These are findings for an alert, so Medic pages no one.',
+            findings?.text,
+          );
           await send({ kind: 'filed', text, ...(isRepeat && { isNoteOnly: true }) });
           return { isLeftToAlert: true, related: 'Medic has paged no one, and leaves that to the alert.' };
         }
         case 'earlier-page':
-          await send({ kind: 'filed', text: `${ticket} ${WITHOUT_PAGE[cover.why]}\n\n${notice.text}` });
+          await send({ kind: 'filed', text: explainSilence(notice, `${ticket} ${WITHOUT_PAGE[cover.why]}.`) });
           return {};
         case 'ticket': {
           const related = `${cover.ticket} has paged for the same incident, so this ticket pages no one.`;
-          if (!isRepeat)
-            await send({ kind: 'filed', text: `${ticket} needs a person too. ${related}\n\n${notice.text}` });
+          if (!isRepeat) await send({ kind: 'filed', text: explainSilence(notice, related) });
           return { coveredBy: cover.ticket, related };
         }
         case 'nobody': {
@@ -86,6 +94,12 @@ export function createNotifyActivities(deps: NotifyDeps): NotifyActivities {
       }
     },
   };
+}
+
+/** A notice that replaces a page keeps the page's title, which gives the cause. */
+function explainSilence(notice: Notice, why: string, details?: string): string {
+  const title = formatNotificationTitle(notice);
+  return [title, why, details ?? getTextAfterTitle({ title, text: notice.text })].join('\n\n');
 }
 
 type Cover =

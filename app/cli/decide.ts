@@ -1,6 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { listNotes } from '../../src/domain/summary/notes.js';
+import { isPlanByModel } from '../../src/domain/summary/risk.js';
 import { summariseRunbooks } from '../../src/domain/summary/runbooks.js';
 import { readOpenStatus } from '../client/ticket-messages.js';
 import { amend } from './amend.js';
@@ -58,6 +59,7 @@ async function readCard({ repository }: LiveSession, id: TicketId): Promise<Card
     status: { ...status, pending },
     hypotheses,
     evidence,
+    isByModel: isPlanByModel(ticket),
     notes: listNotes(ticket),
     runbooks: summariseRunbooks(ticket),
     now: Date.now(),

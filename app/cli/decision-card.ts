@@ -1,4 +1,3 @@
-import { describeDisruption } from '../../src/domain/approval/disruption.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import {
@@ -8,6 +7,7 @@ import {
   type Section,
 } from '../../src/domain/render/card.js';
 import { formatNote, type Note } from '../../src/domain/summary/notes.js';
+import { describeRisk, formatRisks } from '../../src/domain/summary/risk.js';
 import type { ShownRunbook } from '../../src/domain/summary/runbooks.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
@@ -19,6 +19,7 @@ export interface CardView {
   readonly status: TicketStatus & { readonly pending: PendingView };
   readonly hypotheses: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
+  readonly isByModel?: boolean;
   readonly notes?: readonly Note[];
   readonly runbooks?: readonly ShownRunbook[];
   /** Current time, in epoch ms. */
@@ -31,7 +32,7 @@ export function printCard(view: CardView, screen: Screen): void {
   const { status, hypotheses, evidence, notes = [], runbooks = [], now } = view;
   const { ticket: id, severity, symptom, pending } = status;
   // The approver's decision refers to a hash of this card. The hash covers everything on the card except people's notes,
-  // the runbooks, the downtime and the parts that depend on the current time.
+  // the runbooks, what the plan stops and the parts that depend on the current time.
   const [[, [ticket]], first, ...why] = buildRationaleSections({
     id,
     severity,
@@ -43,12 +44,8 @@ export function printCard(view: CardView, screen: Screen): void {
   printLine(screen, `${ticket} · ${formatCardTimes(view)}`, screen.paint.bold);
   printLine(screen, formatCardTitle(pending.proposal), screen.paint.bold);
   const sections = [first, ...buildChangeSections(pending.changes), ...why, ...buildPlanSections(pending)];
-  for (const [name, lines] of sections) printSection(screen, name, lines);
-  printSection(
-    screen,
-    'downtime',
-    describeDisruption(pending.steps).map(({ text }) => text),
-  );
+  for (const [name, lines, role] of sections) if (role?.id !== 'risk') printSection(screen, name, lines);
+  printSection(screen, 'risk', formatRisks(describeRisk(pending, view.isByModel)));
   printSection(
     screen,
     'runbook',

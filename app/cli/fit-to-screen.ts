@@ -29,13 +29,19 @@ const DENSITIES: readonly Density[] = [
 /** Rows reserved for the shell prompt below the output. */
 const RESERVED_ROWS = 2;
 
-/** Lays out a page to fit the terminal's height. Shortened lines end in `…`. Piped output is never shortened. */
-export function fitToScreen(page: Page, screen: Screen): readonly string[] {
-  if (!screen.isTty) return layOut(page, { isSpaced: true, format: (lines) => lines });
+/**
+ * Lays out a page to fit the terminal's height. Shortened lines end in `…`. Nothing is shortened in a pipe, or if
+ * `showsAll` is set.
+ */
+export function fitToScreen(page: Page, screen: Screen, showsAll = false): readonly string[] {
+  if (!screen.isTty) return layOut(page, { isSpaced: true, format: (lines) => lines, wrapLines: (lines) => lines });
   const width = Math.min(screen.columns, MAX_WIDTH);
+  const wrapLines: Format = (lines, margin) => lines.flatMap((line) => wrap(line, { first: width - margin }));
+  if (showsAll) return layOut(page, { isSpaced: true, format: wrapLines, wrapLines });
   const layouts = DENSITIES.map(({ isSpaced, rowsPerLine, linesPerSection }) =>
     layOut(page, {
       isSpaced,
+      wrapLines,
       format: (lines, margin) =>
         limitLines(lines, linesPerSection).flatMap((line) => truncateLine(line, width - margin, rowsPerLine)),
     }),
@@ -43,12 +49,18 @@ export function fitToScreen(page: Page, screen: Screen): readonly string[] {
   return layouts.find(({ length }) => length <= screen.rows - RESERVED_ROWS) ?? layouts.at(-1) ?? [];
 }
 
+type Format = (lines: readonly string[], margin: number) => readonly string[];
+
 function layOut(
   { head, groups, foot = [] }: Page,
-  { isSpaced, format }: { isSpaced: boolean; format: (lines: readonly string[], margin: number) => readonly string[] },
+  { isSpaced, format, wrapLines }: { isSpaced: boolean; format: Format; wrapLines: Format },
 ): readonly string[] {
   const margin = getLabelWidth(groups.flat());
-  const fitSection = ([name, lines, role]: Section): Section => [name, role?.isWhole ? lines : format(lines, margin)];
+  const fitSection = ([name, lines, role]: Section): Section => {
+    if (!role?.isWhole) return [name, (role?.isUncut ? wrapLines : format)(lines, margin)];
+    // A wrapped command could not be copied.
+    return [name, lines.flatMap((line, at) => (role.remarks?.includes(at) ? wrapLines([line], margin) : line))];
+  };
   const blocks = [format(head, 0), ...groups.map((group) => formatSectionsAsText(group.map(fitSection), margin)), foot];
   return blocks
     .filter(({ length }) => length > 0)

@@ -34,7 +34,11 @@ import { type Session, withSession } from './session.js';
 
 const GAP = '   ';
 
-export const showTicket = (text: string, options: CliOptions, screen: Screen): Promise<number> =>
+export const showTicket = (
+  text: string,
+  options: CliOptions & { readonly all?: boolean },
+  screen: Screen,
+): Promise<number> =>
   withSession({ home: options.home, screen }, async (session) => {
     const { repository } = session;
     const id = await repository.resolve(text);
@@ -59,7 +63,11 @@ export const showTicket = (text: string, options: CliOptions, screen: Screen): P
     const questions = asked.map((one) => describeQuestion(ticket, one));
     if (options.json)
       printJson(screen, 'ticket', { ...status, board: ticket.hypotheses, structuredSummary, rating, questions });
-    else printTicket({ status, ticket, impact, rating, asked, home: options.home, now: Date.now() }, screen);
+    else
+      printTicket(
+        { status, ticket, impact, rating, asked, home: options.home, now: Date.now(), showsAll: options.all },
+        screen,
+      );
     return EXIT.ok;
   }).catch((error: unknown) => {
     if (!(error instanceof StuckTicketError)) throw error;
@@ -101,7 +109,7 @@ function printStuckTicket(stuck: StuckTicket, screen: Screen): void {
   for (const line of ['', ...formatSectionsAsText(sections, getLabelWidth(sections))]) screen.out(line);
 }
 
-export interface TicketView extends Pick<SummaryContext, 'impact'> {
+export interface TicketView extends Pick<SummaryContext, 'impact' | 'showsAll'> {
   readonly status: Pick<TicketStatus, 'waitsFor' | 'pending'>;
   readonly ticket: Ticket;
   readonly rating?: Rating | null;
@@ -114,7 +122,8 @@ export interface TicketView extends Pick<SummaryContext, 'impact'> {
 /** Prints the output of `medic show`, truncated to fit the terminal. Piped output is never truncated. */
 export function printTicket(view: TicketView, screen: Screen): void {
   const { ticket, impact, home, now } = view;
-  const { problem, diagnosis, response } = buildOverviewParts(ticket, { now: instant(now), impact });
+  const showsAll = view.showsAll || !screen.isTty;
+  const { problem, diagnosis, response } = buildOverviewParts(ticket, { now: instant(now), impact, showsAll });
   const [status = '', ...lines] = fitToScreen(
     {
       head: [formatStatusLine(view), ...problem.flatMap(([, symptoms]) => symptoms)],
@@ -129,6 +138,7 @@ export function printTicket(view: TicketView, screen: Screen): void {
       ),
     },
     screen,
+    showsAll,
   );
   screen.out(screen.paint.bold(status));
   for (const line of lines) screen.out(line);

@@ -1,6 +1,7 @@
 import { msBetween } from '../../src/domain/ids.js';
 import { findWorst } from '../../src/domain/monitor/violation.js';
 import { startSentence, toSentence } from '../../src/domain/render/format-values.js';
+import { buildHandoverSections } from '../../src/domain/render/handover.js';
 import { describeImpact } from '../../src/domain/summary/impact.js';
 import { summariseStep } from '../../src/domain/summary/repair.js';
 import { summariseTicket, type TicketSummary } from '../../src/domain/summary/summary.js';
@@ -60,7 +61,10 @@ export function createStoryteller(readTicket: () => Promise<Ticket>) {
         return [
           ...tellCause(summary),
           { label: 'Needs you', lines: [toSentence(summary.request?.why ?? event.because)], awaits: null },
-          { label: 'Advice', lines: summary.advice.slice(0, 1) },
+          ...buildHandoverSections((await readTicket()).id, { ...summary.handover, more: [] }).map(([name, lines]) => ({
+            label: name.trim(),
+            lines,
+          })),
         ];
       }
       case 'restored': {

@@ -49,6 +49,11 @@ export const toRichText = (parts: readonly Part[]): RichTextBlock => ({ type: 'r
 export function toSectionParts([name, lines, role]: Section): Part[] {
   const label = capitalise(name.trim());
   const heading: RichTextElement = { type: 'text', text: `${label}  `, style: { bold: true } };
+  if (role?.id === 'manual-step') {
+    const [text = '', ...code] = lines;
+    const instruction: Part = { type: 'rich_text_section', elements: [heading, toText(text)] };
+    return code.length > 0 ? [instruction, toCode(code.join('\n'))] : [instruction];
+  }
   return role?.id === 'step'
     ? [{ type: 'rich_text_section', elements: [heading] }, toCode(lines.join('\n'))]
     : [{ type: 'rich_text_section', elements: [heading, toText(lines.join('\n'))] }];

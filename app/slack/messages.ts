@@ -137,7 +137,7 @@ function buildCardSections(ticket: Ticket, open: OpenProposal): readonly Section
     ['approvers', need ? [`${describeRequiredApprovers(need)}${given}`] : []],
     ['expires', [`${formatUtcTime(expiresAt)}. Nothing runs unless the plan is approved.`]],
     ...rationale,
-    ...plan.filter((section) => !steps.includes(section)),
+    ...plan.filter((section) => !steps.includes(section) && section[2]?.id !== 'risk'),
   ];
   return [...summary, ...details.filter(([, lines]) => lines.length > 0).map(markSectionLineBreaks)];
 }

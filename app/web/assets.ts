@@ -12,7 +12,7 @@ const TYPES: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-const OWN_FILES = ['page.css', 'icon.svg', 'theme.js', 'actions.js', 'live.js', 'charts.js'];
+const OWN_FILES = ['page.css', 'icon.svg', 'theme.js', 'actions.js', 'live.js', 'charts.js', 'copy.js'];
 const LIBRARY_FILES = [
   'bootstrap/dist/css/bootstrap.min.css',
   'idiomorph/dist/idiomorph.min.js',

@@ -41,7 +41,7 @@ export async function toTicketDetail(deps: WebDeps, ticket: Ticket): Promise<Tic
   const now = deps.now();
   const context = { now: instant(now), impact: await deps.health.readImpact(subject) };
   const structuredSummary = summariseTicket(ticket, context);
-  const { problem, diagnosis, response } = buildOverviewParts(ticket, context);
+  const { problem, diagnosis, response } = buildOverviewParts(ticket, { ...context, showsAll: true });
   const card = buildCard(ticket);
   // Avoid duplicate sections: `cost` already shows the usage, and the approval request (`card`) shows the plan.
   const isRepeated = ([, , role]: RenderedSection) => role?.id === 'usage' || (card !== null && role?.isPlan);

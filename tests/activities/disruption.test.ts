@@ -5,12 +5,12 @@ import { printCard } from '../../app/cli/decision-card.js';
 import { printTicket } from '../../app/cli/show.js';
 import { buildTicketMessage } from '../../app/slack/messages.js';
 import { buildHostStep } from '../../src/changes/step.js';
-import { describeDisruption } from '../../src/domain/approval/disruption.js';
-import type { Proposal, Step } from '../../src/domain/approval/proposal.js';
+import type { Proposal, Step, StepPolicyDecision } from '../../src/domain/approval/proposal.js';
 import type { ChangeSite, HostChange } from '../../src/domain/changes/prepared.js';
 import { buildPlanSections } from '../../src/domain/render/card.js';
 import { formatWorkflowDetails } from '../../src/domain/render/workflow-details.js';
 import { toStoredPending } from '../../src/domain/stored-keys.js';
+import { describeRisk } from '../../src/domain/summary/risk.js';
 import { EMPTY_OUTCOME, type ShellRequest } from '../../src/host/host.js';
 import type { NodeRunner } from '../../src/subject/members.js';
 import { CARD } from '../app/cli/cards.js';
@@ -64,7 +64,12 @@ const typed = (change: HostChange, rest: Partial<ChangeSite> = {}): Step => {
 const restart = (name: string, manager: 'systemd' | 'docker' = 'systemd') =>
   typed({ kind: 'control-unit', operation: 'restart' }, { unit: { name, manager, member: null, status: 'running' } });
 const shell = (command: string, action: string | null = null) =>
-  ({ action, target: 'web-1', call: { kind: 'shell', host: 'web-1', command } }) as Step;
+  ({
+    action,
+    target: 'web-1',
+    call: { kind: 'shell', host: 'web-1', command },
+    inverse: { kind: 'none', why: '' },
+  }) as Step;
 
 function evaluate(step: Step, others = OTHERS) {
   const ruling = { kind: 'needs-approval', reason: '' } as const;
@@ -74,6 +79,9 @@ function evaluate(step: Step, others = OTHERS) {
   return addDisruptions({ subjectContexts, self }, OWN, { ruling, steps, proposal: { steps: [step] } as Proposal });
 }
 const survey = async (step: Step, others = OTHERS) => (await evaluate(step, others))[0]?.disruption;
+
+const describeStops = (step: Step, steps: readonly StepPolicyDecision[]) =>
+  describeRisk({ proposal: { steps: [step], risk: '' }, steps }).find(({ about }) => about === 'stops');
 
 const TERM = { kind: 'signal-process', pid: 9, program: 'links', signal: 'TERM' } as const;
 
@@ -111,16 +119,26 @@ it('does not rule out a service whose nodes cannot be read', async () => {
 
 it.each<[string, boolean, Step]>([
   ['a change of mode', true, typed({ kind: 'set-mode', path: '/etc/x', mode: '0644' })],
+  [
+    'a reload',
+    true,
+    typed(
+      { kind: 'control-unit', operation: 'reload' },
+      { unit: { name: 'links.service', manager: 'systemd', member: null, status: 'running' } },
+    ),
+  ],
   ['the restart of a stopped unit', true, shell('systemctl restart idle')],
   ['the restart of an unmonitored unit', false, restart('cron.service')],
   ['a signal to an unknown process', false, typed(TERM, { process: { role: 'stray', member: null, unit: null } })],
   ['a link that is taken down', false, typed({ kind: 'set-interface', device: 'a', setting: 'state', value: 'down' })],
 ])('says that %s stops nothing: %s', async (_, expected, step) => {
-  expect(describeDisruption(await evaluate(step)).some(({ tone }) => tone === 'ok')).toBe(expected);
+  expect(describeStops(step, await evaluate(step))?.tone === 'ok').toBe(expected);
 });
 
 it('does not say that a plan from an earlier version stops nothing', () => {
-  expect(describeDisruption([{ stops: [] }])).toEqual([]);
+  expect(
+    describeStops(shell('true'), [{ commands: [], ruling: { kind: 'needs-approval', reason: '' }, stops: [] }]),
+  ).toBeUndefined();
 });
 
 it.each([
@@ -157,7 +175,7 @@ describe('the approval card', () => {
       formatWorkflowDetails(ticket, { awaiting: '', command: 'medic' }).replaceAll('\\', ''),
     ];
     for (const form of forms)
-      expect(form.replace(/\s+/g, ' ')).toMatch(/restart links.service.*links node front.*never seen.*end tail/i);
+      expect(form.replace(/\s+/g, ' ')).toMatch(/restart links.service.*links node front.*never seen.*only tail/i);
   });
 
   it('keeps the text that an approval is bound to', async () => {

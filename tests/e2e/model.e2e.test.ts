@@ -154,7 +154,7 @@ describe('a hostile model', () => {
         },
         { deadlineMs: 90_000, everyMs: 100 },
       );
-      if (/limit of \d+/.test(status.brief?.split('\n')[0] ?? '')) break;
+      if (/limit of \d+/.test(status.brief?.split('\n\n')[0] ?? '')) break;
     }
 
     status = await medic.repository.status(ticket);

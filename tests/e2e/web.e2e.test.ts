@@ -9,6 +9,8 @@ import { LAB_TYPES } from '../../chaos/labs.js';
 import { DEFAULT_WEB_CONFIG } from '../../src/config/web.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { createArchive } from '../../src/evidence/archive.js';
 import { createMockScreen } from '../app/cli/mock-screen.js';
 import {
   describeWithBrowser,
@@ -18,6 +20,8 @@ import {
   openPhone,
   type Phone,
 } from '../support/browser.js';
+import { buildHandedOverTicket, buildRefusedTicket, COMMAND } from '../support/handover.js';
+import { buildArchivedTicket } from '../support/killed-store.js';
 import { withMedic } from '../support/medic.js';
 import { type Receiver, startReceiver } from '../support/receiver.js';
 import { until } from '../support/until.js';
@@ -244,6 +248,37 @@ describeWithBrowser('the web page in Chromium', () => {
       expect(await medic.result(ticket)).toMatchObject({ phase: 'closed-by-person' });
       expect(medic.journal()).toEqual(ran);
       await medic.heal(injection);
+    },
+    TIMEOUT_MS,
+  );
+
+  it(
+    "shows a handover on the first screen, and copies its commands with or without the browser's Clipboard API",
+    async () => {
+      async function open(handedOver: Ticket, name: string): Promise<void> {
+        const ticket = { ...handedOver, id: 'tikv/800' as TicketId };
+        await createArchive({ home: medic.home }).save({ ...buildArchivedTicket(), ticket, phase: ticket.phase });
+        await page.goto(`${origin}/tickets/${ticket.id}`);
+        await page.locator('#handover').waitFor();
+        for (const { hidden } of await measureFirstScreens(page, ['h1', '#handover .note', '.command']))
+          expect(hidden).toEqual([]);
+        await expectAccessible(page, name);
+      }
+      async function expectCopied(index: number, command: string): Promise<void> {
+        await page.locator('[data-copy]').nth(index).tap();
+        await until(`the clipboard holds ${command}`, async () =>
+          (await page.evaluate('clipboard.readText()')) === command ? true : undefined,
+        );
+      }
+      await open(buildRefusedTicket(), 'refused');
+      await open(buildHandedOverTicket(), 'handover');
+      await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+      await page.evaluate('void (window.clipboard = navigator.clipboard)');
+      await expectCopied(0, COMMAND);
+      // This is how a browser treats a page on plain HTTP.
+      await page.evaluate("void Object.defineProperty(navigator, 'clipboard', { value: undefined })");
+      await page.getByText('Or: Republish').tap();
+      await expectCopied(2, 'rabbitmqadmin get queue=invoices');
     },
     TIMEOUT_MS,
   );

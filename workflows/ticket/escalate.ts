@@ -1,6 +1,7 @@
+import type { StructuredAdvice } from '../../src/domain/diagnosis/advice.js';
 import { filterGaps } from '../../src/domain/episodes/gaps.js';
 import { describeReturn, type ReturnedChange } from '../../src/domain/lasting/origin.js';
-import { renderHandoffSummary } from '../../src/domain/render/report.js';
+import { refreshHandoffSummary, renderHandoffSummary } from '../../src/domain/render/report.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { findLastHandover } from '../../src/domain/ticket/manual-fix.js';
 import { notify } from './notify.js';
@@ -10,15 +11,26 @@ import type { TicketRun } from './run.js';
 export async function escalate(
   run: TicketRun,
   reason: string,
-  { summary, advice }: { summary?: string; advice?: string } = {},
+  { summary, advice, options, avoid }: { summary?: string; advice?: string } & StructuredAdvice = {},
 ): Promise<void> {
   const brief = renderHandoffSummary(run.ticket, reason);
   run.updateState({ brief });
-  run.recordEvent({ type: 'escalated', reason, brief, ...(summary && { summary }), ...(advice && { advice }) });
+  run.recordEvent({
+    type: 'escalated',
+    reason,
+    brief,
+    ...(summary && { summary }),
+    ...(advice && { advice }),
+    ...(options && { options }),
+    ...(avoid && { avoid }),
+  });
   run.transition('escalated', reason);
+  // The advice belongs to the ticket only now that the handover is recorded.
+  const text = advice ? refreshHandoffSummary(run.ticket) : brief;
+  run.updateState({ brief: text });
   await notify(run, run.describeRow(`ask a person for help: ${escapeMarkdown(reason)}`), {
     kind: 'escalated',
-    text: brief,
+    text,
   });
 }
 

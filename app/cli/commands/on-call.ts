@@ -52,6 +52,7 @@ export function addOnCallCommands(parent: ParentCommand, { screen, done, run }: 
   parent
     .command('show <ticket>')
     .description('Show a ticket, such as tikv/42: what is wrong and what to do')
+    .option('--all', 'Show the steps of every option, and shorten nothing')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(run(async () => (await import('../show.js')).showTicket));

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { RISK_TOPICS } from '../../../src/domain/summary/risk.js';
 import { CLOSED_PHASES } from '../../../src/domain/ticket/phases.js';
 import { Lines, listOf, named, Time } from './schema-parts.js';
 
@@ -15,6 +16,17 @@ const Step = z.object({
   command: z.string(),
   isFreeForm: z.boolean().describe('True if a model or a person wrote the command. Always show it in full.'),
   diff: Lines,
+});
+
+const ManualStep = z.object({ text: z.string(), host: z.string().nullable(), commands: Lines, diff: Lines });
+
+const Handover = z.object({
+  why: z.string().nullable(),
+  options: listOf(
+    z.object({ title: z.string(), caution: z.string().nullable(), steps: listOf(ManualStep), needsRoot: z.boolean() }),
+  ).describe('Alternatives, the preferred one first.'),
+  avoid: z.string().nullable(),
+  more: Lines,
 });
 
 export const StructuredSummary = named(
@@ -47,6 +59,7 @@ export const StructuredSummary = named(
           ),
         })
         .nullable(),
+      handover: Handover.describe('What a person should do. `advice` has it as plain text.'),
       advice: Lines,
       runbooks: listOf(
         z.object({
@@ -60,7 +73,7 @@ export const StructuredSummary = named(
           number: z.number(),
           title: z.string(),
           reason: z.string(),
-          steps: listOf(z.object({ text: z.string(), host: z.string().nullable(), commands: Lines, diff: Lines })),
+          steps: listOf(ManualStep),
         })
         .nullable()
         .describe(
@@ -72,7 +85,13 @@ export const StructuredSummary = named(
           number: z.number(),
           title: z.string(),
           steps: listOf(Step),
-          risks: listOf(z.object({ tone: z.enum([...Statement.shape.tone.options, 'neutral']), text: z.string() })),
+          risks: listOf(
+            z.object({
+              about: z.enum(RISK_TOPICS),
+              tone: z.enum([...Statement.shape.tone.options, 'neutral']),
+              text: z.string(),
+            }),
+          ),
           changes: Lines,
         })
         .nullable(),

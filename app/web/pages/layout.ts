@@ -50,6 +50,7 @@ export const renderPage = ({ title, viewer, section, isLive }: Page, content: Ht
 <script defer src="/assets/idiomorph.min.js"></script>
 <script defer src="/assets/uPlot.iife.min.js"></script>
 <script type="module" src="/assets/actions.js"></script>
+<script type="module" src="/assets/copy.js"></script>
 </head>
 <body>
 <header class="navbar navbar-expand border-bottom py-1"><div class="container-xl">

@@ -2,7 +2,7 @@ import { html } from 'hono/html';
 import type { Impact, NodeStatus, Tone } from '../../../src/domain/monitor/health.js';
 import { startSentence } from '../../../src/domain/render/format-values.js';
 import { listImpactStatements } from '../../../src/domain/summary/impact.js';
-import type { Risk } from '../../../src/domain/summary/repair.js';
+import type { Risk } from '../../../src/domain/summary/risk.js';
 import { formatAge } from '../../../src/domain/text/age.js';
 import type { Html } from './layout.js';
 
@@ -69,7 +69,7 @@ const SIGNS: Readonly<Record<Risk['tone'], string>> = { neutral: '•', ok: '✓
 export const renderSign = (tone: Risk['tone']): Html =>
   html`<span class="sign ${tone}" aria-hidden="true">${SIGNS[tone]}</span>`;
 
-export const renderStatements = (statements: readonly Risk[]): Html =>
+export const renderStatements = (statements: readonly Pick<Risk, 'tone' | 'text'>[]): Html =>
   html`<ul class="signed">${statements.map(({ tone, text }) => html`<li>${renderSign(tone)}<span>${renderProse(text)}</span></li>`)}</ul>`;
 
 export const renderImpact = (impact: Impact): Html =>

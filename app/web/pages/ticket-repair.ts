@@ -1,6 +1,5 @@
 import { html } from 'hono/html';
 import { describeRequiredApprovers, isOnlyAdvice } from '../../../src/domain/approval/approval.js';
-import type { ManualStep } from '../../../src/domain/approval/proposal.js';
 import { startSentence } from '../../../src/domain/render/format-values.js';
 import type { Note } from '../../../src/domain/summary/notes.js';
 import type { Repair, RepairStep } from '../../../src/domain/summary/repair.js';
@@ -33,7 +32,7 @@ export function renderRepair(detail: TicketDetail, repair: Repair, viewer: Viewe
     html`<p class="lead">${renderHeadline(title)}</p>
 ${changes.length > 0 && html`<div class="alert alert-warning py-2"><b>Changed since the last review</b>${renderList(changes)}</div>`}
 ${only ? html`<div class="code"><div>${only.command}</div></div>` : html`<ol class="steps">${steps.map(renderStep)}</ol>`}
-${renderStatements(risks)}
+<div id="risk"><h3 class="label mb-1">Risk</h3>${renderStatements(risks)}</div>
 ${renderRunbooks(detail)}${renderOrigins(detail)}
 ${advice.map((line) => html`<p class="note"><b>Advice:</b> ${line}</p>`)}
 ${phase === 'verifying' && verification && html`<p class="note">${verification}</p>`}
@@ -51,12 +50,6 @@ const renderStep = ({ text, host, isFreeForm, diff }: RepairStep): Html =>
     ? html`<li><span class="warning fw-semibold">Free-form command</span><div class="code"><div>${text}</div></div></li>`
     : html`<li>${startSentence(text)}${host && html` <span class="dim">on host ${host}</span>`}${renderDiff(diff)}</li>`;
 
-export const renderManualSteps = (steps: readonly ManualStep[]): Html =>
-  html`<ol class="steps">${steps.map(
-    ({ text, host, commands, diff }) =>
-      html`<li>${startSentence(text)}${host && html` <span class="dim">as root on ${host}</span>`}${commands.length > 0 && html`<div class="code">${commands.map((command) => html`<div>${command}</div>`)}</div>`}${renderDiff(diff)}</li>`,
-  )}</ol>`;
-
 /** What people said stays beside the buttons, so that the next approver cannot miss an objection. */
 export const renderNotes = (notes: readonly Note[]): Html =>
   html`${notes.map(
@@ -64,9 +57,13 @@ export const renderNotes = (notes: readonly Note[]): Html =>
       html`<p class="note ${deniesPendingPlan && 'bad'}"><b>${by}</b> ${action}${text !== '' && `: ${text}`}${isUnread && html` <span class="warning d-block">The rules cannot read hints, so Medic has not taken this into account.</span>`}</p>`,
   )}`;
 
-/** These are the sections that the approval's hash covers. */
+/** These are the sections that the approval's hash covers. The risk statement stands for two of them. */
 const renderExactPlan = ({ plan, rationale }: Card): Html =>
-  renderFold('exact-plan', 'Exact commands and their rollback', renderSections([...plan, ...rationale]));
+  renderFold(
+    'exact-plan',
+    'Exact commands and their rollback',
+    renderSections([...plan.filter(({ name }) => name !== 'risk' && name !== 'if worse'), ...rationale]),
+  );
 
 function renderAnswerForm({ ticket, canReadHints, structuredSummary }: TicketDetail, card: Card, viewer: Viewer): Html {
   const { proposal, basisHash, approvers, approvedBy, isIrreversible } = card;

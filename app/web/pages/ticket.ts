@@ -27,10 +27,11 @@ import {
   selectNodes,
 } from './parts.js';
 import { renderActions, renderDetails, renderEvidenceLinks } from './ticket-details.js';
+import { renderHandover } from './ticket-handover.js';
 import { renderOrigins } from './ticket-origins.js';
 import { renderQuestions } from './ticket-questions.js';
 import { renderRating } from './ticket-rating.js';
-import { renderManualSteps, renderNotes, renderRepair, renderRunbooks } from './ticket-repair.js';
+import { renderNotes, renderRepair, renderRunbooks } from './ticket-repair.js';
 import { renderSections } from './timeline.js';
 
 export interface TicketView {
@@ -96,7 +97,7 @@ function renderTicketImpact({ structuredSummary: { impact }, isClosed }: TicketD
 
 /** The first card says what is happening now, and what the reader has to do. */
 function renderNow(detail: TicketDetail, viewer: Viewer): Html {
-  const { repair, request, outcome, advice, refusedPlan, verification, notes } = detail.structuredSummary;
+  const { repair, request, outcome, handover, verification, notes } = detail.structuredSummary;
   if (outcome) return renderOutcome(detail, outcome);
   if (repair && (!request || request.kind === 'approve')) return renderRepair(detail, repair, viewer);
   if (!request) {
@@ -106,12 +107,13 @@ function renderNow(detail: TicketDetail, viewer: Viewer): Html {
       html`<p class="mb-0">${renderSentence(doing)}</p>${renderRunbooks(detail)}${renderNotes(notes)}`,
     );
   }
+  const hasAdvice = handover.options.length > 0;
+  const next =
+    request.kind !== 'follow-advice' &&
+    html`<p class="${!hasAdvice && 'lead'}">${renderProse(withCommandName(request.next))}</p>`;
   return renderCard(
     'What to do',
-    html`${advice.map((line) => html`<p class="lead">${renderSentence(line)}</p>`)}
-${refusedPlan && renderManualSteps(refusedPlan.steps)}
-${request.kind !== 'follow-advice' && html`<p class="${advice.length === 0 && 'lead'}">${renderProse(withCommandName(request.next))}</p>`}
-${request.why && html`<p class="mb-0"><b>Why Medic stopped:</b> ${renderProse(withCommandName(request.why))}</p>`}
+    html`${!hasAdvice && next}${renderHandover(handover)}${hasAdvice && next}
 ${renderRunbooks(detail)}${renderOrigins(detail)}
 ${request.offersRetry && html`<p class="mt-2 mb-0">Fixed it yourself? Choose <a href="#action-retry">Retry</a>, or run <code>${MEDIC} retry ${detail.ticket}</code></p>`}${renderNotes(notes)}`,
     'border-warning',

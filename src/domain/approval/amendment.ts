@@ -26,7 +26,7 @@ export function describeAmendment({ steps, by, title, effect, risk }: Amendment)
   return {
     title: title ?? truncateText(stepsText, MAX_CHARACTERS.title),
     effect: effect ?? truncateText(stepsText, MAX_CHARACTERS.effect),
-    risk: risk ?? `not stated by ${by}`,
+    risk: risk ?? describeUnstatedRisk(by),
   };
 }
 
@@ -46,6 +46,8 @@ export type AmendmentResult =
 
 /** The steps are stored in workflow history and a person has to read them, so they must stay small. */
 const MAX_BYTES = 16_000;
+export const describeUnstatedRisk = (by: string): string => `not stated by ${by}`;
+
 const MAX_CHARACTERS = { title: 200, effect: 500, risk: 500 };
 
 /** Checks only the shape. The policy engine decides whether the steps may run. */

@@ -103,7 +103,7 @@ export interface Step {
 /** A step as a person would carry it out. */
 export interface ManualStep {
   readonly text: string;
-  /** The host, or the node on whose host, the commands run as root. `null` if they can run anywhere. */
+  /** The host, or the node on whose host, the commands run. `null` if they can run anywhere. */
   readonly host: string | null;
   readonly commands: readonly string[];
   readonly diff: readonly string[];

@@ -1,5 +1,6 @@
 import type { ProposalDraft } from '../approval/proposal.js';
 import type { EvidenceId, TicketId } from '../ids.js';
+import type { StructuredAdvice } from './advice.js';
 import type { ExpectationKind } from './expectation.js';
 import type { HypothesisUpdate } from './hypothesis.js';
 import type { Call } from './query.js';
@@ -25,7 +26,7 @@ export type NextStep =
       /** For `duplicate`: an open ticket whose target is this ticket's target or that of the diagnosed cause. */
       readonly of?: TicketId;
     }
-  | {
+  | ({
       readonly kind: 'escalate';
       readonly why: string;
       /** `why` without the cause and its evidence, for screens that already show those. */
@@ -39,7 +40,7 @@ export type NextStep =
         readonly evidence: readonly EvidenceId[];
         readonly isUnknown: boolean;
       };
-    };
+    } & StructuredAdvice);
 
 export interface ReasonerResult {
   readonly nextStep: NextStep;

@@ -34,6 +34,8 @@ export interface SectionRole {
     | 'history'
     | 'title'
     | 'step'
+    | 'manual-step'
+    | 'risk'
     | 'other-causes'
     | 'changes'
     | 'next'
@@ -42,6 +44,8 @@ export interface SectionRole {
   readonly isPlan?: true;
   /** Set for a free-form command, which no screen may shorten. */
   readonly isWhole?: true;
+  /** Set for prose that a screen may wrap, but not shorten. */
+  readonly isUncut?: true;
   /** Indexes of the lines of a step that comment on it, such as the policy decision, as opposed to commands and diffs. */
   readonly remarks?: readonly number[];
 }
@@ -87,10 +91,11 @@ export interface EvaluatedPlan {
   readonly margin?: string;
 }
 
+/** Screens show the risk statement, which says the same and more, in place of the sections with the role `risk`. */
 export const buildPlanSections = ({ proposal, steps, basis, margin }: EvaluatedPlan): readonly Section[] => [
   ...proposal.steps.map((step, i) => buildStepSection(`step ${i + 1}`, step, steps?.[i])),
   ['effect', [proposal.effect]],
-  ['risk', [proposal.risk]],
+  ['risk', [proposal.risk], { id: 'risk' }],
   ...(margin ? [['margin', [margin]] as const] : []),
   ['facts', [formatApprovalFacts(basis, proposal.steps.length)]],
   ...(proposal.steps.some(({ inverse }) => inverse.kind === 'restore') ? [ROLLBACK_SECTION] : []),
@@ -101,7 +106,11 @@ export const formatCardTitle = (proposal: Omit<Proposal, 'steps'>): string =>
   `PROPOSAL #${proposal.number}  ${formatPlanTitle(proposal)}`;
 
 /** The card section that tells the approver about the automatic rollback, which is approved along with the plan. */
-const ROLLBACK_SECTION: Section = ['if worse', ['completed steps are rolled back automatically, in reverse order']];
+const ROLLBACK_SECTION: Section = [
+  'if worse',
+  ['completed steps are rolled back automatically, in reverse order'],
+  { id: 'risk' },
+];
 
 function formatReasoning({ proposal, hypotheses, evidence }: ProposalRationale): string[] {
   const leading = hypotheses.find(({ id }) => id === proposal.hypothesis);

@@ -1,5 +1,4 @@
 import { formatReportSections } from '../agents/agent-report.js';
-import type { ManualStep } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Instant } from '../ids.js';
 import { formatNames } from '../monitor/self-monitor.js';
@@ -8,6 +7,7 @@ import { describeImpact } from '../summary/impact.js';
 import { formatNote } from '../summary/notes.js';
 import { describeApprovers, type Outcome } from '../summary/outcome.js';
 import type { Repair } from '../summary/repair.js';
+import { formatRisks } from '../summary/risk.js';
 import { type SummaryContext, summariseTicket, type TicketSummary } from '../summary/summary.js';
 import { withAge } from '../summary/symptoms.js';
 import { formatAge } from '../text/age.js';
@@ -15,6 +15,7 @@ import type { Ticket } from '../ticket/ticket.js';
 import { markSectionLineBreaks, type Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
 import { capitalise, formatTicketUsage } from './format-values.js';
+import { buildHandoverSections } from './handover.js';
 import { formatRetryPrompt } from './next-commands.js';
 import { formatPolicyDecision } from './proposal-lines.js';
 
@@ -49,7 +50,8 @@ export function buildOverviewParts(ticket: Ticket, context: SummaryContext = {})
       ['Effects', formatEffects(summary)],
       ...buildOrigins(ticket, summary),
       ['Verify', summary.verification ? [summary.verification] : []],
-      ['Why you', request?.why ? [request.why] : []],
+      ['Why you', summary.handover.why ? [summary.handover.why] : []],
+      ...(ticket.agentRun ? [] : buildHandoverSections(ticket.id, summary.handover, context.showsAll)),
       [
         'Next',
         request ? [`${request.next}${request.offersRetry ? ` ${formatRetryPrompt(ticket.id)}` : ''}`] : [],
@@ -69,7 +71,7 @@ function buildDiagnosis(
   symptom: readonly Section[],
   now?: Instant,
 ): readonly Section[] {
-  const { cause, facts, advice, alsoSupported, ruledOut, notChecked, repair, outcome } = summary;
+  const { cause, facts, alsoSupported, ruledOut, notChecked, repair, outcome } = summary;
   const unexplained = hypotheses.length > 0 ? ['no known cause matches'] : [];
   const suspected = cause?.certainty === 'suspected' ? [`possibly ${cause.claim}: ${cause.because}`] : [];
   // The rules' other causes describe the fault that the plan repairs. A model's may be a second fault.
@@ -83,8 +85,6 @@ function buildDiagnosis(
     ['Path', summary.incident?.path.length ? [summary.incident.path.join(' -> ')] : []],
     ...symptom,
     ['Cause', cause ? suspected : unexplained],
-    ['Advice', advice],
-    ...(summary.refusedPlan?.steps.map(buildManualStep) ?? []),
     ['Evidence', evidence, { id: 'evidence' }],
     ['Alert', summary.alert],
     [
@@ -105,12 +105,6 @@ function buildDiagnosis(
     ['History', summary.history.slice(0, MAX_SECTION_LINES), { id: 'history' }],
   ];
 }
-
-const buildManualStep = ({ text, host, commands, diff }: ManualStep, index: number): Section => [
-  `  Step ${index + 1}`,
-  [text, ...commands.map((command) => `${host === null ? '$' : `${host}#`} ${command}`), ...diff],
-  { isWhole: true },
-];
 
 const buildAgentFindings = ({ report, explained = '' }: Ticket): readonly Section[] => [
   ['Found', report ? [report.summary] : []],
@@ -166,7 +160,7 @@ function buildPlan({ pending, phase }: Ticket, { number, title, steps, risks, ch
         { id: 'step', ...(step.isFreeForm && { isWhole: true }) },
       ],
     ),
-    ['  Risk', risks.length > 0 ? [risks.map(({ text }) => text).join(' ')] : []],
+    ['  Risk', formatRisks(risks)],
     ['  Changed', keepLastLines(changes), { id: 'changes' }],
     ['  Policy', phase === 'awaiting-approval' ? [] : [ruling]],
   ];

@@ -11,16 +11,19 @@ import { formatEvidenceLine, renderTimelineEvent } from './narrative.js';
 import { describeInterruptedPlan, formatRetryPrompt, listNextCommands } from './next-commands.js';
 import { buildOverview, formatSectionsAsText } from './overview.js';
 
-/** The first line can be read on its own. */
+/** The first line can be read on its own. It gives the cause or, if none was found, the reason for the handover. */
 export function renderHandoffSummary(ticket: Ticket, reason: string): string {
   const nextCommands = listNextCommands({ ...ticket, phase: 'escalated' }).map(
     ({ args, what }) => `./medic ${args}  (${what})`,
   );
+  const sections = buildOverview(ticket);
+  const cause = sections.find(([, , role]) => role?.id === 'cause')?.[1].join(' ');
   return [
-    `${ticket.id} needs a person: ${reason}`,
+    `${ticket.id} needs a person: ${cause ?? reason}`,
+    ...(cause === undefined ? [] : [reason]),
     '',
     ...formatSectionsAsText([
-      ...buildOverview(ticket).filter(([, , role]) => role?.id !== 'next'),
+      ...sections.filter(([, , role]) => role?.id !== 'next' && role?.id !== 'cause'),
       ['Next', ticket.agentRun ? [] : [describeInterruptedPlan(ticket) ?? formatRetryPrompt(ticket.id)]],
       ['Left', [formatRemainingLimits(ticket)]],
       ['Commands', nextCommands],
@@ -45,7 +48,7 @@ export function renderTicketReport(ticket: Ticket): string {
     `# ${ticket.id}: ${ticket.phase}`,
     '',
     ...formatSectionsAsMarkdown([
-      ...buildOverview(ticket).filter(([, , role]) => role?.id !== 'history'),
+      ...buildOverview(ticket, { showsAll: true }).filter(([, , role]) => role?.id !== 'history'),
       ...buildClientSections(ticket),
       ['About', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
     ]),

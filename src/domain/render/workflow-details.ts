@@ -186,9 +186,14 @@ const formatExactCommand = ({ call }: Step, index: number): string[] =>
 
 function formatSections(sections: readonly Section[]): string {
   return sections
-    .flatMap(([name, lines, role]) =>
-      lines.map((line) => `- **${name}** ${role?.id === 'evidence' ? formatInlineCode(line) : formatProse(line)}`),
-    )
+    .flatMap(([name, lines, role]) => {
+      const [text = '', ...code] = lines;
+      if (role?.id === 'manual-step' && code.length > 0)
+        return `- **${name}** ${formatProse(text)}\n\n${formatCodeBlock(code.join('\n'))}\n`;
+      return lines.map(
+        (line) => `- **${name}** ${role?.id === 'evidence' ? formatInlineCode(line) : formatProse(line)}`,
+      );
+    })
     .join('\n');
 }
 

@@ -26,9 +26,16 @@ export function findRefusedPlan(ticket: Ticket): RefusedPlan | null {
 }
 
 /** A plan that the policy would have let a person approve is plain advice: Medic was only asked to explain. */
-export function describeRefusedPlan({ number, title, reason }: RefusedPlan, { proposals }: Ticket): string {
+function wasAllowed({ number }: RefusedPlan, { proposals }: Ticket): boolean {
   const ruling = proposals.find((one) => one.number === number)?.ruling;
-  return ruling === 'needs-approval' || ruling === 'pre-approved'
-    ? `${toSentence(title)} ${toSentence(`do this by hand, because ${reason}`)}`
-    : `${toSentence(title)} Do this by hand, and only if you judge it safe. ${toSentence(`policy refused it: ${reason}`)}`;
+  return ruling === 'needs-approval' || ruling === 'pre-approved';
 }
+
+/** Without the prefix, the title of an unsafe plan would read as an instruction. */
+export const nameRefusedPlan = (plan: RefusedPlan, ticket: Ticket): string =>
+  wasAllowed(plan, ticket) ? plan.title : `Refused plan: ${plan.title}`;
+
+export const explainRefusal = (plan: RefusedPlan, ticket: Ticket): string =>
+  wasAllowed(plan, ticket)
+    ? toSentence(`do this by hand, because ${plan.reason}`)
+    : `${toSentence(`the policy refused it: ${plan.reason}`)} Do it by hand only if you judge it safe.`;

@@ -1,25 +1,20 @@
-import { describeDisruption } from '../approval/disruption.js';
 import type { Step } from '../approval/proposal.js';
 import { describeChange } from '../changes/describe.js';
 import { describeStep } from '../changes/describe-step.js';
 import { getEffectiveOperation } from '../changes/prepared.js';
-import type { Statement } from '../monitor/health.js';
-import { joinWithAnd, toSentence } from '../render/format-values.js';
 import { formatPlanTitle } from '../render/proposal-lines.js';
 import type { PendingProposal } from '../ticket/ticket.js';
+import { describeRisk, type Risk } from './risk.js';
 
 export interface Repair {
   readonly number: number;
   readonly title: string;
   readonly steps: readonly RepairStep[];
-  /** What the plan puts at risk and what protects against it, the worst first. */
+  /** The parts of the plan's risk statement. */
   readonly risks: readonly Risk[];
   /** What has changed since a person last saw this plan. */
   readonly changes: readonly string[];
 }
-
-/** A plan's own words about its risk may warn or reassure, so they are `neutral`. */
-export type Risk = Statement | { readonly tone: 'neutral'; readonly text: string };
 
 export interface RepairStep {
   /** Written by Medic's code, never by a model, so it cannot misdescribe the step. */
@@ -32,13 +27,13 @@ export interface RepairStep {
   readonly diff: readonly string[];
 }
 
-export function summariseRepair(pending: PendingProposal): Repair {
+export function summariseRepair(pending: PendingProposal, isByModel: boolean): Repair {
   const { proposal, changes = [] } = pending;
   return {
     number: proposal.number,
     title: formatPlanTitle(proposal),
     steps: proposal.steps.map(summariseStep),
-    risks: listRisks(pending),
+    risks: describeRisk(pending, isByModel),
     changes,
   };
 }
@@ -74,34 +69,3 @@ export function summariseStep(step: Step): RepairStep {
 
 const isFreeForm = ({ action, change }: Step): boolean =>
   change ? change.change.kind === 'run-statement' : action === null;
-
-const TONE_ORDER = ['bad', 'warning', 'neutral', 'unknown', 'ok'];
-
-const listRisks = (pending: PendingProposal): Risk[] =>
-  [
-    ...(pending.ruling?.kind === 'unproven' ? [{ tone: 'bad', text: toSentence(pending.ruling.reason) } as const] : []),
-    ...(pending.proposal.risk === '' ? [] : [{ tone: 'neutral', text: toSentence(pending.proposal.risk) } as const]),
-    ...describeDisruption(pending.steps),
-    ...pending.proposal.steps.flatMap(describeAffected),
-    ...describeRollback(pending.proposal.steps),
-  ].sort((a, b) => TONE_ORDER.indexOf(a.tone) - TONE_ORDER.indexOf(b.tone));
-
-const describeAffected = ({ affects }: Step, index: number): Statement[] =>
-  affects
-    ? [
-        {
-          tone: 'warning',
-          text: `Step ${index + 1} also affects ${joinWithAnd(affects.map(({ service }) => service))}.`,
-        },
-      ]
-    : [];
-
-function describeRollback(steps: readonly Step[]): Statement[] {
-  const lasting = steps.flatMap(({ inverse }, index): Statement[] =>
-    inverse.kind === 'irreversible'
-      ? [{ tone: 'bad', text: toSentence(`step ${index + 1} cannot be rolled back: ${inverse.why}`) }]
-      : [],
-  );
-  if (lasting.length > 0 || !steps.some(({ inverse }) => inverse.kind === 'restore')) return lasting;
-  return [{ tone: 'ok', text: 'Rolls back automatically if the service gets worse.' }];
-}

@@ -4,13 +4,14 @@ import { isAboutRisk } from '../dispatch/cause-groups.js';
 import { CLUSTER, type Instant } from '../ids.js';
 import { sortBySeverity } from '../monitor/violation.js';
 import { formatUtcTime } from '../render/format-time.js';
+import { toSentence } from '../render/format-values.js';
 import { canHintHelp, describeInterruptedPlan } from '../render/next-commands.js';
 import { describeRemoval, listRemovedNodes, REMOVAL_ADVICE } from '../ticket/gone-nodes.js';
 import { isAdviceOver } from '../ticket/inquiry.js';
 import { findLastHandover } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
 import { getTicketTarget, type PendingProposal, type Ticket } from '../ticket/ticket.js';
-import { describeRefusedPlan, findRefusedPlan } from './refused-plan.js';
+import { explainRefusal, findRefusedPlan } from './refused-plan.js';
 
 /** Why a ticket needs a person, and what that person should do. */
 export interface Request {
@@ -46,13 +47,20 @@ function findEscalation(ticket: Ticket) {
 export const findHandoverReason = (ticket: Ticket): string | undefined =>
   findEscalation(ticket)?.summary || findLastHandover(ticket)?.because;
 
+/** Returns the latest handover, for as long as its advice applies. */
+export const findCurrentEscalation = (ticket: Ticket) =>
+  !isAdviceOver(ticket) && (ticket.phase === 'escalated' || isClosed(ticket.phase))
+    ? findEscalation(ticket)
+    : undefined;
+
 /** A closed ticket has no advice. A plan, or advice from what was found, replaces built-in advice but not the team's. */
 export function listAdvice(ticket: Ticket): readonly string[] {
-  const { hypotheses, violations, phase, pending } = ticket;
+  const { hypotheses, violations, pending } = ticket;
   if (isAdviceOver(ticket)) return [];
   const refused = findRefusedPlan(ticket);
-  const handedOver = phase === 'escalated' || isClosed(phase) ? findEscalation(ticket)?.advice : undefined;
-  const found = refused ? describeRefusedPlan(refused, ticket) : handedOver;
+  const found = refused
+    ? `${toSentence(refused.title)} ${explainRefusal(refused, ticket)}`
+    : findCurrentEscalation(ticket)?.advice;
   const [worst, ...others] = sortBySeverity(violations);
   const leading = getLeadingHypothesis(hypotheses);
   // Advice about a cause that was found says more than advice about its symptom.

@@ -8,6 +8,7 @@ import { listAllViolations, type Ticket } from '../ticket/ticket.js';
 import { summariseAlerts } from './alerts.js';
 import { type Diagnosis, getHeadline, summariseDiagnosis } from './diagnosis.js';
 import { summariseEpisodes } from './episodes.js';
+import { type Handover, summariseHandover } from './handover.js';
 import { addAlertValue } from './impact.js';
 import { type IncidentSummary, summariseIncident } from './incident.js';
 import { listNotes, type Note } from './notes.js';
@@ -17,6 +18,7 @@ import { type Progress, summariseProgress } from './progress.js';
 import { findRefusedPlan, type RefusedPlan } from './refused-plan.js';
 import { type Repair, summariseRepair } from './repair.js';
 import { listAdvice, type Request, summariseRequest } from './request.js';
+import { isPlanByModel } from './risk.js';
 import { type ShownRunbook, summariseRunbooks } from './runbooks.js';
 import { listSymptoms } from './symptoms.js';
 
@@ -34,6 +36,9 @@ export interface TicketSummary extends Diagnosis, Progress {
   readonly impact: ObservedImpact | null;
   /** `null` for a ticket that stands alone. */
   readonly incident: IncidentSummary | null;
+  /** What a person should do. Screens render this, and not `advice` or `refusedPlan`. */
+  readonly handover: Handover;
+  /** The advice as plain text. */
   readonly advice: readonly string[];
   /** The runbooks that were named or opened, and where the plan or handover departs from them. */
   readonly runbooks: readonly ShownRunbook[];
@@ -57,10 +62,13 @@ export interface SummaryContext {
   readonly now?: Instant;
   /** What the monitor last saw, which is used if it is newer than the ticket's own observations. */
   readonly impact?: ObservedImpact | null;
+  /** Whether a text screen unfolds every option of a handover. */
+  readonly showsAll?: boolean;
 }
 
 export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext = {}): TicketSummary {
   const outcome = summariseOutcome(ticket);
+  const request = summariseRequest(ticket, now);
   return {
     headline: getHeadline(ticket),
     symptoms: ticket.agentRun ? [ticket.symptom] : listSymptoms(ticket, now),
@@ -68,6 +76,7 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     ...summariseDiagnosis(ticket),
     alert: summariseAlerts(ticket, now),
     incident: summariseIncident(ticket),
+    handover: summariseHandover(ticket, request),
     advice: listAdvice(ticket),
     runbooks: summariseRunbooks(ticket),
     refusedPlan: findRefusedPlan(ticket),
@@ -85,10 +94,10 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
           )
         : []),
     ],
-    repair: ticket.pending && summariseRepair(ticket.pending),
+    repair: ticket.pending && summariseRepair(ticket.pending, isPlanByModel(ticket)),
     origins: listOrigins(ticket),
     notes: listNotes(ticket),
-    request: summariseRequest(ticket, now),
+    request,
     ...summariseProgress(ticket, outcome, now),
     outcome,
   };

@@ -1,6 +1,7 @@
 import type { AgentReport } from '../agents/agent-report.js';
 import type { SignatureKind } from '../approval/approval.js';
 import type { PolicyDecision, Proposal } from '../approval/proposal.js';
+import type { StructuredAdvice } from '../diagnosis/advice.js';
 import type { Cause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
@@ -202,13 +203,13 @@ export type TimelineEventData =
     }
   | { readonly type: 'reminded'; readonly waitingFor: string }
   /** `summary` is `reason` without the cause and its evidence. */
-  | {
+  | ({
       readonly type: 'escalated';
       readonly reason: string;
       readonly brief: string;
       readonly summary?: string;
       readonly advice?: string;
-    }
+    } & StructuredAdvice)
   | { readonly type: 'closed'; readonly phase: Phase; readonly by: string; readonly note: string }
   | { readonly type: 'archived'; readonly report: string }
   /** Medic tried to draft a post-mortem or a playbook. If no draft was written, `note` explains why. */

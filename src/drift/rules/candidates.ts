@@ -180,7 +180,7 @@ function describeRisk(changes: readonly Change[], { managedBy: owner, filledBy }
     return 'this ends another process, which may be a backup or a recovery that someone started';
   if (owner?.stop) return `${owner.name} stays off, with any other work that it does, until someone turns it on again`;
   if (changes.some((change) => change.kind === 'control-unit' && change.operation === 'stop'))
-    return 'this stops another systemd unit, so check with its owner first';
+    return 'someone may need the other systemd unit, so check with its owner first';
   if (
     changes.some((change) => change.kind === 'network' && isFirewallSet(change.table) && change.operation === 'delete')
   )

@@ -44,6 +44,32 @@ export const Runbook = z
   .meta({ title: 'see DOCUMENTS' })
   .optional();
 
+const OneLine = Line.transform((text) => toOneLine(text, 400));
+const MAX_COMMAND_LENGTH = 1_000;
+
+/** A person pastes it into a shell, so it is refused, not corrected, if it could run or hide more than it shows. */
+const Command = z
+  .string()
+  .trim()
+  .max(MAX_COMMAND_LENGTH)
+  .refine((text) => !/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(text), {
+    error: 'must be one line without tabs or control characters; give each command its own step',
+  })
+  .describe(`one line, max ${MAX_COMMAND_LENGTH} characters`);
+
+const AdviceStep = z.strictObject({ text: OneLine, host: OneLine.optional(), command: Command.optional() });
+
+export const ADVICE_FIELDS = {
+  options: z
+    .array(z.strictObject({ title: OneLine, steps: z.array(AdviceStep).max(6).default([]) }))
+    .max(3)
+    .optional()
+    .describe('what a person should do; alternatives, the best first'),
+  avoid: OneLine.optional().describe('a tempting step that would do harm, and why'),
+  /** The form that a team's own prompt may still ask for. */
+  advice: Text.optional().meta({ deprecated: true }),
+};
+
 /** An enum cannot be empty, so without names it gets a placeholder that matches nothing. */
 const oneOf = (names: readonly string[]) => z.enum([...(names.length > 0 ? names : ['none'])] as [string, ...string[]]);
 

@@ -21,11 +21,13 @@ export function toStrictSchema(schema: z.ZodType): Tool.InputSchema {
 
 /**
  * Builds a JSON Schema of the top-level fields only, and describes what they contain in a notation that is a quarter of
- * the size. A nested schema with a `title` is shown as that title, so that a long one is not repeated.
+ * the size. A nested schema with a `title` is shown as that title, so that a long one is not repeated. A
+ * `deprecated` field is accepted, but not offered.
  */
 export function toCompactSchema(schema: z.ZodType): Tool.InputSchema {
   const { properties = {}, required } = z.toJSONSchema(schema, { io: 'input' });
-  const fields = Object.entries(properties as Record<string, Schema>).map(([name, field]) => {
+  const offered = Object.entries(properties as Record<string, Schema>).filter(([, field]) => !field.deprecated);
+  const fields = offered.map(([name, field]) => {
     const description = [formatShape(field), field.description].filter(Boolean).join(' ');
     return [name, { type: field.type, ...(description && { description }) }];
   });

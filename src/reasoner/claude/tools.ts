@@ -1,5 +1,6 @@
 import type { Tool } from '@anthropic-ai/sdk/resources/messages';
 import * as z from 'zod';
+import { flattenAdvice } from '../../domain/diagnosis/advice.js';
 import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
@@ -8,6 +9,7 @@ import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Catalogue } from './catalogue.js';
 import { buildProposalSchema } from './proposal-schema.js';
 import {
+  ADVICE_FIELDS,
   buildCauseSchema,
   buildQuerySchema,
   Confidence,
@@ -144,7 +146,7 @@ function buildToolSpecs(catalogue: Catalogue) {
 
   const Handover = z.strictObject({
     why: Text,
-    advice: Text.optional().describe('what to do, with the exact setting, value or command'),
+    ...ADVICE_FIELDS,
     runbook: Runbook,
     diagnosis: z
       .strictObject({
@@ -156,13 +158,15 @@ function buildToolSpecs(catalogue: Catalogue) {
       })
       .optional(),
   });
-  const handOver = ({ why, advice = why, diagnosis, ...rest }: z.output<typeof Handover>): ToolRequest =>
-    diagnosis
+  const handOver = ({ why, advice: plain, diagnosis, ...rest }: z.output<typeof Handover>): ToolRequest => {
+    const advice = rest.options?.length ? flattenAdvice(rest) : (plain ?? why);
+    return diagnosis
       ? toDiagnosedRequest(
           { kind: 'escalate', why: `${formatCause(diagnosis.cause)}: ${why}`, summary: why, advice, ...rest },
           diagnosis,
         )
       : toStepRequest({ kind: 'escalate', why, advice, ...rest });
+  };
 
   return {
     update_hypotheses: defineTool({

@@ -29,9 +29,10 @@ describe('the decision card', () => {
       '            needs-approval: policy lab does not pre-approve start-store',
       '            undo: none, restorative: it takes nothing away',
       'effect    tikv-0 runs again',
-      'risk      none for the others',
       'margin    tightest group region-10: 2 of 3 live, 2 needed',
       'facts     tikv-0 process: exited · impaired elsewhere: none',
+      'risk      Leaves nothing to roll back.',
+      '          Note: none for the others.',
       'no answer a reminder in 10 min, pager and boss notified in 15 min, the plan expires and Medic resumes investigating in',
       '            29 min, nothing will run',
     ]);
@@ -120,7 +121,7 @@ describe('the decision card', () => {
       '            undo: set it to 0.1 a minute',
       '              pd POST /pd/api/v1/store/4/limit {"type":"add-peer","rate":0.1}',
     ]);
-    expect(lines).toContain('if worse  completed steps are rolled back automatically, in reverse order');
+    expect(lines).toContain('risk      Rolls back automatically if the service gets worse.');
   });
 
   it('does not wrap lines when piped', () => {

@@ -111,7 +111,7 @@ describe("a ticket's page", () => {
     const web = await createWeb();
     const { pending, phase } = buildWaitingTicket('labctl start tikv-0');
     await web.archive.save(buildRecord({ pending, phase }));
-    expect((await web.get(PATH)).text).toMatch(/class="sign neutral"[^>]*>.<\/span><span>None for the others/);
+    expect((await web.get(PATH)).text).toMatch(/class="sign neutral"[^>]*>.<\/span><span>Note: none for the others/);
   });
 
   it('never folds a free-form command, and keeps the exact commands one tap away', async () => {

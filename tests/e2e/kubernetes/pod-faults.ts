@@ -82,7 +82,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     const ticket = await medic.waitForProposal('shop', { class: 'bad-rollout', target: 'shop-1' });
     const card = await show(lab, ticket);
     expect(card).toContain('unknown flag --fast');
-    expect(card).toMatch(/Helm release shop manages statefulset\/shop, so this change may be reverted/);
+    expect(card).toMatch(/Helm release shop manages statefulset\/shop/);
     expect(card).not.toContain('not-for-tickets');
 
     // Wait for the other scenarios before killing the worker, because they share it.

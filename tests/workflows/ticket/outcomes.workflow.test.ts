@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApplicationFailure } from '@temporalio/common';
 import { MESSAGES } from '../../../workflows/contract.js';
+import { ADVICE, COMMAND } from '../../support/handover.js';
 import { withVirtualTemporal } from '../../support/temporal-virtual-time.js';
 import { until } from '../../support/until.js';
 import {
@@ -119,6 +120,18 @@ describe('a ticket without a repair', () => {
       );
       activities.archive = async () => ({ path: 'tickets/tikv-1.md' });
       await ticket.terminate('its end cannot be archived either');
+    });
+  });
+
+  it("pages with the handover's own options", async () => {
+    const activities = createMockActivities(createActivityCalls());
+    const pages: string[] = [];
+    activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'w', advice: 'a', ...ADVICE }, false);
+    activities.notify = async ({ kind, text }) => void (kind === 'escalated' && pages.push(text));
+    await withVirtualTicket({ activities }, async (ticket) => {
+      await ticket.advance(1_000);
+      expect(pages).toEqual([(await ticket.status()).brief]);
+      for (const text of [`mq-1$ ${COMMAND}`, ADVICE.avoid]) expect(pages[0]).toContain(text);
     });
   });
 

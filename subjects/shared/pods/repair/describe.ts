@@ -5,13 +5,12 @@ import type { ConfigChange, ConfigMapUse, Pod, TemplateChange, Workload } from '
 import type { Repair } from './requests.js';
 
 export function buildRepairPlan(repair: Repair, workload: Workload, target: Target): RepairPlan {
-  const { risk, effect, ...rest } = describeRepair(repair, workload);
+  const { effect, ...rest } = describeRepair(repair, workload);
   const pods = Object.keys(repair.evict).join(', ');
   const isEvicting = repair.action !== 'restart-pod' && pods !== '';
   return {
     ...rest,
     effect: isEvicting ? `${effect}; then Medic evicts ${pods}, so that Kubernetes creates it again` : effect,
-    risk: [...listRepairWarnings(repair, workload), risk].join('; '),
     steps: [{ kind: 'action', action: repair.action, target }],
   };
 }
@@ -34,7 +33,7 @@ function describeRepair(repair: Repair, workload: Workload): Omit<RepairPlan, 's
         effect: repair.viaOperator
           ? `TiDB Operator moves the region leaders away from ${pod}, and then replaces the pod`
           : `Kubernetes replaces ${pod}, unless a disruption budget refuses the eviction`,
-        risk: `${pod} is out of service until it has started, and the problem may return`,
+        risk: 'the problem may return in the new pod',
       };
     }
     case 'roll-back-revision':
