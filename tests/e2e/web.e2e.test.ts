@@ -127,6 +127,14 @@ describeWithBrowser('the web page in Chromium', () => {
     await pressByKeyboard(label);
   }
 
+  /** This Medic has no model, so the reply says what it needs. */
+  async function ask(text: string): Promise<void> {
+    await page.getByLabel('Ask about this ticket').fill(text);
+    await getButton('Ask').tap();
+    await page.locator('#question-1').getByText(`ana: ${text}`).waitFor();
+    await page.locator('#question-1').getByText('only a model can answer').waitFor();
+  }
+
   it(
     'goes from a notification link to a verified repair in at most three taps, including the login',
     async () => {
@@ -152,6 +160,7 @@ describeWithBrowser('the web page in Chromium', () => {
       await page.locator('.tile.bad').getByText('tikv-0').waitFor();
       await page.getByText('Exact commands and their rollback').tap();
       expect(await page.locator('#exact-plan').textContent()).toMatch(/undo: .*health checks pass/s);
+      await ask('<img src=x onerror=alert(1)> would a reload do?');
       await expectAccessible(page, 'ticket');
       expect(medic.journal()).toEqual([]);
       // On a real device, the user would then confirm a passkey prompt. Here, the virtual authenticator confirms it.
@@ -244,6 +253,13 @@ describeWithBrowser('the web page in Chromium', () => {
         .getByText(/denied .* before the restart/)
         .waitFor();
       expect(await medic.repository.timeline(ticket)).not.toContainEqual(expect.objectContaining({ type: 'decided' }));
+      await ask('is it the disk?');
+      await page.getByRole('button', { name: 'Send as a hint' }).tap();
+      await medic.waitForEvent(
+        ticket,
+        'the hint',
+        (event) => event.type === 'hint' && event.text === 'is it the disk?',
+      );
       await act('Close', 'handled by hand');
       expect(await medic.result(ticket)).toMatchObject({ phase: 'closed-by-person' });
       expect(medic.journal()).toEqual(ran);
