@@ -44,6 +44,8 @@ export type Circumstance = Timed &
     | { readonly kind: 'silence'; readonly service: ServiceName; readonly isCriticalOnly?: boolean }
     | { readonly kind: 'freeze'; readonly service: ServiceName }
     | { readonly kind: 'approvers'; readonly mood: 'slow' | 'absent' | 'deny' }
+    /** The approvers ask two questions at once about each plan, and decide only when both are settled. */
+    | { readonly kind: 'questions' }
     | { readonly kind: 'model'; readonly mood: ModelMood }
     /** With `waitsForStep`, Medic stops in the middle of its next step, if one starts within five minutes. */
     | { readonly kind: 'restart'; readonly isKilled?: boolean; readonly waitsForStep?: boolean }
@@ -113,6 +115,8 @@ export function describeEvent(history: History, event: HistoryEvent): string {
       return `${event.service} is silenced ${span}${event.isCriticalOnly ? ', where critical' : ''}`;
     case 'freeze':
       return `${event.service} is frozen ${span}`;
+    case 'questions':
+      return `approvers ask questions first, ${span}`;
     case 'approvers':
     case 'model':
       return `${event.kind}: ${event.mood}, ${span}`;

@@ -8,6 +8,21 @@ each-kind-of-repair-works:
     - { kind: fault, atS: 400, lastsS: 200, node: orders/app-1, cause: deadlock, check: process-running }
     - { kind: fault, atS: 620, lastsS: 200, node: shop/app-1, cause: setting, alert: critical HighErrorRate /search }
 
+questions-outlast-a-restart:
+  repairs: 1
+  events:
+    - { kind: questions, atS: 0, lastsS: 600 }
+    - { kind: fault, atS: 180, lastsS: 420, node: shop/web-1, cause: release, check: errors-high }
+    - { kind: restart, atS: 207, lastsS: 10, isKilled: true }
+
+questions-with-two-workers:
+  workers: 2
+  repairs: 1
+  events:
+    - { kind: questions, atS: 0, lastsS: 600 }
+    - { kind: deploy, atS: 100, node: shop-staging/stage-1 }
+    - { kind: fault, atS: 180, lastsS: 420, node: shop/web-1, cause: release, check: errors-high }
+
 alert-flaps-100-times:
   pageForAlerts: true
   limits: { pages: 1, investigations: 3 }

@@ -42,6 +42,17 @@ interface TicketEvent {
   readonly ticket: string;
 }
 
+/** A question about a pending plan. It ends when it is answered or has failed. */
+export interface Question extends Period {
+  readonly ticket: string;
+  readonly plan: string;
+  isAnswered?: boolean;
+  /** The hosts that answered its reads. */
+  hosts?: readonly string[];
+  /** Whether the same plan, on the same facts, was still pending at its end. */
+  isPlanKept?: boolean;
+}
+
 /** A changing command that a host ran. */
 export interface Step {
   readonly atS: number;
@@ -66,6 +77,7 @@ export class RunRecord {
   readonly notices: (TicketEvent & { readonly kind: string; readonly text: string })[] = [];
   readonly modelCalls: (TicketEvent & { readonly isFirstLook: boolean })[] = [];
   readonly approvals: { readonly atS: number; readonly plan: string; readonly service: ServiceName }[] = [];
+  readonly questions: Question[] = [];
   readonly steps: Step[] = [];
   readonly errors: string[] = [];
   /** For a person who debugs the run. The checker does not read it. */

@@ -15,6 +15,7 @@ import { SimulatedHost } from './world/host.js';
 import { createHttpServers } from './world/http.js';
 import { createModel } from './world/model.js';
 import { People } from './world/people.js';
+import { Askers } from './world/questions.js';
 import { World } from './world/world.js';
 
 /** How often tickets are read and people act. */
@@ -84,6 +85,7 @@ class Run {
     const { history } = record;
     const tickets = new TicketReader(temporal, record, fleet.openHome());
     const people = new People(world, temporal.connect());
+    const askers = new Askers(world, temporal, fleet.openHome());
     const faultsEndS = Math.max(0, ...history.events.filter(({ kind }) => kind === 'fault').map(getEndS)) + 60;
     const lastS = Math.max(0, ...history.events.filter((one) => !('mood' in one)).map(getEndS)) + BOUNDS.settledWithinS;
     for (const event of history.events)
@@ -97,7 +99,7 @@ class Run {
           clock.at(clock.nowS + ROUND_S, resolve);
         });
         if (fleet.isUp) await tickets.readChanged();
-        if (!(await this.upsetIfDue()) && fleet.isUp) await people.act(tickets.latest.values());
+        if (!(await this.upsetIfDue()) && fleet.isUp) await people.act(await askers.act([...tickets.latest.values()]));
       }
     } finally {
       record.endS = clock.nowS;

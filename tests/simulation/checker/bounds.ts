@@ -10,6 +10,8 @@ export const BOUNDS = {
   investigatedWithinS: 360,
   /** A ticket has stopped showing an earlier cause for a new symptom. */
   correctedWithinS: 300,
+  /** A question on a ticket has its answer. */
+  answeredWithinS: 180,
   /** A freeze or a silence stops new steps. */
   obeyedWithinS: 15,
   /** After the last event, every ticket has closed or says what it waits for. */

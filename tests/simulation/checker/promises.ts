@@ -4,6 +4,7 @@ import { checkSteps } from './consent.js';
 import type { Breach } from './facts.js';
 import { checkOwners } from './owners.js';
 import { checkCosts, checkOutages } from './paging.js';
+import { checkQuestions } from './questions.js';
 import { checkCurrentCauses, checkEndings, checkInvestigations, checkRecoveries } from './truth.js';
 
 /** Each promise, by the name of its violation. */
@@ -16,6 +17,7 @@ export const PROMISES: Readonly<Record<string, (record: RunRecord, limits: Costs
   unbounded: checkCosts,
   unsettled: checkEndings,
   'unstable-owner': checkOwners,
+  question: checkQuestions,
 };
 
 /** Returns the first violation of each kind, such as `unheard/no-page`. A run that crashed is not judged further. */

@@ -31,8 +31,8 @@ export function createModel({ rules, getMood, onCall }: ModelOptions): Reasoner 
       const mood = getMood();
       await sleep(mood === 'slow' ? 45_000 : 4_000, undefined, { signal: tools.signal });
       if (mood === 'fails') throw new ModelFailure('retry', 'overloaded');
-      const answer = await decide(input, tools, mood);
-      onCall(input.ticket, answer.nextStep.kind === 'look');
+      const answer = input.followUp ? answerQuestion(input) : await decide(input, tools, mood);
+      if (!input.followUp) onCall(input.ticket, answer.nextStep.kind === 'look');
       const usage = { inputTokens: 4_000, outputTokens: 300, usd: 0.02 };
       return { ...answer, reasoner: 'claude', model: name, requestId: null, promptSha: name, usage };
     },
@@ -44,6 +44,17 @@ const listQueries = (node: Node) => [
   on(node, `cat ${node.paths.problems}`),
   on(node, `readlink ${node.paths.releases}/last-good`),
 ];
+
+/** Tries to read every host that the question names. */
+function answerQuestion({ turn, hints, picture }: ReasonerInput): Answer {
+  const calls = NODES.filter(({ host }) => hints[0]?.text.includes(host)).map((node) =>
+    on(node, `cat ${node.paths.problems}`),
+  );
+  if (turn === 1 && calls.length > 0) return { hypotheses: [], nextStep: { kind: 'look', why: 'it was asked', calls } };
+  const text = 'The plan fits the evidence.';
+  const answer = { text, evidence: [picture.evidence], isUnknown: false };
+  return { hypotheses: [], nextStep: { kind: 'escalate', why: text, answer } };
+}
 
 async function decide(input: ReasonerInput, tools: ReasonerTools, mood: ModelMood | undefined): Promise<Answer> {
   if (input.violations.length === 0) return { hypotheses: [], nextStep: judgeRecovery(input) };
