@@ -133,7 +133,9 @@ async function findSmallerStep(
 ): Promise<SmallerStep | undefined> {
   const { own, plan, signal } = survey;
   const paths = plan.flatMap(({ change }) => (change && isPathChange(change.change) ? change.change.path : []));
-  if (!paths.every(isReloadable)) return undefined;
+  // A running process keeps what a link led to when it started, such as the folder of a release.
+  const switchesLink = plan.some(({ change }) => change?.change.kind === 'set-symlink');
+  if (switchesLink || !paths.every(isReloadable)) return undefined;
   const isOwn = resident?.service.subject.name === own.subject.name;
   const node = (isOwn && resident.node?.name) || step.change?.node || step.target;
   const comparison = own.listNodes && (await readInTime(survey, readComparison(own.observer, node, signal)));

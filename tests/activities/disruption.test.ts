@@ -71,12 +71,16 @@ const shell = (command: string, action: string | null = null) =>
     inverse: { kind: 'none', why: '' },
   }) as Step;
 
-function evaluate(step: Step, others = OTHERS) {
+function evaluate(step: Step, others = OTHERS, later: readonly Step[] = []) {
   const ruling = { kind: 'needs-approval', reason: '' } as const;
   const subjectContexts = new Map([OWN, ...others].map((one) => [one.subject.name, one]));
   const self = { paths: [], endpoints: [], programs: [], pids: [] };
   const steps = [{ commands: [], ruling, stops: step.change && [] }];
-  return addDisruptions({ subjectContexts, self }, OWN, { ruling, steps, proposal: { steps: [step] } as Proposal });
+  return addDisruptions({ subjectContexts, self }, OWN, {
+    ruling,
+    steps,
+    proposal: { steps: [step, ...later] } as Proposal,
+  });
 }
 const survey = async (step: Step, others = OTHERS) => (await evaluate(step, others))[0]?.disruption;
 
@@ -149,6 +153,12 @@ it.each([
   expect((await survey(restart(name)))?.units).toEqual([
     { name, host: 'web-1', operation: 'restart', hasRestarted, smallerStep },
   ]);
+});
+
+it('does not suggest a reload in a plan that switches a link', async () => {
+  const link = typed({ kind: 'set-symlink', path: '/srv/app/current', to: 'releases/1' });
+  const [decision] = await evaluate(restart('haproxy.service'), OTHERS, [link]);
+  expect(decision?.disruption?.units).toMatchObject([{ name: 'haproxy.service', smallerStep: undefined }]);
 });
 
 describe('the approval card', () => {

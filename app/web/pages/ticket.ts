@@ -89,8 +89,11 @@ function describeWait({ card, phase, waitsFor }: TicketDetail, { now }: Viewer):
 
 function renderTicketImpact({ structuredSummary: { impact }, isClosed }: TicketDetail, { now }: Viewer): Html {
   if (!impact) return html``;
-  if (isClosed)
-    return html`<p id="impact" class="mb-0 text-body-secondary">During the incident, at ${formatUtcTime(impact.at, new Date(now).toISOString())}: ${describeImpact(impact)}</p>`;
+  if (isClosed) {
+    // An alert's measurement gives its own time.
+    const when = impact.alert ? '' : `, at ${formatUtcTime(impact.at, new Date(now).toISOString())}`;
+    return html`<p id="impact" class="mb-0 text-body-secondary">During the incident${when}: ${describeImpact(impact)}</p>`;
+  }
   const isOld = now - Date.parse(impact.at) > IMPACT_CURRENT_FOR_MS;
   return html`<p id="impact" class="mb-0">${renderImpact(impact)}${isOld && html`<span class="dim">As of ${formatTimeSince(impact.at, now)} ago.</span>`}</p>`;
 }

@@ -124,13 +124,17 @@ const hasChanged = ({ series }: Chart): boolean =>
 function listMarks(ticket: Ticket): Mark[] {
   const changedAt = summariseDiagnosis(ticket).facts.find((fact) => fact.changedAt)?.changedAt;
   const actions = ticket.trail.events.filter((event) => event.type === 'acted' && event.outcome !== 'refused');
-  const start = getIncidentStart(ticket);
+  // While a later episode lasts, the graph is about that one.
+  const current = ticket.episodes?.restartedAt.length ? ticket.violations.map(({ since }) => since).sort() : [];
+  const start = current[0] ?? getIncidentStart(ticket);
   const beganWithAlert = listAllViolations(ticket).some((one) => one.since === start && isAlert(one));
   return [
     ...(changedAt ? [{ kind: 'change', at: changedAt } as const] : []),
     { kind: 'fault', at: start, ...(beganWithAlert && { isAlert: true }) },
     ...actions.flatMap((event): Mark[] =>
-      event.type === 'acted' && event.step === 1 ? [{ kind: 'repair', at: event.at }] : [],
+      event.type === 'acted' && event.step === 1 && event.at >= (current[0] ?? '')
+        ? [{ kind: 'repair', at: event.at }]
+        : [],
     ),
   ];
 }

@@ -37,7 +37,7 @@ export function listNotes(ticket: Ticket): readonly Note[] {
   const carriedKeys = new Set(carried.map(getResponseKey));
   const own = listOwnResponses(events).filter((response) => !carriedKeys.has(getResponseKey(response)));
   const notes = [...carried, ...own]
-    .filter(isWorthShowing)
+    .filter((response) => isWorthShowing(response) && !approvesEarlierPlan(response, ticket))
     .sort(byTime)
     .map((response) => toNote(response, ticket, carried.includes(response)));
   return [
@@ -46,6 +46,10 @@ export function listNotes(ticket: Ticket): readonly Note[] {
     ...notes.filter(({ deniesPendingPlan }) => deniesPendingPlan),
   ];
 }
+
+/** Beside a pending plan, such a note would look like an approval of that plan. */
+const approvesEarlierPlan = ({ event }: Response, { pending }: Ticket): boolean =>
+  event.type === 'decided' && event.answer !== 'deny' && pending !== null && event.proposal < pending.proposal.number;
 
 function toNote(response: Response, ticket: Ticket, isCarried: boolean): Note {
   const { event, plan } = response;

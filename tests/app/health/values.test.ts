@@ -87,6 +87,11 @@ it("graphs the values of a ticket's own checks that moved, with the change, the 
     ],
     marks: [{ kind: 'change' }, { kind: 'fault' }, { kind: 'repair' }],
   });
+  const violations = [{ invariant: 'store-reachable', target: 'tikv-0', since: instant(filed + 3_600_000) }];
+  const again = { ...ticket, violations, episodes: { restartedAt: [violations[0].since], investigation: {} } };
+  expect(buildTicketGraph(again, history, filed)?.marks.slice(-1)).toEqual([
+    { kind: 'fault', at: violations[0].since },
+  ]);
   const flat = { ...history, series: history.series.filter(({ title }) => title === 'Flat') };
   expect(buildTicketGraph(ticket, flat, filed)).toBeNull();
   expect(buildTicketGraph(ticket, createValueHistory(), filed)).toBeNull();
