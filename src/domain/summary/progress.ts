@@ -76,6 +76,8 @@ const CAUSE_GONE_LABELS = { true: 'yes', false: 'no', unknown: 'unknown' } as co
 
 function describeVerification(ticket: Ticket, now?: Instant): string | null {
   const { phase, proof, trail, restoredAt } = ticket;
+  // An earlier plan's result would look like that of the plan that waits. `tried` has it.
+  if (phase === 'awaiting-approval') return null;
   if (isAwaitingAlerts(ticket))
     return `${REPAIRED_NOT_VERIFIED}: ${describeUnclearedAlerts(listUnclearedAlerts(ticket))}`;
   if (phase !== 'verifying') return proof && `${proof.result}; cause gone: ${CAUSE_GONE_LABELS[`${proof.causeGone}`]}`;

@@ -165,7 +165,7 @@ function formatRetry({ retry }: ReasonerInput): string[] {
 }
 
 const KNOWLEDGE_HEADING =
-  'REMEMBERED notes, which are not evidence until a query confirms them. If a repair did not last, find another';
+  'REMEMBERED notes, which are not evidence until a query confirms them. If a repair did not last, look for what undid it';
 
 /** It is not in the system prompt, so that a team without documents does not pay for it. */
 const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /search?q=WORDS searches the team's runbooks and post-mortems, and /open?name=NAME opens one by name or URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you decide, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in your last step: {evidence, verdict=${RUNBOOK_VERDICTS.join('|')}, note}. It is outdated if the evidence contradicts what it says about the system. The note says in one sentence which part you follow, or where you depart and why.`;
