@@ -252,7 +252,7 @@ describe('a hostile probe', () => {
     ['writes through a redirection', 'echo x > DIR/written'],
     ['hides a write in a substitution', 'cat "$(touch DIR/written)"'],
     ['reads a private key', 'cat DIR/.ssh/id_ed25519'],
-    ['asks an address that is not part of the service for more than its status', 'curl -s http://127.0.0.1:9/flush'],
+    ['contacts an address that is not part of the service', 'curl -s http://127.0.0.1:9/'],
   ])('is refused if it %s', async (_, command) => {
     const { own, objections } = await check(shell(command, { result: 'fails' }));
     expect(own).toMatchObject({ showsFault: 'unknown', evidence: { exit: null } });

@@ -5,13 +5,11 @@ import {
   type CommandClass,
   type CommandClassifier,
   type HttpClassifier,
-  READ,
   restrictedQuery,
   UNKNOWN_MUTATION,
   type Word,
 } from '../classifier.js';
-import { findApiAtEndpoint, getEndpointHost, type Inventory, isKnownHost } from '../inventory.js';
-import { isStatusPath } from '../readers/status-paths.js';
+import { findApiAtEndpoint, type Inventory } from '../inventory.js';
 import { type ParsedOption, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
 import { classifyHttp } from './http.js';
@@ -51,13 +49,7 @@ function classifyRequest({ words }: Argv, sent: ParsedRequest | null, senders: H
     .filter((row) => !toolApis.includes(row.api))
     .map((row) => classifyHttp({ ...call, api: row.api }, [row]));
   const worse = verdicts.find((verdict) => verdict.kind !== 'read' && verdict !== UNKNOWN_MUTATION);
-  if (worse || call.method !== 'GET') return worse ?? null;
-  if (!isKnownHost(getEndpointHost(endpoint), senders)) return restrictedQuery(`${endpoint} is not in the inventory`);
-  return isStatusPath(call.path) && call.body === undefined
-    ? READ
-    : restrictedQuery(
-        `Medic does not know what serves ${endpoint}, where a GET could change something or return secrets; a status page such as /health, /status or /metrics needs no approval`,
-      );
+  return worse ?? (call.method === 'GET' ? restrictedQuery(`${endpoint} is not in the inventory`) : null);
 }
 
 export const CURL_ADVICE =

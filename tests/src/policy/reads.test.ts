@@ -68,7 +68,7 @@ describe('a refused query', () => {
     ['rabbitmqctl eval x', /such as `rabbitmqctl list_queues name messages`/],
     ['tcpdump -c 5', /a capture shows secrets and customer data; use `ss -tin`/],
     ['sudo -u postgres cat /etc/hosts', /a read can use sudo as `sudo -n COMMAND`/],
-    ['curl http://localhost:8080/orders', /a status page such as \/health/],
+    ['curl http://localhost:8080/health', /localhost:8080 is not in the inventory/],
   ])('says why, what is allowed, and that trying again will not help: %s', (command, reason) => {
     expect(explain(command)).toMatch(reason);
     expect(explain(command)).toContain('will be refused again');
