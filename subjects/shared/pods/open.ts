@@ -109,7 +109,9 @@ export async function openInPods<P>(
       return state;
     },
     answer,
-    objectChanges: openObjectChanges(context, async (signal) => toState(await watcher.read(true, signal))),
+    objectChanges: openObjectChanges(context, settings.workloads, async (signal) =>
+      toState(await watcher.read(true, signal)),
+    ),
     getViewLink: (call) =>
       call.kind === 'http' && call.api === WORKLOADS_API && /^\/pods\/[\w.-]+$/.test(call.path)
         ? `kubectl describe --namespace ${namespace} ${call.path.slice(1)}`

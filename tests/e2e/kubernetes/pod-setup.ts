@@ -33,7 +33,15 @@ const BROKEN = {
   unbound: { storageClass: 'nothing' },
   full: { storageClass: 'small', script: `dd if=/dev/zero of=/data/table bs=1M count=5 2>&1; ${SERVE}` },
   live: {
-    container: { livenessProbe: { httpGet: { path: '/live', port: 8080 }, periodSeconds: 1, failureThreshold: 1 } },
+    // Without the delay, a slow start fails the probe with a refused connection instead of the 404.
+    container: {
+      livenessProbe: {
+        httpGet: { path: '/live', port: 8080 },
+        initialDelaySeconds: 4,
+        periodSeconds: 1,
+        failureThreshold: 1,
+      },
+    },
   },
 };
 

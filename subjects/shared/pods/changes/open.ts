@@ -3,15 +3,20 @@ import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import { forbid, reject } from '../../../../src/policy/changes/refusal.js';
 import type { ObjectChanges } from '../../../../src/subject/object-changes.js';
 import { listTargets } from '../lookup.js';
+import { mayInclude } from '../observe/workload-refs.js';
 import { type ChangeContext, FORBIDDEN } from '../repair/patch.js';
 import type { WithPods } from '../state.js';
-import { parseObjectName, readLive } from './kinds.js';
+import { type Kind, parseObjectName, readLive } from './kinds.js';
 import { prepareObjectChange } from './prepare.js';
 import { readEffect } from './run.js';
 import { listUsers } from './users.js';
 
+const WORKLOAD_KINDS: readonly Kind[] = ['deployment', 'statefulset', 'daemonset', 'tidbcluster'];
+
+/** @param entries - The service's workloads, as medic.yaml names them. */
 export function openObjectChanges(
   context: ChangeContext & { readonly getHash: () => Promise<KeyedHash> },
+  entries: readonly string[],
   read: (signal?: AbortSignal) => Promise<WithPods>,
 ): ObjectChanges {
   async function readWorkloads(signal?: AbortSignal) {
@@ -29,6 +34,8 @@ export function openObjectChanges(
     async listUsers({ name, namespace, uid }, signal) {
       const ref = parseObjectName(name);
       if (!ref || namespace !== context.namespace) return null;
+      // A neighbour that is slow to read would otherwise count as affected, and block the change.
+      if (WORKLOAD_KINDS.includes(ref.kind) && !mayInclude(entries, ref.kind, ref.name)) return null;
       const workloads = await readWorkloads(signal);
       const live = await readLive({ ...context, signal }, ref);
       // Another cluster can have an object of the same name.

@@ -45,7 +45,8 @@ export async function prepareObjectChange(
   if (misfit) return misfit;
   const { after, obstacle } = await tryChange(change, desired.value, survey, request);
   const compare = (to: KubernetesObject): ShownChange => {
-    return { before, after: to, fields: listEdits(before ?? getTypeFields(ref.kind), to), secrets: request.secrets };
+    const fields = listEdits(before ?? getTypeFields(ref.kind), to);
+    return { before, after: to, fields, secrets: request.secrets, hidesVariables: change.kind === 'roll-back' };
   };
   // Each dry run of a new Service may give it another address.
   const shown = compare(before ? after : desired.value);

@@ -14,6 +14,8 @@ export interface ShownChange {
   readonly after: KubernetesObject;
   readonly fields: readonly FieldChange[];
   readonly secrets: readonly string[];
+  /** Set for a return to a whole revision. As in a rollout's evidence, no variable's or header's value is shown. */
+  readonly hidesVariables?: boolean;
 }
 
 const HIDDEN = '(hidden)';
@@ -25,12 +27,17 @@ export const isClean = (text: string, known: readonly string[]): boolean =>
 export const toLines = (value: unknown): readonly string[] =>
   value === undefined ? [] : (typeof value === 'string' ? value : JSON.stringify(value)).split('\n');
 
+const hasVariables = (path: string, values: readonly unknown[]): boolean =>
+  /\.(env|httpHeaders)(\[|$)/.test(path) || /"(env|httpHeaders)":/.test(JSON.stringify(values));
+
 /** Lists the changed fields whose old or new value may be secret. */
-export function listSecretFields({ before, after, fields, secrets }: ShownChange): readonly FieldChange[] {
+export function listSecretFields(shown: ShownChange): readonly FieldChange[] {
+  const { before, after, fields, secrets, hidesVariables } = shown;
   const masked = [before, after].map(maskObject);
   return fields.filter(({ path, before: from, after: to }) => {
     const [variable, name = ''] = /^.*\.env\[([^\]]+)\]/.exec(path) ?? [];
     return (
+      (hidesVariables && hasVariables(path, [from, to])) ||
       (variable !== undefined && mayBeSecret(name, String(getField(before, `${variable}.value`) ?? ''))) ||
       [from, to].some(
         (value, side) =>

@@ -10,6 +10,14 @@ export const assumeWorkloadRefs = (entries: readonly string[]): readonly Workloa
     return kind === 'tidbcluster' ? COMPONENTS.map((one) => toRef(name, one)) : ({ kind, name } as WorkloadRef);
   });
 
+/** Tells, without a request, whether the entries may stand for a workload or a `TidbCluster`. One may join another. */
+export function mayInclude(entries: readonly string[], kind: string, name: string): boolean {
+  if (entries.includes(`${kind}/${name}`)) return true;
+  const isComponent = kind === 'statefulset' && COMPONENTS.some((one) => name.endsWith(`-${one}`));
+  if (kind === 'tidbcluster') return entries.some((entry) => /^(tidbcluster\/|statefulset\/.*-(pd|tikv)$)/.test(entry));
+  return isComponent && entries.some((entry) => entry.startsWith('tidbcluster/'));
+}
+
 const toRef = (cluster: string, component: string): WorkloadRef => ({
   kind: 'statefulset',
   name: `${cluster}-${component}`,

@@ -274,6 +274,19 @@ describe('a change to a Kubernetes object', () => {
     ]);
   });
 
+  it('does not affect a service with other workloads, even if that cannot be read', async () => {
+    const { open, step } = await plan([RAISE]);
+    const subjectContexts = new Map([['web', open]]);
+    const neighbours = { api: 'deployment/api', operated: 'tidbcluster/basic', twin: WEB };
+    for (const [name, workload] of Object.entries(neighbours)) {
+      const unread = Object.assign(new MockCluster({}), { isDown: true });
+      subjectContexts.set(name, (await openWeb(unread, { workloads: [workload] })) as SubjectContext);
+    }
+    expect(await findAffectedServices({ subjectContexts, self: RULES.self }, open, step, new Map())).toMatchObject([
+      { service: 'twin' },
+    ]);
+  });
+
   it('names its owner, and is recognised when that undoes it', async () => {
     const { open, deps, step, send } = await plan([RAISE], {
       metadata: { annotations: { 'meta.helm.sh/release-name': 'shop' } },

@@ -36,9 +36,13 @@ export function createDeps(now = () => NOW_MS): OpenDeps {
 /** Sets up monitoring of a service that runs in `statefulset/web`, and reads its state once. */
 export async function openWeb(
   cluster: MockCluster,
-  { minUp, deps = createDeps() }: { minUp?: number; deps?: OpenDeps } = {},
+  {
+    minUp,
+    deps = createDeps(),
+    workloads = ['statefulset/web'],
+  }: { minUp?: number; deps?: OpenDeps; workloads?: string[] } = {},
 ) {
-  const kubernetes = { namespace: 'db', workloads: ['statefulset/web'] };
+  const kubernetes = { namespace: 'db', workloads };
   const settings = { name: 'web', type: 'service', hosts: [], kubernetes, minUp };
   const open = await openInPods(kubernetes, deps, (pods) => openService(settings, deps, pods), cluster);
   await open.observer.observe('vitals');

@@ -132,6 +132,14 @@ describe('rolling back a revision', () => {
     expect(JSON.stringify([step, await deps.podMemory.read()])).not.toContain('hunter3');
   });
 
+  it('shows no value of an environment variable, even a plain one', async () => {
+    const rollout = buildTemplate({ env: [{ name: 'PLAIN', value: 'not-for-tickets' }] });
+    const { open } = await openWith(BAD_ROLLOUT[0], { rollout });
+    const step = JSON.stringify((await decide(open, 'web-2', ROLL_BACK)).step);
+    expect(step).toContain('containers[app].env');
+    expect(step).not.toContain('not-for-tickets');
+  });
+
   it('is left to the operator that controls the workload', async () => {
     const metadata = { ownerReferences: [{ kind: 'RedisFailover', name: 'cache', controller: true }] };
     const { open } = await openWith(BAD_ROLLOUT[0], { ...BAD_ROLLOUT[1], metadata });
