@@ -88,6 +88,7 @@ const MEANINGS = {
   restart: `steps can only start, stop, restart and reload the nodes' own units. For anything else, escalate with the exact commands. ${ROOT_READS}`,
   container: ALL_STEPS,
   repair: `${ALL_STEPS}. A query or probe that needs root, as for iptables-save or a root-owned file, must begin with \`sudo -n\`. Globs expand without root`,
+  repairOnly: `${ALL_STEPS}. In a query or probe, \`sudo -n\` reads only service logs, file names and status commands such as iptables-save`,
   sudo: 'a call runs as the login user, and `sudo -n` in it needs a sudoers rule for that command, so prefer changes',
   login: 'steps run as the login user, without sudo',
 };
@@ -95,9 +96,10 @@ const MAX_NAMED_HOSTS = 20;
 
 /** Tells a model what each host allows. */
 export function describeAccess(hosts: readonly HostSettings[]): string | undefined {
-  const getKind = ({ access, sudo, container, systemd }: HostSettings) => {
+  const getKind = ({ access, sudo, container, systemd, readAsRoot }: HostSettings) => {
     if (isLimited(access)) return access;
     if (systemd === 'user') return 'login';
+    if (access === 'repair' && !container && readAsRoot === false) return 'repairOnly';
     return container ? 'container' : (access ?? (sudo ? 'sudo' : 'login'));
   };
   const lines = Object.entries(MEANINGS).flatMap(([kind, meaning]) => {

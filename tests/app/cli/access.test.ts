@@ -58,4 +58,6 @@ it('writes one set of rules for a login, however its services name the user', ()
 it('tells a model that a query needs sudo even where steps run as root', () => {
   const host = { name: 'a', address: 'a.test', transport: 'ssh', services: [], sudo: true, access: 'repair' } as const;
   expect(describeAccess([host])).toMatch(/query or probe .* `sudo -n`/);
+  expect(describeAccess([host])).toContain('a root-owned file');
+  expect(describeAccess([{ ...host, readAsRoot: false }])).toContain('`sudo -n` reads only service logs');
 });
