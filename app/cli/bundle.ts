@@ -8,6 +8,8 @@ import { resumeTicket } from '../../src/domain/stored-keys.js';
 import { type Archive, type ArchivedTicket, createArchive } from '../../src/evidence/archive.js';
 import { type Bundle, collectBundle, packBundle, readBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
+import { openHomeStore } from '../../src/evidence/home.js';
+import { openQuestions } from '../../src/evidence/questions.js';
 import type { TicketInput } from '../../workflows/contract.js';
 import { getPreviousRunId, loadEarlierHistories, parseHistory } from '../client/history.js';
 import { snapshotOpenRun, toArchivedTicket } from '../client/run-snapshot.js';
@@ -34,7 +36,8 @@ export const exportTicket = (
     const { history } = archived;
     const earlier = history === null ? [] : await loadEarlierHistories({ ticket: id, history, archive, client });
     const rating = (await createArchive({ home: resolve(home) }).ratings.read(archived.ticket)) ?? undefined;
-    const bundle = await collectBundle(archived, { store, content: await contentHashes(), earlier, rating });
+    const questions = await openQuestions(openHomeStore(resolve(home))).list(archived.ticket);
+    const bundle = await collectBundle(archived, { store, content: await contentHashes(), earlier, rating, questions });
     const bytes = await packBundle(bundle);
     await writeFile(path, bytes, { mode: 0o600 }).catch((failure: Error) => {
       throw new MedicError('MEDIC_BUNDLE_UNWRITABLE', `${path}: ${failure.message}`);
@@ -60,6 +63,7 @@ export async function importBundle(file: string, { home }: CliOptions, screen: S
   for (const body of bodies.values()) await store.put(body);
   for (const run of earlier) await archive.saveEarlierRun(run);
   await archive.save(archived);
+  await openQuestions(openHomeStore(folder)).restore(archived.ticket, bundle.questions ?? []);
   const known = await archive.ratings.read(archived.ticket);
   if (rating && (!known || rating.at > known.at)) await archive.ratings.save(rating);
   screen.out(id);

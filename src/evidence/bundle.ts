@@ -5,6 +5,7 @@ import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
 import { fromStoredTicket, type StoredTicket, toStoredTicket } from '../domain/stored-keys.js';
+import { MAX_QUESTIONS, type TicketQuestion } from '../domain/ticket/question.js';
 import type { Rating } from '../domain/ticket/rating.js';
 import type { ArchivedTicket } from './archive.js';
 import { RatingRecord } from './rating-record.js';
@@ -16,11 +17,20 @@ export interface Bundle {
   /** Histories of the ticket's preceding runs, oldest first. Omitted if there are none. */
   readonly earlier?: readonly string[];
   readonly rating?: Rating;
+  readonly questions?: readonly TicketQuestion[];
   /** Evidence bodies and model conversations, by hash. */
   readonly bodies: ReadonlyMap<string, string>;
   /** Hashes of the configuration files that were in effect at export time, by name. */
   readonly content: Readonly<Record<string, string>>;
 }
+
+const QuestionRecord = z.object({
+  number: z.int().min(1).max(MAX_QUESTIONS),
+  by: z.string(),
+  text: z.string(),
+  at: z.iso.datetime(),
+  answer: z.object({ text: z.string(), cited: z.array(z.object({})), reads: z.array(z.object({})) }).nullable(),
+});
 
 const BundleFile = z.object({
   apiVersion: z.literal('medic/v1'),
@@ -30,18 +40,21 @@ const BundleFile = z.object({
   ),
   earlier: z.array(z.string()).optional(),
   rating: RatingRecord.optional(),
+  questions: z.array(z.custom<TicketQuestion>((value) => QuestionRecord.safeParse(value).success)).optional(),
   bodies: z.record(z.string(), z.string()),
   content: z.record(z.string(), z.string()),
 });
 
-interface BundleSources extends Pick<Bundle, 'earlier' | 'rating' | 'content'> {
+interface BundleSources extends Pick<Bundle, 'earlier' | 'rating' | 'questions' | 'content'> {
   readonly store: EvidenceStore;
 }
 
 /** Evidence references are found by scanning for hashes, so new event types are covered automatically. */
 export async function collectBundle(archived: ArchivedTicket, { store, ...rest }: BundleSources): Promise<Bundle> {
   const histories = [...(rest.earlier ?? []), archived.history ?? ''];
-  const named = new Set([JSON.stringify(archived), ...histories.map(decodePayloads)].flatMap(findHashes));
+  const named = new Set(
+    [JSON.stringify([archived, rest.questions]), ...histories.map(decodePayloads)].flatMap(findHashes),
+  );
   const bodies = new Map<string, string>();
   for (const sha256 of named) if (await store.has(sha256)) bodies.set(sha256, await store.get(sha256));
   return { archived, bodies, ...rest };
@@ -55,13 +68,15 @@ const decodePayloads = (history: string): string =>
     .map(([, data = '']) => Buffer.from(data, 'base64').toString())
     .join('\n');
 
-export async function packBundle({ archived, earlier = [], rating, bodies, content }: Bundle): Promise<Buffer> {
+export async function packBundle(bundle: Bundle): Promise<Buffer> {
+  const { archived, earlier = [], rating, questions = [], bodies, content } = bundle;
   const written: z.infer<typeof BundleFile> = {
     apiVersion: 'medic/v1',
     kind: 'bundle',
     archived: { ...archived, ticket: toStoredTicket(archived.ticket) },
     ...(earlier.length > 0 ? { earlier: [...earlier] } : {}),
     rating,
+    questions: questions.length > 0 ? [...questions] : undefined,
     bodies: Object.fromEntries(bodies),
     content,
   };
@@ -70,7 +85,7 @@ export async function packBundle({ archived, earlier = [], rating, bodies, conte
 
 /** @throws MedicError `MEDIC_BUNDLE_UNREADABLE` if the bundle cannot be parsed or a body does not match its hash. */
 export async function unpackBundle(bytes: Uint8Array, source: string): Promise<Bundle> {
-  const { archived, earlier, rating, bodies, content } = await parseBundleFile(bytes, source);
+  const { archived, earlier, rating, questions, bodies, content } = await parseBundleFile(bytes, source);
   if (rating && rating.ticket !== archived.ticket.id)
     throw createUnreadableError(source, `its rating belongs to another ticket, ${rating.ticket}`);
   for (const [sha256, body] of Object.entries(bodies)) {
@@ -80,6 +95,7 @@ export async function unpackBundle(bytes: Uint8Array, source: string): Promise<B
   }
   return {
     archived: { ...archived, ticket: fromStoredTicket(archived.ticket) },
+    questions,
     ...(earlier && { earlier }),
     ...(rating && { rating }),
     bodies: new Map(Object.entries(bodies)),

@@ -20,6 +20,8 @@ export interface Questions {
   add(question: Omit<AskedQuestion, 'number'>): Promise<AskedQuestion>;
   /** The first answer to a question stands. */
   saveAnswer(question: QuestionKey, answer: TicketAnswer): Promise<void>;
+  /** Adds an exported ticket's questions under their own numbers, except those that are already here. */
+  restore(ticket: Pick<Ticket, 'id' | 'openedAt'>, questions: readonly TicketQuestion[]): Promise<void>;
 }
 
 const getFolder = ({ ticket, openedAt }: Omit<QuestionKey, 'number'>): string =>
@@ -64,6 +66,16 @@ export function openQuestions(objects: ObjectStore): Questions {
     },
     async saveAnswer(question, answer) {
       await objects.create(`${getFolder(question)}/${question.number}.answer.json`, JSON.stringify(answer));
+    },
+    async restore({ id, openedAt }, questions) {
+      const key = { ticket: id, openedAt };
+      for (const { number, by, text, at, answer } of questions) {
+        const name = `${getFolder(key)}/${number}`;
+        await objects.create(`${name}.json`, JSON.stringify({ ...key, number, by, text, at }));
+        // The number may have been given to another question here since an earlier import.
+        const isSame = (await read<AskedQuestion>(`${name}.json`))?.at === at;
+        if (answer && isSame) await objects.create(`${name}.answer.json`, JSON.stringify(answer));
+      }
     },
   };
 }

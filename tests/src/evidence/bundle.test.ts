@@ -2,6 +2,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { collectBundle, packBundle, unpackBundle } from '../../../src/evidence/bundle.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
+import { openHomeStore } from '../../../src/evidence/home.js';
+import { openQuestions } from '../../../src/evidence/questions.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
 import { withHome } from './home.js';
 
@@ -36,6 +38,22 @@ describe('an exported ticket', () => {
       const [earlier, history] = [[await bundleWithBody('of May')], await bundleWithBody('of June')];
       const { bodies } = await collectBundle(buildArchivedTicket({ history }), { store, content: {}, earlier });
       expect([...bodies.values()].sort()).toEqual(['of June', 'of May']);
+    }));
+
+  it('carries its questions, and what was read for them, to another home', () =>
+    withHome(async (home) => {
+      const [store, archived] = [createFileStore({ home }), buildArchivedTicket({})];
+      const { id: ticket, openedAt } = archived.ticket;
+      const reads = [{ id: 'e10201', sha256: (await store.put('pool_size = 5')).sha256 }];
+      const answer = { status: 'answered', text: 'Five.', cited: reads, reads, usd: 0.01 };
+      const questions = [{ ticket, openedAt, number: 2, by: 'ana', text: 'How many?', at: openedAt, answer }];
+      const bytes = await packBundle(await collectBundle(archived, { store, content: {}, questions }));
+      const bundle = await unpackBundle(bytes, 'x.gz');
+      expect([...bundle.bodies.values()]).toContain('pool_size = 5');
+      const imported = openQuestions(openHomeStore(home));
+      await imported.restore(archived.ticket, bundle.questions);
+      await imported.restore(archived.ticket, bundle.questions);
+      expect(await imported.list(archived.ticket)).toEqual(questions);
     }));
 
   it('is rejected when a body was modified in transit', async () => {
