@@ -3,7 +3,7 @@ import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { createQueryActivities, type QueryDeps } from '../../activities/query.js';
+import { createQueryActivities } from '../../activities/query.js';
 import { createReasoningActivities } from '../../activities/reasoning.js';
 import { getSubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
 import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
@@ -16,7 +16,9 @@ import { MedicError } from '../../src/domain/errors.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import { toStoredInput } from '../../src/domain/stored-keys.js';
 import { createArchive } from '../../src/evidence/archive.js';
+import { type ChangeLog, openChangeLog } from '../../src/evidence/change-log.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
+import { openHomeStore } from '../../src/evidence/home.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { KnowledgeBase } from '../../src/knowledge/knowledge.js';
@@ -72,6 +74,8 @@ export interface Inquiry {
   readonly subjectContexts: SubjectContexts;
   readonly evidence: EvidenceStore;
   readonly knowledge: KnowledgeBase;
+  /** The home's log, which an inquiry only reads. */
+  readonly changeLog: ChangeLog;
   query(subject: string, call: Call): Promise<Evidence>;
   /**
    * Returns the cluster state. The first call for a service retries, up to a limit, until every health check can be
@@ -92,6 +96,8 @@ export async function withInquiry<T>(
   try {
     const evidence = options.keepsEvidence ? createFileStore(settings) : createOverlayStore({});
     const secrets = await listOwnSecrets(claude ?? settings.claude, process.env);
+    const { list } = openChangeLog(openHomeStore(settings.stateDir), { known: secrets });
+    const changeLog = { list, record: async () => false };
     const { subjectContexts, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
       {
@@ -103,13 +109,14 @@ export async function withInquiry<T>(
         env: process.env,
         warn: options.warn,
         archive: createArchive({ home: settings.home }),
+        changeLog,
         budget,
         isOnDemand: true,
         snapshotDir: settings.stateDir,
       },
     );
     try {
-      return await useInquiry(createInquiry(settings, { subjectContexts, evidence, secrets }));
+      return await useInquiry(createInquiry(settings, { subjectContexts, evidence, secrets, changeLog }));
     } finally {
       await close();
     }
@@ -123,7 +130,7 @@ const MAX_OBSERVATIONS = 4;
 
 function createInquiry(
   settings: WorkerSettings,
-  deps: Pick<QueryDeps, 'subjectContexts' | 'evidence' | 'secrets'>,
+  deps: Pick<Inquiry, 'subjectContexts' | 'evidence' | 'secrets' | 'changeLog'>,
 ): Inquiry {
   const getConfig = () => loadMedicConfig(settings.configFile);
   const getKnowledgeFolder = async () =>

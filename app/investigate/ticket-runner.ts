@@ -96,13 +96,14 @@ function installRuntime(print: (message: string) => void): void {
   });
 }
 
-async function createActivities({ settings, subjectContexts, evidence, secrets }: Inquiry, client: Client) {
+async function createActivities({ settings, subjectContexts, evidence, secrets, changeLog }: Inquiry, client: Client) {
   const config = await loadMedicConfig(settings.configFile);
   return createDiagnosisActivities({
     settings: { ...settings, web: undefined },
     subjectContexts,
     evidence,
     secrets,
+    changeLog,
     client,
     archive: createArchive(settings),
     dispatcher: { listOpenTickets: async () => [], countRecentRuns: async () => 0 },

@@ -34,6 +34,7 @@ import { instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import { listPromptPlaybooks, type PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { Archive } from '../../src/evidence/archive.js';
+import type { ChangeLog } from '../../src/evidence/change-log.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
@@ -80,6 +81,7 @@ export interface ActivityDeps {
   readonly agents: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
   readonly archive: Archive;
+  readonly changeLog: ChangeLog;
   readonly metrics: Metrics;
   readonly selfMonitor: SelfMonitor;
   readonly share: WatchShare;
@@ -102,7 +104,7 @@ const NEIGHBOUR_CACHE_MS = 5_000;
 /** The optional parts exist only in a worker that monitors. */
 interface DiagnosisDeps
   extends Pick<ActivityDeps, 'settings' | 'client' | 'subjectContexts' | 'evidence' | 'archive' | 'secrets' | 'now'>,
-    Pick<ActivityDeps, 'getConfig' | 'getKnowledgeFolder'>,
+    Pick<ActivityDeps, 'getConfig' | 'getKnowledgeFolder' | 'changeLog'>,
     Partial<
       Pick<
         ActivityDeps,

@@ -5,6 +5,7 @@ import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
 import { readSecret, type SecretSource } from '../../src/config/secret-source.js';
 import type { OpenTicket } from '../../src/domain/dispatch/correlation.js';
 import { DEFAULT_FLEET_LIMITS } from '../../src/domain/fleet/state.js';
+import { openChangeLog } from '../../src/evidence/change-log.js';
 import { getSharedStoreLocation, openHomeStore } from '../../src/evidence/home.js';
 import { findLastSettingChange } from '../../src/knowledge/setting-history.js';
 import type { Delivery } from '../../src/notify/post.js';
@@ -45,6 +46,7 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
   const { secrets, failStartup, log, warn, now } = runtime;
   const { main } = getTaskQueues(settings.taskQueue);
   const reasonerDeps = { evidence, budget: budget.port, secrets, now, files: settings, claude: settings.claude };
+  const changeLog = openChangeLog(openHomeStore(settings.stateDir), { known: secrets });
   const contexts = await openSubjectContexts(settings, {
     ...reasonerDeps,
     ...substitutes,
@@ -61,6 +63,7 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     listTicketsOf: async (subject): Promise<readonly OpenTicket[]> =>
       (await activityDeps.dispatcher.read(subject))?.tickets ?? [],
     archive,
+    changeLog,
     pacer,
     areTicketsLate,
     env: process.env,
@@ -165,6 +168,7 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     }),
     evidence,
     archive,
+    changeLog,
     metrics,
     secrets,
     log,

@@ -13,6 +13,7 @@ import type { OpenTicket } from '../../src/domain/dispatch/correlation.js';
 import type { Target } from '../../src/domain/ids.js';
 import { DEFAULT_WATCH, type WatchTimings } from '../../src/domain/profile.js';
 import type { DependencyGraph } from '../../src/drift/connections/graph.js';
+import type { ChangeLog } from '../../src/evidence/change-log.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import { describeAccess, findStepAccess } from '../../src/host/access.js';
 import { createLoginPool } from '../../src/host/logins.js';
@@ -71,6 +72,7 @@ const CLOSE_DELAY_MS = 60_000;
 type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly env: Env;
   readonly warn: (why: string) => void;
+  readonly changeLog: ChangeLog;
   /** Set for an on-demand investigation, as opposed to continuous monitoring. See `OpenDeps`. */
   readonly isOnDemand?: true;
   /** Set if several workers use the store, so that only a service's owner may write its state. */

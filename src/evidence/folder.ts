@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { access, link, mkdir, readdir, readFile, rm, stat, utimes } from 'node:fs/promises';
+import { access, link, mkdir, readdir, readFile, rm, rmdir, stat, utimes } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { ObjectStore } from './object-store.js';
+import type { NameRange, ObjectStore } from './object-store.js';
 import { syncFolder, withDiskFullError, writeAtomically } from './write-atomically.js';
 
 /** Several machines may share the folder. The files are readable only by their owner. */
@@ -24,6 +24,13 @@ export function openFolder(folder: string): ObjectStore {
         await link(getLocation(name), getLocation(second)).catch(ignoreMissingOrExists);
       }),
     list,
+    listRange: (name, range) => listFiles(getLocation(name), '', range),
+    async remove(name) {
+      await rm(getLocation(name), { force: true });
+      // Folders that become empty go too, as they do in a bucket. `rmdir` refuses any other.
+      for (let parent = dirname(name); parent !== '.'; parent = dirname(parent))
+        if (await rmdir(getLocation(parent)).catch(() => true)) return;
+    },
     touch: (name) => utimes(getLocation(name), new Date(), new Date()),
     async removeOlder(name, beforeMs, isKept) {
       let removed = 0;
@@ -37,6 +44,22 @@ export function openFolder(folder: string): ObjectStore {
       return removed;
     },
   };
+}
+
+/** Skips the temporary files of unfinished writes, whose names start with a dot. */
+async function listFiles(root: string, below: string, { after, before, limit }: NameRange): Promise<string[]> {
+  const entries = (await readdir(join(root, below), { withFileTypes: true }).catch(nullIfMissing)) ?? [];
+  const names = entries.map((entry) => (entry.isDirectory() ? `${entry.name}/` : entry.name));
+  const found: string[] = [];
+  for (const name of names.sort()) {
+    const path = below + name;
+    if (found.length >= limit || path >= before) break;
+    if (name.startsWith('.') || (path <= after && !after.startsWith(path))) continue;
+    if (name.endsWith('/'))
+      found.push(...(await listFiles(root, path, { after, before, limit: limit - found.length })));
+    else if (path > after) found.push(path);
+  }
+  return found;
 }
 
 /** Creates a file atomically by hard-linking a complete temporary file. Returns false if it already exists. */

@@ -13,11 +13,25 @@ export interface ObjectStore {
   link(name: string, second: string): Promise<void>;
   /** Lists the base names of the entries directly under `folder`, or none if the folder does not exist. */
   list(folder: string): Promise<string[]>;
+  /**
+   * Lists the first objects in a range, at any depth under `folder`, as sorted paths relative to it. It reads no further
+   * than it must. The entries of each folder must have names of one length, or they sort differently in each store.
+   */
+  listRange(folder: string, range: NameRange): Promise<string[]>;
+  /** Does nothing if the object is missing. */
+  remove(name: string): Promise<void>;
   /** Sets an existing object's last-written time to now. */
   touch(name: string): Promise<void>;
   /** Covers only the objects directly under `folder`, and passes base names to `isKept`. Returns the count. */
   removeOlder(folder: string, beforeMs: number, isKept?: (name: string) => boolean): Promise<number>;
   getLocation(name: string): string;
+}
+
+/** Both bounds are exclusive. */
+export interface NameRange {
+  readonly after: string;
+  readonly before: string;
+  readonly limit: number;
 }
 
 export async function readJson<T>(objects: ObjectStore, name: string): Promise<T | null> {

@@ -4,7 +4,7 @@ import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import type { Env } from '../util/env.js';
 import { fetchExternal } from '../util/proxy-fetch.js';
-import type { ObjectStore } from './object-store.js';
+import type { NameRange, ObjectStore } from './object-store.js';
 import { CREDENTIAL_SOURCES, type CredentialSource, openCredentials } from './s3-credentials.js';
 
 export interface Bucket {
@@ -93,23 +93,40 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest
     return { ...answer, retryAfterMs: 1_000 * Number(response.headers.get('retry-after')) };
   }
 
-  async function listEntries(folder: string): Promise<{ name: string; writtenMs: number }[]> {
+  /** Yields the objects under `folder` a page at a time. `options` are parameters of S3's `ListObjectsV2`. */
+  async function* listPages(folder: string, options: Readonly<Record<string, string>>): AsyncGenerator<ListedObject[]> {
     const below = `${prefix}${folder}/`;
-    const entries: { name: string; writtenMs: number }[] = [];
     for (let page: string | undefined = ''; page !== undefined; ) {
-      const query = { 'list-type': '2', 'encoding-type': 'url', delimiter: '/', prefix: below };
+      const query = { 'list-type': '2', 'encoding-type': 'url', ...options, prefix: below };
       const rest = { ...(page && { 'continuation-token': page }), ...(pageSize && { 'max-keys': `${pageSize}` }) };
       const path: string = `?${new URLSearchParams({ ...query, ...rest })}`;
       const text = String((await sendRequest(folder, { path, answers: [200] })).body);
-      for (const entry of text.split('</Contents>'))
-        for (const key of extractXmlTexts(entry, 'Key'))
-          entries.push({
-            name: decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length),
-            writtenMs: Date.parse(extractXmlTexts(entry, 'LastModified')[0] ?? ''),
-          });
+      const entries = text.split('</Contents>').flatMap((entry) =>
+        extractXmlTexts(entry, 'Key').map((key) => ({
+          name: decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length),
+          writtenMs: Date.parse(extractXmlTexts(entry, 'LastModified')[0] ?? ''),
+        })),
+      );
+      yield entries.filter(({ name }) => name !== '');
       page = extractXmlTexts(text, 'NextContinuationToken')[0];
     }
-    return entries.filter(({ name }) => name !== '');
+  }
+
+  async function listEntries(folder: string): Promise<ListedObject[]> {
+    const entries: ListedObject[] = [];
+    for await (const page of listPages(folder, { delimiter: '/' })) entries.push(...page);
+    return entries;
+  }
+
+  async function listRange(folder: string, { after, before, limit }: NameRange): Promise<string[]> {
+    const found: string[] = [];
+    const options = { 'start-after': `${prefix}${folder}/${after}`, 'max-keys': `${limit}` };
+    for await (const page of listPages(folder, options)) {
+      const names = page.map(({ name }) => name);
+      found.push(...names.filter((name) => name > after && name < before && !name.endsWith('/')));
+      if (found.length >= limit || names.some((name) => name >= before)) break;
+    }
+    return found.slice(0, limit);
   }
 
   const objects: ObjectStore = {
@@ -136,18 +153,26 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest
       if (content) await objects.create(second, content);
     },
     list: async (folder) => (await listEntries(folder)).map(({ name }) => name),
+    listRange,
+    async remove(name) {
+      await sendRequest(name, { method: 'DELETE', answers: [200, 204, 404] });
+    },
     async touch(name) {
       const content = await objects.read(name);
       if (content) await objects.write(name, content);
     },
     async removeOlder(folder, beforeMs, isKept) {
       const old = (await listEntries(folder)).filter(({ name, writtenMs }) => writtenMs < beforeMs && !isKept?.(name));
-      for (const { name } of old)
-        await sendRequest(`${folder}/${name}`, { method: 'DELETE', answers: [200, 204, 404] });
+      for (const { name } of old) await objects.remove(`${folder}/${name}`);
       return old.length;
     },
   };
   return objects;
+}
+
+interface ListedObject {
+  readonly name: string;
+  readonly writtenMs: number;
 }
 
 interface S3Request {

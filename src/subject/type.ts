@@ -13,6 +13,7 @@ import type { CheckResult, Violation } from '../domain/monitor/violation.js';
 import type { ProfileName } from '../domain/profile.js';
 import type { Result } from '../domain/result.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
+import type { ChangeLog } from '../evidence/change-log.js';
 import type { ObjectStore } from '../evidence/object-store.js';
 import type { Host } from '../host/host.js';
 import type { EnterPod } from '../host/pod.js';
@@ -43,6 +44,8 @@ export interface OpenDeps {
   readonly podMemory?: SubjectStateStore;
   /** Keeps the key for hashed values, and how workloads looked during faults. */
   readonly objects?: ObjectStore;
+  /** Where the changes that the service sees are logged. In an on-demand investigation, it records nothing. */
+  readonly changeLog?: ChangeLog;
   readonly warn: (why: string) => void;
   readonly now: () => number;
   /**
