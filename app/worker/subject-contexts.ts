@@ -201,7 +201,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   function openRepairs(open: OpenSubject, config?: FleetSubject) {
     const { name } = open.subject;
     const { configSource, environment = name, hosts = [] } = config ?? {};
-    const view = { dir: join(stateDir, 'source', `${name}.config`), path: env.PATH || '/usr/bin:/bin' };
+    const view = { dir: join(stateDir, 'source', `${name}.config`), env, path: env.PATH || '/usr/bin:/bin' };
     return openFileRepairs(open, {
       memory: openMemory(`subjects/${name}.repairs`),
       repository: configSource && {

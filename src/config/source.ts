@@ -16,10 +16,18 @@ const Deploy = Command.refine((text) => /^[\w@%+=:,./{} -]+$/.test(text) && text
   error: DEPLOY_COMMAND_ERROR,
 });
 
+const Fetch = z
+  .boolean()
+  .optional()
+  .describe(
+    "Whether Medic fetches the repository's `origin` into a copy of its own, with the machine's git credentials.",
+  );
+
 /** A service's `source` setting, which says where its code is and how to deploy a revision. */
 export const Source = z
   .strictObject({
-    repository: z.string().min(1).describe("A clone or bare repository on Medic's machine. Medic never fetches it."),
+    repository: z.string().min(1).describe("A clone or bare repository on Medic's machine. Medic never changes it."),
+    fetch: Fetch,
     within: RelativePath.optional().describe(
       "The service's folder in the repository. Only commits that change it can be blamed.",
     ),
@@ -52,7 +60,8 @@ export const Source = z
 /** A service's `configSource` setting. */
 export const ConfigSource = z
   .strictObject({
-    repository: z.string().min(1).describe("A git repository on Medic's machine. Medic only reads its latest commit."),
+    repository: z.string().min(1).describe("A git repository on Medic's machine. Medic never changes it."),
+    fetch: Fetch,
     folders: z.array(RelativePath).max(20).default([]).describe('The folders to search. By default, all of them.'),
   })
   .describe("a service's configSource section");

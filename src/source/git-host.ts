@@ -1,7 +1,11 @@
+import pTimeout from 'p-timeout';
 import { MedicError } from '../domain/errors.js';
-import { EMPTY_OUTCOME, type Host } from '../host/host.js';
+import { type Result, success } from '../domain/result.js';
+import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from '../host/host.js';
 import { createLocalHost } from '../host/local.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
+import type { Env } from '../util/env.js';
+import { openMirror } from './mirror.js';
 import { openRepositoryView, type RepositoryView } from './view.js';
 
 /** These stop git from reading machine-wide configuration, prompting, writing files or using the network. */
@@ -21,12 +25,38 @@ export interface GitHostOptions {
   /** The folder in which Medic creates its read-only view of the repository. */
   readonly dir: string;
   readonly path: string;
+  /** Whether Medic fetches the repository's `origin`, into a mirror beside `dir`. */
+  readonly fetch?: boolean;
+  /** The environment in which git finds this machine's credentials. */
+  readonly env?: Env;
+  readonly fetchTimeoutMs?: number;
 }
 
+export interface GitHost extends Host {
+  readonly canFetch: boolean;
+  /** Fetches now, after which HEAD is the checkout's branch as `origin` has it. Does nothing unless `canFetch`. */
+  refresh(): Promise<Result<null>>;
+}
+
+export const FETCH_ADVICE = 'run `git fetch` there, or set `fetch: true` beside `repository` in medic.yaml';
+
+/** A command starts a fetch if the last one began this long ago. */
+const FETCH_INTERVAL_MS = 60_000;
+/** A slow remote delays a command by no more than this. The fetch then goes on in the background. */
+const FETCH_WAIT_MS = 3_000;
+const MISSING_REVISION =
+  /^fatal: (ambiguous argument .*unknown revision|bad (revision|object)|invalid (revision range|symmetric difference|object name)|not a (valid object name|tree object)|unable to (parse object|resolve revision))/im;
+
 /** While the repository is missing, commands return a failure. They start working as soon as it appears. */
-export function createGitHost({ repository, dir, path }: GitHostOptions): Host {
-  const host = createLocalHost({ name: SOURCE_HOST, path, cwd: dir, env: { ...ISOLATED_GIT_ENV, GIT_DIR: dir } });
+export function createGitHost(options: GitHostOptions): GitHost {
+  const { repository, dir, path, env, fetchTimeoutMs: timeoutMs } = options;
+  const openHost = (gitDir: string) =>
+    createLocalHost({ name: SOURCE_HOST, path, cwd: gitDir, env: { ...ISOLATED_GIT_ENV, GIT_DIR: gitDir } });
+  const mirrorDir = `${dir}.fetched`;
+  const mirror = options.fetch && openMirror({ repository, dir: mirrorDir, env: { ...env, PATH: path }, timeoutMs });
+  const fetches = mirror && scheduleFetches(mirror.fetch);
   let view: Promise<RepositoryView> | null = null;
+
   const ready = async (): Promise<string | null> => {
     try {
       view ??= openRepositoryView(repository, dir);
@@ -37,11 +67,61 @@ export function createGitHost({ repository, dir, path }: GitHostOptions): Host {
       return error instanceof MedicError ? error.message : `${repository} cannot be read: ${(error as Error).message}`;
     }
   };
+  /** The output is held back, because the command may have to be repeated. */
+  const runOnce = async (request: ShellRequest, signal?: AbortSignal) => {
+    const chunks: Uint8Array[] = [];
+    const host = openHost(mirror && (await mirror.isFilled()) ? mirrorDir : dir);
+    return { chunks, outcome: await host.run({ ...request, sink: (chunk) => chunks.push(chunk) }, signal) };
+  };
+  const explainMissing = (fetched: Result<null> | undefined): string => {
+    if (!fetches) return `If the revision is newer than ${repository}, ${FETCH_ADVICE}.`;
+    if (!fetched) return 'Medic is still fetching the repository. Try again shortly.';
+    return fetched.ok ? 'Medic has just fetched, so origin lacks it too.' : `Medic could not fetch: ${fetched.why}`;
+  };
+
   return {
     name: SOURCE_HOST,
+    canFetch: Boolean(fetches),
+    refresh: async () => (fetches ? fetches.start() : success(null)),
     async run(request, signal) {
       const failure = await ready();
-      return failure === null ? host.run(request, signal) : { ...EMPTY_OUTCOME, failure };
+      if (failure !== null) return { ...EMPTY_OUTCOME, failure };
+      if (fetches) await fetches.keepCurrent();
+      let ran = await runOnce(request, signal);
+      if (lacksRevision(ran.outcome)) {
+        const fetched = fetches ? await waitBriefly(fetches.start(), FETCH_WAIT_MS) : undefined;
+        if (fetched?.ok) ran = await runOnce(request, signal);
+        if (lacksRevision(ran.outcome)) ran.chunks.push(Buffer.from(`${explainMissing(fetched)}\n`));
+      }
+      for (const chunk of ran.chunks) request.sink?.(chunk);
+      return ran.outcome;
+    },
+  };
+}
+
+const lacksRevision = ({ exitCode, head }: CommandOutcome): boolean => exitCode === 128 && MISSING_REVISION.test(head);
+
+const waitBriefly = <T>(work: Promise<T>, milliseconds: number): Promise<T | undefined> =>
+  pTimeout(work, { milliseconds, fallback: () => undefined });
+
+/** Runs one fetch at a time. */
+function scheduleFetches(fetchOrigin: () => Promise<Result<null>>) {
+  let running: Promise<Result<null>> | null = null;
+  let startedMs = Number.NEGATIVE_INFINITY;
+  const start = (): Promise<Result<null>> => {
+    if (running) return running;
+    startedMs = performance.now();
+    running = fetchOrigin().finally(() => {
+      running = null;
+    });
+    return running;
+  };
+  return {
+    start,
+    async keepCurrent(): Promise<void> {
+      if (performance.now() - startedMs >= FETCH_INTERVAL_MS) void start();
+      const leftMs = startedMs + FETCH_WAIT_MS - performance.now();
+      if (running && leftMs >= 1) await waitBriefly(running, leftMs);
     },
   };
 }

@@ -31,7 +31,7 @@ const POLL_INTERVAL_SAMPLES = 3;
 export async function openSource(open: OpenSubject, source: SourceSettings, deps: SourceDeps): Promise<OpenSubject> {
   const { dir, env, watch } = deps;
   const { on = OWN_HOST, repository } = source;
-  const git = createGitHost({ repository, dir, path: env.PATH || '/usr/bin:/bin' });
+  const git = createGitHost({ repository, fetch: source.fetch, dir, env, path: env.PATH || '/usr/bin:/bin' });
   const host = on === OWN_HOST ? createOwnHost({ env }) : (open.hosts.get(on) ?? createUnreachableHost(on));
   const deploys = await watchDeploys({
     ...deps,

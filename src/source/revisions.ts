@@ -3,6 +3,7 @@ import type { Host } from '../host/host.js';
 import type { SourceSettings } from '../subject/settings.js';
 import { quote } from '../util/quote.js';
 import type { ChangedFiles } from './deployed.js';
+import { FETCH_ADVICE } from './git-host.js';
 
 const COMMAND_TIMEOUT_MS = 10_000;
 const MAX_BYTES = 64 * 1024;
@@ -30,7 +31,10 @@ export async function fetchRunningRevisions(
   const revisionNames = named.some(isHash) ? named.filter(isHash) : named;
   if (revisionNames.length > 0) return [...new Set(revisionNames.map((word) => commits.get(word) as string))];
   const lost = words.find(isHash);
-  if (lost) throw new Error(`the running revision ${lost} is not in the repository: run git fetch in the repository`);
+  if (lost) {
+    const advice = source.fetch ? 'Medic fetches it once a minute' : FETCH_ADVICE;
+    throw new Error(`the running revision ${lost} is not in the repository: ${advice}`);
+  }
   throw new Error(`\`${running}\` did not print a revision: ${commandOutput.trim().slice(0, 100) || 'no output'}`);
 }
 

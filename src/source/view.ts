@@ -15,13 +15,10 @@ export interface RepositoryView {
 
 /** Creates the view in `dir`, for use as `GIT_DIR`. Throws `MEDIC_SOURCE_REPOSITORY` without a repository. */
 export async function openRepositoryView(repository: string, dir: string): Promise<RepositoryView> {
-  const own = await findGitDir(repository);
-  const shared = await findCommonDir(own);
+  const place = await locateRepository(repository);
+  const { own, shared } = place;
   await rm(dir, { recursive: true, force: true });
-  for (const folder of ['objects/info', 'info']) await mkdir(join(dir, folder), { recursive: true, mode: 0o700 });
-  await writeFile(join(dir, 'objects/info/alternates'), `${join(shared, 'objects')}\n`);
-  await writeFile(join(dir, 'info/attributes'), SECRET_FILE_PATTERNS.map((name) => `${name} -diff\n`).join(''));
-  await writeFile(join(dir, 'config'), buildViewConfig(await readFile(join(shared, 'config'), 'utf8').catch(() => '')));
+  await writeGitDir(dir, place, { borrowsObjects: true });
   // Create every link even if its target is missing, because git may create the target later.
   for (const name of ['refs', 'packed-refs', 'reftable', 'shallow']) await symlink(join(shared, name), join(dir, name));
   let head = '';
@@ -32,6 +29,44 @@ export async function openRepositoryView(repository: string, dir: string): Promi
   };
   await refresh();
   return { refresh };
+}
+
+export interface RepositoryPlace {
+  /** The git folder that has the checkout's HEAD. */
+  readonly own: string;
+  /** The git folder that has the objects, references and configuration. It differs from `own` in a worktree. */
+  readonly shared: string;
+  readonly objectFormat: string | undefined;
+  readonly referenceFormat: string | undefined;
+  /** True for a shallow or partial clone. */
+  readonly isIncomplete: boolean;
+}
+
+/** Throws `MEDIC_SOURCE_REPOSITORY` without a repository. */
+export async function locateRepository(repository: string): Promise<RepositoryPlace> {
+  const own = await findGitDir(repository);
+  const shared = await findCommonDir(own);
+  const config = await readFile(join(shared, 'config'), 'utf8').catch(() => '');
+  const value = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*"?(\\w+)"?\\s*$`, 'im').exec(config)?.[1];
+  return {
+    own,
+    shared,
+    objectFormat: value('objectformat'),
+    referenceFormat: value('refstorage'),
+    isIncomplete: existsSync(join(shared, 'shallow')) || value('promisor') === 'true',
+  };
+}
+
+/** Writes everything that a git folder of Medic's has, except HEAD and the references. */
+export async function writeGitDir(
+  dir: string,
+  place: RepositoryPlace,
+  { borrowsObjects }: { readonly borrowsObjects: boolean },
+): Promise<void> {
+  for (const folder of ['objects/info', 'info']) await mkdir(join(dir, folder), { recursive: true, mode: 0o700 });
+  if (borrowsObjects) await writeFile(join(dir, 'objects/info/alternates'), `${join(place.shared, 'objects')}\n`);
+  await writeFile(join(dir, 'info/attributes'), SECRET_FILE_PATTERNS.map((name) => `${name} -diff\n`).join(''));
+  await writeFile(join(dir, 'config'), buildViewConfig(place));
 }
 
 /** Patterns of secret files. A diff shows only their names, even if they were committed. */
@@ -50,9 +85,7 @@ const SECRET_FILE_PATTERNS = [
 ];
 
 /** Copies only the object and reference storage formats, without which git cannot read the repository. */
-function buildViewConfig(sourcePath: string): string {
-  const value = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*"?(\\w+)"?\\s*$`, 'im').exec(sourcePath)?.[1];
-  const [format, references] = [value('objectformat'), value('refstorage')];
+function buildViewConfig({ objectFormat: format, referenceFormat: references }: RepositoryPlace): string {
   const extensions = [
     ...(format ? [`\tobjectFormat = ${format}`] : []),
     ...(references ? [`\trefStorage = ${references}`] : []),

@@ -21,6 +21,8 @@ export interface SettingsProblem {
 export interface SourceSettings {
   /** Path of a git repository on Medic's machine. It may be a normal checkout, a worktree or a bare repository. */
   readonly repository: string;
+  /** Whether Medic fetches the repository's `origin`, into a copy of its own. */
+  readonly fetch?: boolean;
   /** The service's folder within the repository. If omitted, the whole repository belongs to the service. */
   readonly within?: string;
   /**

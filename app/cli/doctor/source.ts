@@ -24,11 +24,15 @@ export async function sourceFindings(subject: FleetSubject, reach: CheckScope): 
   const dir = await mkdtemp(join(tmpdir(), 'medic-source-'));
   const git = createGitHost({
     repository: source.repository,
+    fetch: source.fetch && reach !== 'files',
+    env,
     dir: join(dir, 'view'),
     path: env.PATH || '/usr/bin:/bin',
   });
   const host = source.on === undefined ? createOwnHost({ env }) : openHosts(hosts, env).get(source.on);
   try {
+    const fetched = await git.refresh();
+    if (!fetched.ok) return [fix(check, `${source.repository} could not be fetched: ${fetched.why}`)];
     if (reach === 'files' || !host) {
       const head = `${source.repository} at ${shortenRevision(await fetchHeadCommit(git))}`;
       const seen = `${head}; the running revision is unknown, because Medic has no access to ${source.on}`;

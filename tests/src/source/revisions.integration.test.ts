@@ -65,7 +65,7 @@ describe('the running revision', () => {
   it('is unknown when the output names no revision in the repository', async () => {
     await expect(fetchRevisionsFor('ok')).rejects.toThrow("`echo 'ok'` did not print a revision: ok");
     await expect(fetchRevisionsFor('0123456789abcdef')).rejects.toThrow(
-      'the running revision 0123456789abcdef is not in the repository: run git fetch in the repository',
+      'the running revision 0123456789abcdef is not in the repository: run `git fetch` there, or set `fetch: true`',
     );
     const failing = { repository: '', running: 'echo no such file; exit 3', configuration: [], schema: [] };
     await expect(fetchRunningRevisions(failing, createHosts())).rejects.toThrow(
