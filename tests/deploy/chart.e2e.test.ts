@@ -98,6 +98,19 @@ describe('the Helm chart', () => {
     expect(toSet(exec)).toEqual(toSet(EXEC_PERMISSIONS));
   });
 
+  it('reads nodes and reconcilers through cluster roles of their own', async () => {
+    const roles = listObjects<V1Role>(
+      await render({ config: CONFIG, rbac: { nodes: true, reconcilers: true } }),
+      'ClusterRole',
+    );
+    expect(roles.map(({ metadata, rules = [] }) => [metadata?.name, ...rules.flatMap((one) => one.resources)])).toEqual(
+      [
+        ['default-medic-nodes', 'nodes', 'storageclasses'],
+        ['default-medic-reconcilers', 'applications', 'kustomizations', 'helmreleases', 'gitrepositories'],
+      ],
+    );
+  });
+
   it('binds the chosen roles in each namespace to its own service account', async () => {
     const listBindings = async (rbac: object) =>
       listObjects<V1RoleBinding>(await render({ config: CONFIG, rbac }, 'oncall', 'ops'), 'RoleBinding')

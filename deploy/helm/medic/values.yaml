@@ -30,6 +30,8 @@ rbac:
   exec: false
   # Read the cluster's nodes and storage classes, with a ClusterRole.
   nodes: false
+  # Read the revisions and repositories of Argo CD's and Flux's resources, with a ClusterRole. They can hold Helm values.
+  reconcilers: false
   # Notice that a Secret has changed. Medic reads only its version, but the role allows reading its values.
   secretVersions: false
 

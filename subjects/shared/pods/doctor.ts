@@ -10,11 +10,14 @@ import {
   REPAIR_PERMISSIONS,
 } from '../../../src/kubernetes/permissions.js';
 import { createObjectReader } from '../../../src/kubernetes/reader.js';
+import { readReconciler } from '../../../src/kubernetes/reconciler.js';
 import type { Env } from '../../../src/util/env.js';
 import { describeReadiness } from './lookup.js';
 import { createPodWatcher } from './observe/directory.js';
 import { openPodMemory } from './observe/memory.js';
+import { buildPath, type WorkloadObject } from './observe/objects.js';
 import { POD_TIMINGS } from './observe/pod-health.js';
+import type { Workload } from './state.js';
 
 interface SubjectInPods {
   readonly name: string;
@@ -52,13 +55,26 @@ export async function examineKubernetes({ name, autonomy, kubernetes }: SubjectI
       : fix(check, `${seen}. Bind the ${role} role: see deploy/README.md#roles`);
   }
 
+  async function checkReconciler({ kind, name: workload, managedBy }: Workload): Promise<Finding[]> {
+    if (!managedBy || kind === 'pod') return [];
+    const { metadata } = await reader.get<WorkloadObject>(buildPath(namespace, `${kind}s`, workload), { age: 'fresh' });
+    const found = await readReconciler(client, metadata, deps);
+    if (!found) return [];
+    const check = `${name} ${found.tool} ${found.kind} ${found.name}`;
+    if (!found.unread) return [ok(check, found.source?.repositoryUrl ?? 'no Git repository is known')];
+    const seen = `its syncs and repository are unknown (${found.unread}). See \`rbac.reconcilers\` in deploy/README.md#roles`;
+    return [{ check, state: 'absent', seen }];
+  }
+
   try {
     const roles = await Promise.all([
       checkRole('observe', OBSERVE_PERMISSIONS),
       checkRole('repair', REPAIR_PERMISSIONS),
     ]);
     if (!workloads.known) return [fix(`${name} workloads`, workloads.reason), ...roles];
-    return [ok(`${name} workloads`, describeReadiness(workloads.value)), ...roles];
+    const reconcilers = (await Promise.all(workloads.value.map(checkReconciler))).flat();
+    const distinct = new Map(reconcilers.map((one) => [one.check, one])).values();
+    return [ok(`${name} workloads`, describeReadiness(workloads.value)), ...roles, ...distinct];
   } catch (error) {
     if (!(error instanceof KubernetesError)) throw error;
     return [unreachable(`${name} workloads`, `${client.location}: ${error.message}`)];

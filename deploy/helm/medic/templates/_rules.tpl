@@ -99,3 +99,16 @@
   resources: [secrets]
   verbs: [get]
 {{- end }}
+
+{{- define "medic.rules.nodes" -}}
+- { apiGroups: [""], resources: [nodes], verbs: [get, list] }
+- { apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get, list] }
+{{- end }}
+
+{{- define "medic.rules.reconcilers" -}}
+# The list finds an Application if Argo CD does not run in the namespace `argocd`.
+- { apiGroups: [argoproj.io], resources: [applications], verbs: [get, list] }
+- { apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations], verbs: [get] }
+- { apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases], verbs: [get] }
+- { apiGroups: [source.toolkit.fluxcd.io], resources: [gitrepositories], verbs: [get] }
+{{- end }}

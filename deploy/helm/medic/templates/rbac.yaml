@@ -31,24 +31,25 @@ subjects:
   - { kind: ServiceAccount, name: {{ include "medic.name" $ }}, namespace: {{ quote $.Release.Namespace }} }
 {{- end }}
 {{- end }}
-{{- if and $roles .Values.rbac.nodes }}
-{{- $name := printf "%s-%s-nodes" .Release.Namespace (include "medic.name" .) }}
+{{- range $role := list "nodes" "reconcilers" }}
+{{- if and $roles (get $.Values.rbac $role) }}
+{{- $name := printf "%s-%s-%s" $.Release.Namespace (include "medic.name" $) $role }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $name }}
-  labels: {{ include "medic.labels" . }}
+  labels: {{ include "medic.labels" $ }}
 rules:
-  - { apiGroups: [""], resources: [nodes], verbs: [get, list] }
-  - { apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get, list] }
+  {{- include (printf "medic.rules.%s" $role) $ | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: {{ $name }}
-  labels: {{ include "medic.labels" . }}
+  labels: {{ include "medic.labels" $ }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ include "medic.name" . }}, namespace: {{ quote .Release.Namespace }} }
+  - { kind: ServiceAccount, name: {{ include "medic.name" $ }}, namespace: {{ quote $.Release.Namespace }} }
+{{- end }}
 {{- end }}
