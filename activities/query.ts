@@ -1,4 +1,5 @@
 import { assessWatched, summariseWatched } from '../src/checks/watched.js';
+import { isChangesQuery } from '../src/domain/change-log/ticket-changes.js';
 import { isAlertQuery } from '../src/domain/diagnosis/alert-reading.js';
 import type { Evidence, QueryFailure } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
@@ -12,6 +13,7 @@ import { redact } from '../src/domain/text/redact.js';
 import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
 import { isDiffCall } from '../src/drift/diff-api.js';
 import { markOlderErrors } from '../src/drift/signs.js';
+import type { ChangeLog } from '../src/evidence/change-log.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
@@ -26,6 +28,7 @@ import { serializeState } from '../src/subject/definition.js';
 import { findOutage, listNodeKinds } from '../src/subject/health.js';
 import type { QueryActivities, StateObservation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
+import { answerChangesQuery } from './change-queries.js';
 import { listUnknownChecks, listViolations, observeImpact } from './health.js';
 import { answerEstateQuery, hasNeighbours, listNeighbours, type NeighbourDeps } from './neighbours.js';
 import { type Route, type RouteDeps, readSecrets, routeQuery } from './query-route.js';
@@ -36,8 +39,9 @@ import { getSubjectContext, type SubjectContext } from './subject-context.js';
 
 export interface QueryDeps extends RouteDeps, NeighbourDeps {
   readonly evidence: EvidenceStore;
-  /** Omitted where only the service itself may answer, as for a probe. */
+  /** Both are omitted where only the service itself may answer, as for a probe. */
   readonly knowledge?: KnowledgeBase;
+  readonly changeLog?: Pick<ChangeLog, 'list'>;
   readonly secrets: readonly string[];
   readonly onQuery: (call: Call) => void;
   readonly readAhead?: ReadAhead<QueryResponse>;
@@ -63,7 +67,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         errorsFrom && isDiffCall(call)
           ? { ...read.value, body: markOlderErrors(read.value.body, errorsFrom) }
           : read.value;
-      const isAnswer = isSuccessful(call, answer) && !isKnowledgeQuery(call);
+      const isAnswer = isSuccessful(call, answer) && !readsRecords(call);
       const responseSummary = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
       const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;
       const seenAt = context.getViewLink?.(call);
@@ -141,6 +145,9 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     },
   };
 }
+
+/** Medic answers these itself, so no service's formatting applies. */
+const readsRecords = (call: Call): boolean => isKnowledgeQuery(call) || isChangesQuery(call);
 
 const usesModel = ({ reasoner }: SubjectContext): boolean => reasoner.name === 'claude';
 
@@ -225,7 +232,7 @@ function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {
 
 /** Hides customer data, which in a command's output may be that of any service on the host, and adds the advice. */
 function finishResponse({ owner, residents, advice }: Route, call: Call, answer: QueryResponse): QueryResponse {
-  if (isKnowledgeQuery(call)) return answer;
+  if (readsRecords(call)) return answer;
   const contexts = [owner, ...(call.kind === 'shell' ? residents.map(({ context }) => context) : [])];
   // Masking twice is not harmless, and services of one type mask alike.
   const byType = new Map(contexts.map(({ learning, subject }) => [learning?.type ?? subject.name, subject]));
@@ -271,6 +278,12 @@ async function runHttpQuery(deps: QueryDeps, route: TicketRoute, call: HttpCall)
     if (!knowledge) return failedResponse(call.api, 'a document does not show the state of the service');
     const reader = { knowledge, secrets, subject: route.own.subject.name };
     return { host: call.api, ...(await answerKnowledgeQuery(reader, call.path)) };
+  }
+  if (isChangesQuery(call)) {
+    const { changeLog } = deps;
+    if (!changeLog) return failedResponse(call.api, 'the change log does not show the state of the service');
+    const { status, body, failure } = await answerChangesQuery({ ...deps, changeLog }, route.own, call);
+    return { host: call.api, exit: status, body, failure };
   }
   const { node, status, body, failure, unavailable, connection } =
     call.api === ESTATE_API

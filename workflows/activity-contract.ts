@@ -12,6 +12,7 @@ import type {
 } from '../src/domain/approval/proposal.js';
 import type { ServiceNode, TouchedService } from '../src/domain/approval/services.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
+import type { RelatedChanges } from '../src/domain/change-log/related-changes.js';
 import type { PreparedChange } from '../src/domain/changes/prepared.js';
 import type { AlertQuestion } from '../src/domain/diagnosis/alert-reading.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
@@ -304,6 +305,21 @@ export interface FaultAnswer extends FaultComparison {
 
 export interface EpisodeActivities {
   compareFault(question: FaultQuestion): Promise<FaultAnswer>;
+}
+
+export interface ChangesQuestion {
+  readonly ticket: TicketId;
+  readonly symptomAt: Instant;
+  /** Their labels name services and hosts. */
+  readonly violations: readonly Violation[];
+  /** Asks for evidence too. It leaves out what the stored comparisons with these hashes show. */
+  readonly forModel?: { readonly comparisons: readonly string[] };
+}
+
+export interface ChangeActivities {
+  listChanges(
+    question: ChangesQuestion,
+  ): Promise<{ readonly changes: RelatedChanges; readonly evidence?: Omit<Evidence, 'id'> }>;
 }
 
 export interface ProbeActivities {
@@ -608,6 +624,7 @@ export type MainActivities = BookkeepingActivities &
   QueryActivities &
   ProbeActivities &
   EpisodeActivities &
+  ChangeActivities &
   ExamineActivities &
   MeasureActivities &
   PlaybookActivities &

@@ -14,6 +14,7 @@ import type {
   AuthoriseActivities,
   BookkeepingActivities,
   BudgetActivities,
+  ChangeActivities,
   DeliverActivities,
   EpisodeActivities,
   ExamineActivities,
@@ -80,6 +81,12 @@ export const memoryActivities = proxyOwned<MemoryActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
 });
+
+/** A ticket goes on without its changes, and reads them again later. */
+export const changeActivities = proxyWithPatience<ChangeActivities>(
+  { startToCloseTimeout: '3s', retry: { initialInterval: '200ms', maximumAttempts: 2 } },
+  { startToCloseTimeout: '20s' },
+);
 
 /** If the gate does not answer, the ticket goes on by itself. */
 export const incidentActivities = proxyOwned<IncidentActivities>({

@@ -25,6 +25,7 @@ const OWNED_ACTIVITIES: readonly unknown[] = [
   'look',
   'checkProbe',
   'compareFault',
+  'listChanges',
   'think',
   'judge',
   'act',

@@ -192,6 +192,7 @@ function buildReasonerInput(questionState: QuestionState, turn: number): Reasone
     others: [],
     neighbours: observation.neighbours,
     memory,
+    changeLog: 'searchable',
     hypotheses,
     evidence: [...questionState.stateEvidence, ...questionState.queries],
     proposals: [],

@@ -4,6 +4,7 @@ import type { Logger } from 'pino';
 import { createActActivities } from '../../activities/act.js';
 import { createAuthoriseActivities } from '../../activities/authorise.js';
 import { createBookkeepingActivities } from '../../activities/bookkeeping.js';
+import { createChangeActivities } from '../../activities/change-queries.js';
 import { createEpisodeActivities } from '../../activities/compare-fault.js';
 import { createDeliverActivities } from '../../activities/deliver.js';
 import { createPolicyActivities } from '../../activities/evaluate-proposal.js';
@@ -177,6 +178,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
           agent: agent.name,
           limits: agent.limits,
           promptInputs,
+          listsChanges: true,
           ownerQueue: deps.getOwnerQueue?.(subject),
           temporalUi: {
             command: MEDIC,
@@ -191,6 +193,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
       areTicketsLate: deps.areTicketsLate,
       fetchHistory: (workflowId, run) => fetchHistoryText(client, workflowId, run),
     }),
+    ...createChangeActivities(deps),
     ...createMemoryActivities({
       dispatcher,
       subjectContexts,
@@ -202,7 +205,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
     ...withHeartbeats(
       withRestarts(
         {
-          ...createQueryActivities({ ...queryDeps, knowledge, readAhead: deps.readAhead }),
+          ...createQueryActivities({ ...queryDeps, knowledge, changeLog: deps.changeLog, readAhead: deps.readAhead }),
           ...createProbeActivities(queryDeps),
           ...episodes,
           ...createPolicyActivities({

@@ -4,6 +4,7 @@ import { loadModels, type Models } from '../../src/config/models.js';
 import { loadPrompt, loadPromptAdditions } from '../../src/config/prompt.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
+import { CHANGES_API } from '../../src/domain/change-log/ticket-changes.js';
 import { KNOWLEDGE_API } from '../../src/domain/diagnosis/runbook.js';
 import { redact } from '../../src/domain/text/redact.js';
 import { isQuestion } from '../../src/domain/ticket/inquiry.js';
@@ -152,7 +153,7 @@ function buildCatalogue(
     adminCalls: subject.adminCalls ?? [],
     reaches: listReaches({ subject, hosts }),
     hosts,
-    apis: [...agent.looks.apis.filter(hasApi), ...(subject.tools ?? []), KNOWLEDGE_API],
+    apis: [...agent.looks.apis.filter(hasApi), ...(subject.tools ?? []), KNOWLEDGE_API, CHANGES_API],
     programs: [...new Set([...(subject.exampleHostCommands?.() ?? []), ...agent.looks.programs])],
     context: subject.promptContext,
   };

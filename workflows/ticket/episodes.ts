@@ -18,6 +18,7 @@ import { getHeadline } from '../../src/domain/summary/diagnosis.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { FaultAnswer } from '../activity-contract.js';
 import { catchActivityFailure, queryActivities } from '../activity-options.js';
+import { getNextChangesRead, readChanges } from './changes.js';
 import { notify } from './notify.js';
 import type { TicketRun } from './run.js';
 
@@ -29,11 +30,12 @@ const updateEpisodes = (run: TicketRun, part: Partial<Episodes>): void =>
 interface Duty {
   readonly summary: string;
   readonly getTime: (ticket: Ticket) => Instant | null;
-  readonly perform: (run: TicketRun) => Promise<void> | void;
+  readonly perform: (run: TicketRun) => unknown;
 }
 
 const DUTIES: readonly Duty[] = [
   { summary: 'waiting to check that the fault is still the same', getTime: getNextLook, perform: lookAgain },
+  { summary: 'waiting for late reports of changes', getTime: getNextChangesRead, perform: readChanges },
   { summary: 'waiting to see whether a further page is needed', getTime: getPageExpiry, perform: pageAgain },
   {
     summary: 'waiting to see whether the symptom comes back',

@@ -1,3 +1,4 @@
+import { type ChangeLogState, listChangesEvidence } from '../../src/domain/change-log/ticket-changes.js';
 import { formatTarget } from '../../src/domain/diagnosis/cause.js';
 import { validateConclusion } from '../../src/domain/diagnosis/conclusion.js';
 import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
@@ -26,6 +27,7 @@ import type { StateObservation } from '../activity-contract.js';
 import { catchActivityFailure, queryActivities, reasonerActivities } from '../activity-options.js';
 import { hasPatch } from '../patches.js';
 import { listBlockingAlerts } from './await-alerts.js';
+import { readChanges } from './changes.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './inbox.js';
 import { runInitialQueries } from './initial-queries.js';
@@ -62,14 +64,20 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.ticket.memory?.isSearchable) await recallNewRunbooks(run);
   const runbooks = listRunbookQueries(run.ticket.memory?.runbooks ?? [], listCurrentEvidence(run.ticket));
   if (runbooks.length > 0) await runInitialQueries(run, runbooks, observation);
+  // The first queries log what they find, so the log is read after them.
+  const changeLog = observation.asksEarly && run.ticket.changes ? await readChanges(run, 'model') : undefined;
   collectResults(run);
-  const seen: TurnObservation = { observation, others };
+  const seen: TurnObservation = { observation, others, changeLog };
   // Mark any advice sent with `medic ticket hint` as handled, because the model or the rules are about to read it. A new hint
   // withdraws the pending proposal, so an unmarked hint would withdraw the very proposal that it led to.
   if (hasPatch('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.hypotheses.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
-  const reasonerResult = await callReasoner(run, number, seen);
+  // The rules get no changes, so they need not wait for them. Their handover or plan shows them to people.
+  const reading =
+    !observation.asksEarly && run.ticket.changes && run.ticket.hypotheses.length === 0 && readChanges(run);
+  const reasoning = callReasoner(run, number, seen);
+  const reasonerResult = reading ? (await Promise.all([reasoning, reading]))[0] : await reasoning;
   if (!reasonerResult.ok) return giveUp(run, `the diagnosis failed: ${reasonerResult.why}`);
   applyReasonerResult(run, reasonerResult.value);
   if (isPlaceOutdated(run)) await updatePlace(run);
@@ -155,7 +163,7 @@ async function callReasoner(run: TicketRun, number: number, seen: TurnObservatio
   );
 }
 
-function buildReasonerInput(run: TicketRun, { observation, others }: TurnObservation): ReasonerInput {
+function buildReasonerInput(run: TicketRun, { observation, others, changeLog }: TurnObservation): ReasonerInput {
   const { ticket } = run;
   const seen = new Map(ticket.violations.map((one) => [one.fingerprint, one]));
   // A fresh observation has the current values, but does not know when the failure began.
@@ -193,6 +201,7 @@ function buildReasonerInput(run: TicketRun, { observation, others }: TurnObserva
     others: others.filter((other) => effects.every((effect) => effect.ticket !== other.ticket)),
     ...(effects.length > 0 && { effects }),
     ...(ticket.memory && { memory: ticket.memory }),
+    ...(changeLog && { changeLog }),
     ...(expects !== null && { expects }),
     hypotheses: ticket.hypotheses,
     evidence: listCurrentEvidence(ticket),
@@ -216,6 +225,7 @@ export function applyReasonerResult(run: TicketRun, reasonerResult: ReasonerResu
     turn: ticket.turn,
     known,
     documents: listKnowledgeEvidence(ticket.evidence),
+    leads: listChangesEvidence(ticket.evidence),
   });
   run.updateState({
     transcript: reasonerResult.transcript ?? ticket.transcript,
@@ -317,6 +327,7 @@ async function postponeStep(run: TicketRun, step: NextStep): Promise<boolean> {
 interface TurnObservation {
   readonly observation: StateObservation;
   readonly others: readonly OtherTicket[];
+  readonly changeLog?: ChangeLogState;
 }
 
 /**

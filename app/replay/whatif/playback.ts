@@ -362,6 +362,7 @@ const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
   think: 'consult the model or rules',
   checkProbe: 'run the probe',
   compareFault: 'check whether the fault is the same as before',
+  listChanges: 'list the recent changes',
   judge: 'get a policy decision on the proposal',
   gate: 'request permission to make changes',
   leaveGate: 'free the repair slot',

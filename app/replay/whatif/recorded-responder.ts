@@ -1,4 +1,5 @@
 import { toCanonicalJson } from '../../../src/domain/canonical.js';
+import { describeUnreadableLog } from '../../../src/domain/change-log/ticket-changes.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { EMPTY_KNOWLEDGE } from '../../../src/domain/diagnosis/memory.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
@@ -13,6 +14,7 @@ import type {
   ActionInput,
   ActionOutcome,
   AuthoriseInput,
+  ChangesQuestion,
   PolicyEvaluation,
   PolicyEvaluationInput,
   ReasonerActivities,
@@ -155,6 +157,8 @@ class RecordedResponder {
         return { value: recorded ?? { file: null, note: '' } };
       case 'compareFault':
         return { value: recorded ?? { likeness: 'unknown', why: 'the recording has no evidence from this time' } };
+      case 'listChanges':
+        return { value: recorded ?? this.findNearestChanges(request) };
       case 'archive':
         return { value: recorded ?? { path: '-' } };
       case 'notify':
@@ -300,6 +304,17 @@ class RecordedResponder {
     return next
       ? { value: getActivityResult(next) }
       : { missing: 'a health check of the service after the actions ran' };
+  }
+
+  /** Only a read for a model has evidence. */
+  private findNearestChanges({ input, turn }: ActivityRequest): unknown {
+    const isForModel = (one: unknown) => (one as ChangesQuestion).forModel !== undefined;
+    const reads = listCompleted(this.deps.facts, 'listChanges').filter(
+      (one) => isForModel(one.input) === isForModel(input),
+    );
+    const then = findNearestActivity(reads, turn);
+    const gap = describeUnreadableLog('it is not in the recording');
+    return then ? getActivityResult(then) : { changes: { list: [], omitted: 0, gap } };
   }
 
   private getTurnOpening({ turn }: ActivityRequest): TurnOpened {

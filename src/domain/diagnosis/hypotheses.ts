@@ -11,6 +11,8 @@ export interface HypothesesContext {
   readonly known: ReadonlySet<EvidenceId>;
   /** Evidence from the team's documents, which alone neither supports nor refutes a cause. */
   readonly documents?: readonly EvidenceId[];
+  /** Evidence from the change log, which alone supports no cause. */
+  readonly leads?: readonly EvidenceId[];
 }
 
 export interface HypothesesChange {
@@ -74,7 +76,7 @@ function applyUpdate(old: Pick<Hypothesis, 'id' | 'confidence'>, update: Hypothe
 const LIMIT_REACHED_MESSAGE = `the limit of ${MAX_HYPOTHESES} hypotheses has been reached`;
 
 /** Opening or reopening a hypothesis needs no evidence, but supporting or refuting it does. */
-function getRejectionReason(update: HypothesisUpdate, { known, documents }: HypothesesContext): string | null {
+function getRejectionReason(update: HypothesisUpdate, { known, documents, leads }: HypothesesContext): string | null {
   const unknown = distinct([...update.for, ...update.against]).filter((id) => !known.has(id));
   if (unknown.length > 0) return `the update cites evidence that does not exist: ${unknown.join(', ')}`;
   if (update.status === 'open') return null;
@@ -85,6 +87,8 @@ function getRejectionReason(update: HypothesisUpdate, { known, documents }: Hypo
     return update.against.length > 0
       ? null
       : 'the update marks the hypothesis as refuted, but cites no evidence against it';
+  if (cited.length > 0 && cited.every((id) => leads?.includes(id) || documents?.includes(id)))
+    return 'the update cites only the change log: also cite evidence that links the change to the symptom';
   return update.for.length > 0 ? null : 'the update marks the hypothesis as supported, but cites no evidence for it';
 }
 

@@ -1,3 +1,4 @@
+import { listChangesEvidence } from '../change-log/ticket-changes.js';
 import { MAX_INQUIRY_WAIT_MS } from '../ticket/inquiry.js';
 import type { Evidence } from './evidence.js';
 import { updateHypotheses } from './hypotheses.js';
@@ -51,6 +52,7 @@ async function runTurn(progress: QuestionProgress, effects: QuestionEffects, tur
     turn,
     known: new Set(input.evidence.map(({ id }) => id)),
     documents: listKnowledgeEvidence(input.evidence),
+    leads: listChangesEvidence(input.evidence),
   }).hypotheses;
   progress.transcript = result.transcript ?? progress.transcript;
   progress.usd += result.usage.usd;

@@ -1,4 +1,5 @@
 import type { ManualStep, PolicyDecisionKind, StepDraft } from '../approval/proposal.js';
+import type { ChangeLogState } from '../change-log/ticket-changes.js';
 import type { EarlierEpisode } from '../episodes/state.js';
 import type { Effect } from '../fleet/members.js';
 import type { EvidenceId, Instant, Target, TicketId } from '../ids.js';
@@ -51,6 +52,8 @@ export interface ReasonerInput {
   readonly neighbours?: readonly string[];
   /** Comes from earlier incidents and runbooks. It is user-supplied data and not evidence. */
   readonly memory?: RecalledKnowledge;
+  /** Omitted for the rules, which blame no change for being recent. */
+  readonly changeLog?: ChangeLogState;
   /** The cause class to investigate first, from `getExpectedCause`. If omitted, none has priority. */
   readonly expects?: string;
   readonly hypotheses: readonly Hypothesis[];

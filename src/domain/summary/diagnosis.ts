@@ -1,3 +1,4 @@
+import { isChangesQuery } from '../change-log/ticket-changes.js';
 import { formatTarget } from '../diagnosis/cause.js';
 import { getLeadingHypothesis, isUntested } from '../diagnosis/hypotheses.js';
 import { type Hypothesis, type KeyFact, MAX_KEY_FACTS } from '../diagnosis/hypothesis.js';
@@ -148,7 +149,9 @@ function listLatestResults(ticket: Ticket): readonly ShownFact[] {
   if (ticket.agentRun) return [];
   const current = isClosed(ticket.phase) ? ticket.evidence : listCurrentEvidence(ticket);
   return current
-    .filter(({ at, call }) => at >= (ticket.symptomLog?.reopenedAt ?? '') && !isKnowledgeQuery(call))
+    .filter(
+      ({ at, call }) => at >= (ticket.symptomLog?.reopenedAt ?? '') && !isKnowledgeQuery(call) && !isChangesQuery(call),
+    )
     .flatMap(({ id, call, service, failure, line }) =>
       call ? [{ text: `${describeAnsweredCall(call, service)} -> ${failure ?? line}`, evidence: [id] }] : [],
     )

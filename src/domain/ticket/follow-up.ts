@@ -54,6 +54,7 @@ export function buildFollowUpInput(
     cleared: ticket.cleared,
     others: [],
     memory: ticket.memory,
+    changeLog: 'searchable',
     hypotheses: ticket.hypotheses,
     evidence: [...new Map([...listCurrentEvidence(ticket), ...cited].map((one) => [one.id, one])).values()],
     proposals: listCurrentProposals(ticket),

@@ -9,6 +9,7 @@ import type {
   StepDraft,
   StepPolicyDecision,
 } from '../approval/proposal.js';
+import { type TicketChanges, UNREAD_CHANGES } from '../change-log/ticket-changes.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { RecalledKnowledge } from '../diagnosis/memory.js';
@@ -64,6 +65,8 @@ export interface Ticket {
   readonly symptomLog?: SymptomLog;
   /** Related incidents and runbooks, looked up when the ticket was opened. Omitted if no lookup was made. */
   readonly memory?: RecalledKnowledge;
+  /** The recent and related changes. Omitted on a ticket of an earlier version. */
+  readonly changes?: TicketChanges;
   readonly turn: number;
   /** Hash of the model transcript so far, or `null` if there is none. */
   readonly transcript: string | null;
@@ -251,6 +254,8 @@ export interface TicketSettings {
   readonly causes: readonly string[];
   /** Set for a service in medic.yaml, whose tickets the gate groups into incidents. */
   readonly joinsIncidents?: true;
+  /** Set if the ticket reads the change log. Missing in tickets from older versions. */
+  readonly listsChanges?: true;
   /** The task queue of the service's owner at that time. Set only if there may be several workers. */
   readonly ownerQueue?: string;
   /** Recorded only by version 0.3. */
@@ -302,6 +307,7 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     ...(input.episodes && { episodes: input.episodes }),
     ...(input.returned && { returned: input.returned, origins: [input.returned] }),
     ...(admission.joinsIncidents && { incident: ALONE }),
+    ...(admission.listsChanges && { changes: UNREAD_CHANGES }),
     ...(admission.dependsOn && { dependsOn: admission.dependsOn }),
     symptom: worst?.message ?? 'no symptom was given',
     severity: worst?.severity ?? 'info',
@@ -341,6 +347,13 @@ export const getIncidentStart = ({ violations, cleared, openedAt }: Ticket): Ins
   listAllViolations({ violations, cleared })
     .map(({ since }) => since)
     .sort()[0] ?? openedAt;
+
+/** Like `getIncidentStart`, but for the latest episode. */
+export function getSymptomStart(ticket: Ticket): Instant {
+  const { episodes, violations } = ticket;
+  if (!episodes || (episodes.restartedAt.length === 0 && episodes.count === 1)) return getIncidentStart(ticket);
+  return violations.map(({ since }) => since).sort()[0] ?? episodes.since;
+}
 
 export const getTicketTarget = (ticket: Ticket): string | null =>
   listAllViolations(ticket).find(({ target }) => target !== null)?.target ?? null;

@@ -1,3 +1,4 @@
+import { CHANGES_API } from '../../domain/change-log/ticket-changes.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import { type Call, ESTATE_API, QUERIES_API } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
@@ -65,7 +66,7 @@ export async function widenExcerpts(input: ReasonerInput, sources: ExcerptSource
     const whole = one.bytes > MAX_RANKED_BYTES ? null : await sources.body(one.id).catch(() => null);
     if (whole === null) return one;
     if (isKnowledgeQuery(one.call)) return { ...one, head: whole, tail: '' };
-    if (api === ESTATE_API) return { ...one, ...getHeadAndTail(whole, MAX_DESCRIPTION_BYTES) };
+    if (api === ESTATE_API || api === CHANGES_API) return { ...one, ...getHeadAndTail(whole, MAX_DESCRIPTION_BYTES) };
     const uncut = findUncutText(one, whole, sources);
     if (uncut === null) return one;
     // An object's spec is in its middle, and any line of it may matter.

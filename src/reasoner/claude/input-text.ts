@@ -1,3 +1,4 @@
+import { CHANGES_API, type ChangeLogState } from '../../domain/change-log/ticket-changes.js';
 import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagnosis/memory.js';
@@ -24,6 +25,7 @@ export interface RenderedInput {
 export function renderReasonerInput(reasonerInput: ReasonerInput, options: RenderOptions): RenderedInput {
   const { left } = reasonerInput;
   const { guides = [], wasShown } = options;
+  const changesGuide = reasonerInput.changeLog && CHANGES_GUIDES[reasonerInput.changeLog];
   const newGuides = guides.filter((guide) => !wasShown?.(guide));
   return {
     observations: joinSections([
@@ -36,6 +38,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
       ...formatRetry(reasonerInput),
       reasonerInput.running?.length ? RUNNING_NOTE : '',
       reasonerInput.memory?.isSearchable && !wasShown?.(DOCUMENTS_GUIDE) ? DOCUMENTS_GUIDE : '',
+      changesGuide && !wasShown?.(changesGuide) ? changesGuide : '',
       reasonerInput.followUp && !wasShown?.(FOLLOW_UP_GUIDE) ? FOLLOW_UP_GUIDE : '',
       newGuides.length > 0 ? ['GUIDE', ...newGuides].join('\n') : '',
       ...formatOutcomes(reasonerInput, (line) => !hasUntrustedText(line)),
@@ -169,6 +172,15 @@ const KNOWLEDGE_HEADING =
 
 /** It is not in the system prompt, so that a team without documents does not pay for it. */
 const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /search?q=WORDS searches the team's runbooks and post-mortems, and /open?name=NAME opens one by name or URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you decide, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in your last step: {evidence, verdict=${RUNBOOK_VERDICTS.join('|')}, note}. It is outdated if the evidence contradicts what it says about the system. The note says in one sentence which part you follow, or where you depart and why.`;
+
+const CHANGES_SEARCH = `The API ${CHANGES_API} lists older and other ones: /?since=7d, with optional until, service, host and match.`;
+
+const CHANGES_GUIDES: Readonly<Record<ChangeLogState, string>> = {
+  listed: `CHANGES A logged change is only a lead, and the newest is often harmless. Blame one only if other evidence links it to the symptom, such as an error in the very thing that it changed. Then name that change in your claim, and cite both. Otherwise neither blame it nor advise undoing it. ${CHANGES_SEARCH}`,
+  empty: `CHANGES No related one was logged in the day before. ${CHANGES_SEARCH}`,
+  unreadable: `CHANGES The log could not be read, so they are unknown. To try again, ask the API ${CHANGES_API} for /?since=24h.`,
+  searchable: `CHANGES The API ${CHANGES_API} lists the logged ones, which are leads and prove no cause: /?since=24h, with optional until, service, host and match.`,
+};
 
 function formatKnowledge({ memory, violations }: ReasonerInput): string[] {
   if (!memory) return [];
