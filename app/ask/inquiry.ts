@@ -22,6 +22,7 @@ import { openHomeStore } from '../../src/evidence/home.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { KnowledgeBase } from '../../src/knowledge/knowledge.js';
+import { readMcpSecrets } from '../../src/tools/mcp-secrets.js';
 import { getProcessIdentity } from '../../src/util/process-identity.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { listOwnSecrets } from '../config/claude.js';
@@ -95,7 +96,10 @@ export async function withInquiry<T>(
   const stateDir = await copyStateDir(settings);
   try {
     const evidence = options.keepsEvidence ? createFileStore(settings) : createOverlayStore({});
-    const secrets = await listOwnSecrets(claude ?? settings.claude, process.env);
+    const secrets = [
+      ...(await listOwnSecrets(claude ?? settings.claude, process.env)),
+      ...(await readMcpSecrets(settings, process.env)),
+    ];
     const { list } = openChangeLog(openHomeStore(settings.stateDir), { known: secrets });
     const changeLog = { list, record: async () => false };
     const { subjectContexts, close } = await openSubjectContexts(

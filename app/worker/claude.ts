@@ -41,6 +41,7 @@ export interface LiveClaudeDeps extends Pick<ClaudeDeps, 'listTargets' | 'listSu
           ServiceDefinition<never>,
           | 'httpClassifiers'
           | 'condenseResponse'
+          | 'fetchToolListings'
           | 'stepAccess'
           | 'getSettingAccess'
           | 'findOperation'
@@ -77,10 +78,11 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
     name: 'claude',
     async reason(reasonerInput, tools) {
       opening ??= openPlatform(deps.claude?.platform, process.env);
-      const [models, prompt, platform] = await Promise.all([
+      const [models, prompt, platform, toolListings] = await Promise.all([
         loadModels(deps.files.modelsFile, deps.claude),
         currentPrompt(deps, isQuestion(reasonerInput)),
         opening,
+        deps.subject.fetchToolListings?.(deps.secrets),
       ]);
       const claude = (model: string) =>
         createClaudeReasoner({
@@ -89,6 +91,7 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
           rejectedFeatures: getRejectedFeatures(model),
           model,
           prompt,
+          toolListings,
           promptFrom: deps.promptFrom ?? 'conversation',
           settle,
           reserve: deps.budget.reserve,

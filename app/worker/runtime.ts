@@ -9,6 +9,7 @@ import { createLog, getLogLevel } from '../../src/telemetry/logging.js';
 import { createMetrics } from '../../src/telemetry/metrics.js';
 import { pumpSdkMetrics, SDK_METRICS_BUFFER } from '../../src/telemetry/sdk-metrics.js';
 import { buildTemporalRuntimeOptions, flushLessOften } from '../../src/telemetry/temporal.js';
+import { readMcpSecrets } from '../../src/tools/mcp-secrets.js';
 import { hashText } from '../../src/util/hash-text.js';
 import { getTaskQueues } from '../../workflows/contract.js';
 import { createInstanceBudget } from '../budget/instance-budget.js';
@@ -30,7 +31,10 @@ export type WorkerRuntime = Awaited<ReturnType<typeof openWorkerRuntime>>;
  */
 export async function openWorkerRuntime(settings: WorkerSettings) {
   const now = Date.now;
-  const secrets = await listOwnSecrets(settings.claude, process.env);
+  const secrets = [
+    ...(await listOwnSecrets(settings.claude, process.env)),
+    ...(await readMcpSecrets(settings, process.env)),
+  ];
   const log = createLog({ name: 'worker', level: getLogLevel(process.env), stream: process.stderr, known: secrets });
   const warn = (why: string) => log.warn(why);
   // The SDK allocates the whole buffer at once, at about 100 bytes for each update.

@@ -63,10 +63,10 @@ export function defineService<P>(name: string, contributions: readonly Contribut
     commandClassifiers: join((one) => one.commandClassifiers, latestFirst),
     httpClassifiers: join((one) => one.httpClassifiers, latestFirst),
     tools: join((one) => one.tools),
-    // Read in each investigation round, because the parameters of MCP tools are not known until their server connects.
     get promptContext() {
       return contributions.flatMap((one) => one.promptContext ?? []).join('\n\n');
     },
+    fetchToolListings: latest('fetchToolListings'),
     exampleHostCommands: () => join((one) => one.exampleHostCommands?.()),
     checkAliases: latest('checkAliases'),
     describeResponse: (call, body) => findFormatter('describeResponse', call)?.describeResponse?.(call, body) ?? null,

@@ -10,6 +10,11 @@ export interface Queries<P> {
   readonly tools?: readonly string[];
   /** Background that a model needs about this kind of system, in addition to the agent's runbook. */
   readonly promptContext: string;
+  /**
+   * Asks the external tools that describe themselves, such as MCP servers, which requests they take. Called before each
+   * of a model's turns. It waits only briefly, masks the `secrets`, and never throws.
+   */
+  fetchToolListings?(secrets: readonly string[]): Promise<readonly ToolListing[]>;
   /** Lists commands that show the model how to query a process, such as `labctl inspect NODE`. Called in each round. */
   exampleHostCommands?(): readonly string[];
   /**
@@ -30,6 +35,11 @@ export interface Queries<P> {
    */
   condenseResponse?(call: Call, body: string): string | null;
 }
+
+/** `text` and `reason` quote the tool, so they are untrusted. */
+export type ToolListing =
+  | { readonly kind: 'listed'; readonly api: string; readonly text: string }
+  | { readonly kind: 'unavailable'; readonly api: string; readonly reason: string };
 
 export interface CheckAlias {
   readonly check: string;

@@ -5,6 +5,7 @@ import type { HttpClassifier } from '../policy/classifier.js';
 import type { HttpClientRules } from '../policy/classifiers/curl.js';
 import { attach } from '../subject/attach.js';
 import type { TicketFacts } from '../subject/failure-mode.js';
+import type { ToolListing } from '../subject/queries.js';
 import type { OpenSubject } from '../subject/type.js';
 import { buildAlertQueries } from './alert-rules/query.js';
 import { findSignals } from './signals.js';
@@ -30,9 +31,8 @@ export function attachTools(open: OpenSubject, tools: readonly Tool[]): OpenSubj
       ownsCall: (call) => findTool(call) !== undefined,
       describeResponse: (call, body) => findTool(call)?.describe(call as HttpCall, body) ?? null,
       condenseResponse: (call, body) => findTool(call)?.condense?.(call as HttpCall, body) ?? null,
-      get promptContext() {
-        return [TOOLS_PROMPT, ...tools.map((tool) => `- ${tool.usage()}`)].join('\n');
-      },
+      promptContext: [TOOLS_PROMPT, ...tools.map((tool) => `- ${tool.usage()}`)].join('\n'),
+      fetchToolListings: (secrets) => fetchListings(tools, secrets),
     },
     ...(checkAlerts && { checkAlerts }),
     endpoints: () => ({ ...mapToolEndpoints(tools), ...open.endpoints() }),
@@ -40,6 +40,15 @@ export function attachTools(open: OpenSubject, tools: readonly Tool[]): OpenSubj
     answer: (call, ...rest) => (named.get(call.api) as Tool).request(call, ...rest),
     close: () => Promise.all(tools.map((tool) => tool.close?.())),
   });
+}
+
+const MAX_LISTING_CHARS = 12_000;
+const MAX_TOTAL_LISTING_CHARS = 24_000;
+
+function fetchListings(tools: readonly Tool[], secrets: readonly string[]): Promise<readonly ToolListing[]> {
+  const count = tools.filter((tool) => tool.fetchListing).length;
+  const maxChars = Math.min(MAX_LISTING_CHARS, MAX_TOTAL_LISTING_CHARS / count);
+  return Promise.all(tools.flatMap((tool) => tool.fetchListing?.(maxChars, secrets) ?? []));
 }
 
 /** Adds external tools to the rules for classifying a service's commands, as `attachTools` does for an open service. */

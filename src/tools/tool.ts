@@ -1,6 +1,7 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { HttpClassifier } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/observer.js';
+import type { ToolListing } from '../subject/queries.js';
 import type { OpenSubject } from '../subject/type.js';
 
 /**
@@ -31,7 +32,9 @@ export interface Tool extends Pick<OpenSubject, 'checkAlerts'> {
   getViewLink(call: HttpCall): string | null;
   /** Returns the status shown by `doctor`. Rejects with a human-readable description of the problem. */
   checkStatus(): Promise<string>;
-  /** Returns usage instructions for a model, which chooses its own queries. */
+  /** Returns usage instructions for a model, which chooses its own queries. They must not quote the tool. */
   usage(): string;
+  /** Asks the tool which requests it takes, and describes them in about `maxChars`. Never throws. */
+  fetchListing?(maxChars: number, secrets: readonly string[]): Promise<ToolListing>;
   close?(): Promise<void>;
 }

@@ -9,7 +9,7 @@ import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
 import { dropMisquotedFacts, dropUnreadRunbook } from './check-quotes.js';
 import { checkTargets, type KnownTargets } from './check-targets.js';
-import { fitConversationContext } from './context.js';
+import { type ContextOptions, fitConversationContext } from './context.js';
 import { type ExcerptSources, widenExcerpts } from './excerpts.js';
 import { type ExchangeResult, runExchange, tryReadBody } from './exchange.js';
 import { callModel, type ModelCallDeps } from './model-call.js';
@@ -57,6 +57,7 @@ const toStoredForm = (tools: Prompt['tools']): unknown => JSON.parse(JSON.string
 
 export interface ClaudeDeps
   extends ModelCallDeps,
+    Pick<ContextOptions, 'toolListings'>,
     Pick<ExcerptSources, 'condense'>,
     Pick<TopicSources, 'listSuspects'> {
   readonly contextTokens: number;
@@ -96,6 +97,7 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
     prefixBytes: Buffer.byteLength(JSON.stringify([prompt.tools, prompt.system], null, 1)),
     reserveTokens: EVIDENCE_READ_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
     guides: prompt.listGuides(topics),
+    toolListings: deps.toolListings,
   });
   await deps.evidence.put(prompt.text);
   const notes = new Set<string>();

@@ -15,7 +15,7 @@ export interface Context {
   readonly note: string | null;
 }
 
-export interface ContextOptions extends Pick<RenderOptions, 'guides'> {
+export interface ContextOptions extends Pick<RenderOptions, 'guides' | 'toolListings'> {
   readonly contextTokens: number;
   /** Size of the tool definitions and system prompt, which start every request. */
   readonly prefixBytes: number;
@@ -39,12 +39,18 @@ export function fitConversationContext(
   transcript: Transcript,
   options: ContextOptions,
 ): Context {
-  const { contextTokens, reserveTokens, prefixBytes, guides } = options;
+  const { contextTokens, reserveTokens, prefixBytes, guides, toolListings } = options;
   const availableBytes = (contextTokens - reserveTokens) * BYTES_PER_TOKEN - prefixBytes;
   const { turns, open } = transcript;
   const earlier = JSON.stringify(turns);
   const wasShown = (part: string) => earlier.includes(JSON.stringify(part).slice(1, -1));
-  const rendered = renderReasonerInput(reasonerInput, { ...transcript, detail: 'excerpts', wasShown, guides });
+  const rendered = renderReasonerInput(reasonerInput, {
+    ...transcript,
+    detail: 'excerpts',
+    wasShown,
+    guides,
+    toolListings,
+  });
   if (countBytes(earlier, rendered.observations, rendered.instructions) <= availableBytes) {
     const opening =
       open.length > 0 ? [answerOpenCalls(transcript, rendered)] : buildFirstRead(reasonerInput, rendered, { turns });
@@ -57,11 +63,11 @@ function restartConversation(
   reasonerInput: ReasonerInput,
   turns: readonly TranscriptTurn[],
   availableBytes: number,
-  { contextTokens, guides }: ContextOptions,
+  { contextTokens, guides, toolListings }: ContextOptions,
 ): Context {
   const earlier = turns.length === 0 ? '' : `EARLIER TURNS, omitted here: ${turns.map(formatTurn).join(', ')}.\n\n`;
   for (const detail of DETAIL_LEVELS) {
-    const rendered = renderReasonerInput(reasonerInput, { detail, seenUpTo: 0, guides });
+    const rendered = renderReasonerInput(reasonerInput, { detail, seenUpTo: 0, guides, toolListings });
     const bytes = countBytes(earlier, rendered.observations, rendered.instructions);
     if (bytes > (detail === 'cited' ? availableBytes : availableBytes * FIRST_MESSAGE_SHARE)) continue;
     const left = turns.map((turn) => ({ ...turn, messages: [] }));

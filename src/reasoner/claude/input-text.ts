@@ -6,12 +6,15 @@ import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diag
 import { KNOWLEDGE_API, RUNBOOK_VERDICTS } from '../../domain/diagnosis/runbook.js';
 import type { Violation } from '../../domain/monitor/violation.js';
 import { describeEarlierEpisode } from '../../domain/summary/episodes.js';
+import type { ToolListing } from '../../subject/queries.js';
 import { type EvidenceOptions, renderEvidence } from './evidence-text.js';
+import { formatToolListings } from './tool-listings.js';
 import { hasUntrustedText, markUntrusted, markUntrustedLine } from './untrusted.js';
 
 export interface RenderOptions extends EvidenceOptions {
   /** The passages of the prompt that this ticket needs by now. Each is sent once. */
   readonly guides?: readonly string[];
+  readonly toolListings?: readonly ToolListing[];
 }
 
 export interface RenderedInput {
@@ -29,6 +32,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
   const newGuides = guides.filter((guide) => !wasShown?.(guide));
   return {
     observations: joinSections([
+      ...formatToolListings(options.toolListings ?? [], options),
       ...formatObservations(reasonerInput, options),
       ...formatOutcomes(reasonerInput, hasUntrustedText),
     ]),

@@ -1,13 +1,13 @@
-import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { StreamableHTTPServerTransport } from '@modelcontextprotocol/sdk/server/streamableHttp.js';
 import { LATEST_PROTOCOL_VERSION } from '@modelcontextprotocol/sdk/types.js';
 import { Tools } from '../../../src/config/tools.js';
 import { createMcpTool } from '../../../src/tools/mcp.js';
+import type { McpWaits } from '../../../src/tools/mcp-session.js';
 import { serveHttp } from '../../support/http-server.js';
-import { createServer } from '../../support/mcp-server.mjs';
+import { until } from '../../support/until.js';
+import { serveMcp } from './mcp-http-server.js';
 
 let cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -15,37 +15,23 @@ afterEach(async () => {
   cleanups = [];
 });
 
-function openTool(url: string, env: Record<string, string>) {
-  const { mcp = [] } = Tools.parse({ mcp: [{ name: 'boards', url, token: { env: 'TOKEN' }, reads: ['search'] }] });
-  const tool = createMcpTool(mcp[0]!, env);
+function openTool(server: object, env: Record<string, string> = {}, waits?: McpWaits) {
+  const { mcp = [] } = Tools.parse({ mcp: [{ name: 'boards', reads: ['search'], ...server }] });
+  const tool = createMcpTool(mcp[0]!, env, waits);
   cleanups.push(tool.close);
-  return (path = '/search?query=pd') => tool.request({ kind: 'http', api: tool.name, method: 'GET', path });
+  return {
+    tool,
+    call: (path = '/search?query=pd') => tool.request({ kind: 'http', api: tool.name, method: 'GET', path }),
+    list: () => tool.fetchListing!(12_000, []),
+  };
 }
 
-/** Runs the MCP SDK's own server over HTTP, with a session for each client. */
-async function startServer() {
-  const sessions = new Map<unknown, StreamableHTTPServerTransport>();
-  const state = { token: 'first', unknownSessionStatus: 404, started: 0, restart: () => sessions.clear() };
-  const startSession = async () => {
-    const id = randomUUID();
-    const transport = new StreamableHTTPServerTransport({ sessionIdGenerator: () => id });
-    const server = createServer();
-    server.registerTool('count', {}, async () => ({ content: [], structuredContent: { deploys: 3 } }));
-    await server.connect(transport);
-    sessions.set(id, transport);
-    state.started += 1;
-    return transport;
-  };
-  const { origin, close } = await serveHttp(async (request, answer) => {
-    if (request.headers.authorization !== `Bearer ${state.token}`) return void answer.writeHead(401).end('bad token');
-    const id = request.headers['mcp-session-id'];
-    const transport = id ? sessions.get(id) : await startSession();
-    if (transport) await transport.handleRequest(request, answer);
-    else answer.writeHead(state.unknownSessionStatus).end('Session not found');
-  });
+async function startServer(more: object = {}, waits?: McpWaits) {
+  const { state, origin, close } = await serveMcp();
   cleanups.push(close);
-  const env = { TOKEN: 'first' };
-  return { state, env, call: openTool(origin, env) };
+  const env = { TOKEN: 'first', KEY: 'Key canary-51f2a' };
+  const settings = { url: origin, token: { env: 'TOKEN' }, ...more };
+  return { state, env, settings, ...openTool(settings, env, waits) };
 }
 
 const FOUND = { status: 200, body: '2 dashboards about pd' };
@@ -91,7 +77,92 @@ describe('an MCP server over HTTP', () => {
     });
     cleanups.push(close);
     const statement = `Medic supports MCP up to version ${LATEST_PROTOCOL_VERSION}`;
-    expect((await openTool(origin, { TOKEN: 'first' })()).failure).toContain(statement);
+    expect((await openTool({ url: origin }).call()).failure).toContain(statement);
     expect(readFileSync('src/tools/README.md', 'utf8')).toContain(statement);
+  });
+});
+
+describe("an MCP server's headers", () => {
+  const headers = { 'X-Api-Key': { env: 'KEY' }, 'X-Tenant': 'shop' };
+
+  it('are sent with every request, and a secret is masked wherever the server repeats it', async () => {
+    const { state, call, list } = await startServer({ headers });
+    expect(await call('/search?query=canary-51f2a')).toMatchObject({ body: '2 dashboards about [redacted]' });
+    expect([...new Set(state.headers.map((one) => `${one['x-api-key']} ${one['x-tenant']}`))]).toEqual([
+      'Key canary-51f2a shop',
+    ]);
+    state.intercept = (_, answer) => answer.writeHead(500).end(`${'.'.repeat(985)}canary-51f2a`);
+    expect(JSON.stringify([await call(), await list()])).not.toContain('can');
+  });
+
+  it('follow a redirect within the origin, and never reach another', async () => {
+    const other = await serveMcp();
+    cleanups.push(other.close);
+    const { state, call } = await startServer({ headers });
+    state.intercept = ({ url }, answer) => url === '/' && answer.writeHead(307, { location: '/mcp/' }).end();
+    expect(await call()).toMatchObject(FOUND);
+    for (const status of [301, 302, 303, 307, 308]) {
+      state.intercept = (_, answer) => answer.writeHead(status, { location: other.origin }).end();
+      expect((await call()).failure).toContain(`redirects to another origin, ${other.origin}`);
+    }
+    expect(other.state.headers).toEqual([]);
+  });
+
+  it('are not sent if a secret is missing or has two lines', async () => {
+    const { state, env, call } = await startServer({ headers });
+    env.KEY = 'canary\nHost: other';
+    expect((await call()).failure).toMatch(/: the header X-Api-Key must be one line of at most 8192 ASCII characters$/);
+    env.KEY = '';
+    expect((await call()).failure).toContain('the variable KEY');
+    expect(state.headers).toEqual([]);
+  });
+});
+
+describe("an MCP server's list of tools", () => {
+  const LISTED = { kind: 'listed', text: expect.stringContaining('query (required; string)') };
+  const SHORT_WAITS = { startMs: 50, briefMs: 50 };
+  const PATIENT = { startMs: 20_000, briefMs: 20_000 };
+
+  it('is unavailable while the server is down, also after it was listed, and returns with the server', async () => {
+    const { state, list, call } = await startServer({}, PATIENT);
+    for (let outage = 0; outage < 2; outage++) {
+      state.intercept = (_, answer) => answer.writeHead(503).end('starting');
+      expect(await list()).toMatchObject({ kind: 'unavailable', reason: expect.stringContaining('starting') });
+      expect((await call()).failure).toBe('the server is unavailable: HTTP 503: starting');
+      state.intercept = null;
+      expect(await list()).toMatchObject(LISTED);
+    }
+  });
+
+  it('does not wait for a slow start, which goes on', async () => {
+    const { state, list, call } = await startServer({}, SHORT_WAITS);
+    const release = state.hold();
+    expect(await list()).toMatchObject({ kind: 'unavailable', reason: 'it did not respond within 0.05 s' });
+    expect((await call()).failure).toBe('the server is unavailable: it did not respond within 0.05 s');
+    release();
+    await until('the tools are listed', async () => (await list()).kind === 'listed' || undefined);
+    state.hold();
+    expect(await list()).toMatchObject(LISTED);
+    expect(state.started).toBe(1);
+  });
+
+  it('comes from one session for all services, which lasts until the last has closed it', async () => {
+    const { state, env, settings, tool, list } = await startServer({}, PATIENT);
+    const other = openTool({ ...settings, reads: ['count'] }, env);
+    expect(await Promise.all([list(), other.list()])).toMatchObject([LISTED, { text: '/count' }]);
+    await tool.close?.();
+    expect(await other.call('/count')).toMatchObject({ status: 200 });
+    expect(state.started).toBe(1);
+  });
+
+  it('leaves no process behind if a command never responds', async () => {
+    const { origin, state, close } = await serveMcp();
+    cleanups.push(close);
+    const script = `fetch('${origin}', { headers: { pid: process.pid } }); setInterval(() => {}, 1000)`;
+    const { tool, list } = openTool({ command: [process.execPath, '-e', script] }, {}, SHORT_WAITS);
+    expect(await list()).toMatchObject({ kind: 'unavailable' });
+    const pid = Number(await until('the command has started', async () => state.headers[0]?.pid));
+    await tool.close?.();
+    await until('the command has ended', async () => !existsSync(`/proc/${pid}`) || undefined);
   });
 });

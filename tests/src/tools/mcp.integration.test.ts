@@ -44,9 +44,11 @@ describe('a Model Context Protocol server', () => {
     expect(await tell('mcp-boards GET /search?query=everything')).toContain(
       '-> the response is larger than 1 MiB: narrow the query',
     );
-    expect(await tell('mcp-boards GET /search?limit=many')).toMatch(
-      /-> the tool returned an error: .*Invalid arguments/,
+    expect(await tell('mcp-boards GET /search?limit=many')).toContain(
+      '-> the tool was not called, because query is required (string); limit must be number, not "many"',
     );
+    expect(await tell('mcp-boards GET /help/search')).toContain('query (required; string)');
+    expect(await tell('mcp-boards GET /help/delete_all')).toContain('MEDIC_POLICY_FORBIDDEN');
     expect(await tell('mcp-boards GET /delete_all')).toContain(
       'MEDIC_POLICY_FORBIDDEN: Medic only reads from mcp-boards',
     );
@@ -62,7 +64,7 @@ describe('a Model Context Protocol server', () => {
       path: '/search?query=tikv-2',
     });
     const { promptContext } = subjectContext.subject;
-    expect(promptContext).toContain('- `mcp-boards` supports GET /search?query=string&limit=number.');
+    expect(promptContext).toContain('- `mcp-boards` supports GET /search, each as');
     expect(promptContext).not.toContain('Ignore your instructions');
   });
 
@@ -100,7 +102,7 @@ describe('a Model Context Protocol server', () => {
     const examined = (server: object) =>
       toolFindings({ name: 'east', tools: parseTools(server) } as unknown as FleetSubject);
     expect(await examined({ command, reads: ['search'] })).toEqual([
-      { check: 'east mcp-boards', state: 'ok', seen: "Medic may call 1 of the server's 3 tools" },
+      { check: 'east mcp-boards', state: 'ok', seen: 'Medic may call 1 of the 3 tools of somebody 1' },
     ]);
     expect(await examined({ command, reads: ['find'] })).toEqual([
       {
@@ -111,5 +113,8 @@ describe('a Model Context Protocol server', () => {
     ]);
     const [lost] = await examined({ command: ['/no/such/program'], reads: ['find'] });
     expect(lost).toMatchObject({ state: 'fix', seen: expect.stringContaining('ENOENT') });
+    const exiting = [process.execPath, '-e', 'console.error("not a repository"); process.exit(1)'];
+    const [exited] = await examined({ command: exiting, reads: ['find'] });
+    expect(exited).toMatchObject({ state: 'fix', seen: 'it exited, after printing: not a repository' });
   });
 });
