@@ -67,9 +67,12 @@ const RetentionSection = z.strictObject({
   snapshots: RetentionPeriod.optional().describe(
     'How long a snapshot that is no longer updated is kept. At least `1d`.',
   ),
+  changes: RetentionPeriod.optional().describe(
+    'How long the change log keeps a change. At least `1d`. The default is `90d`.',
+  ),
 });
 
-/** How long each kind of data is kept, in ms. A kind that is omitted is kept for ever. */
+/** How long each kind of data is kept, in ms. Only changes expire if their kind is omitted. */
 export type Retention = z.output<typeof RetentionSection>;
 
 /** Builds the schema of medic.yaml, for the service types that are registered now. */
@@ -94,7 +97,7 @@ export const buildMedicConfigSchema = () =>
       heartbeatInterval: HeartbeatInterval.optional().describe(
         "The time between a worker's heartbeats to Temporal, from `3s` to `10m`. Read at startup.",
       ),
-      retention: RetentionSection.optional().describe('How long data is kept. By default, nothing is deleted.'),
+      retention: RetentionSection.optional().describe('How long data is kept. By default, only logged changes expire.'),
       knowledge: KnowledgeConfigSchema.describe('Runbooks and post-mortems.'),
       tools: Tools.optional().describe('Read-only sources for the investigations of every service and alert.'),
       deploys: Deploys.describe('The objectives that a service must meet after a deploy.'),
@@ -133,7 +136,7 @@ export interface MedicConfig {
   readonly severities?: SeverityWords;
   /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of services. */
   readonly heartbeatIntervalMs?: number;
-  /** How long each kind of data is kept. If omitted, nothing is deleted. */
+  /** How long each kind of data is kept. If omitted, only logged changes expire. */
   readonly retention?: Retention;
   /** If omitted, `knowledge/` next to medic.yaml is used and no external publishing target is set. */
   readonly knowledge?: KnowledgeConfig;

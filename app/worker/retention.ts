@@ -1,7 +1,9 @@
 import type { Logger } from 'pino';
+import { DEFAULT_CHANGE_RETENTION_MS } from '../../src/domain/change-log/logged-change.js';
 import { getTicketSubject, type TicketId } from '../../src/domain/ids.js';
 import { removeOldSnapshots } from '../../src/drift/snapshot/store.js';
 import { findHashes } from '../../src/evidence/bundle.js';
+import { removeOldChanges } from '../../src/evidence/change-log.js';
 import { removeOldEvidence } from '../../src/evidence/file-store.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import { openQuestions } from '../../src/evidence/questions.js';
@@ -34,7 +36,7 @@ export async function enforceRetention(
     if (!options) continue;
     try {
       const removed = await removeExpiredData(options);
-      if (removed.evidence + removed.snapshots > 0)
+      if (Object.values(removed).some((count) => count > 0))
         log.info(removed, 'deleted data that is older than its retention period');
     } catch (error) {
       log.warn({ error: String(error) }, 'failed to apply the retention settings');
@@ -43,10 +45,11 @@ export async function enforceRetention(
 }
 
 /** Returns how many objects were deleted. If any open ticket cannot be read, no evidence is deleted. */
-export async function removeExpiredData(options: RetentionOptions): Promise<{ evidence: number; snapshots: number }> {
+export async function removeExpiredData(options: RetentionOptions): Promise<Record<keyof Retention, number>> {
   const { home, stateDir, subjects, tickets, now } = options;
-  const { evidence: evidenceMs, snapshots: snapshotsMs } = (await options.getRetention()) ?? {};
-  const removed = { evidence: 0, snapshots: 0 };
+  const { evidence: evidenceMs, snapshots: snapshotsMs, changes: changesMs } = (await options.getRetention()) ?? {};
+  const changes = await removeOldChanges(openHomeStore(stateDir), now() - (changesMs ?? DEFAULT_CHANGE_RETENTION_MS));
+  const removed = { evidence: 0, snapshots: 0, changes };
   if (evidenceMs === undefined && snapshotsMs === undefined) return removed;
   const open = (await tickets.listOpen()).map(({ ticket }) => ticket);
   if (snapshotsMs !== undefined)

@@ -22,7 +22,7 @@ import type { ObjectStore } from './object-store.js';
 export interface ChangeLog {
   /** Masks the change's secrets, and cuts each text to one line. Returns `false` if its key is already logged. */
   record(change: NewChange): Promise<boolean>;
-  /** Makes one listing for each service, two for each host, and one read for each change that it returns. */
+  /** Makes one listing for each service, two for each host, and one read for each change that is new to this process. */
   list(query: ChangeQuery): Promise<ChangeList>;
 }
 
@@ -51,6 +51,15 @@ export function openChangeLog(objects: ObjectStore, secrets: KnownSecrets): Chan
   // A watch reports the same change at every poll, which should cost no request.
   const recorded = new Set<string>();
   const environments = new Set<string>();
+  // Entries never change, and the tickets of one incident ask for the same ones.
+  const cache = new Map<string, LoggedChange>();
+
+  async function readEntry(name: string): Promise<LoggedChange | null> {
+    const entry = cache.get(name) ?? parseEntry(await objects.read(name));
+    if (cache.size >= MAX_REMEMBERED) cache.clear();
+    if (entry) cache.set(name, entry);
+    return entry;
+  }
 
   async function record(given: NewChange): Promise<boolean> {
     const change = buildEntry(given, secrets);
@@ -61,7 +70,7 @@ export function openChangeLog(objects: ObjectStore, secrets: KnownSecrets): Chan
     if (!environments.has(folder)) await objects.write(`${ENVIRONMENTS_FOLDER}/${folder}`, '');
     environments.add(folder);
     const isNew = await objects.create(name, JSON.stringify(change));
-    const stored = isNew ? change : parseEntry(await objects.read(name));
+    const stored = isNew ? change : await readEntry(name);
     if (stored) await index.add(stored);
     recorded.add(name);
     return isNew;
@@ -70,8 +79,8 @@ export function openChangeLog(objects: ObjectStore, secrets: KnownSecrets): Chan
   async function list(query: ChangeQuery): Promise<ChangeList> {
     const { index, getEntryName } = openEnvironment(objects, query.environment);
     const { ids, isCut } = await index.find({ ...query, limit: Math.min(query.limit, MAX_LISTED_CHANGES) });
-    const entries = await pLimit(MAX_CONCURRENT_READS).map(ids, (id) => objects.read(getEntryName(id)));
-    const changes = entries.flatMap((content) => parseEntry(content) ?? []);
+    const entries = await pLimit(MAX_CONCURRENT_READS).map(ids, (id) => readEntry(getEntryName(id)));
+    const changes = entries.filter((entry) => entry !== null);
     const unreadable = ids.length - changes.length;
     return unreadable === 0 ? { changes, isCut } : { changes, isCut, unreadable };
   }
@@ -93,7 +102,8 @@ export async function removeOldChanges(objects: ObjectStore, beforeMs: number): 
   return removed;
 }
 
-function buildEntry(change: NewChange, secrets: KnownSecrets): LoggedChange {
+/** Returns a change as the log stores it. */
+export function buildEntry(change: NewChange, secrets: KnownSecrets): LoggedChange {
   const mask = (text: string) => redact(text.slice(0, MAX_REDACTED_LENGTH), secrets).text;
   const clean = (text: string, max: number = CHANGE_TEXT_LIMITS.name) => toOneLine(mask(text), max);
   const { service, host, revision, previousRevision, author, notBefore, ticket } = change;
@@ -114,7 +124,7 @@ function buildEntry(change: NewChange, secrets: KnownSecrets): LoggedChange {
 }
 
 /** Returns the address without its credentials, unless it is too long or is not for the web. */
-function toWebUrl(text = ''): string | undefined {
+export function toWebUrl(text = ''): string | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol !== 'http:' && url?.protocol !== 'https:') return undefined;
   url.username = '';

@@ -11,7 +11,7 @@ const INFO_FILE = 'instance.json';
 const PRIVATE_ENTRIES = new Set([
   ...['temporal.db', 'temporal.db-wal', 'temporal.db-shm', 'temporal.db-journal'],
   ...['tickets', 'ratings', 'questions', 'evidence', 'journal', 'knowledge', 'playbooks', 'spending', 'cache', 'logs'],
-  ...['snapshots', 'subjects', 'settings', 'alerts', 'firing-alerts.json', 'spool', 'slack', 'web'],
+  ...['snapshots', 'subjects', 'settings', 'alerts', 'firing-alerts.json', 'spool', 'slack', 'web', 'change-log'],
   ...['eval', 'demo', 'matrix', 'chaos', 'lab', 'lists.json', 'worker.json', 'worker-error.json'],
 ]);
 

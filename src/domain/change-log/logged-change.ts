@@ -78,3 +78,6 @@ export const UNKNOWN_ENVIRONMENT = 'unknown';
 export const CHANGE_TEXT_LIMITS = { summary: 500, name: 200, url: 1_000 } as const;
 
 export const MAX_LISTED_CHANGES = 500;
+
+/** Unlike Medic's other data, changes expire by default, because anyone with the intake's token can add them. */
+export const DEFAULT_CHANGE_RETENTION_MS = 90 * 86_400_000;

@@ -99,7 +99,10 @@ describe('the change log', () => {
     for (const name of ['damaged', 'whole']) await log.record(change(name, name.length));
     const id = (await log.listAll()).find(({ summary }) => summary === 'damaged')?.id ?? '';
     await log.objects.write(`change-log/of/production/entries/${id.slice(0, 2)}/${id}.json`, content);
-    expect(await log.list(QUERY)).toMatchObject({ changes: [{ summary: 'whole' }], unreadable: 1 });
+    expect(await openChangeLog(log.objects, { known: [] }).list(QUERY)).toMatchObject({
+      changes: [{ summary: 'whole' }],
+      unreadable: 1,
+    });
   });
 
   it('leaves nothing of an expired change behind', async () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ArchivedTicket } from '../../../src/evidence/archive.js';
 import { createArchive } from '../../../src/evidence/archive.js';
+import { type ChangeLog, openChangeLog, removeOldChanges } from '../../../src/evidence/change-log.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { openStore, STORE_FILE } from '../../../src/evidence/home.js';
 import type { ObjectStore } from '../../../src/evidence/object-store.js';
@@ -77,6 +78,36 @@ describe.each(Object.entries(LOCATIONS))('objects in %s', (_, getLocation) => {
     expect(await objects.removeOlder('aged', Date.now() + 3_600_000, (name) => name === 'kept')).toBe(1);
     const remains = await Promise.all(['a b', 'kept', 'below/c'].map((name) => objects.has(`aged/${name}`)));
     expect(remains).toEqual([false, true, true]);
+  });
+
+  it('are listed in order within a range, at any depth, until they are removed', async () => {
+    const names = ['1/1/a', '1/2/a', '1/2/c', '1/3/a', '3/1/a', '3/2/a'];
+    for (const name of names.toReversed()) await objects.write(`range/${name}`, '');
+    const list = (after: string, before: string, limit = 10) => objects.listRange('range', { after, before, limit });
+    expect(await list('0/0/a', '4')).toEqual(names);
+    expect(await list('1/2/b', '3/2/a')).toEqual(['1/2/c', '1/3/a', '3/1/a']);
+    expect(await list('1/2/a', '4', 2)).toEqual(['1/2/c', '1/3/a']);
+    expect(await list('2/9/z', '4')).toEqual(['3/1/a', '3/2/a']);
+    expect(await list('1/0/z', '4', 1)).toEqual(['1/1/a']);
+    for (const name of [...names.slice(1), 'missing']) await objects.remove(`range/${name}`);
+    expect(await list('0/0/a', '4')).toEqual(['1/1/a']);
+  });
+
+  it('hold a change log that several workers share', async () => {
+    const [one, other] = [1, 2].map(() => openChangeLog(objects, { known: [] })) as [ChangeLog, ChangeLog];
+    const common = { environment: 'production', kind: 'release', source: 'Medic', host: 'web-1' } as const;
+    const record = (log: ChangeLog, service: string, at: string) =>
+      log.record({ ...common, key: service, summary: service, service, at });
+    await record(one, 'db', '2026-11-01T10:00:00Z');
+    await record(one, 'cart', '2026-11-03T09:00:00Z');
+    expect(await record(other, 'cart', '2026-11-03T09:00:07Z')).toBe(false);
+    const list = async (more: object) => {
+      const query = { ...common, sinceMs: 0, untilMs: Date.parse('2026-11-04T00:00:00Z'), limit: 5, ...more };
+      return (await other.list(query)).changes.map(({ summary }) => summary);
+    };
+    expect([await list({}), await list({ services: ['db'] })]).toEqual([['cart', 'db'], ['db']]);
+    expect(await removeOldChanges(objects, Date.parse('2026-11-02T00:00:00Z'))).toBe(1);
+    expect(await list({ hosts: ['web-1'] })).toEqual(['cart']);
   });
 
   it('can be linked under a second name, which keeps its content when the first is overwritten', async () => {
