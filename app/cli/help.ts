@@ -25,6 +25,8 @@ export const HELP_TOPICS: ReadonlyMap<string, string> = new Map([
   MEDIC_CONFIG        Path to medic.yaml, instead of --config
   MEDIC_IDENTITY      Key file that signs your decisions, instead of --identity
   MEDIC_STORE         Storage that workers share, instead of --store
+  MEDIC_INTAKE_URL    Where to report a change, instead of --intake
+  MEDIC_INTAKE_TOKEN  The intake's token, for reporting a change
   MEDIC_LOG           Worker log level
   MEDIC_DEBUG         Print stack traces for unexpected errors
   MEDIC_METRICS_HOST  Listen address for /metrics (default: 127.0.0.1)
@@ -36,7 +38,7 @@ export const HELP_TOPICS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Commands that no one needs on call. The first screen only names them, and completion still offers them. */
-const RARE_COMMANDS = ['lab', 'agent', 'completion'];
+const RARE_COMMANDS = ['change', 'lab', 'agent', 'completion'];
 
 /** The width of one of the two columns of groups, which together fill 80 characters. */
 const COLUMN_WIDTH = 39;
@@ -59,8 +61,8 @@ function formatProgramHelp(program: Command): string {
     ...everyday,
     'Or: medic GROUP COMMAND [options]    `medic GROUP` lists its commands',
     ...groups.slice(0, half).map((left, row) => `${left.padEnd(COLUMN_WIDTH)}${groups[half + row] ?? ''}`.trimEnd()),
-    `More: medic help ${['COMMAND', ...HELP_TOPICS.keys(), ...RARE_COMMANDS].join(' | ')}`,
-    '      medic --version',
+    `More: medic help ${['COMMAND', ...RARE_COMMANDS].join(' | ')}`,
+    `      medic help ${[...HELP_TOPICS.keys()].join(' | ')}    medic --version`,
   ].join('\n');
 }
 

@@ -1,6 +1,7 @@
 import { Command } from '@commander-js/extra-typings';
 import { addAgentCommands } from './commands/agent.js';
 import { addAuthCommands } from './commands/auth.js';
+import { addChangeCommands } from './commands/change.js';
 import { addCheckCommands } from './commands/check.js';
 import { addCompletionCommands } from './commands/completion.js';
 import { addConfigCommands } from './commands/config.js';
@@ -40,6 +41,7 @@ export function createProgram({ screen, done }: Omit<CommandDeps, 'run'>): Comma
   addLifecycleCommands(program, deps);
   addTicketCommands(program, deps);
   addServiceCommands(program, deps);
+  addChangeCommands(program, deps);
   addHistoryCommands(program, deps);
   addLabCommands(program, deps);
   addServerCommands(program, deps);

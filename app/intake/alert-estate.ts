@@ -5,7 +5,7 @@ import { type Estate, planImplicitSubjects } from '../config/implicit-subjects.j
 
 /** Without `contexts`, the nodes of services are unknown, so an alert about one resolves to its host. */
 export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new Map()): AlertEstate {
-  const { placeHost, placeWorkload, placeOther } = planImplicitSubjects(estate);
+  const { placeHost, placeWorkload, placeOther, byName } = planImplicitSubjects(estate);
   const services = new Map<string, AlertMatcher>();
   for (const config of estate.subjects) {
     const declared = 'unit' in config ? [String(config.unit)] : [];
@@ -32,6 +32,7 @@ export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new
     findHost: indexHosts(hosts),
     placeWorkload,
     catchAll: placeOther().subject,
+    catchAllEnvironment: byName.get(placeOther().subject)?.environment,
     severities: estate.severities,
   };
 }

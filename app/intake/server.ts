@@ -4,8 +4,9 @@ import pTimeout from 'p-timeout';
 import { parseWebhookInBatches } from '../../src/agents/events/alertmanager.js';
 import { decodeText } from '../../src/config/decode-text.js';
 import type { Alert } from '../../src/domain/dispatch/alert.js';
-import { MedicError } from '../../src/domain/errors.js';
+import { type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { type ListeningServer, serve } from '../../src/util/http-server.js';
+import { RATE_WINDOW_MS } from './changes/receive-report.js';
 import { type AlertReceivers, receiveAlerts } from './deliver-alerts.js';
 import type { IntakeMessage } from './intake-message.js';
 import { hasBearerToken, hasValidSignature, type Signer } from './signature.js';
@@ -20,6 +21,8 @@ export interface IntakeOptions extends AlertReceivers {
   readonly known: readonly string[];
   /** Takes the alerts of a webhook. If omitted, this process delivers them. */
   readonly receive?: (alerts: readonly Alert[], receivers: AlertReceivers) => Promise<object>;
+  /** Logs a reported change. If omitted, such a request fails. */
+  readonly receiveChange?: (body: string) => Promise<object>;
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
   /** Stores a GitHub webhook that cannot be delivered now. If omitted, the request fails. */
@@ -28,6 +31,7 @@ export interface IntakeOptions extends AlertReceivers {
   readonly spoolAfterMs?: number;
 }
 
+const KIB = 1024;
 const MIB = 1024 ** 2;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Default for `spoolAfterMs`. It must be below the 10 s that GitHub waits for a response. */
@@ -37,6 +41,7 @@ const SPOOL_AFTER_MS = 7_000;
 const ENDPOINTS: readonly {
   readonly path: string;
   readonly maxSize: number;
+  readonly tooLargeCode?: ErrorCode;
   readonly signer?: Signer;
   readonly handle: (body: Buffer, options: IntakeOptions, request: HonoRequest) => Promise<Response>;
 }[] = [
@@ -46,19 +51,21 @@ const ENDPOINTS: readonly {
   { path: '/intake/github', maxSize: MIB, signer: 'github', handle: handleGithub },
   { path: '/intake/pagerduty', maxSize: MIB, signer: 'pagerduty', handle: handlePagerduty },
   { path: '/intake/files', maxSize: 4 * MIB, handle: handleFile },
+  { path: '/intake/change', maxSize: 16 * KIB, tooLargeCode: 'MEDIC_REPORT_TOO_LARGE', handle: handleChange },
 ];
 
 /**
- * Starts the server that accepts alerts, webhooks and files under `/intake/`. It returns 200 only after a Temporal
- * workflow has received them, so a sender that retries failures loses nothing. Duplicates have no effect. Throws
- * `MEDIC_PORT_TAKEN`.
+ * Starts the server that accepts alerts, webhooks, files and changes under `/intake/`. It returns 200 only after a
+ * Temporal workflow or the change log has received them, so a sender that retries failures loses nothing. Duplicates
+ * have no effect. Throws `MEDIC_PORT_TAKEN`.
  */
 export function startIntake(options: IntakeOptions): Promise<ListeningServer> {
   const { host, port, signers } = options;
   const app = new Hono();
   const endpoints = ENDPOINTS.filter(({ signer }) => signer === undefined || signers?.[signer]);
-  for (const { path, maxSize, signer, handle } of endpoints) {
-    const limit = bodyLimit({ maxSize, onError: () => refuse(413, `the body exceeds the limit of ${maxSize} bytes`) });
+  for (const { path, maxSize, tooLargeCode, signer, handle } of endpoints) {
+    const onError = () => refuse(413, `the body exceeds the limit of ${maxSize} bytes`, tooLargeCode);
+    const limit = bodyLimit({ maxSize, onError });
     const guards = signer ? [limit, authenticate(options, signer)] : [authenticate(options), limit];
     for (const guard of guards) app.post(path, guard);
     app.post(path, async ({ req }) => handle(Buffer.from(await req.arrayBuffer()), options, req));
@@ -70,13 +77,18 @@ export function startIntake(options: IntakeOptions): Promise<ListeningServer> {
   return serve(app, { host, port, description: `${host}:${port} of \`intake\``, timeouts });
 }
 
+const HEADERS_BY_STATUS: Readonly<Record<number, Record<string, string>>> = {
+  401: { 'www-authenticate': 'Bearer' },
+  429: { 'retry-after': `${RATE_WINDOW_MS / 1_000}` },
+};
+
 const reply = (status: number, body: object): Response =>
   new Response(`${JSON.stringify(body)}\n`, {
     status,
-    headers: { 'content-type': 'application/json', ...(status === 401 && { 'www-authenticate': 'Bearer' }) },
+    headers: { 'content-type': 'application/json', ...HEADERS_BY_STATUS[status] },
   });
 
-const refuse = (status: number, error: string): Response => reply(status, { error });
+const refuse = (status: number, error: string, code?: ErrorCode): Response => reply(status, { error, code });
 
 const unavailable = (): Response => refuse(503, 'the message cannot be accepted right now; retry the request');
 
@@ -144,6 +156,23 @@ async function handleFile(body: Buffer, options: IntakeOptions, request: HonoReq
   const text = decodeText(body);
   if (text.trim() === '' || text.includes('\0')) return refuse(400, 'the body is empty or is not text');
   return deliver({ from: 'file', name: request.query('name') ?? 'file', text }, options);
+}
+
+const STATUS_BY_CODE: Partial<Record<ErrorCode, number>> = {
+  MEDIC_REPORT_INVALID: 400,
+  MEDIC_REPORT_TIME: 400,
+  MEDIC_REPORT_RATE: 429,
+};
+
+async function handleChange(body: Buffer, { receiveChange, log }: IntakeOptions): Promise<Response> {
+  try {
+    return receiveChange ? reply(200, await receiveChange(decodeText(body))) : unavailable();
+  } catch (error) {
+    const status = error instanceof MedicError && STATUS_BY_CODE[error.code];
+    if (status) return refuse(status, error.message, error.code);
+    log('failed to log a reported change', { error: String(error) });
+    return unavailable();
+  }
 }
 
 async function deliver(intakeMessage: IntakeMessage, { deliver: give, log }: IntakeOptions): Promise<Response> {

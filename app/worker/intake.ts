@@ -34,6 +34,9 @@ import { followAlertEstate } from '../intake/alert-estate.js';
 import { type AlertExpiry, createAlertExpiry } from '../intake/alert-expiry.js';
 import { createAlertPoller, listAlerts } from '../intake/alert-poller.js';
 import { createAlertTracker, listTrackedAlerts } from '../intake/alert-tracker.js';
+import { logDeployment } from '../intake/changes/github-deployment.js';
+import type { ReportDeps } from '../intake/changes/log-report.js';
+import { createReportReceiver } from '../intake/changes/receive-report.js';
 import { type AlertReceivers, deliverAlerts, receiveAlerts } from '../intake/deliver-alerts.js';
 import type { IntakeMessage } from '../intake/intake-message.js';
 import { listAlertSources } from '../intake/list-alerts.js';
@@ -69,6 +72,7 @@ export interface OpenIntakeOptions {
   readonly subjectContexts: SubjectContexts;
   readonly dispatcher: Pick<DispatcherPort, 'report'>;
   readonly evidence: DescribeDeps;
+  readonly changes: Pick<ReportDeps, 'changeLog' | 'getRetentionMs'>;
   readonly log: Logger;
   readonly now: () => number;
 }
@@ -89,10 +93,16 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Pick<Liste
     'alerts' in webhook ? receiveAlerts(webhook.alerts, receivers) : receivers.deliver(webhook.message);
   relay.receive = receiveHere;
   // A file starts an agent's run, which any worker can do.
-  const deliver = (message: IntakeMessage) =>
+  const route = (message: IntakeMessage) =>
     isOnDuty() || message.from === 'file'
       ? receiveHere({ message })
       : relay.send({ message: maskMessage(message, { known }) });
+  // Any worker can log a change, even while Temporal is down.
+  const changes = { ...options.changes, estate: receivers.estate, known, now };
+  async function deliver(message: IntakeMessage): Promise<object> {
+    const [change, routed] = await Promise.all([logDeployment(message, changes), route(message)]);
+    return { ...routed, change };
+  }
   const server =
     intake &&
     (await startIntake({
@@ -100,6 +110,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Pick<Liste
       ...receivers,
       receive: (alerts) => (isOnDuty() ? receiveHere({ alerts }) : relay.send({ alerts })),
       deliver,
+      receiveChange: createReportReceiver(changes),
       token: () => readSecret(intake.token, process.env),
       signers: buildSigners(intake),
       known,

@@ -91,6 +91,9 @@ async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<Routin
   }
   const { agent: name, because } = routeEvent(seen.event, await deps.agents());
   if (alert && name !== null && !isFileAgent(name)) return (await deliverAlert(deps, alert)) ?? { because };
+  // The change log takes this event, so no one needs to route it.
+  if (name === null && seen.event.from === 'github' && seen.event.kind === 'deployment')
+    return { because: 'a new deployment needs no action' };
   const isTaken = name !== null && isFileAgent(name);
   const inputFiles = [builds ?? { name: intakeMessage.name, text: intakeMessage.text }];
   const { about, event } = seen;

@@ -50,7 +50,7 @@ export function startListServer({ settings, client, tickets }: WorkerRuntime, { 
 /** The intake's code is loaded only if webhooks or polling are configured. */
 export async function startIntakeServer(runtime: WorkerRuntime, { activityDeps, monitoring, fleet }: Components) {
   const { settings, client, evidence, secrets, failStartup, log, now } = runtime;
-  const { getConfig, subjectContexts, dispatcher } = activityDeps;
+  const { getConfig, subjectContexts, dispatcher, changeLog } = activityDeps;
   if (!settings.intake && !settings.pollsAlerts) return null;
   const { openIntake } = await import('./intake.js');
   return openIntake({
@@ -66,6 +66,7 @@ export async function startIntakeServer(runtime: WorkerRuntime, { activityDeps, 
     relay: fleet.relay,
     setPollProblem: monitoring.setPollProblem,
     evidence: { store: evidence, known: secrets },
+    changes: { changeLog, getRetentionMs: async () => (await getConfig()).retention?.changes },
     log,
     now,
   }).catch(failStartup);

@@ -372,6 +372,30 @@ export const ERRORS = {
     what: "The service's `repository` is not a git repository.",
     next: 'In medic.yaml, set `repository` to a clone on the machine that runs Medic. A bare clone works.',
   },
+  MEDIC_REPORT_INVALID: {
+    what: 'A reported change has a missing, unknown or invalid field.',
+    next: 'Correct the field, and report the change again.',
+  },
+  MEDIC_REPORT_TOO_LARGE: {
+    what: 'The body of a reported change is larger than 16 KiB.',
+    next: 'Send a short summary, and link to the details with `url`.',
+  },
+  MEDIC_REPORT_TIME: {
+    what: 'A reported change is over 5 minutes in the future, or older than `retention.changes`.',
+    next: "Check the sender's clock and time zone, or leave the time out to mean now.",
+  },
+  MEDIC_REPORT_RATE: {
+    what: 'Too many changes were reported within a minute.',
+    next: 'Retry in a minute, and report a deploy once rather than for each instance.',
+  },
+  MEDIC_INTAKE_UNREACHABLE: {
+    what: "Medic's intake did not answer, or cannot accept the request now.",
+    next: 'Check that Medic is running, and that `intake.listen` can be reached from this machine.',
+  },
+  MEDIC_INTAKE_REFUSED: {
+    what: "The token is wrong, or the address is not that of Medic's intake.",
+    next: 'Compare the address and the token with `intake` in medic.yaml.',
+  },
   MEDIC_SECRET_MISSING: {
     what: 'A secret referenced in medic.yaml is missing.',
     next: "Set the variable in Medic's environment, or create the file shown.",

@@ -110,6 +110,8 @@ async function handleTicket({ run, read, start, listOpenTickets, write }: Sessio
   await start('up --config ask.yaml --profile fast');
   await run('doctor', OK_OR_FINDINGS);
   await run('history budget');
+  await run('change report rehearsal --service elsewhere');
+  expect(await run('change list')).toContain('rehearsal');
   await run('service freeze --reason test');
   await run('service unfreeze');
   await run('service maintenance --target tikv-3 --for 1h --reason test');

@@ -49,6 +49,7 @@ export interface AlertEstate {
   /** The environments of all services and hosts. */
   readonly environments?: readonly string[];
   readonly catchAll: string;
+  readonly catchAllEnvironment?: string | undefined;
   readonly severities?: SeverityWords;
 }
 

@@ -164,6 +164,16 @@ describe('event routing', () => {
     expect(await send('success')).toMatchObject({ ticket: 'deploy-verification/1' });
   });
 
+  it('opens no ticket for a new deployment, unless an agent has a trigger for it', async () => {
+    const text = JSON.stringify({ deployment: { id: 1 }, repository: { full_name: 'acme/shop' } });
+    expect(await route({ from: 'github', name: 'deployment', text })).not.toHaveProperty('ticket');
+    expect(started).toEqual([]);
+    extraTriggers = [['deploy-verification', { from: 'github', kind: ['deployment'] }]];
+    expect(await route({ from: 'github', name: 'deployment', text })).toMatchObject({
+      ticket: 'deploy-verification/1',
+    });
+  });
+
   it('ignores a PagerDuty incident that Medic itself triggered', async () => {
     const text = webhook('pagerduty-triggered').replace('baf7cf21b1da41b4b0221008339ff357', 'medic/tikv/7');
     expect(await route({ from: 'pagerduty', name: 'incident', text })).toEqual({
