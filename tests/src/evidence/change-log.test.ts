@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
+import { fillChangeLog, openCountedLog } from '../../../bench/changes/stores.js';
 import type { ChangeQuery, NewChange } from '../../../src/domain/change-log/logged-change.js';
 import { instant } from '../../../src/domain/ids.js';
 import {
@@ -79,6 +80,26 @@ describe('the change log', () => {
       await log.record(change('upgrade', 6 * HOUR, { host: 'web-1' }));
       for (let n = 0; n < 12; n++) await log.record(change(`flag ${n}`, n, { service: 'noisy', host: 'web-1' }));
       expect(await summarise(log, { ...query, limit: 4 })).toEqual(['flag 0', 'flag 1', 'migration', 'upgrade']);
+    },
+  );
+
+  it.each([[{}], [{ services: ['s0', 's1'], hosts: ['web-1'] }]])(
+    'makes the same requests for %j however long the log is, and reads no entry twice',
+    async (query) => {
+      async function countRequests(length: number) {
+        const { home } = openTestChangeLog();
+        const build = (n: number) => change(`${n}`, n, { service: `s${n % 2}`, host: 'web-1' });
+        await fillChangeLog(
+          home,
+          Array.from({ length }, (_, n) => build(n)),
+        );
+        const { changeLog, counts } = openCountedLog(home);
+        for (const _ticket of [1, 2]) expect(await summarise(changeLog, query)).toHaveLength(QUERY.limit);
+        return counts;
+      }
+      const few = await countRequests(30);
+      expect(await countRequests(600)).toEqual(few);
+      expect(few.reads).toBe(QUERY.limit);
     },
   );
 
