@@ -1,8 +1,11 @@
 import pLimit from 'p-limit';
+import { findChangeScope, openChangeSight } from '../../activities/change-sight.js';
 import { getSubjectContext } from '../../activities/subject-context.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
+import { describeChange } from '../../src/domain/change-log/describe.js';
+import { describeUnreadableLog } from '../../src/domain/change-log/ticket-changes.js';
 import { buildDiffCall, type Comparison, DIFF_API, parseComparisonBody } from '../../src/domain/drift/comparison.js';
-import { getTicketSubject, type Instant, type Target, type TicketId } from '../../src/domain/ids.js';
+import { getTicketSubject, type Instant, msBetween, type Target, type TicketId } from '../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
@@ -12,7 +15,7 @@ import type { TicketRepository } from '../client/ticket-repository.js';
 import type { Inquiry } from './inquiry.js';
 
 export interface RecentChange {
-  readonly kind: 'difference' | 'start' | 'ticket' | 'step';
+  readonly kind: 'difference' | 'start' | 'ticket' | 'step' | 'logged';
   /** `null` if the host does not record when the value changed. */
   readonly at: Instant | null;
   readonly text: string;
@@ -34,6 +37,9 @@ const HOUR_MS = 3_600_000;
 const MAX_NODES = 30;
 const MAX_TICKETS = 30;
 const MAX_SHOWN = 20;
+const MAX_LOGGED = 200;
+/** Two reads of a host date one change slightly differently. */
+const SAME_TIME_MS = 3_000;
 
 /** Reads periods such as "in the last hour", "past 1h30m" and "today". Returns `null` if the text names none. */
 export function findWindowMs(text: string): number | null {
@@ -54,7 +60,7 @@ export interface ChangeSearch {
   readonly nowMs: number;
 }
 
-/** Compares each node with its healthy snapshot, and reads what Medic itself found and did. */
+/** Compares each node with its healthy snapshot, and reads the change log and what Medic itself found and did. */
 export async function findRecentChanges(
   inquiry: Inquiry,
   history: TicketHistory | undefined,
@@ -66,11 +72,39 @@ export async function findRecentChanges(
     compareNodes(inquiry, subject, nodes),
     history ? readTickets(history, subject, nowMs - windowMs).catch(() => unread) : unread,
   ]);
-  const changes = found
+  const seen = found.flatMap(({ changes }) => changes);
+  const log = await readLog(inquiry, { subject, sinceMs: nowMs - windowMs, untilMs: nowMs }, seen).catch(
+    (error: Error): Found => ({ changes: [], gaps: [describeUnreadableLog(error.message)] }),
+  );
+  const changes = [...found, log]
     .flatMap((one) => one.changes)
     .filter(({ at }) => at === null || Date.parse(at) >= nowMs - windowMs)
     .sort((a, b) => (b.at ?? '').localeCompare(a.at ?? ''));
-  return { nowMs, windowMs, changes, gaps: found.flatMap(({ gaps }) => gaps) };
+  return { nowMs, windowMs, changes, gaps: [...found, log].flatMap(({ gaps }) => gaps) };
+}
+
+/** Leaves out the service's own repairs, and what Medic has logged of the changes in `seen`. */
+async function readLog(
+  { subjectContexts, changeLog }: Inquiry,
+  { subject, ...period }: { readonly subject: string; readonly sinceMs: number; readonly untilMs: number },
+  seen: readonly RecentChange[],
+): Promise<Found> {
+  const own = getSubjectContext(subjectContexts, subject);
+  const { changes, isCut } = await changeLog.list({ environment: own.environment, ...period, limit: MAX_LOGGED });
+  const { relate } = await findChangeScope(subjectContexts, own, []);
+  const isSeen = (at: Instant) => seen.some((one) => one.at && Math.abs(msBetween(one.at, at)) <= SAME_TIME_MS);
+  return {
+    changes: changes
+      .filter(openChangeSight(subjectContexts, own))
+      .filter((change) => relate(change) !== null && !(change.ticket && getTicketSubject(change.ticket) === subject))
+      .filter((change) => !(change.source === 'Medic' && relate(change) === 'own' && isSeen(change.at)))
+      .map((change) => ({
+        kind: 'logged',
+        at: change.at,
+        text: describeChange({ ...change, hosts: change.host ? [change.host] : [] }),
+      })),
+    gaps: isCut ? [`the environment's changes beyond ${MAX_LOGGED}`] : [],
+  };
 }
 
 async function compareNodes(inquiry: Inquiry, subject: string, nodes: readonly Target[]): Promise<Found> {

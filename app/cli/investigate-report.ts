@@ -5,6 +5,7 @@ import { instant } from '../../src/domain/ids.js';
 import { formatNames } from '../../src/domain/monitor/self-monitor.js';
 import type { Section } from '../../src/domain/render/card.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { formatChanges } from '../../src/domain/summary/changes.js';
 import { findHandoverReason } from '../../src/domain/summary/request.js';
 import { summariseTicket, type TicketSummary } from '../../src/domain/summary/summary.js';
 import { formatAge } from '../../src/domain/text/age.js';
@@ -150,6 +151,7 @@ function listOtherAlerts({ alerts, headline }: InvestigationReport['incidents'][
 function listSections({
   facts,
   alert,
+  changes,
   runbooks,
   advice,
   refusedPlan,
@@ -165,6 +167,7 @@ function listSections({
   return [
     ['Seen', facts.map(({ evidence, text, quote }) => `${[...evidence, text].join(' ')}${quote ? `: ${quote}` : ''}`)],
     ['Alert', alert],
+    ['Changes', formatChanges(changes, instant(Date.now()))],
     ['Also', alsoSupported.flatMap(({ name, claim }) => (name === 'alert' ? [] : claim))],
     ['Try', [...advice.slice(0, 1), ...steps]],
     ['Plan', repair ? [repair.title] : []],

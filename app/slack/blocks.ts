@@ -45,6 +45,12 @@ export const toLink = (url: string | undefined): Part[] =>
 
 export const toRichText = (parts: readonly Part[]): RichTextBlock => ({ type: 'rich_text', elements: [...parts] });
 
+/** The link shows its own address, so that reported text cannot disguise it. */
+function toLinkedLine(line: string, links: readonly string[] = []): RichTextElement[] {
+  const url = links.find((one) => line.endsWith(` ${one}`));
+  return url ? [toText(line.slice(0, -url.length)), { type: 'link', url }] : [toText(line)];
+}
+
 /** Renders a section with its name in bold. A step is shown as code, so that commands and diffs keep their layout. */
 export function toSectionParts([name, lines, role]: Section): Part[] {
   const label = capitalise(name.trim());
@@ -53,6 +59,10 @@ export function toSectionParts([name, lines, role]: Section): Part[] {
     const [text = '', ...code] = lines;
     const instruction: Part = { type: 'rich_text_section', elements: [heading, toText(text)] };
     return code.length > 0 ? [instruction, toCode(code.join('\n'))] : [instruction];
+  }
+  if (role?.links?.length) {
+    const elements = lines.flatMap((line, at) => toLinkedLine(at > 0 ? `\n${line}` : line, role.links));
+    return [{ type: 'rich_text_section', elements: [heading, ...elements] }];
   }
   return role?.id === 'step'
     ? [{ type: 'rich_text_section', elements: [heading] }, toCode(lines.join('\n'))]

@@ -78,17 +78,17 @@ export function buildTicketMessage(ticket: Ticket, url: string | undefined, rati
       buildFooter(ticket),
     ],
   });
-  const full = render(
-    sections,
-    open ? [...(isOnlyAdvice(open.need) ? [] : [buildApproveButton(open)]), buildDenyButton(open)] : [],
-  );
-  const short = render([...shorten(sections), describeOmission(ticket)], open ? [buildDenyButton(open)] : []);
+  const answers = open ? [...(isOnlyAdvice(open.need) ? [] : [buildApproveButton(open)]), buildDenyButton(open)] : [];
+  // Anyone with the intake's token can add changes, so they never cost a plan its Approve button.
+  const essential = sections.filter(([, , role]) => role?.id !== 'logged-changes');
+  const full = [sections, essential].map((shown) => render(shown, answers)).find(fitsInSlack);
+  const short = render([...shorten(essential), describeOmission(ticket)], open ? [buildDenyButton(open)] : []);
   // The rating is left out if it does not fit, so that it never costs a plan its Approve button.
   const addRating = (message: SlackMessage): SlackMessage => {
     const longer = { ...message, blocks: message.blocks.toSpliced(-1, 0, ...buildRatingBlocks(ticket, rating)) };
     return fitsInSlack(longer) ? longer : message;
   };
-  return { full: fitsInSlack(full) ? addRating(full) : null, short: addRating(short) };
+  return { full: full ? addRating(full) : null, short: addRating(short) };
 }
 
 function buildRatingBlocks(ticket: Ticket, rating?: Rating | null): KnownBlock[] {

@@ -7,6 +7,7 @@ import { describeRecurrence, formatSetting } from '../domain/diagnosis/memory.js
 import { describeCall } from '../domain/diagnosis/query.js';
 import { msBetween } from '../domain/ids.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../domain/render/narrative.js';
+import { summariseChanges } from '../domain/summary/changes.js';
 import { summariseRecovery } from '../domain/summary/recovery.js';
 import { summariseRunbooks } from '../domain/summary/runbooks.js';
 import { formatAge } from '../domain/text/age.js';
@@ -211,13 +212,22 @@ const SHOWN_EVENT_TYPES: readonly TimelineEvent['type'][] = [
   ] as const),
 ];
 
-function formatTimeline({ trail }: Ticket): string[] {
-  return trail.events
+function formatTimeline(ticket: Ticket): string[] {
+  const events = ticket.trail.events
     .filter(({ type }) => SHOWN_EVENT_TYPES.includes(type))
     .flatMap((event) => {
       const { tag, lines } = renderTimelineEvent(event);
-      return lines[0] === undefined ? [] : [`${event.at} ${tag}: ${escapeMarkdown(lines[0])}`];
+      return lines[0] === undefined ? [] : { at: event.at, line: `${tag}: ${escapeMarkdown(lines[0])}` };
     });
+  const { list = [], gap } = summariseChanges(ticket) ?? {};
+  const changes = list.map(({ at, text, url }) => ({
+    at,
+    line: `change: ${formatInlineCode(text)}${url ? ` <${url.replace(/[<>]/g, encodeURIComponent)}>` : ''}`,
+  }));
+  return [
+    ...[...changes, ...events].sort((a, b) => a.at.localeCompare(b.at)).map(({ at, line }) => `${at} ${line}`),
+    ...(gap ? [`Changes may be missing: ${escapeMarkdown(gap)}`] : []),
+  ];
 }
 
 function listFollowUps(ticket: Ticket, cause: Hypothesis | null): string[] {

@@ -176,7 +176,7 @@ describeWithBrowser('the web page in Chromium', () => {
       await page.getByText('rated partly right by ana').waitFor();
       await page.getByText('Correction: A deploy').waitFor();
       const { graph } = (await medic.repository.archived(ticket))!;
-      expect(graph?.marks.map(({ kind }) => kind)).toEqual(['change', 'fault', 'repair']);
+      expect(graph?.marks.flatMap(({ kind, label }) => (label ? [] : kind))).toEqual(['change', 'fault', 'repair']);
       const plot = await page.locator('.spans svg').first().getAttribute('aria-label');
       expect(plot).toMatch(/passing from .* failing from .* passing from/);
       await expectAccessible(page, 'resolved');

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { LOGGED_CHANGE_KINDS } from '../../../src/domain/change-log/logged-change.js';
 import { RISK_TOPICS } from '../../../src/domain/summary/risk.js';
 import { CLOSED_PHASES } from '../../../src/domain/ticket/phases.js';
 import { Lines, listOf, named, Time } from './schema-parts.js';
@@ -29,6 +30,24 @@ const Handover = z.object({
   more: Lines,
 });
 
+const Changes = z.object({
+  list: listOf(
+    z.object({
+      at: Time,
+      lead: z.string().describe('Relative to the symptom, such as `3 min before`.'),
+      kind: z.enum(LOGGED_CHANGE_KINDS),
+      text: z.string(),
+      service: z.string().nullable(),
+      revision: z.string().nullable(),
+      url: z.string().nullable(),
+      isMain: z.boolean().describe('True for the closest leads.'),
+    }),
+  ),
+  omitted: z.number(),
+  isCut: z.literal(true).optional().describe('Set if `omitted` is a minimum.'),
+  gap: z.string().nullable().describe('Why changes may be missing.'),
+});
+
 export const StructuredSummary = named(
   'StructuredSummary',
   z
@@ -44,6 +63,7 @@ export const StructuredSummary = named(
       alsoSupported: listOf(Cause),
       ruledOut: listOf(Cause),
       notChecked: listOf(Cause),
+      changes: Changes.nullable().describe('Recent and related changes, newest first. Their text is untrusted.'),
       incident: z
         .object({
           lead: z.string().nullable().describe('The ticket that investigates for this one.'),
@@ -162,7 +182,12 @@ export const Graph = named(
       }),
     ),
     marks: listOf(
-      z.object({ kind: z.enum(['change', 'fault', 'repair']), at: Time, isAlert: z.literal(true).optional() }),
+      z.object({
+        kind: z.enum(['change', 'fault', 'repair']),
+        at: Time,
+        isAlert: z.literal(true).optional(),
+        label: z.string().optional(),
+      }),
     ),
   }),
 );

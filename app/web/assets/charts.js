@@ -118,6 +118,8 @@ function drawMarks(plot, marks) {
   ctx.save();
   ctx.setLineDash([3 * scale, 3 * scale]);
   Object.assign(ctx, { font: `${11 * scale}px system-ui`, lineWidth: scale, textBaseline: 'top' });
+  /** @type {{ y: number, from: number, to: number }[]} */
+  const labels = [];
   for (const { kind, at, label } of marks) {
     const x = plot.valToPos(Date.parse(at), 'x', true);
     const y = listMarkRows(marks).indexOf(kind) * MARK_ROW_HEIGHT * scale;
@@ -126,9 +128,13 @@ function drawMarks(plot, marks) {
     const colour = getColour(MARK_COLOURS[kind]);
     Object.assign(ctx, { strokeStyle: colour, fillStyle: colour, textAlign: isLeft ? 'right' : 'left' });
     ctx.beginPath();
-    ctx.moveTo(x, y);
+    const [from, to] = isLeft ? [x - width, x] : [x, x + width];
+    const hasRoom = labels.every((other) => other.y !== y || other.to < from || other.from > to);
+    ctx.moveTo(x, hasRoom ? y : y + MARK_ROW_HEIGHT * scale);
     ctx.lineTo(x, bbox.top + bbox.height);
     ctx.stroke();
+    if (!hasRoom) continue;
+    labels.push({ y, from, to });
     ctx.fillText(label, x + (isLeft ? -4 : 4) * scale, y);
   }
   ctx.restore();

@@ -18,7 +18,7 @@ export function renderChart(chart: Chart, { marks = [], isDaily = false }: Chart
   const label = [`${chart.title}.`, ...chart.series.map((line) => describeLine(line, chart.unit))];
   const labelled = [
     ...(chart.onset ? [{ kind: 'onset', at: chart.onset.at, label: ONSET_LABELS[chart.onset.kind] }] : []),
-    ...marks.map(({ kind, at, isAlert }) => ({ kind, at, label: isAlert ? 'alert' : kind })),
+    ...marks.map(({ kind, at, isAlert, label = isAlert ? 'alert' : kind }) => ({ kind, at, label })),
   ];
   const marked = labelled.map(({ label: what, at }) => `${what} at ${formatUtcTime(at, at)}.`);
   return renderCard(

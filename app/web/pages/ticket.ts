@@ -26,6 +26,7 @@ import {
   renderTiles,
   selectNodes,
 } from './parts.js';
+import { renderChanges } from './ticket-changes.js';
 import { renderActions, renderDetails, renderEvidenceLinks } from './ticket-details.js';
 import { renderHandover } from './ticket-handover.js';
 import { renderOrigins } from './ticket-origins.js';
@@ -58,6 +59,7 @@ ${summary.stages.length > 0 && html`<ol class="stages">${summary.stages.map(({ t
 <div id="card" data-card="${detail.card && `${detail.card.proposal} ${detail.card.basisHash}`}">${renderNow(detail, viewer)}</div>
 ${renderIncident(detail)}
 ${renderReasons(detail)}
+${renderChanges(detail, viewer)}
 ${summary.alert.length > 0 && renderCard('Alert', html`<ul class="plain text-break">${summary.alert.map((line) => html`<li>${omitSparkline(line)}</li>`)}</ul>`)}
 </div>
 <div class="stack side">${!isClosed && renderNodes(ticket, nodes)}${renderGraph(detail)}</div>

@@ -38,6 +38,7 @@ export interface SectionRole {
     | 'risk'
     | 'other-causes'
     | 'changes'
+    | 'logged-changes'
     | 'next'
     | 'usage';
   /** Set for the overview's sections about the pending plan. */
@@ -48,6 +49,8 @@ export interface SectionRole {
   readonly isUncut?: true;
   /** Indexes of the lines of a step that comment on it, such as the policy decision, as opposed to commands and diffs. */
   readonly remarks?: readonly number[];
+  /** The web addresses that a screen may link to where they end a line. */
+  readonly links?: readonly string[];
 }
 
 /**

@@ -2,6 +2,7 @@ import { formatReportSections } from '../agents/agent-report.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Instant } from '../ids.js';
 import { formatNames } from '../monitor/self-monitor.js';
+import { formatChanges } from '../summary/changes.js';
 import type { ListedCause } from '../summary/diagnosis.js';
 import { describeImpact } from '../summary/impact.js';
 import { formatNote } from '../summary/notes.js';
@@ -39,7 +40,7 @@ export function buildOverviewParts(ticket: Ticket, context: SummaryContext = {})
     diagnosis: toShownSections(
       ticket.agentRun
         ? buildAgentFindings(ticket)
-        : buildDiagnosis(ticket, summary, isExplained ? [symptom] : [], context.now),
+        : buildDiagnosis(ticket, summary, isExplained ? [symptom] : [], context),
     ),
     response: toShownSections([
       ['Tried', keepLastLines(summary.tried)],
@@ -69,7 +70,7 @@ function buildDiagnosis(
   { hypotheses, trail }: Ticket,
   summary: TicketSummary,
   symptom: readonly Section[],
-  now?: Instant,
+  { now, showsAll }: SummaryContext,
 ): readonly Section[] {
   const { cause, facts, alsoSupported, ruledOut, notChecked, repair, outcome } = summary;
   const unexplained = hypotheses.length > 0 ? ['no known cause matches'] : [];
@@ -87,6 +88,11 @@ function buildDiagnosis(
     ['Cause', cause ? suspected : unexplained],
     ['Evidence', evidence, { id: 'evidence' }],
     ['Alert', summary.alert],
+    [
+      'Changes',
+      formatChanges(summary.changes, now, showsAll),
+      { id: 'logged-changes', links: summary.changes?.list.flatMap(({ url }) => url ?? []) },
+    ],
     [
       'Also found',
       isCoveredByPlan || outcome ? [] : alsoSupported.map(({ claim, evidence: ids }) => `${ids.join(' ')} ${claim}`),

@@ -1,9 +1,11 @@
 import { findOnset, type Onset } from '../diagnosis/alert-onset.js';
-import { type Instant, instant, type Target } from '../ids.js';
+import { type Instant, instant, msBetween, type Target } from '../ids.js';
 import type { Series, ValueHistory } from '../monitor/value-history.js';
 import { isAlert, sortBySeverity } from '../monitor/violation.js';
+import { truncateText } from '../text/plain-text.js';
 import { getIncidentStart, listAllViolations, type Ticket } from '../ticket/ticket.js';
 import { listLaterValues, listShownAlerts } from './alerts.js';
+import { summariseChanges } from './changes.js';
 import { summariseDiagnosis } from './diagnosis.js';
 
 /** The values of a ticket's alerts, and its part of its service's history of values. */
@@ -28,6 +30,8 @@ export interface Mark {
   readonly at: Instant;
   /** Set on a `fault` whose time is that of an alert. The fault itself may have begun earlier. */
   readonly isAlert?: true;
+  /** Set on a `change` from the change log: its kind, or its service if that is not the ticket's. */
+  readonly label?: string;
 }
 
 const MAX_TICKET_CHARTS = 2;
@@ -130,6 +134,7 @@ function listMarks(ticket: Ticket): Mark[] {
   const beganWithAlert = listAllViolations(ticket).some((one) => one.since === start && isAlert(one));
   return [
     ...(changedAt ? [{ kind: 'change', at: changedAt } as const] : []),
+    ...listLoggedMarks(ticket, start, changedAt),
     { kind: 'fault', at: start, ...(beganWithAlert && { isAlert: true }) },
     ...actions.flatMap((event): Mark[] =>
       event.type === 'acted' && event.step === 1 && event.at >= (current[0] ?? '')
@@ -138,3 +143,16 @@ function listMarks(ticket: Ticket): Mark[] {
     ),
   ];
 }
+
+const SAME_CHANGE_MS = 3_000;
+const MAX_LABEL_LENGTH = 16;
+
+/** An older change would stretch the graph until the fault could not be seen. The cause's own change is marked once. */
+const listLoggedMarks = (ticket: Ticket, start: Instant, changedAt?: Instant): Mark[] =>
+  (summariseChanges(ticket)?.list ?? [])
+    .filter(({ at, isMain }) => isMain && msBetween(at, start) <= LEAD_MS.max)
+    .filter(({ at }) => !changedAt || Math.abs(msBetween(at, changedAt)) > SAME_CHANGE_MS)
+    .map(({ at, kind, service }) => {
+      const label = service === null || service === ticket.subject ? kind : service;
+      return { kind: 'change', at, label: truncateText(label, MAX_LABEL_LENGTH) };
+    });

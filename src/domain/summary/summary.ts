@@ -6,6 +6,7 @@ import { toSentence } from '../render/format-values.js';
 import { isClosed } from '../ticket/phases.js';
 import { listAllViolations, type Ticket } from '../ticket/ticket.js';
 import { summariseAlerts } from './alerts.js';
+import { type ChangesSummary, summariseChanges } from './changes.js';
 import { type Diagnosis, getHeadline, summariseDiagnosis } from './diagnosis.js';
 import { summariseEpisodes } from './episodes.js';
 import { type Handover, summariseHandover } from './handover.js';
@@ -34,6 +35,8 @@ export interface TicketSummary extends Diagnosis, Progress {
   readonly alert: readonly string[];
   /** The latest impact. For a closed ticket, the impact when the investigation began. */
   readonly impact: ObservedImpact | null;
+  /** `null` if no related change is logged. */
+  readonly changes: ChangesSummary | null;
   /** `null` for a ticket that stands alone. */
   readonly incident: IncidentSummary | null;
   /** What a person should do. Screens render this, and not `advice` or `refusedPlan`. */
@@ -75,6 +78,7 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
     impact: addAlertValue(ticket, attributeImpact(ticket, selectImpact(ticket, impact)), now),
     ...summariseDiagnosis(ticket),
     alert: summariseAlerts(ticket, now),
+    changes: summariseChanges(ticket),
     incident: summariseIncident(ticket),
     handover: summariseHandover(ticket, request),
     advice: listAdvice(ticket),

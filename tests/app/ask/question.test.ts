@@ -20,6 +20,8 @@ import { simulateReply } from '../../subjects/tikv/recorded-ticket.js';
 import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/states.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
+const REPORT = { at: secondsAgo(900), kind: 'reported', source: 'report', summary: 'new CDN' };
+
 /**
  * Builds the `Inquiry` that `medic service ask` uses, backed by a fixed cluster state. Uses the real diagnosis rules unless
  * `reasonFn` is given.
@@ -50,6 +52,7 @@ function buildInquiry(state: TikvState, reasonFn?: Inquiry['think'], isFrozen = 
   return {
     subjectContexts: new Map([['tikv', context]]),
     evidence: store,
+    changeLog: { list: async () => ({ changes: [REPORT], isCut: false }) },
     knowledge: { recall: () => Promise.reject(new Error('the documents cannot be read')) },
     query: (_, call) => add(call, simulateReply(call, state)),
     async observeState() {
@@ -227,6 +230,7 @@ describe('a question about recent changes', () => {
       changes: [
         { kind: 'step', text: expect.stringContaining('start tikv-2') },
         { kind: 'ticket', text: expect.stringContaining('tikv/2') },
+        { kind: 'logged', text: 'new CDN (reported)' },
       ],
       gaps: [expect.stringContaining('cannot inspect the hosts')],
     });
