@@ -2,6 +2,7 @@ import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { pickQuote } from '../domain/diagnosis/quote.js';
 import type { EvidenceId } from '../domain/ids.js';
+import { formatAge } from '../domain/text/age.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
 import type { Assessment, CandidateCause, Facts } from '../subject/candidate.js';
 import type { FailureMode } from '../subject/failure-mode.js';
@@ -33,7 +34,10 @@ interface DeployContext {
   readonly change: RevisionChange;
 }
 
-/** Medic blames the newly deployed revision only if no other cause explains the problem. */
+/** Checks take a moment to fail. A revision that stayed healthy for longer than this is linked to a fault only by its age. */
+const FAILS_WITHIN_MS = 120_000;
+
+/** Medic blames the newly deployed revision only if the problem began with it, and no other cause explains the problem. */
 function buildNewRevisionCandidate(
   deployContext: DeployContext,
   others: readonly CandidateCause<WithDeploymentState>[],
@@ -54,6 +58,11 @@ function buildNewRevisionCandidate(
     const other = others.find((one) => !one.isSymptom && one.assess(facts).status === 'supported');
     if (other)
       return { ...buildOpenAssessment(`${other.cause.class} explains the problem`), confidence: 0.2, for: [id] };
+    const { wellMs } = change.now;
+    if (wellMs > Math.max(FAILS_WITHIN_MS, 2 * deployed.provenMs)) {
+      const why = `it is recent, but the service was healthy on it for ${formatAge(wellMs)}, and nothing links it to the problem`;
+      return { ...buildOpenAssessment(why), for: [id] };
+    }
     const because = `the problem began after ${now} was deployed, and no other cause explains the problem; the service was healthy on ${good}`;
     return {
       status: 'supported',

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { badDeploy } from '../../../src/source/candidates.js';
 import { contributeSource } from '../../../src/source/contribution.js';
 import { extendService } from '../../../src/subject/definition.js';
 import { listCandidates } from '../../../src/subject/diagnosis.js';
@@ -34,4 +35,14 @@ it("adds a recent deploy to the candidate causes of the service's own rules", ()
   const listCauses = (state) => listCandidates({ service, state, violations: [] }).map(({ cause }) => cause.class);
   expect(listCauses({ deployed })).toEqual(['process-dead', 'bad-deploy', 'other']);
   expect(listCauses({})).toEqual(['process-dead']);
+});
+
+it.each([
+  ['blames a deploy with which the problem began', 20_000, 'supported'],
+  ['does not blame a deploy for being recent, if the service stayed healthy on it', 10 * 60_000, 'open'],
+])('%s', (_, wellMs, status) => {
+  const state = { deployed: { ...deployed, deploys: [deployed.deploys[0], deploy('b'.repeat(40), { wellMs })] } };
+  const [candidate] = badDeploy.diagnose({ state, rivals: [] } as never);
+  const getResponse = () => ({ evidence: { id: 'e2', exit: 0 }, body: 'bbbbbbb Ana: Fix a typo\n' });
+  expect(candidate?.assess({ getResponse, stateId: 'e1' } as never).status).toBe(status);
 });
