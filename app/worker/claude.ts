@@ -10,7 +10,7 @@ import { redact } from '../../src/domain/text/redact.js';
 import { isQuestion } from '../../src/domain/ticket/inquiry.js';
 import { listPromptPlaybooks, type PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
-import { SOURCE_HOST } from '../../src/policy/readers/git.js';
+import { isGitHost } from '../../src/policy/readers/git.js';
 import { type Cooldown, createReasonerChain } from '../../src/reasoner/chain.js';
 import { type Catalogue, REACHES, type Reach } from '../../src/reasoner/claude/catalogue.js';
 import { type ClaudeDeps, createClaudeReasoner } from '../../src/reasoner/claude/claude.js';
@@ -163,7 +163,7 @@ function buildCatalogue(
 }
 
 function listReaches({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'hosts'>): Reach[] {
-  const hasHosts = hosts.some((host) => host !== SOURCE_HOST);
+  const hasHosts = hosts.some((host) => !isGitHost(host));
   const canControl = hasHosts && subject.stepAccess !== 'read';
   const hasPods = subject.assessPodEffect !== undefined;
   const isReached: Readonly<Record<Reach, unknown>> = {

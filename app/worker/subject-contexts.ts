@@ -23,7 +23,7 @@ import { openFileRepairs } from '../../src/lasting/repairs.js';
 import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../src/reasoner/playbooks-first.js';
 import { createGitHost } from '../../src/source/git-host.js';
-import { openSource } from '../../src/source/open.js';
+import { attachConfigSource, openSource } from '../../src/source/open.js';
 import { attach } from '../../src/subject/attach.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import type { KnownType } from '../../src/subject-type/type.js';
@@ -221,7 +221,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     state: OwnState,
     config?: FleetSubject,
   ): Promise<SubjectContext> {
-    const open = addSight(await attachAll(type, own, state, config), config);
+    const open = addSight(addCommits(await attachAll(type, own, state, config), config), config);
     const { subject, hosts } = open;
     const watch = type.watch[profile];
     const folder = getPlaybookFolder(settings.home, config?.playbooks);
@@ -244,6 +244,17 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       kind: `${type.name} ${config?.use ?? 'none'}`,
       times: getTimings(watch, settings.waits),
     };
+  }
+
+  /** This comes last, so that no check or comparison takes the repository for one of the service's hosts. */
+  function addCommits(open: OpenSubject, { configSource }: Partial<FleetSubject> = {}): OpenSubject {
+    if (!configSource) return open;
+    const view = {
+      dir: join(stateDir, 'source', `${open.subject.name}.commits`),
+      env,
+      path: env.PATH || '/usr/bin:/bin',
+    };
+    return attachConfigSource(open, { ...configSource, git: createGitHost({ ...configSource, ...view }) });
   }
 
   const add = (context: SubjectContext) => subjectContexts.set(context.subject.name, dependencies.attach(context));

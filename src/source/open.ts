@@ -2,14 +2,14 @@ import { allowsRecovery } from '../domain/monitor/violation.js';
 import type { WatchTimings } from '../domain/profile.js';
 import { EMPTY_OUTCOME, type Host } from '../host/host.js';
 import { createOwnHost, OWN_HOST } from '../host/own-host.js';
-import { SOURCE_HOST } from '../policy/readers/git.js';
+import { CONFIG_SOURCE_HOST, SOURCE_HOST } from '../policy/readers/git.js';
 import { attach } from '../subject/attach.js';
 import type { ServiceDefinition } from '../subject/definition.js';
 import type { SubjectObserver } from '../subject/observer.js';
 import type { SourceSettings } from '../subject/settings.js';
 import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
 import type { Env } from '../util/env.js';
-import { contributeSource } from './contribution.js';
+import { contributeConfigSource, contributeSource } from './contribution.js';
 import { createGitHost } from './git-host.js';
 import { createPatchTester } from './patches.js';
 import { type DeployWatch, watchDeploys } from './watch-deploys.js';
@@ -50,6 +50,16 @@ export async function openSource(open: OpenSubject, source: SourceSettings, deps
     patches: createPatchTester({ source, git, env }),
   });
 }
+
+/** Adds the repository in `configSource` as a host for `git` queries. */
+export const attachConfigSource = (
+  open: OpenSubject,
+  { git, folders }: { readonly git: Host; readonly folders: readonly string[] },
+): OpenSubject =>
+  attach(open, {
+    contribution: contributeConfigSource(folders),
+    hosts: new Map([[CONFIG_SOURCE_HOST, { name: CONFIG_SOURCE_HOST, run: git.run }]]),
+  });
 
 const createUnreachableHost = (name: string): Host => ({
   name,

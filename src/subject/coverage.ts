@@ -1,3 +1,4 @@
+import { CONFIG_SOURCE_HOST } from '../policy/readers/git.js';
 import type { MissingSource } from './sources.js';
 import type { OpenSubject } from './type.js';
 
@@ -6,7 +7,7 @@ import type { OpenSubject } from './type.js';
  * for host access.
  */
 export function listMissingSources<P>({ subject, hosts, noHostReason }: OpenSubject<P>, state: P): MissingSource[] {
-  const noHosts = noHostReason !== undefined && hosts.size === 0;
+  const noHosts = noHostReason !== undefined && [...hosts.keys()].every((name) => name === CONFIG_SOURCE_HOST);
   return [
     ...(subject.missingSources?.(state) ?? []),
     ...(noHosts ? [{ name: 'host access', reason: noHostReason, unavailable: true }] : []),

@@ -1,10 +1,15 @@
-import type { CommandClassifier } from '../classifier.js';
+import { type CommandClassifier, EVERY_PROGRAM } from '../classifier.js';
 import { getQueryAccess } from '../classifiers/restricted-paths.js';
 import { literal } from '../shell/words.js';
 import { buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
 /** The host on which git reads a service's source. There, git ignores the repository's own configuration. */
 export const SOURCE_HOST = 'source';
+
+/** The same for the repository in `configSource`. */
+export const CONFIG_SOURCE_HOST = 'config-source';
+
+export const isGitHost = (host: string | null): boolean => host === SOURCE_HOST || host === CONFIG_SOURCE_HOST;
 
 /** A path outside the repository would make `git diff` compare arbitrary files on the machine. */
 function checkRepositoryArgument(text: string): Finding {
@@ -82,7 +87,7 @@ const SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'for-each-ref': { values: { 'sort format count contains points-at': FORMAT }, operands: ['text'] },
 };
 
-/** These apply only on `SOURCE_HOST`. Elsewhere, a repository's configuration could run any program. */
+/** These apply only on a git host. Elsewhere, a repository's configuration could run any program. */
 export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClassifiers(
   'git',
   { order: 'mixed' },
@@ -91,7 +96,26 @@ export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClas
   ...row,
   classify: (argv, host, inventory) => {
     const [program, ...words] = argv.words.filter(({ text }, at) => at !== 1 || text !== '--no-pager');
-    if (host !== SOURCE_HOST || !program || words[0]?.text.startsWith('-')) return null;
+    if (!isGitHost(host) || !program || words[0]?.text.startsWith('-')) return null;
     return row.classify({ ...argv, words: [program, ...words] }, host, inventory);
   },
 }));
+
+/** That host is Medic's own machine, of which `configSource` grants only the repository. */
+export const CONFIG_SOURCE_GUARD: CommandClassifier = {
+  program: EVERY_PROGRAM,
+  classify(argv, host, inventory) {
+    if (host !== CONFIG_SOURCE_HOST) return null;
+    const line = argv.words.map(({ text }) => text).join(' ');
+    const isRead =
+      /^(head|tail)( -n)?( -?\d+)?$/.test(line) ||
+      (line.startsWith('git ') && GIT_CLASSIFIERS.some((row) => row.classify(argv, host, inventory)?.kind === 'read'));
+    const isRedirected = argv.reads.length > 0 || argv.writes.some((path) => path !== '/dev/null');
+    return isRead && !isRedirected
+      ? null
+      : {
+          kind: 'forbidden',
+          reason: `only \`git\` commands that read no secret file run on ${host}, piped to \`head\` or \`tail\` at most`,
+        };
+  },
+};

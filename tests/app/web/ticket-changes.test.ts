@@ -92,7 +92,9 @@ describe("a ticket's changes", () => {
   });
 
   it("open a post-mortem's timeline, as quoted text", () => {
-    const lines = draftPostMortem({ ...withChanges(), hypotheses: [] }).text.split('## Timeline\n\n')[1]?.split('\n');
+    const lines = draftPostMortem({ ...withChanges(), hypotheses: [] })
+      .text.split('## Timeline\n\n')[1]
+      ?.split('\n');
     expect(lines?.slice(0, 4).map((line) => line.replace(/^- \S+ /, ''))).toEqual([
       'change: `old (reported)`',
       'change: `tikv: release 102 -> 104, and a restart (kv-1)`',

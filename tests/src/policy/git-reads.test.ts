@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { type ClassificationRules, classify } from '../../../src/policy/classify.js';
-import { GIT_CLASSIFIERS } from '../../../src/policy/readers/git.js';
+import { CONFIG_SOURCE_GUARD, GIT_CLASSIFIERS } from '../../../src/policy/readers/git.js';
 import { PROD } from './cases.js';
 
-const RULES: ClassificationRules = { ...PROD, commandClassifiers: GIT_CLASSIFIERS };
+const RULES: ClassificationRules = { ...PROD, commandClassifiers: [CONFIG_SOURCE_GUARD, ...GIT_CLASSIFIERS] };
 const getCommandKind = (command: string, host = 'source') => {
   const { worst } = classify({ kind: 'shell', host, command }, RULES);
   return worst.kind === 'mutate' && worst.query ? worst.query : worst.kind;
@@ -60,4 +60,26 @@ describe('git in the source repository of a service', () => {
     expect(getCommandKind('git log', 'kv-1')).toBe('mutate');
     expect(getCommandKind('ssh kv-1 git log')).toBe('mutate');
   });
+});
+
+describe("the host of a service's configuration repository", () => {
+  it.each([
+    'git log --oneline 8c1d2e3..3f2a9c1 -- apps/shop',
+    'git --no-pager diff v1.2 v1.3 2>&1 | head -n 80',
+    'git log -3 HEAD; git show 3f2a9c1 | tail -20',
+  ])('reads: %s', (command) => expect(getCommandKind(command, 'config-source')).toBe('read'));
+
+  it.each([
+    'cat /etc/hostname',
+    'head /etc/hostname',
+    'head < /etc/hostname',
+    'git show HEAD:.env',
+    'git log > out',
+    'git push origin main',
+    'git log $(hostname)',
+    'ssh kv-1 uptime',
+    'systemctl restart nginx',
+  ])("gives no other access to Medic's machine, even with approval: %s", (command) =>
+    expect(getCommandKind(command, 'config-source')).toBe('forbidden'),
+  );
 });
