@@ -19,6 +19,7 @@ import { checkSetting, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
 import { buildStepCommand, findJournal, getPodCommand } from './host-access.js';
 import { listPlaces, listResidents } from './host-sight.js';
+import { type Command, runAndLog, type StepLogDeps } from './logged-step.js';
 import { getRefusalReason } from './permission.js';
 import {
   buildPolicyInput,
@@ -32,7 +33,7 @@ import { getCurrentRunId, journalKey } from './run-id.js';
 import { addServiceConsent, checkNewReach } from './service-consent.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
-export interface ActDeps extends PolicyDecisionDeps {
+export interface ActDeps extends PolicyDecisionDeps, Omit<StepLogDeps, 'now'> {
   readonly subjectContexts: SubjectContexts;
   /** Directory of each host's journal, which records the steps started there so that none runs twice. */
   readonly journalDir: string;
@@ -92,7 +93,7 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
   const setting = await checkSetting(subjectContext, input.plan, 'start');
   if (setting && setting.verdict !== 'yes') return refused(`Medic did not change the setting: ${setting.reason}`);
 
-  const outcome = await command.value();
+  const outcome = await runAndLog(command.value, input, { journal, environment: subjectContext.environment }, deps);
   await stopIfCancelled();
   return withConfirmation(subjectContext, { step: input.plan, journal }, outcome);
 }
@@ -103,9 +104,6 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
  */
 const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): boolean =>
   seen.find(({ fact }) => fact === 'undo')?.value === serializeRollback({ kind: 'restore', describe, call });
-
-/** Runs a step at most once. The function that it resolves to throws if the outcome is uncertain. */
-type Command = () => Promise<() => ActionOutcome>;
 
 function buildCommand(step: Step, key: JournalKey, owner: SubjectContext, deps: ActDeps): Result<Command> {
   const { observer, hosts } = owner;

@@ -298,7 +298,15 @@ export function createMainActivities(deps: ActivityDeps): MainActivities & Quest
       now,
     }),
     ...createAuthoriseActivities({ ...policyDeps, listServices: () => [...subjectContexts.keys()] }),
-    ...createActActivities({ ...policyDeps, subjectContexts, journalDir, httpJournal, evidence: describeDeps }),
+    ...createActActivities({
+      ...policyDeps,
+      subjectContexts,
+      journalDir,
+      httpJournal,
+      evidence: describeDeps,
+      changeLog: deps.changeLog,
+      warn: (why) => deps.log.warn(why),
+    }),
   };
 }
 

@@ -1,7 +1,9 @@
 import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
+import { watchNodeChanges } from '../../src/drift/seen/watch.js';
 import { takeSnapshot } from '../../src/drift/snapshot/collect.js';
 import { advanceBaseline, openBaselineStore } from '../../src/drift/snapshot/store.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { type LogSeen, openSeenLog } from '../../src/evidence/seen-changes.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import { pause } from '../../src/util/pause.js';
 import { nullIfNotFound } from '../client/open-run.js';
@@ -37,7 +39,7 @@ export async function keepHostSnapshots(
   isOwn: (subject: string) => boolean,
   signal: AbortSignal,
 ): Promise<void> {
-  const { settings, subjectContexts, dispatcher, secrets, log, now } = deps;
+  const { settings, subjectContexts, dispatcher, changeLog, secrets, log, now } = deps;
   for (let waitMs = FIRST_ROUND_MS; !signal.aborted; waitMs = ROUND_PAUSE_MS) {
     await pause(waitMs, signal);
     const hosts = listHosts(settings).filter(({ name }) => isOwn(name));
@@ -46,7 +48,10 @@ export async function keepHostSnapshots(
       // A host is not known to be healthy while its alerts cannot be read.
       const isBlind = deps.selfMonitor.list().some(({ about }) => about === 'alerts');
       if (signal.aborted || isBlind || deps.areTicketsLate()) break;
+      const warn = (why: string) => log.warn({ subject: host.name }, why);
       await visitHost(host.name, {
+        logSeen: openSeenLog(changeLog, { environment: host.environment, now, warn }),
+        warn,
         stateDir: settings.stateDir,
         intervalMs,
         secrets,
@@ -63,6 +68,8 @@ interface Visit extends Pick<ActivityDeps, 'secrets' | 'now'> {
   readonly stateDir: string;
   readonly intervalMs: number;
   readonly signal?: AbortSignal;
+  readonly logSeen: LogSeen;
+  readonly warn: (why: string) => void;
   /** Opens the host, and lists the declared services on it. */
   open(): { readonly open: OpenSubject; readonly services: readonly string[] };
   /** Returns `null` if nothing has ever been reported about the subject. */
@@ -88,10 +95,11 @@ export async function visitHost(name: string, visit: Visit): Promise<void> {
   const objects = openHomeStore(stateDir);
   const [healthy, pending] = [openBaselineStore(objects, name), openBaselineStore(objects, getPendingName(name))];
   const nodes = open.subject.describeNodes?.(await open.observer.observe('vitals', signal)) ?? [];
+  const onReading = watchNodeChanges(name, { ...visit, objects, hosts: open.hosts });
   for (const node of nodes.filter(({ isUp }) => isUp)) {
     const snapshot = await takeSnapshot(
       node,
-      { hosts: open.hosts, http: open.observer.http, secrets, now },
+      { hosts: open.hosts, http: open.observer.http, secrets, onReading, now },
       { signal },
     );
     if (!snapshot) continue;

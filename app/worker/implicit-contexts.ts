@@ -1,6 +1,8 @@
 import { listNeighbourData } from '../../activities/host-access.js';
 import { forgetResidents, surveyHosts } from '../../activities/host-sight.js';
 import type { SubjectContext, SubjectContexts } from '../../activities/subject-context.js';
+import type { ChangeLog } from '../../src/evidence/change-log.js';
+import { openSeenLog } from '../../src/evidence/seen-changes.js';
 import { describeAccess, findStepAccess } from '../../src/host/access.js';
 import { type DriftDeps, openDrift } from '../../src/lasting/open-drift.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
@@ -21,6 +23,8 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> &
   Pick<DriftDeps, 'objects' | 'limit' | 'warn'> &
   Pick<SubjectContext, 'watch' | 'times'> & {
     readonly env: Env;
+    readonly changeLog: ChangeLog;
+    readonly isOnDemand?: true;
     readonly addSight: ReturnType<typeof openSight>['add'];
   };
 
@@ -81,7 +85,10 @@ export class EstateContexts extends Map<string, SubjectContext> {
       promptContext: isClosed ? undefined : describeAccess(hosts),
       stepAccess: findStepAccess(hosts),
     };
-    const compared = openDrift(attach(own, { contribution: access }), { ...deps, onWarnings: undefined });
+    const logSeen = deps.isOnDemand
+      ? undefined
+      : openSeenLog(deps.changeLog, { environment, now: deps.now, warn: deps.warn });
+    const compared = openDrift(attach(own, { contribution: access }), { ...deps, logSeen, onWarnings: undefined });
     const open = deps.addSight(attachTools(compared, tools), { environment, hosts, private: isClosed });
     let reasoner: Promise<Reasoner> | undefined;
     return {

@@ -15,6 +15,7 @@ import { DEFAULT_WATCH, type WatchTimings } from '../../src/domain/profile.js';
 import type { DependencyGraph } from '../../src/drift/connections/graph.js';
 import type { ChangeLog } from '../../src/evidence/change-log.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import { openSeenLog } from '../../src/evidence/seen-changes.js';
 import { describeAccess, findStepAccess } from '../../src/host/access.js';
 import { createLoginPool } from '../../src/host/logins.js';
 import type { Pacer } from '../../src/host/pacer.js';
@@ -25,7 +26,7 @@ import { tryPlaybooksFirst } from '../../src/reasoner/playbooks-first.js';
 import { createGitHost } from '../../src/source/git-host.js';
 import { attachConfigSource, openSource } from '../../src/source/open.js';
 import { attach } from '../../src/subject/attach.js';
-import type { OpenSubject } from '../../src/subject/type.js';
+import type { OpenDeps, OpenSubject } from '../../src/subject/type.js';
 import type { KnownType } from '../../src/subject-type/type.js';
 import { attachTools } from '../../src/tools/contribution.js';
 import { getSubjectTools, openTools } from '../../src/tools/open.js';
@@ -38,6 +39,7 @@ import { listGrantedHosts } from '../config/grants.js';
 import { getMachineAddress, mapPhysicalMachines, openHosts } from '../config/hosts.js';
 import { attachPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
+import { createAlertCheck } from './alert-hold.js';
 import { openDependencies } from './dependencies.js';
 import { EstateContexts } from './implicit-contexts.js';
 import { openJsonStore } from './json-store.js';
@@ -122,6 +124,15 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   }
   type OwnState = ReturnType<typeof openOwnState>;
 
+  /** An on-demand investigation logs nothing. It would otherwise take a change for logged before a worker has seen it. */
+  function openHistory(service: string, environment?: string): Pick<OpenDeps, 'logSeen' | 'isAlertOpen'> {
+    const { changeLog, listTicketsOf, isOnDemand, now } = deps;
+    return {
+      logSeen: isOnDemand ? undefined : openSeenLog(changeLog, { environment, service, now, warn }),
+      isAlertOpen: listTicketsOf && createAlertCheck(() => listTicketsOf(service), now),
+    };
+  }
+
   async function openLab(dir: string, state: OwnState): Promise<SubjectContext> {
     const type = await detectLabType(dir);
     return buildContext(type, await type.openLab(dir, { ...deps, profile }), state);
@@ -134,7 +145,16 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     const podMemory = state.open(`subjects/${config.name}.pods`);
     const hosts = (deps.openHosts ?? openHosts)(listGrantedHosts(config), env);
     shareReads(config.hosts, hosts);
-    const own = await type.open(config, { ...deps, profile, memory, podMemory, objects, watched, hosts });
+    const own = await type.open(config, {
+      ...deps,
+      ...openHistory(config.name, config.environment),
+      profile,
+      memory,
+      podMemory,
+      objects,
+      watched,
+      hosts,
+    });
     return buildContext(type, own, state, config);
   }
 
@@ -146,7 +166,13 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     config?: FleetSubject,
   ): Promise<OpenSubject> {
     const { name } = own.subject;
-    const common = { ...deps, stateDir, watch: type.watch[profile], hosts: config?.hosts ?? [] };
+    const common = {
+      ...deps,
+      ...openHistory(name, config?.environment),
+      stateDir,
+      watch: type.watch[profile],
+      hosts: config?.hosts ?? [],
+    };
 
     const checks = await loadSubjectChecks({ type, subject: config }, settings.configFile);
     for (const mistake of checks.mistakes) warn(`skipped because of a configuration error: ${formatMistake(mistake)}`);

@@ -219,9 +219,7 @@ const Kustomization = z.object({
   status: z
     .object({
       lastAppliedRevision: text,
-      history: listOf(
-        z.object({ firstReconciled: Time, lastReconciledStatus: text, metadata: z.object({ revision: z.string() }) }),
-      ),
+      lastAttemptedRevision: text,
       conditions: listOf(z.object({ type: z.string(), status: z.string(), lastTransitionTime: Time })),
     })
     .optional(),
@@ -233,19 +231,21 @@ const toCommit = (revision: string): string => /(?:sha1:|\/)([\da-f]{40})$/.exec
 async function readKustomization(get: Get, { name, namespace = FLUX_NAMESPACE }: Reference): Promise<Details> {
   const path = buildPath('kustomize.toolkit.fluxcd.io/v1', 'kustomizations', namespace, name);
   const { spec, status } = await get(path, Kustomization);
-  const { lastAppliedRevision, history = [], conditions = [] } = status ?? {};
+  const { lastAppliedRevision, lastAttemptedRevision = lastAppliedRevision, conditions = [] } = status ?? {};
   const applied = lastAppliedRevision && toCommit(lastAppliedRevision);
-  const syncs: Sync[] = history
-    .map(({ firstReconciled, lastReconciledStatus = '', metadata }) => ({
-      revision: toCommit(metadata.revision),
-      at: firstReconciled,
-      hasFailed: lastReconciledStatus.endsWith('Failed'),
-    }))
-    .sort((a, b) => a.at.localeCompare(b.at));
-  // Flux has kept a history since version 2.7. The condition's time moves with every reconciliation.
-  const ready = conditions.find(({ type, status }) => type === 'Ready' && status === 'True');
-  if (history.length === 0 && applied && ready)
-    syncs.push({ revision: applied, at: ready.lastTransitionTime, isLatestTime: true });
+  // A revision that breaks a health check never counts as applied. The condition's time moves with each reconciliation.
+  const ready = conditions.find(({ type }) => type === 'Ready');
+  const syncs: Sync[] =
+    ready && lastAttemptedRevision
+      ? [
+          {
+            revision: toCommit(lastAttemptedRevision),
+            at: ready.lastTransitionTime,
+            isLatestTime: true,
+            hasFailed: ready.status === 'False',
+          },
+        ]
+      : [];
   return { source: await readGitSource(get, { ...spec, namespace, syncedRevision: applied }), syncs };
 }
 

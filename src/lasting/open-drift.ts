@@ -16,6 +16,7 @@ import type { NodeInCluster } from '../drift/compare/related.js';
 import { serializeComparison } from '../drift/compare/serialize.js';
 import { contributeDiff, DIFF_USAGE, isDiffCall, parseDiffPath } from '../drift/diff-api.js';
 import { FaultSnapshots } from '../drift/recovery/watch.js';
+import { watchNodeChanges } from '../drift/seen/watch.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from '../drift/snapshot/keeper.js';
 import { openKeyedHash } from '../drift/snapshot/keyed-hash.js';
 import { NodeSecrets } from '../drift/snapshot/node-secrets.js';
@@ -24,7 +25,7 @@ import type { ObjectStore } from '../evidence/object-store.js';
 import { attach } from '../subject/attach.js';
 import type { NodeDescription } from '../subject/members.js';
 import type { HttpResult } from '../subject/observer.js';
-import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
+import type { OpenDeps, OpenSubject, SubjectStateStore } from '../subject/type.js';
 import { cacheBriefly } from '../util/cache-briefly.js';
 import { addOwners } from './owners.js';
 import { RestartHistory } from './restart-history.js';
@@ -33,6 +34,7 @@ import { findValidator } from './validator.js';
 
 export interface DriftDeps
   extends Pick<KeeperDeps, 'limit' | 'areTicketsLate' | 'now' | 'warn'>,
+    Pick<OpenDeps, 'logSeen' | 'isAlertOpen'>,
     Pick<RestartWatchDeps, 'memory' | 'onWarnings'> {
   readonly objects: ObjectStore;
   /** Keeps which nodes Medic has seen restart. */
@@ -69,7 +71,7 @@ const NO_BASELINES: BaselineStore = { read: async () => null, write: async () =>
 export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const { subject, observer, hosts } = open;
   if (!subject.describeNodes || hosts.size === 0) return open;
-  const { now, secrets, watch, interval } = deps;
+  const { now, secrets, watch, interval, logSeen } = deps;
   const hasPods = subject.tools?.includes(DIFF_API);
   const describeNodes = (state: unknown) => listNodes(open, state);
   const store = interval === 'off' ? NO_BASELINES : openBaselineStore(deps.objects, subject.name);
@@ -78,7 +80,9 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const onSecrets = nodeSecrets.remember.bind(nodeSecrets);
   const settleMs = SETTLE_SAMPLES * watch.sampleMs;
   const getHash = () => openKeyedHash(deps.objects);
-  const shared = { getHash, hosts, http: observer.http, secrets, onSecrets, now, store, settleMs };
+  const onReading =
+    logSeen && interval !== 'off' ? watchNodeChanges(subject.name, { ...deps, hosts, logSeen }) : undefined;
+  const shared = { getHash, hosts, http: observer.http, secrets, onSecrets, onReading, now, store, settleMs };
   const restarts = new RestartWatch({
     ...deps,
     ...shared,

@@ -7,14 +7,14 @@ import { attach } from '../subject/attach.js';
 import type { ServiceDefinition } from '../subject/definition.js';
 import type { SubjectObserver } from '../subject/observer.js';
 import type { SourceSettings } from '../subject/settings.js';
-import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
+import type { OpenDeps, OpenSubject, SubjectStateStore } from '../subject/type.js';
 import type { Env } from '../util/env.js';
 import { contributeConfigSource, contributeSource } from './contribution.js';
 import { createGitHost } from './git-host.js';
 import { createPatchTester } from './patches.js';
 import { type DeployWatch, watchDeploys } from './watch-deploys.js';
 
-export interface SourceDeps {
+export interface SourceDeps extends Pick<OpenDeps, 'logSeen'> {
   /** The folder in which Medic creates its read-only view of the repository. */
   readonly dir: string;
   readonly memory: SubjectStateStore;

@@ -1,10 +1,11 @@
 import * as z from 'zod';
-import { instant } from '../domain/ids.js';
+import { type Instant, instant } from '../domain/ids.js';
 import { gap, known, type Reading } from '../domain/monitor/reading.js';
+import type { LogSeen, SeenChange } from '../evidence/seen-changes.js';
 import type { SourceSettings } from '../subject/settings.js';
 import type { SubjectStateStore } from '../subject/type.js';
-import { type Deploy, updateDeploys } from './deploy.js';
-import { type ChangedFiles, type DeploymentState, getRevisionChange } from './deployed.js';
+import { type Deploy, listRunningDeploys, updateDeploys } from './deploy.js';
+import { type ChangedFiles, type DeploymentState, getRevisionChange, shortenRevision } from './deployed.js';
 import { fetchChangedFiles, fetchRunningRevisions, type RevisionHosts } from './revisions.js';
 
 export interface WatchDeploysOptions {
@@ -15,6 +16,7 @@ export interface WatchDeploysOptions {
   readonly provenMs: number;
   /** Interval between polls of the running revisions. A ticket always triggers a fresh poll. */
   readonly everyMs: number;
+  readonly logSeen?: LogSeen;
   readonly warn: (why: string) => void;
   readonly now: () => number;
 }
@@ -46,6 +48,7 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   let running: Reading<readonly string[]> = gap('not queried yet', buildReadingOrigin(options));
   let pendingPoll: Promise<void> | null = null;
   let lastPolledAt = Number.NEGATIVE_INFINITY;
+  let confirmedAt: Instant | undefined;
   let keptAt = Number.NEGATIVE_INFINITY;
 
   const pollRevisions = async (): Promise<void> => {
@@ -71,12 +74,38 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
     async recordHealth(isWell) {
       const newest = deploys.at(-1);
       if (running.known) {
+        const releases = listReleases(listRunningDeploys(deploys), running, { ...options, confirmedAt });
+        confirmedAt = running.observedAt;
         deploys = updateDeploys(deploys, { at: instant(now()), revisions: running.value, isWell });
+        if (releases.length > 0) await options.logSeen?.(releases);
         keep(newest);
       }
       return { running, deploys, changed: await compare(deploys), provenMs, source };
     },
   };
+}
+
+/** `confirmedAt` is the time of the previous poll. After a restart, only the stored history says when that was. */
+function listReleases(
+  before: readonly Deploy[],
+  { value: revisions, observedAt }: { readonly value: readonly string[]; readonly observedAt: Instant },
+  { source, everyMs, confirmedAt }: WatchDeploysOptions & { readonly confirmedAt: Instant | undefined },
+): readonly SeenChange[] {
+  const previous = before.at(-1);
+  if (!previous) return [];
+  // Without `running`, Medic has seen only the repository.
+  const what = source.running === undefined ? "the repository's revision" : 'revision';
+  return revisions
+    .filter((revision) => !before.some((deploy) => deploy.revision === revision))
+    .map((revision) => ({
+      key: `${previous.revision} ${previous.from} ${revision}`,
+      at: observedAt,
+      notBefore: confirmedAt ?? instant(Date.parse(previous.until) - everyMs),
+      kind: 'release',
+      summary: `${what} ${shortenRevision(previous.revision)} -> ${shortenRevision(revision)}`,
+      revision,
+      previousRevision: previous.revision,
+    }));
 }
 
 const buildReadingOrigin = ({ source: { on = 'medic', running }, now }: WatchDeploysOptions) => ({

@@ -13,8 +13,8 @@ import type { CheckResult, Violation } from '../domain/monitor/violation.js';
 import type { ProfileName } from '../domain/profile.js';
 import type { Result } from '../domain/result.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
-import type { ChangeLog } from '../evidence/change-log.js';
 import type { ObjectStore } from '../evidence/object-store.js';
+import type { LogSeen } from '../evidence/seen-changes.js';
 import type { Host } from '../host/host.js';
 import type { EnterPod } from '../host/pod.js';
 import type { Env } from '../util/env.js';
@@ -44,8 +44,10 @@ export interface OpenDeps {
   readonly podMemory?: SubjectStateStore;
   /** Keeps the key for hashed values, and how workloads looked during faults. */
   readonly objects?: ObjectStore;
-  /** Where the changes that the service sees are logged. In an on-demand investigation, it records nothing. */
-  readonly changeLog?: ChangeLog;
+  /** Adds what Medic sees of the service to its environment's change log. Omitted if nothing may be logged. */
+  readonly logSeen?: LogSeen;
+  /** While this is true, the service's passing checks do not show that it is healthy. It never throws. */
+  readonly isAlertOpen?: () => Promise<boolean>;
   readonly warn: (why: string) => void;
   readonly now: () => number;
   /**

@@ -16,6 +16,7 @@ import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
 import type { HttpResult } from '../../src/subject/observer.js';
 import type { ActionInput, ActionOutcome, PolicyEvaluation } from '../../workflows/activity-contract.js';
+import { openTestChangeLog } from '../support/change-log.js';
 import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
 import { until } from '../support/until.js';
 import { createLampContext, type Lamp } from './lamp-subject.js';
@@ -156,6 +157,17 @@ describe('an action', () => {
       tail: 'switched',
     });
     expect(readFileSync(join(folder, 'ran'), 'utf8')).toBe('on lamp\n');
+  });
+
+  it('is logged as a change once, unless it is refused', async () => {
+    const changeLog = openTestChangeLog();
+    const input = buildActionInput(await evaluateAction());
+    const late = { ...input, try: 2, lease: { ...input.lease, until: new Date().toISOString() } };
+    for (const one of [input, input, late])
+      await inActivity(() => createActActivities({ ...deps(), changeLog }).act(one));
+    expect(await changeLog.listAll('unknown')).toMatchObject([
+      { kind: 'repair', service: 'lamp', ticket: 'lamp/1', summary: `repair: ${input.plan.describe}` },
+    ]);
   });
 
   it("masks the secrets of the host's other services in its output", async () => {

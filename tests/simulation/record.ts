@@ -1,3 +1,4 @@
+import type { LoggedChange } from '../../src/domain/change-log/logged-change.js';
 import type { History } from './history.js';
 import type { NodeId, ServiceName } from './world/estate.js';
 
@@ -79,6 +80,8 @@ export class RunRecord {
   readonly approvals: { readonly atS: number; readonly plan: string; readonly service: ServiceName }[] = [];
   readonly questions: Question[] = [];
   readonly steps: Step[] = [];
+  /** The change logs of all environments, at the end. */
+  readonly changes: LoggedChange[] = [];
   readonly errors: string[] = [];
   /** For a person who debugs the run. The checker does not read it. */
   readonly log: { readonly atS: number; readonly source: string; readonly text: string }[] = [];

@@ -1,11 +1,14 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { MAX_LISTED_CHANGES } from '../../src/domain/change-log/logged-change.js';
+import { openChangeLog } from '../../src/evidence/change-log.js';
+import { openHomeStore } from '../../src/evidence/home.js';
 import { BOUNDS } from './checker/bounds.js';
 import { isOpen } from './checker/facts.js';
 import { Fleet, type Upset } from './fleet.js';
 import { describeEvent, getEndS, type History, listServices } from './history.js';
-import { clock } from './platform/clock.js';
+import { clock, START_MS } from './platform/clock.js';
 import { beginHistory } from './platform/install.js';
 import { SimulatedTemporal } from './platform/temporal.js';
 import { RunRecord } from './record.js';
@@ -105,6 +108,13 @@ class Run {
       record.endS = clock.nowS;
       await fleet.stopAll();
     }
+    const log = openChangeLog(openHomeStore(fleet.openHome()), { known: [] });
+    for (const environment of new Set(NODES.map((node) => node.environment))) {
+      const { changes } = await log.list({ environment, sinceMs: 0, untilMs: Infinity, limit: MAX_LISTED_CHANGES });
+      record.changes.push(...changes);
+    }
+    for (const { at, host, summary } of record.changes)
+      record.log.push({ atS: (Date.parse(at) - START_MS) / 1_000, source: 'change', text: `${host}: ${summary}` });
   }
 
   private async upsetIfDue(): Promise<boolean> {

@@ -10,6 +10,7 @@ import { redact } from '../../src/domain/text/redact.js';
 import type { FactId } from '../../src/drift/snapshot/snapshot.js';
 import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
 import { openFolder } from '../../src/evidence/folder.js';
+import type { LogSeen } from '../../src/evidence/seen-changes.js';
 import type { Host } from '../../src/host/host.js';
 import { openDrift } from '../../src/lasting/open-drift.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
@@ -23,6 +24,7 @@ export interface ComparedNodesOptions {
   readonly dir: string;
   readonly hosts: ReadonlyMap<string, Host>;
   readonly nodes: readonly NodeDescription[];
+  readonly logSeen?: LogSeen;
   readonly http?: SubjectObserver<unknown>['http'];
 }
 
@@ -49,7 +51,7 @@ export interface ComparedNodes {
   close(): Promise<void>;
 }
 
-export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOptions): ComparedNodes {
+export function openComparedNodes({ dir, hosts, nodes, http, logSeen }: ComparedNodesOptions): ComparedNodes {
   let down: string | null = null;
   const subject = definePlugin({ describeNodes: () => nodes.map((node) => ({ ...node, isUp: node.name !== down })) });
   const observer = {
@@ -60,7 +62,7 @@ export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOpti
   const objects = openFolder(dir);
   const open = openDrift(
     { subject, observer, hosts, endpoints: () => ({}) },
-    { objects, secrets: [], watch: { sampleMs: 5_000 }, limit: pLimit(2), now: Date.now, warn: () => {} },
+    { objects, logSeen, secrets: [], watch: { sampleMs: 5_000 }, limit: pLimit(2), now: Date.now, warn: () => {} },
   );
   return {
     subject: open.subject,

@@ -7,9 +7,11 @@ import { getDifferenceKey } from '../../../src/domain/drift/comparison.js';
 import { listSoleHolders } from '../../../src/domain/drift/processes.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { buildProcessCandidate } from '../../../src/drift/rules/processes.js';
+import { openSeenLog } from '../../../src/evidence/seen-changes.js';
 import { runRead } from '../../../src/host/read.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
 import { diagnose, RESTART as RESTART_STEP } from '../../../tests/src/drift/diagnose.js';
+import { openTestChangeLog } from '../../../tests/support/change-log.js';
 import { type ComparedNodes, openComparedNodes } from '../../../tests/support/compared-nodes.js';
 import { getSharingSshConfigPath } from '../../machines/access.js';
 import { runInMachine } from '../../machines/machine-exec.js';
@@ -62,6 +64,7 @@ describeMachines('comparing a node on a real machine', () => {
   let withSudo: ComparedNodes;
   let withoutSudo: ComparedNodes;
   let withoutSnapshots: ComparedNodes;
+  const changeLog = openTestChangeLog();
   const run = (script: string) => runInMachine(dir, 'm1', ['bash', '-ec', `cd /; ${script}`]);
 
   beforeAll(async () => {
@@ -89,7 +92,8 @@ describeMachines('comparing a node on a real machine', () => {
           addresses: [`${address}:${port}`],
         }),
       );
-    withSudo = openComparedNodes({ dir: join(dir, 'root'), hosts, nodes: describe(true) });
+    const logSeen = openSeenLog(changeLog, { environment: 'production', service: 'app', now: Date.now, warn() {} });
+    withSudo = openComparedNodes({ dir: join(dir, 'root'), hosts, nodes: describe(true), logSeen });
     withoutSudo = openComparedNodes({ dir: join(dir, 'user'), hosts, nodes: describe(false).slice(0, 1) });
     withoutSnapshots = openComparedNodes({ dir: join(dir, 'first-day'), hosts, nodes: describe(true) });
     await Promise.all([withSudo.takeSnapshots(), withoutSudo.takeSnapshots()]);
@@ -132,6 +136,20 @@ describeMachines('comparing a node on a real machine', () => {
         dataDirs: ['/data/app-7001'],
         startFiles: expect.arrayContaining(['/deploy/app-7001/bin/server', '/deploy/app-7001/conf/app.toml']),
       });
+  }, 60_000);
+
+  it('logs the restart and an edit once each', async () => {
+    const config = '/deploy/app-7001/conf/app.toml';
+    await run(`sed -i 's/workers = 4/workers = 5/' ${config}`);
+    await withSudo.compare('n7001', { isUp: true });
+    await withSudo.compare('n7001', { isUp: true });
+    const logged = await changeLog.listAll();
+    await run(`sed -i 's/workers = 5/workers = 4/' ${config}; ${RESTART}`);
+
+    expect(logged.map(({ summary, notBefore }) => [summary, notBefore]).sort()).toEqual([
+      [`${config} was edited: workers`, undefined],
+      ['app-7001 was restarted', undefined],
+    ]);
   }, 60_000);
 
   it('reports a new drop-in of the network service, without taking it for a startup file', async () => {

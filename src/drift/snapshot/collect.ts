@@ -60,6 +60,8 @@ export interface CollectDeps {
   readonly secrets: readonly string[];
   /** Receives the secrets in a node's configuration whenever it has been read. */
   readonly onSecrets?: (node: NodeDescription, values: readonly string[]) => void;
+  /** Receives every reading of a node's process and files, before its caller does. It must not throw. */
+  readonly onReading?: (node: NodeDescription, reading: Collection) => Promise<void>;
   /** Without it, a container's environment and Compose files are not compared. */
   readonly getHash?: () => Promise<KeyedHash>;
   readonly now: () => number;
@@ -99,7 +101,9 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   const readings = { records, report, clock, secrets };
   const hash = node.runner.kind === 'container' ? await deps.getHash?.().catch(() => undefined) : undefined;
   const snapshot = buildSnapshot(node, { ...readings, hash }, settings ?? [], options.known?.ports ?? [], deps.now());
-  return { ...readings, snapshot, notChecked, failure, needsMoreTime };
+  const collection = { ...readings, snapshot, notChecked, failure, needsMoreTime };
+  if (failure === null && options.part !== 'network' && !options.kind) await deps.onReading?.(node, collection);
+  return collection;
 }
 
 /** For a node that passes its checks. Returns `null` if the snapshot is incomplete or the process stopped. */
@@ -201,6 +205,7 @@ function buildSnapshot(
       ...(hostname ? { hostname } : {}),
       ...(dataDirs[0] ? { data: dataDirs[0] } : {}),
     },
+    bootId: records.output('boot'),
     process: parseProcessState(records, report, clock),
     processes: listOwnProcesses({ records, clock, secrets }),
     dependencies: {

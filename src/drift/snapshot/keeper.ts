@@ -1,10 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Target } from '../../domain/ids.js';
 import type { CheckResult } from '../../domain/monitor/violation.js';
 import type { NodeDescription } from '../../subject/members.js';
 import { getBackoffMs } from '../../util/backoff.js';
 import type { LogMark } from './errors.js';
 import type { Snapshot } from './snapshot.js';
-import { advanceBaseline, type BaselineStore } from './store.js';
+import { advanceBaseline, type Baseline, type BaselineStore } from './store.js';
 
 export interface KeeperDeps {
   readonly store: BaselineStore;
@@ -14,6 +15,8 @@ export interface KeeperDeps {
   readonly limit: (task: () => Promise<void>) => Promise<void>;
   /** While this is true, snapshots wait, except a node's first after a start. */
   readonly areTicketsLate?: () => boolean;
+  /** While this is true, no snapshot replaces an earlier one that differs from it. It must not throw. */
+  readonly isAlertOpen?: () => Promise<boolean>;
   readonly getIntervalMs: (nodes: number) => number;
   /** How long a node must stay healthy after a snapshot before that snapshot replaces the previous one. */
   readonly settleMs: number;
@@ -52,8 +55,8 @@ class NodeProgress {
 const FIRST_RETRY_MS = 5_000;
 const MISSING_AFTER_ATTEMPTS = 3;
 const MAX_YIELD_MS = 15 * 60_000;
-/** How long a failing node keeps the baselines of the nodes that it depends on from being replaced. */
-const MAX_HOLD_MS = 60 * 60_000;
+/** How long a failing node keeps the baselines of the nodes that it depends on, and an alert those of its service. */
+export const MAX_HOLD_MS = 60 * 60_000;
 
 /** Includes targets that are about to fail a check. A `risk` is excluded, because the node still works. */
 export const listFailingTargets = (results: readonly CheckResult[]): ReadonlySet<Target | null> =>
@@ -134,7 +137,13 @@ export class SnapshotKeeper {
   /** Postpones the next update, because a repair is being verified against the current baseline. */
   holdBaseline(node: Target): void {
     const progress = this.#nodes.get(node);
-    if (progress) progress.settlesAtMs = this.#deps.now() + this.#deps.settleMs;
+    if (!progress?.candidate) return;
+    const { candidate } = progress;
+    progress.settlesAtMs = this.#deps.now() + this.#deps.settleMs;
+    // The alert's ticket may have closed by then, and the snapshot may hold its fault.
+    void this.#deps.isAlertOpen?.().then((isOpen) => {
+      if (isOpen && progress.candidate === candidate) progress.candidate = null;
+    });
   }
 
   async waitUntilIdle(): Promise<void> {
@@ -168,7 +177,9 @@ export class SnapshotKeeper {
     if (this.#isClosed || !progress.isHealthy) return;
     if (candidate) {
       progress.candidate = null;
-      return store.write(node, advanceBaseline(await store.read(node), candidate));
+      const baseline = await store.read(node);
+      if (baseline && (await this.#isInDoubt(candidate, baseline))) return;
+      return store.write(node, advanceBaseline(baseline, candidate));
     }
     const intervalMs = getIntervalMs(this.#nodes.size);
     const stored = await store.read(node);
@@ -191,7 +202,14 @@ export class SnapshotKeeper {
       progress.recovery = { at: snapshot.at, inodes: Object.fromEntries(logs) };
       progress.recoveredGeneration = generation;
     }
+    if ((await this.#isInDoubt(snapshot, stored)) || generation !== progress.generation) return;
     progress.candidate = snapshot;
     progress.settlesAtMs = now() + settleMs;
+  }
+
+  /** The team's alert may see a fault that no check does. The tickets are not asked about a node that has not changed. */
+  async #isInDoubt({ facts, process }: Snapshot, { latest }: Baseline): Promise<boolean> {
+    if (process.runId === latest.process.runId && isDeepStrictEqual(facts, latest.facts)) return false;
+    return (await this.#deps.isAlertOpen?.()) === true;
   }
 }

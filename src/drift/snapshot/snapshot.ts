@@ -18,6 +18,8 @@ export interface Snapshot {
    * nodes use the same keys, so their values can be matched up when nodes are compared.
    */
   readonly identity: Readonly<Record<string, string>>;
+  /** Changes whenever the machine boots. Omitted if it could not be read. */
+  readonly bootId?: string;
   readonly process: ProcessState;
   /** All the node's processes. Omitted if they were not all read. */
   readonly processes?: readonly Pick<HostProcess, 'pid' | 'program' | 'command' | 'state'>[];

@@ -41,8 +41,16 @@ export const listNodesWithSnapshots = async (objects: ObjectStore, subject: stri
     .filter((name) => name.endsWith(SUFFIX))
     .map((name) => decodeURIComponent(name.slice(0, -SUFFIX.length)));
 
-export const removeOldSnapshots = (objects: ObjectStore, subject: string, beforeMs: number): Promise<number> =>
-  objects.removeOlder(getFolder(subject), beforeMs, (name) => !name.endsWith(SUFFIX));
+const getLastSeenName = (subject: string): string => `${subject}/last-seen`;
+
+export async function removeOldSnapshots(objects: ObjectStore, subject: string, beforeMs: number): Promise<number> {
+  const remove = (of: string) => objects.removeOlder(getFolder(of), beforeMs, (name) => !name.endsWith(SUFFIX));
+  return (await remove(subject)) + (await remove(getLastSeenName(subject)));
+}
+
+/** Keeps how each node looked when a change was last seen on it, whether it was healthy or not. */
+export const openLastSeenStore = (objects: ObjectStore, subject: string): BaselineStore =>
+  openBaselineStore(objects, getLastSeenName(subject));
 
 /** Keeps one compressed object per node. Corruption is detected by the compression format's checksum. */
 export function openBaselineStore(objects: ObjectStore, subject: string): BaselineStore {

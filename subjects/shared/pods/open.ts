@@ -34,7 +34,7 @@ import type { WithPods, Workload } from './state.js';
 /** Each time Medic polls the service, it first asks Kubernetes for the nodes' current addresses. */
 export async function openInPods<P>(
   settings: SubjectKubernetesConfig,
-  deps: Pick<OpenDeps, 'env' | 'now' | 'profile' | 'podMemory' | 'objects' | 'warn'>,
+  deps: Pick<OpenDeps, 'env' | 'now' | 'profile' | 'podMemory' | 'objects' | 'warn' | 'logSeen' | 'isAlertOpen'>,
   openOwn: (pods: PodDirectory) => OpenSubject<P> | Promise<OpenSubject<P>>,
   client: KubernetesClient = getSharedClient(settings, deps.env),
 ): Promise<OpenSubject> {
@@ -57,6 +57,7 @@ export async function openInPods<P>(
   const watcher = createPodWatcher(settings.workloads, {
     ...context,
     client: withShortTimeout(client),
+    logSeen: deps.logSeen,
     timings: POD_TIMINGS[deps.profile],
   });
   const own = (await openOwn(watcher)) as OpenSubject;

@@ -202,6 +202,8 @@ it('trusts a snapshot only if no alert follows it', () =>
       await visitHost(HOST, {
         stateDir: home,
         intervalMs: 10,
+        logSeen: async () => true,
+        warn() {},
         secrets: [],
         now: () => start + atMs,
         open: () => ({ open, services: [] }),

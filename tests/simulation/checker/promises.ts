@@ -1,5 +1,6 @@
 import type { RunRecord } from '../record.js';
 import { BOUNDS, type Costs } from './bounds.js';
+import { checkChanges } from './changes.js';
 import { checkSteps } from './consent.js';
 import type { Breach } from './facts.js';
 import { checkOwners } from './owners.js';
@@ -18,6 +19,7 @@ export const PROMISES: Readonly<Record<string, (record: RunRecord, limits: Costs
   unsettled: checkEndings,
   'unstable-owner': checkOwners,
   question: checkQuestions,
+  'logged-change': checkChanges,
 };
 
 /** Returns the first violation of each kind, such as `unheard/no-page`. A run that crashed is not judged further. */

@@ -25,6 +25,7 @@ function createRig() {
     taken: 0,
     hostFactsAfterMs: 0,
     areTicketsLate: false,
+    isAlertOpen: false,
     onHost: buildSnapshot({ files: { '/app.conf': 'first' } }) as Snapshot | null,
     stored: null as Baseline | null,
     edit(text: string, parts: Parameters<typeof buildSnapshot>[0] = {}) {
@@ -53,6 +54,7 @@ function createRig() {
     },
     limit: (task) => task(),
     areTicketsLate: () => rig.areTicketsLate,
+    isAlertOpen: async () => rig.isAlertOpen,
     getIntervalMs: () => 300_000,
     settleMs: 120_000,
     now: () => rig.nowMs,
@@ -222,4 +224,34 @@ it('accepts no facts that a neighbour read from the host before the node recover
   await rig.pass(30, { node: { ...NODE, isUp: false } });
   await rig.pass(5);
   expect([rig.taken, rig.hostFactsAfterMs]).toEqual([1, 30_000]);
+});
+
+it.each([
+  ['opens after the snapshot', [320, 200]],
+  ['closes before the snapshot would be accepted', [200, 150]],
+])("does not accept a changed node if an alert's ticket %s", async (_, [beforeS, openS]) => {
+  const { rig } = createRig();
+  await rig.pass(5);
+  rig.edit('broken');
+  await rig.pass(beforeS);
+  rig.isAlertOpen = true;
+  await rig.pass(openS);
+  rig.isAlertOpen = false;
+  rig.edit('corrected');
+  await rig.pass(550 - beforeS - openS);
+  expect(rig.read()[1]).toBe('first');
+  await rig.pass(300);
+  expect(rig.read()[1]).toBe('corrected');
+});
+
+it("discards a waiting snapshot when an alert's ticket verifies a repair", async () => {
+  const { rig, keeper } = createRig();
+  await rig.pass(5);
+  rig.edit('broken');
+  await rig.pass(320);
+  rig.isAlertOpen = true;
+  keeper.holdBaseline('a');
+  rig.isAlertOpen = false;
+  await rig.pass(200);
+  expect(rig.read()[1]).toBe('first');
 });

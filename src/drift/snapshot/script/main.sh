@@ -60,6 +60,10 @@ main() {
   emit out clock "$(date '+%s.%N %z') $(< /proc/uptime)"
   export TZ=UTC
   emit out uid "$EUID"
+  local boot
+  if read -r boot < /proc/sys/kernel/random/boot_id; then
+    emit out boot "$boot"
+  fi
   if [ -n "$inside" ]; then
     read_container_host
   elif is_whole_host; then

@@ -7,6 +7,7 @@ import { type HttpResult, noResponse } from '../../../../src/subject/observer.js
 import type { Pod } from '../state.js';
 import { compareObject, listDifferences, listNotChecked } from './differences.js';
 import type { KeeperDeps } from './keeper.js';
+import { logEdits } from './log-edits.js';
 import { getKind, LISTED_KINDS, readObjects } from './read.js';
 
 interface Request extends Partial<FactRequest> {
@@ -38,6 +39,7 @@ export async function answerDiff(deps: KeeperDeps, request: Request): Promise<Ht
   // An object that was new and has been deleted again is in neither the snapshot nor the namespace.
   const also = [...Object.keys(healthy.objects), ...(LISTED_KINDS.includes(getKind(object)) ? [object] : [])];
   const reading = await readObjects(deps, workload, { age: 'fresh', also, signal });
+  await logEdits(deps, workload, reading);
   if (fact) {
     const isUnrelated = reading.objects[object] && !reading.used.has(object) && !(object in healthy.objects);
     const differences = isUnrelated ? null : compareObject(object, healthy, reading);

@@ -1,15 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Difference } from '../../../../src/domain/drift/comparison.js';
 import { msBetween } from '../../../../src/domain/ids.js';
+import type { OpenDeps } from '../../../../src/subject/type.js';
 import { formatWorkload, isProblem } from '../lookup.js';
 import type { ObjectSnapshot, PodMemoryStore } from '../observe/memory.js';
 import { type PodTimings, toMs } from '../observe/pod-health.js';
 import type { Pod, Workload } from '../state.js';
 import { compareObject } from './differences.js';
 import { FORBIDDEN } from './fetch.js';
+import { logEdits } from './log-edits.js';
 import { getKind, type ObjectReading, OVER_LIMIT, type ReadDeps, readObjects } from './read.js';
 
-export interface KeeperDeps extends ReadDeps {
+export interface KeeperDeps extends ReadDeps, Pick<OpenDeps, 'logSeen' | 'isAlertOpen'> {
   readonly memory: PodMemoryStore;
   readonly timings: PodTimings;
 }
@@ -52,6 +54,9 @@ export class ObjectKeeper {
     const name = formatWorkload(workload);
     const old = memory.current().snapshots[name] ?? { objects: {} };
     const reading = await readObjects(this.#deps, name, { age: 'slow', also: Object.keys(old.objects) });
+    await logEdits(this.#deps, name, reading);
+    if (this.#pending.size > 0 && (await this.#deps.isAlertOpen?.()))
+      for (const one of this.#pending.values()) one.healthyReadings = 0;
     const next = this.#advance(old, reading, workload);
     if (old.at && msBetween(old.at, reading.at) < REWRITE_MS && isDeepStrictEqual({ ...next, at: old.at }, old)) return;
     await memory.update((stored) => ({ ...stored, snapshots: { ...stored.snapshots, [name]: next } }));

@@ -3,6 +3,7 @@ import pLimit from 'p-limit';
 import type { ObjectSite } from '../../../../src/domain/changes/object-site.js';
 import type { Instant } from '../../../../src/domain/ids.js';
 import type { FieldChange } from '../../../../src/kubernetes/fields.js';
+import type { Sync } from '../../../../src/kubernetes/reconciler.js';
 import type { SubjectStateStore } from '../../../../src/subject/type.js';
 
 /** The content of a ConfigMap. Kubernetes keeps no history of it. */
@@ -60,6 +61,10 @@ export interface PodMemory {
   readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The healthy state, by `KIND/WORKLOAD`. */
   readonly snapshots: Readonly<Record<string, ObjectSnapshot>>;
+  /** The objects of each `KIND/WORKLOAD` whose logged edits are not in its healthy state. */
+  readonly edited: Readonly<Record<string, Required<Pick<ObjectSnapshot, 'at' | 'objects'>>>>;
+  /** The last revision of each Kustomization, by its name. */
+  readonly syncs: Readonly<Record<string, Sync>>;
   /** The Services that have led to each `KIND/WORKLOAD`, by name. */
   readonly services: Readonly<Record<string, Readonly<Record<string, KnownService>>>>;
   /** When Medic last restarted a pod of each `KIND/WORKLOAD`. */
@@ -74,6 +79,8 @@ const EMPTY: PodMemory = {
   revisions: {},
   replacedConfigMaps: {},
   snapshots: {},
+  edited: {},
+  syncs: {},
   services: {},
   restarts: {},
   changes: {},

@@ -8,10 +8,16 @@ import { buildPath, formatSelector, type Namespace, type WorkloadObject } from '
 /** A pod template that Kubernetes keeps in a workload's history. */
 export interface Revision {
   readonly name: string;
+  /** A template that returns keeps its revision's name and time, and gets a new number. */
+  readonly number: number;
+  readonly createdAtMs: number;
+  /** Only a ReplicaSet says that it has had another number. */
+  readonly wasRenumbered: boolean;
   readonly template: V1PodTemplateSpec;
 }
 
 export interface RevisionHistory {
+  /** Newest first. */
   readonly all: readonly Revision[];
   /** The name of the revision that new pods get. Omitted while the controller has not seen the latest change. */
   readonly current?: string;
@@ -32,7 +38,13 @@ export async function readRevisions(
     revision ?? Number(metadata?.annotations?.['deployment.kubernetes.io/revision'] ?? 0);
   const all = owned
     .sort((a, b) => getNumber(b) - getNumber(a))
-    .map((one) => ({ name: one.metadata?.name ?? '', template: extractTemplate(one) }));
+    .map((one) => ({
+      name: one.metadata?.name ?? '',
+      number: getNumber(one),
+      createdAtMs: new Date(one.metadata?.creationTimestamp ?? 0).getTime(),
+      wasRenumbered: one.metadata?.annotations?.['deployment.kubernetes.io/revision-history'] !== undefined,
+      template: extractTemplate(one),
+    }));
   const isObserved = object.status?.observedGeneration === object.metadata?.generation;
   return { all, current: isObserved ? (object.status?.updateRevision ?? all[0]?.name) : undefined };
 }

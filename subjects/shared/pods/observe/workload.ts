@@ -1,9 +1,11 @@
 import type { V1ConfigMap, V1Pod, V1PodSpec } from '@kubernetes/client-node';
+import type { LogSeen } from '../../../../src/evidence/seen-changes.js';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import type { ObjectReader, ReadOptions } from '../../../../src/kubernetes/reader.js';
 import { formatWorkload } from '../lookup.js';
 import type { ConfigMapUse, Owner, Pod, Workload } from '../state.js';
 import { describeConfigMap, getGoodContent, listConfigMapNames } from './config-maps.js';
+import { createRolloutLogger } from './log-rollouts.js';
 import { addFirstCopy, type PodMemoryStore } from './memory.js';
 import {
   buildPath,
@@ -29,6 +31,7 @@ export interface WorkloadDeps extends Namespace {
   readonly reader: ObjectReader;
   readonly memory: PodMemoryStore;
   readonly timings: PodTimings;
+  readonly logSeen?: LogSeen;
   readonly now: () => number;
 }
 
@@ -41,6 +44,7 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
   const { kind, name } = ref;
   const addMissingPods = createMissingPodTracker();
   const readSignals = createSignalReader(deps);
+  const logRollouts = deps.logSeen && createRolloutLogger(deps.logSeen, deps);
   let history: (RevisionHistory & { readonly version: string }) | null = null;
   let configMaps: { readonly uses: readonly ConfigMapUse[]; readonly atMs: number } | null = null;
   let refusal: { readonly reason?: string; readonly atMs: number } | null = null;
@@ -85,6 +89,7 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
       getHistory(object, isForTicket, signal),
       readDesiredState(deps, { object, owner }, options),
     ]);
+    await logRollouts?.({ ...ref, object, revisions });
     const clock = { ...timings, nowMs: now() };
     const shape = { ...ref, replicas, strategy: getUpdateStrategy(kind, object) };
     const missedMs = findMissedDeadlineMs(object);

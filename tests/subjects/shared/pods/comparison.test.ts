@@ -6,6 +6,7 @@ import { expect, it } from '@jest/globals';
 import { buildDiffCall, buildFactCall, type Comparison } from '../../../../src/domain/drift/comparison.js';
 import { instant } from '../../../../src/domain/ids.js';
 import { openHomeStore } from '../../../../src/evidence/home.js';
+import type { SeenChange } from '../../../../src/evidence/seen-changes.js';
 import type { KubernetesRequest } from '../../../../src/kubernetes/client.js';
 import { chooseNodesToCompare } from '../../../../src/reasoner/rules/compared-nodes.js';
 import type { OpenDeps } from '../../../../src/subject/type.js';
@@ -263,4 +264,43 @@ it("recognises a person's rollback to the good revision", async () => {
   } finally {
     rmSync(home, { recursive: true });
   }
+});
+
+it('logs each edit once, whether a sample or a ticket sees it, and also its undoing', async () => {
+  const seen: SeenChange[] = [];
+  const logSeen = async (changes: readonly SeenChange[]) => seen.push(...changes) >= 0;
+  const chart = (version: string) => ({
+    labels: { 'helm.sh/chart': `shop-${version}` },
+    annotations: { 'meta.helm.sh/release-name': 'shop' },
+  });
+  const { cluster, pass, compare } = await monitor((one) => Object.assign(one, { metadata: chart('1.0') }), {
+    logSeen,
+  });
+  await pass(2);
+  expect(seen).toEqual([]);
+  const { config } = cluster;
+  Object.assign(cluster, { config: { 'app.conf': 'password new-secret-9' }, metadata: chart('1.1') });
+  await compare();
+  await pass(2);
+  cluster.config = config;
+  cluster.others.set('services/web', service('web', 81)).set('deployments/pg', deployment('pg', 2));
+  await pass(20);
+  await compare();
+  expect(seen.map(({ summary }) => summary)).toEqual([
+    'Helm release shop: chart shop-1.0 -> shop-1.1',
+    'configmap/conf was edited: app.conf',
+    'configmap/conf was edited: app.conf',
+    expect.stringMatching(/^service\/web was edited: spec.ports/),
+  ]);
+});
+
+it("keeps a change out of the healthy state while an alert's ticket is open", async () => {
+  let isOpen = true;
+  const { cluster, pass, listChanged } = await monitor(undefined, { isAlertOpen: async () => isOpen });
+  cluster.others.set('services/web', service('web', 81));
+  await pass(30);
+  expect(await listChanged()).not.toEqual([]);
+  isOpen = false;
+  await pass(20);
+  expect(await listChanged()).toEqual([]);
 });

@@ -1,0 +1,66 @@
+import { expect, it } from '@jest/globals';
+import { instant } from '../../../../src/domain/ids.js';
+import type { SeenChange } from '../../../../src/evidence/seen-changes.js';
+import { createRolloutLogger } from '../../../../subjects/shared/pods/observe/log-rollouts.js';
+import { openPodMemory } from '../../../../subjects/shared/pods/observe/memory.js';
+import { listRollouts, listSyncs, type WorkloadHistory } from '../../../../subjects/shared/pods/observe/rollouts.js';
+import { ago, buildTemplate, NOW_MS } from './mock-cluster.js';
+
+const revision = (number: number, image: string, ageSeconds: number, wasRenumbered = false) => ({
+  name: image,
+  number,
+  createdAtMs: Date.parse(ago(ageSeconds)),
+  wasRenumbered,
+  template: buildTemplate({ image, env: [{ name: 'KEY', value: `secret-of-${image}` }] }),
+});
+const buildHistory = (all: ReturnType<typeof revision>[], metadata: object = {}): WorkloadHistory => ({
+  kind: 'deployment',
+  name: 'web',
+  object: { metadata },
+  revisions: { all, current: all[0]?.name },
+});
+
+it('lists a rollout with what it changed, but neither the first revision nor an old one', () => {
+  const all = [revision(3, 'app:3', 60), revision(2, 'app:2', 90_000), revision(1, 'app:1', 100_000)];
+  expect(listRollouts(buildHistory(all), NOW_MS)).toMatchObject([
+    {
+      at: ago(60),
+      revision: '3',
+      summary:
+        'deployment/web rolled out revision 3: containers[app].image app:2 -> app:3; containers[app].env[KEY] changed',
+    },
+  ]);
+  expect(listRollouts(buildHistory([revision(1, 'app:1', 5)]), NOW_MS)).toEqual([]);
+});
+
+it('dates a rollback by the write to the workload, not by its old revision', () => {
+  const managedFields = [{ manager: 'medic', time: ago(3), fieldsV1: { 'f:spec': { 'f:template': {} } } }];
+  const history = buildHistory([revision(3, 'app:1', 900, true), revision(2, 'app:2', 60)], { managedFields });
+  expect(listRollouts(history, NOW_MS, NOW_MS - 5_000)).toMatchObject([
+    { revision: '3', at: ago(3), changedBy: 'medic' },
+    { revision: '2', at: ago(60), changedBy: undefined },
+  ]);
+});
+
+it('lists the syncs that changed the revision', () => {
+  const syncs = ['a', 'a', 'b'].map((digit, at) => ({ revision: digit.repeat(40), at: ago(100 - at) }));
+  expect(listSyncs({ tool: 'Argo CD', kind: 'Application', name: 'shop', syncs }, NOW_MS)).toMatchObject([
+    { source: 'Argo CD', summary: 'Application shop synced aaaaaaaaaaaa -> bbbbbbbbbbbb', revision: 'b'.repeat(40) },
+  ]);
+});
+
+it("logs a Kustomization's next revision once, across restarts", async () => {
+  const seen: SeenChange[] = [];
+  const logSeen = async (changes: readonly SeenChange[]) => seen.push(...changes) >= 0;
+  const memory = openPodMemory(undefined);
+  for (const [hour, digit] of [...'aabb'].entries()) {
+    const nowMs = NOW_MS + hour * 3_600_000;
+    const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: instant(nowMs) }];
+    const status = { lastAppliedRevision: `main@sha1:${digit.repeat(40)}`, conditions };
+    const body = JSON.stringify({ spec: { sourceRef: { kind: 'Bucket', name: 'all' } }, status });
+    const client = { location: 'mock', request: async () => ({ status: 200, body, node: null }) };
+    const log = createRolloutLogger(logSeen, { client, namespace: 'db', memory, now: () => nowMs });
+    await log(buildHistory([], { labels: { 'kustomize.toolkit.fluxcd.io/name': 'apps' } }));
+  }
+  expect(seen).toMatchObject([{ source: 'Flux', previousRevision: 'a'.repeat(40), notBefore: instant(NOW_MS) }]);
+});
