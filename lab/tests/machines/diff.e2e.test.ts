@@ -140,11 +140,11 @@ describeMachines('comparing a node on a real machine', () => {
 
   it('logs the restart and an edit once each', async () => {
     const config = '/deploy/app-7001/conf/app.toml';
-    await run(`sed -i 's/workers = 4/workers = 5/' ${config}`);
+    await run(`cp -p ${config} /tmp/original; sed 's/workers = 4/workers = 5/' /tmp/original > ${config}`);
     await withSudo.compare('n7001', { isUp: true });
     await withSudo.compare('n7001', { isUp: true });
     const logged = await changeLog.listAll();
-    await run(`sed -i 's/workers = 5/workers = 4/' ${config}; ${RESTART}`);
+    await run(`cp -p /tmp/original ${config}; rm /tmp/original; ${RESTART}`);
 
     expect(logged.map(({ summary, notBefore }) => [summary, notBefore]).sort()).toEqual([
       [`${config} was edited: workers`, undefined],
