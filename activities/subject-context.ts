@@ -1,3 +1,5 @@
+import type { LoggedChange } from '../src/domain/change-log/logged-change.js';
+import type { Violation } from '../src/domain/monitor/violation.js';
 import type { WatchTimings } from '../src/domain/profile.js';
 import type { HostSettings } from '../src/host/settings.js';
 import type { SelfScope } from '../src/policy/classifiers/self.js';
@@ -30,6 +32,8 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   listDependencies?(): Promise<readonly { readonly service: string; readonly isObserved: boolean }[]>;
   /** The services that this one's configuration names. */
   listNamedServices?(): Promise<readonly string[]>;
+  /** Reads the recent changes of the workloads that alerts name, which are not logged if they belong to no service. */
+  readAlertChanges?(violations: readonly Violation[]): Promise<readonly LoggedChange[]>;
   /** Current as of the last `listDependencies`. */
   getComposeProject?(): string | undefined;
   /** The service's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */

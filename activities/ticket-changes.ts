@@ -9,7 +9,7 @@ import { redact } from '../src/domain/text/redact.js';
 import type { ChangeLog } from '../src/evidence/change-log.js';
 import type { ChangesQuestion } from '../workflows/activity-contract.js';
 import { findChangeScope, openChangeSight } from './change-sight.js';
-import { getSubjectContext, type SubjectContexts } from './subject-context.js';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface ChangeLogDeps {
   readonly subjectContexts: SubjectContexts;
@@ -22,6 +22,8 @@ type Question = Pick<ChangesQuestion, 'ticket' | 'symptomAt' | 'violations'>;
 
 /** The model's first request waits for the log. */
 const READ_TIMEOUT_MS = 1_500;
+/** A slow API server must leave time for the log. */
+const WORKLOAD_TIMEOUT_MS = 1_000;
 /** A reporter's clock may be ahead of Medic's. */
 export const CLOCK_SKEW_MS = 5 * 60_000;
 /** Each entry costs a read, and each name a listing. */
@@ -47,8 +49,11 @@ async function readRelated(deps: ChangeLogDeps, { ticket, symptomAt, violations 
     sinceMs: symptomMs - LOOK_BACK_MS,
     untilMs: deps.now() + CLOCK_SKEW_MS,
   };
-  const all = await changeLog.list({ ...period, limit: LIMITS.environment });
-  if (all.changes.length === 0) return { list: [], omitted: 0, ...describeDamage([all]) };
+  const [all, { unlogged, ...unread }] = await Promise.all([
+    changeLog.list({ ...period, limit: LIMITS.environment }),
+    readUnlogged(own, violations),
+  ]);
+  if (all.changes.length + unlogged.length === 0) return { list: [], omitted: 0, ...unread, ...describeDamage([all]) };
 
   const { services, hosts, relate } = await findChangeScope(contexts, own, violations);
   const named = { ...period, services: services.slice(0, LIMITS.names), hosts: hosts.slice(0, LIMITS.names) };
@@ -66,10 +71,23 @@ async function readRelated(deps: ChangeLogDeps, { ticket, symptomAt, violations 
   // The ticket shows its own repairs already.
   const isLead = (change: LoggedChange) => change.ticket !== ticket && isVisible(change);
   return {
-    ...selectChanges([...changes.values()].filter(isLead), symptomAt, relate),
+    ...selectChanges([...changes.values(), ...unlogged].filter(isLead), symptomAt, relate),
     ...((nearest.some(({ isCut }) => isCut) || (all.isCut && hasMoreNames)) && { isCut: true }),
+    ...unread,
     ...describeDamage(lists),
   };
+}
+
+async function readUnlogged(
+  own: SubjectContext,
+  violations: Question['violations'],
+): Promise<{ readonly unlogged: readonly LoggedChange[] } & Pick<RelatedChanges, 'gap'>> {
+  const reading = own.readAlertChanges?.(violations);
+  try {
+    return { unlogged: reading ? await pTimeout(reading, { milliseconds: WORKLOAD_TIMEOUT_MS }) : [] };
+  } catch {
+    return { unlogged: [], gap: "the workload's rollouts could not be read" };
+  }
 }
 
 export function describeDamage(lists: readonly ChangeList[]): Pick<RelatedChanges, 'gap'> {

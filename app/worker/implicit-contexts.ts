@@ -4,15 +4,18 @@ import type { SubjectContext, SubjectContexts } from '../../activities/subject-c
 import type { ChangeLog } from '../../src/evidence/change-log.js';
 import { openSeenLog } from '../../src/evidence/seen-changes.js';
 import { describeAccess, findStepAccess } from '../../src/host/access.js';
+import { getSharedClient } from '../../src/kubernetes/client.js';
 import { type DriftDeps, openDrift } from '../../src/lasting/open-drift.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { attach } from '../../src/subject/attach.js';
 import { attachTools } from '../../src/tools/contribution.js';
+import { buildScope } from '../../src/tools/kubernetes/scope.js';
 import { openTools } from '../../src/tools/open.js';
 import type { Tool } from '../../src/tools/tool.js';
 import type { Env } from '../../src/util/env.js';
 import { openImplicit } from '../../subjects/shared/implicit/open.js';
 import type { ImplicitLayout } from '../../subjects/shared/implicit/state.js';
+import { readAlertChanges } from '../../subjects/shared/pods/observe/alert-changes.js';
 import { getMachineAddress, mapPhysicalMachines, openHosts } from '../config/hosts.js';
 import { type ImplicitSubject, planImplicitSubjects } from '../config/implicit-subjects.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
@@ -113,7 +116,17 @@ export class EstateContexts extends Map<string, SubjectContext> {
       machines: new Map(hosts.map((host) => [host.name, getMachineAddress(host)])),
       physicalMachines: mapPhysicalMachines(hosts),
       kind: 'implicit',
+      readAlertChanges: this.#openAlertChanges(implicit),
     };
+  }
+
+  #openAlertChanges({ name, environment, tools, hasWorkloads }: ImplicitSubject): SubjectContext['readAlertChanges'] {
+    const { kubernetes } = tools;
+    if (!hasWorkloads || !kubernetes) return undefined;
+    const { env, secrets, now } = this.deps;
+    const scope = buildScope(kubernetes, { name, environment }, this.settings.subjects);
+    return async (violations) =>
+      readAlertChanges(violations, { client: getSharedClient(kubernetes, env), scope, environment, secrets, now });
   }
 }
 

@@ -119,7 +119,11 @@ export class MockCluster implements KubernetesClient {
   private read(resource: string, name: string, set: string): object | undefined {
     const pods = [...this.pods].filter(([podName]) => podName.startsWith(`${set}-`)).map(([, pod]) => pod);
     const revision = (suffix: string, number: number, template: object) => ({
-      metadata: { name: `${set}-${suffix}`, ownerReferences: [{ uid: `uid-${set}` }] },
+      metadata: {
+        name: `${set}-${suffix}`,
+        creationTimestamp: ago(number === 1 ? 7_200 : 120),
+        ownerReferences: [{ uid: `uid-${set}` }],
+      },
       revision: number,
       data: { spec: { template: { ...template, $patch: 'replace' } } },
     });

@@ -1,10 +1,12 @@
 import { expect, it } from '@jest/globals';
 import { instant } from '../../../../src/domain/ids.js';
+import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import type { SeenChange } from '../../../../src/evidence/seen-changes.js';
+import { readAlertChanges } from '../../../../subjects/shared/pods/observe/alert-changes.js';
 import { createRolloutLogger } from '../../../../subjects/shared/pods/observe/log-rollouts.js';
 import { openPodMemory } from '../../../../subjects/shared/pods/observe/memory.js';
 import { listRollouts, listSyncs, type WorkloadHistory } from '../../../../subjects/shared/pods/observe/rollouts.js';
-import { ago, buildTemplate, NOW_MS } from './mock-cluster.js';
+import { ago, buildTemplate, MockCluster, NOW_MS } from './mock-cluster.js';
 
 const revision = (number: number, image: string, ageSeconds: number, wasRenumbered = false) => ({
   name: image,
@@ -63,4 +65,22 @@ it("logs a Kustomization's next revision once, across restarts", async () => {
     await log(buildHistory([], { labels: { 'kustomize.toolkit.fluxcd.io/name': 'apps' } }));
   }
   expect(seen).toMatchObject([{ source: 'Flux', previousRevision: 'a'.repeat(40), notBefore: instant(NOW_MS) }]);
+});
+
+it("reads the rollout of an alert's pod, unless its service is hidden", async () => {
+  const cluster = new MockCluster({ 'web-0': {} });
+  cluster.rollout = buildTemplate({ image: 'app:2' });
+  const labels = { alertname: 'KubePodCrashLooping', namespace: 'db', pod: 'web-0' };
+  const read = (isHidden: boolean) =>
+    readAlertChanges([{ severity: 'high', alert: { labels } } as Violation], {
+      client: cluster,
+      scope: { workloads: [{ namespace: 'db', name: 'web', isHidden }] },
+      environment: 'production',
+      secrets: [],
+      now: () => NOW_MS,
+    });
+  expect(await read(false)).toMatchObject([
+    { service: 'db/web', at: ago(120), summary: expect.stringMatching(/^statefulset\/web .*app:1 -> app:2$/) },
+  ]);
+  expect(await read(true)).toEqual([]);
 });
