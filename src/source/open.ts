@@ -76,9 +76,9 @@ const observeWithDeploys =
     return { ...(state as object), deployed: await deploys.recordHealth(isSubjectHealthy(subject, state)) };
   };
 
-/** Returns `null` if nothing is known to be broken but some checks could not be evaluated. */
-function isSubjectHealthy({ checks: invariants }: ServiceDefinition<unknown>, state: unknown): boolean | null {
+/** Returns `null` if nothing is known to be broken, but a check could not be evaluated or is waiting out its `for`. */
+export function isSubjectHealthy({ checks: invariants }: ServiceDefinition<unknown>, state: unknown): boolean | null {
   const checks = invariants.filter(({ use }) => use === 'files').map((healthCheck) => healthCheck.check(state));
   if (checks.some(({ broken }) => broken.length > 0)) return false;
-  return checks.every(allowsRecovery) ? true : null;
+  return checks.every((check) => allowsRecovery(check) && !check.pending?.length) ? true : null;
 }

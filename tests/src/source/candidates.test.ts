@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { badDeploy } from '../../../src/source/candidates.js';
 import { contributeSource } from '../../../src/source/contribution.js';
+import { isSubjectHealthy } from '../../../src/source/open.js';
 import { extendService } from '../../../src/subject/definition.js';
 import { listCandidates } from '../../../src/subject/diagnosis.js';
 import { definePlugin } from '../../support/diagnosis.js';
@@ -45,4 +46,13 @@ it.each([
   const [candidate] = badDeploy.diagnose({ state, rivals: [] } as never);
   const getResponse = () => ({ evidence: { id: 'e2', exit: 0 }, body: 'bbbbbbb Ana: Fix a typo\n' });
   expect(candidate?.assess({ getResponse, stateId: 'e1' } as never).status).toBe(status);
+});
+
+it('does not count the time in which a check waits out its `for` as healthy time of a revision', () => {
+  const judge = (pending) =>
+    isSubjectHealthy(
+      { checks: [{ use: 'files', check: () => ({ broken: [], unknown: null, pending }) }] } as never,
+      {},
+    );
+  expect([judge([]), judge(['app-1'])]).toEqual([true, null]);
 });
