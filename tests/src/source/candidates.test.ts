@@ -50,9 +50,6 @@ it.each([
 
 it('does not count the time in which a check waits out its `for` as healthy time of a revision', () => {
   const judge = (pending) =>
-    isSubjectHealthy(
-      { checks: [{ use: 'files', check: () => ({ broken: [], unknown: null, pending }) }] } as never,
-      {},
-    );
+    isSubjectHealthy({ checks: [{ use: 'files', check: () => ({ known: true, broken: [], pending }) }] } as never, {});
   expect([judge([]), judge(['app-1'])]).toEqual([true, null]);
 });
