@@ -24,8 +24,8 @@ const LAYERS = {
 const SRC_LAYERS = [
   ['reasoner', 'subject-type'],
   ['checks', 'source'],
-  ['playbooks', 'tools'],
-  ['agents', 'knowledge', 'kubernetes', 'lasting', 'notify'],
+  ['lasting', 'playbooks', 'tools'],
+  ['agents', 'knowledge', 'kubernetes', 'notify'],
   ['config', 'drift'],
   ['changes'],
   ['subject'],

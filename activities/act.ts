@@ -28,6 +28,7 @@ import {
   type PolicyDecisionDeps,
   scopeToOwner,
 } from './policy-decision.js';
+import { buildPublishCommand } from './publish-step.js';
 import { readSecrets } from './query-route.js';
 import { getCurrentRunId, journalKey } from './run-id.js';
 import { addServiceConsent, checkNewReach } from './service-consent.js';
@@ -77,7 +78,9 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
     return refused(
       `the ticket's permission to make changes expires in ${Math.round(leftMs / 1000)} s, which is less than the command's timeout`,
     );
-  const command = buildCommand(input.plan, key, subjectContext, deps);
+  const command = input.plan.publish
+    ? buildPublishCommand(subjectContext, input.plan, { ...deps, key, ticket: input.ticket })
+    : buildCommand(input.plan, key, subjectContext, deps);
   if (!command.ok) return refused(command.why);
 
   const current = await recheckPolicy(deps, subjectContext, input);

@@ -75,6 +75,10 @@ export async function findAffectedServices(
 ): Promise<AffectedService[]> {
   const { call, change, inverse, isCheck, patch } = step;
   if (change?.object) return findObjectUsers(subjectContexts, own, change.object);
+  if (step.publish?.sync) {
+    const users = await Promise.all(step.publish.sync.objects.map((one) => findObjectUsers(subjectContexts, own, one)));
+    return [...new Map(users.flat().map((user) => [user.service, user])).values()];
+  }
   if (
     isCheck ||
     patch ||

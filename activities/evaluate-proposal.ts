@@ -25,6 +25,7 @@ import {
   withFittingActions,
 } from '../src/subject/action-fit.js';
 import { buildActionStep, findAction } from '../src/subject/plan.js';
+import type { TracedOrigin } from '../src/subject/type.js';
 import type { PolicyActivities, PolicyEvaluation, PolicyEvaluationInput } from '../workflows/activity-contract.js';
 import { type FileCache, findAffectedServices } from './affected-services.js';
 import { hashApprovalFacts, withCardHash } from './approval-facts-hash.js';
@@ -44,6 +45,7 @@ import {
   type PolicyDecisionDeps,
   scopeToOwner,
 } from './policy-decision.js';
+import { decideWithPublication, describeProposal, toStoredOrigins } from './publish-step.js';
 import { getCurrentRunId } from './run-id.js';
 import { addServiceConsent } from './service-consent.js';
 import { getClassifierRules, getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
@@ -165,9 +167,10 @@ async function decideShare(
   const signal = getCancellationSignal();
   const drafts = share.map(({ draft }) => draft);
   const fileSteps = share.flatMap(({ change }) => change ?? []);
-  const [guard, origins, repeat] = await Promise.all([
+  const { revertCommit } = drafts.find((draft) => draft.revertCommit) ?? {};
+  const [guard, origins = [], repeat] = await Promise.all([
     discoverDataGuard(open, drafts, signal),
-    input.applied ? undefined : open.fileRepairs?.trace(fileSteps, signal),
+    input.applied ? undefined : open.fileRepairs?.trace(fileSteps, signal, revertCommit),
     open.fileRepairs?.explainRepeat(fileSteps),
   ]);
   const request = { ...input, drafts, askFirst: input.askFirst ?? repeat };
@@ -178,16 +181,25 @@ async function decideShare(
     open,
     share.map(({ draft, change }) => change ?? { action: draft.kind === 'action' ? draft.action : null }),
   );
+  // A person's plan runs as they wrote it, and one that is under way or spans services gains no step.
+  const isFixed = input.proposal.by !== undefined || input.isUnderway || share.length < input.drafts.length;
   const result = await decide(context, { now: deps.now, signal, scope }, (facts) =>
-    decideSteps(deps, context, request, { facts, share }),
+    decideSteps(deps, context, request, { facts, share, origins: isFixed ? [] : origins }),
   );
   const steps = result.decided?.map(({ step }) => step) ?? [];
+  const direct = steps[0]?.publish?.sync ? fileSteps : steps.filter(({ publish }) => !publish);
   // Other causes must be ruled out before a step that adds capacity, because extra capacity can mask them. A plan that
   // only restores values from when the node was healthy adds no capacity, so it is exempt.
   const onlyRestores = deps.onlyRestoresHealthyValues ?? onlyRestoresHealthyValues;
   const isExempt =
-    result.upstream.length > 0 && input.proposal.probe && (await onlyRestores(open.observer, steps, signal));
-  return { ...result, ...(isExempt && { upstream: [] }), origins };
+    result.upstream.length > 0 && input.proposal.probe && (await onlyRestores(open.observer, direct, signal));
+  return { ...result, ...(isExempt && { upstream: [] }), origins: toStoredOrigins(origins, steps) };
+}
+
+interface ShareInput {
+  readonly facts: ObservedState;
+  readonly share: Share;
+  readonly origins: readonly TracedOrigin[];
 }
 
 /** Builds one service's steps, and makes that service's own decision on them. */
@@ -195,7 +207,7 @@ async function decideSteps(
   deps: PolicyActivityDeps,
   subjectContext: SubjectContext,
   input: PolicyEvaluationInput,
-  { facts, share }: { readonly facts: ObservedState; readonly share: Share },
+  { facts, share, origins }: ShareInput,
 ): Promise<DecidedShare> {
   const { ticket, agent, phase, proposal, drafts, askFirst } = input;
   const { clusterState } = facts;
@@ -214,8 +226,10 @@ async function decideSteps(
     return step ? { at, step: { ...step, ...(draft.service && { service: draft.service }) } } : [];
   });
   const trialDeps = { secrets: deps.secrets, signal: getCancellationSignal() };
-  const decided = await Promise.all(
-    built.map(async ({ at, step }): Promise<DecidedStep> => {
+  const decided = await decideWithPublication(
+    built,
+    { origins, secrets: deps.secrets },
+    async ({ at, step }): Promise<DecidedStep> => {
       const scoped = scopeToOwner(getActionSubject(input), proposal.cause, step);
       const request = { phase: phase as Phase, agent, facts, askFirst, step, ...scoped };
       const { commands, ruling, stops, ...rest } = evaluateStepPolicy(
@@ -228,7 +242,7 @@ async function decideSteps(
         step,
         decision: await withDryRun(subjectContext, { step, ruled, clusterState }, trialDeps),
       };
-    }),
+    },
   );
   const upstream = listUpstreamCauses({ subjectContext, rules, facts, steps: built.map(({ step }) => step) });
   return { ruling: getStrictestDecision(decided.map(({ decision }) => decision.ruling)), decided, upstream, actions };
@@ -262,12 +276,12 @@ async function combineShares(
   const [steps, decisions] = [decided.map(({ step }) => step), decided.map(({ decision }) => decision)];
   const { ruling, approvalFacts } = combineStepEvaluations(decided.map((one) => ({ ...one, ...one.decision })));
   const empty = input.isUnderway || ruling.kind === 'forbidden' ? null : checkEmptyPlan(steps, decisions);
-  const refusal = empty ?? checkHostNames(owners, steps);
+  const refusal = empty ?? checkHostNames(owners, steps) ?? checkStillInGit(input, steps);
   if (refusal) return refuseProposal(input, refusal);
   const isApprovable = ruling.kind !== 'unproven' || !shares.some(({ actions }) => hasUnfilledCommand(actions));
   const requests = await loadApprovalRequests(deps, { own, ruling: ruling.kind, steps });
   const margin = decided.find((one) => one.margin)?.margin ?? '';
-  const plan = { proposal: { ...input.proposal, steps }, steps: decisions, margin };
+  const plan = { proposal: describeProposal(input.proposal, steps), steps: decisions, margin };
   const basis = withCardHash({ ...plan, basis: approvalFacts }, input.why ?? []);
   const origins = shares.flatMap((share) => share.origins ?? []);
   return {
@@ -283,6 +297,12 @@ async function combineShares(
     ...(origins.length > 0 && { origins }),
   };
 }
+
+/** The drafted steps must not come back under the title of the repair in Git that replaced them. */
+const checkStillInGit = ({ proposal }: PolicyEvaluationInput, steps: readonly Step[]): Refusal | null =>
+  proposal.isInGit && proposal.by === undefined && !steps[0]?.publish
+    ? { code: 'MEDIC_POLICY_PRECONDITION', reason: 'the repair can no longer be made in Git' }
+    : null;
 
 /** Records what fails before the repair, so that the repair is not blamed for it. */
 async function listFailuresBefore(

@@ -10,6 +10,7 @@ import type { QueryActivities, StepReconciliation } from '../workflows/activity-
 import { getCancellationSignal } from './cancellation.js';
 import { checkChangeEffect } from './change-step.js';
 import { findJournal } from './host-access.js';
+import { settlePublication } from './publish-step.js';
 import { getCurrentRunId } from './run-id.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
@@ -38,6 +39,10 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
         plan.call.kind === 'shell'
           ? interpretHostEntry((await onHost?.[journalMethod](key, getCancellationSignal())) ?? { state: 'none' })
           : interpretHttpEntry(await deps.httpJournal[journalMethod](key));
+      if (plan.publish) {
+        const settled = await settlePublication(subjectContext, plan.publish, { hasStarted: found.entry !== 'none' });
+        return { journal: formatJournalKey(key), ...settled };
+      }
       const done = await checkStepEffect(subjectContext, plan, found, typeof attempt === 'string');
       const { says, isAccepted: _, ...entry } = found;
       return {

@@ -35,6 +35,7 @@ import type { Place, Presence } from '../src/domain/fleet/members.js';
 import type { SlotRequest } from '../src/domain/fleet/state.js';
 import type { EvidenceId, Instant, ProposalId, Target, TicketId } from '../src/domain/ids.js';
 import type { FileOrigin, ReturnedChange } from '../src/domain/lasting/origin.js';
+import type { PublicationProgress } from '../src/domain/lasting/publication.js';
 import type { Impact } from '../src/domain/monitor/health.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Severity, Violation } from '../src/domain/monitor/violation.js';
@@ -598,6 +599,8 @@ export interface StepReconciliation {
   /** Whether the step's effect is present. */
   readonly done: Verdict;
   readonly reason: string;
+  /** Set for a step that publishes a patch. */
+  readonly progress?: PublicationProgress;
 }
 
 export interface BudgetActivities {

@@ -339,6 +339,7 @@ export interface TicketStatus {
   readonly violations: readonly Violation[];
   readonly spent: Ticket['spent'];
   readonly restoredAt?: Instant;
+  readonly gitWait?: Pick<NonNullable<Ticket['gitWait']>, 'awaits'>;
   readonly proof: Ticket['proof'];
   readonly brief: string | null;
   /** Set if the ticket tracks an agent's task, such as verifying a deploy, rather than a service incident. */
@@ -360,6 +361,7 @@ export interface TicketRow
     | 'current'
     | 'headline'
     | 'restoredAt'
+    | 'gitWait'
     | 'effectOf'
     | 'effects'
     | 'isAnswered'

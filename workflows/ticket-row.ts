@@ -7,7 +7,7 @@ import type { Ticket } from '../src/domain/ticket/ticket.js';
 import type { TicketRow } from './contract.js';
 
 export function buildTicketRow(ticket: Ticket): TicketRow {
-  const { id, phase, symptom, openedAt, pending, severity, taken, proof, restoredAt } = ticket;
+  const { id, phase, symptom, openedAt, pending, severity, taken, proof, restoredAt, gitWait } = ticket;
   return {
     ticket: id,
     phase,
@@ -22,6 +22,7 @@ export function buildTicketRow(ticket: Ticket): TicketRow {
     taken: taken && { by: taken.by },
     ...(proof?.blockedBy && { proof: { blockedBy: proof.blockedBy } }),
     ...(restoredAt && { restoredAt }),
+    ...(gitWait && { gitWait: { awaits: gitWait.awaits } }),
     ...getIncidentFields(ticket),
     ...getBlameField(ticket),
   };

@@ -60,7 +60,7 @@ export const COMMON_FIELDS = {
   source: Source.optional().describe('Where the code is, and how to deploy a revision.'),
   tools: Tools.optional().describe('Read-only sources for this service, which override the top-level ones.'),
   configSource: ConfigSource.optional().describe(
-    "The repository from which a tool such as Ansible deploys the service's files.",
+    'The repository from which a tool such as Ansible, Argo CD, Flux or Helm deploys the service.',
   ),
   ...CHECK_FIELDS,
   ...QUERY_FIELDS,

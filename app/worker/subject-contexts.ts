@@ -17,10 +17,12 @@ import type { ChangeLog } from '../../src/evidence/change-log.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import { openSeenLog } from '../../src/evidence/seen-changes.js';
 import { describeAccess, findStepAccess } from '../../src/host/access.js';
+import { createHttpJournal } from '../../src/host/http-journal.js';
 import { createLoginPool } from '../../src/host/logins.js';
 import type { Pacer } from '../../src/host/pacer.js';
 import { openDrift } from '../../src/lasting/open-drift.js';
 import { openFileRepairs } from '../../src/lasting/repairs.js';
+import { openPublisher } from '../../src/lasting/source-publish.js';
 import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../src/reasoner/playbooks-first.js';
 import { createGitHost } from '../../src/source/git-host.js';
@@ -224,17 +226,21 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     );
   }
 
+  function openConfigSource(name: string, { publish: command, ...source }: NonNullable<FleetSubject['configSource']>) {
+    const dir = join(stateDir, 'source', `${name}.config`);
+    const git = createGitHost({ ...source, dir, env, path: env.PATH || '/usr/bin:/bin' });
+    const repository = { ...source, git, secrets: deps.secrets };
+    if (command === undefined) return repository;
+    const journal = createHttpJournal({ objects: openHomeStore(settings.home), now: deps.now });
+    return { ...repository, publisher: openPublisher({ ...repository, command, journal, env, dir: `${dir}.clones` }) };
+  }
+
   function openRepairs(open: OpenSubject, config?: FleetSubject) {
     const { name } = open.subject;
     const { configSource, environment = name, hosts = [] } = config ?? {};
-    const view = { dir: join(stateDir, 'source', `${name}.config`), env, path: env.PATH || '/usr/bin:/bin' };
     return openFileRepairs(open, {
       memory: openMemory(`subjects/${name}.repairs`),
-      repository: configSource && {
-        ...configSource,
-        git: createGitHost({ ...configSource, ...view }),
-        secrets: deps.secrets,
-      },
+      repository: configSource && openConfigSource(name, configSource),
       groups: [name, environment],
       addresses: new Map(hosts.map((host) => [host.name, host.address])),
       now: deps.now,

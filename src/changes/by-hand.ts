@@ -3,6 +3,7 @@ import type { Change } from '../domain/changes/change.js';
 import { describeChange } from '../domain/changes/describe.js';
 import { type ChangedUnit, isHostChange } from '../domain/changes/prepared.js';
 import { type Call, describeCall } from '../domain/diagnosis/query.js';
+import { formatPublication } from '../domain/lasting/publication.js';
 import type { OpenSubject } from '../subject/type.js';
 import { prefixLines } from './kinds/files.js';
 import { getHostKind } from './kinds.js';
@@ -10,7 +11,11 @@ import { getHostKind } from './kinds.js';
 type Service = Pick<OpenSubject, 'formatAsCommand'>;
 
 /** Turns a step into what a person would type. A typed change gets plain commands in place of its script. */
-export function toManualStep({ call, change: prepared, describe, target }: Step, service: Service): ManualStep {
+export function toManualStep(
+  { call, change: prepared, describe, target, publish }: Step,
+  service: Service,
+): ManualStep {
+  if (publish) return { text: 'commit this change in Git', host: null, commands: [], diff: formatPublication(publish) };
   const { change, site, diff = [], node = target } = prepared ?? {};
   if (prepared?.object) return { text: describe, host: null, commands: [prepared.object.command], diff };
   if (!change || !site) return { text: describe, ...formatCall(call, service), diff };

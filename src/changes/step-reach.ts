@@ -21,7 +21,7 @@ export function findStepReach(
   rules: ClassificationRules,
 ): StepReach {
   const { call, change, action, isCheck, patch } = step;
-  if (isCheck || patch) return { ...NOTHING, isComplete: !patch };
+  if (isCheck || patch || step.publish) return { ...NOTHING, isComplete: !patch };
   if (change?.site) return findChangeReach(change, change.site);
   const { worst } = classify(call, rules);
   // An action that looks like a read has an effect that only its author knows.

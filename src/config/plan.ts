@@ -110,7 +110,9 @@ export function formatPlanForEditing({
   readonly title: string;
   readonly steps: readonly PlanStep[];
 }): string {
-  return HELP + stringify({ title, steps: steps.map((step) => ({ service: step.service, ...toEditableStep(step) })) });
+  // A person's own plan is never published, so it starts without that step.
+  const direct = steps.filter(({ publish }) => !publish);
+  return HELP + stringify({ title, steps: direct.map((step) => ({ service: step.service, ...toEditableStep(step) })) });
 }
 
 interface PlanStep {
@@ -120,6 +122,7 @@ interface PlanStep {
   readonly target: string;
   readonly call: Call;
   readonly change?: PreparedChange;
+  readonly publish?: object;
 }
 
 function toEditableStep({

@@ -63,5 +63,8 @@ export const ConfigSource = z
     repository: z.string().min(1).describe("A git repository on Medic's machine. Medic never changes it."),
     fetch: Fetch,
     folders: z.array(RelativePath).max(20).default([]).describe('The folders to search. By default, all of them.'),
+    publish: Command.optional().describe(
+      'A command that sends an approved repair for review, within 2 minutes. It runs once, in a private clone.',
+    ),
   })
   .describe("a service's configSource section");

@@ -8,6 +8,15 @@ export const OWN_HOST = 'medic';
 /** Tools need these variables of the user who started Medic in order to reach other machines. */
 const INHERITED_ENV_VARS = ['HOME', 'USER', 'SSH_AUTH_SOCK'];
 
+/** Besides the home folder and the SSH agent, these tell git how this machine logs in. */
+const LOGIN_VARIABLE =
+  /^(GIT_(SSH|SSH_COMMAND|ASKPASS|CONFIG_GLOBAL|SSL_\w+)|XDG_CONFIG_HOME|SSL_CERT_\w+|(https?|all|no)_proxy)$/i;
+
+export const pickGitLogin = (env: Env): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries(env).flatMap(([name, value]) => (value && LOGIN_VARIABLE.test(name) ? [[name, value]] : [])),
+  );
+
 export interface OwnHostOptions {
   readonly env: Env;
   /** Folders to search for programs before the user's PATH. */

@@ -14,6 +14,8 @@ export interface Reconciler {
   readonly source?: ReconcilerSource;
   /** Oldest first. */
   readonly syncs: readonly Sync[];
+  /** For an Application, whether it undoes a change that is made in the cluster. */
+  readonly isSelfHealing?: boolean;
   /** Why the resource itself could not be read. */
   readonly unread?: string;
 }
@@ -50,7 +52,7 @@ export interface ReconcilerOptions {
 
 type Reference = Pick<Reconciler, 'tool' | 'kind' | 'name'> & { readonly namespace?: string };
 type Get = <T>(path: string, schema: z.ZodType<T>) => Promise<T>;
-type Details = Pick<Reconciler, 'source' | 'syncs'>;
+type Details = Pick<Reconciler, 'source' | 'syncs' | 'isSelfHealing'>;
 
 /** Finds what applies an object from the object's metadata. Returns `null` if it is neither Argo CD nor Flux. */
 export async function readReconciler(
@@ -146,8 +148,11 @@ const ArgoSource = z.object({
 });
 const ArgoRevision = z.object({ revision: text, revisions: z.array(z.string()).optional() });
 const initiatedBy = z.object({ username: text }).optional();
+const SyncPolicy = z
+  .object({ automated: z.object({ enabled: z.boolean().nullish(), selfHeal: z.boolean().optional() }).nullish() })
+  .optional();
 const Application = z.object({
-  spec: z.object({ source: ArgoSource.optional(), sources: listOf(ArgoSource) }),
+  spec: z.object({ source: ArgoSource.optional(), sources: listOf(ArgoSource), syncPolicy: SyncPolicy }),
   status: z
     .object({
       resources: z.array(z.object({ name: text, namespace: text })).optional(),
@@ -208,7 +213,8 @@ async function readApplication(get: Get, reference: Reference, owned: V1ObjectMe
     syncedRevision: syncs.at(-1)?.revision,
     valueFiles: sources.find(({ helm }) => helm?.valueFiles)?.helm?.valueFiles,
   };
-  return { source, syncs };
+  const { enabled, selfHeal = false } = spec.syncPolicy?.automated ?? {};
+  return { source, syncs, isSelfHealing: selfHeal && enabled !== false };
 }
 
 const FLUX_NAMESPACE = 'flux-system';

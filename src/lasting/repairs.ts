@@ -10,12 +10,13 @@ import { type AppliedStep, listAllViolations } from '../domain/ticket/ticket.js'
 import { toChangeSign } from '../drift/signs.js';
 import { listAddedLines } from '../policy/changes/executed-text.js';
 import { reuseRecentResponses } from '../subject/attach.js';
-import type { FileRepairs, OpenSubject, SubjectStateStore } from '../subject/type.js';
-import { buildSourcePatch, type ConfigRepository } from './source-patch.js';
+import type { FileRepairs, OpenSubject, SubjectStateStore, TracedOrigin } from '../subject/type.js';
+import { explainNoPatch, type OriginDeps, offerPatch, traceObjects } from './source-origins.js';
+import { buildSourcePatch } from './source-patch.js';
 
 export interface RepairDeps {
   readonly memory: SubjectStateStore;
-  readonly repository?: ConfigRepository;
+  readonly repository?: OriginDeps;
   /** The service's name and environment. */
   readonly groups: readonly string[];
   /** Maps a host's name to its address. */
@@ -89,10 +90,21 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
   }
 
   return {
-    async trace(steps, signal) {
+    publisher: deps.repository?.publisher,
+    async trace(steps, signal, revertCommit) {
+      const repository = deps.repository && { ...deps.repository, revertCommit };
       const found = await match(reuseRecentResponses(open), keepDistinct(listRepairs(steps)), signal);
-      const origins = await Promise.all(found.slice(0, MAX_TRACED).map((one) => findOrigin(one, deps)));
-      return [...origins, ...listObjectRepairs(steps).map(toObjectOrigin)].filter(({ owner, fix }) => owner || fix);
+      const origins = await Promise.all(
+        found.slice(0, MAX_TRACED).map((one) => findOrigin(one, { ...deps, repository })),
+      );
+      const objects: TracedOrigin[] = listObjectRepairs(steps).map(toObjectOrigin);
+      const { objectChanges } = open;
+      if (objects[0] && repository && objectChanges) {
+        const environment = deps.groups.at(-1) ?? '';
+        objects[0] = await traceObjects(objects[0], steps, { ...repository, objectChanges, environment, signal });
+      }
+      const shown = objects.map((one, at) => (at > 0 && objects[0]?.patch ? { ...one, fix: null } : one));
+      return [...origins, ...shown].filter(({ owner, fix }) => owner || fix);
     },
     async explainRepeat(steps) {
       const repairs = listRepairs(steps);
@@ -136,14 +148,9 @@ export function openFileRepairs(open: OpenSubject, deps: RepairDeps): FileRepair
       const concerns = (past: PastRepair) =>
         violations.some(({ target, fingerprint }) => target === past.node || past.fingerprints.includes(fingerprint));
       const [found] = await match(open, all.filter((one) => 'change' in one).filter(concerns), signal);
-      return found
-        ? {
-            ...(await findOrigin(found, deps)),
-            ticket: found.repair.ticket,
-            at,
-            change: toChangeSign(found.difference),
-          }
-        : null;
+      if (!found) return null;
+      const { publication: _, ...origin } = await findOrigin(found, deps);
+      return { ...origin, ticket: found.repair.ticket, at, change: toChangeSign(found.difference) };
     },
   };
 }
@@ -212,7 +219,7 @@ const omitRemedies = ({ stop: _stop, fix: _fix, ...observed }: FileOwner): FileO
 async function findOrigin(
   { repair: { node, host, change }, difference }: { readonly repair: FileRepair; readonly difference: Difference },
   { repository, groups, addresses }: RepairDeps,
-): Promise<FileOrigin> {
+): Promise<TracedOrigin> {
   const { path } = change;
   const { managedBy } = difference;
   const advice = managedBy?.fix ?? null;
@@ -221,10 +228,8 @@ async function findOrigin(
   if (!repository || change.kind !== 'edit-file') return origin;
   const deployment = { path, hosts: [node, host, addresses.get(host) ?? host], groups };
   const built = await buildSourcePatch(change.edits, deployment, repository);
-  if (!built.ok)
-    return owner?.kind === 'tool' ? { ...origin, fix: `${advice}. There is no patch, because ${built.why}` } : origin;
-  const { files, ...patch } = built.value;
-  const next = owner?.kind === 'tool' ? `the next ${owner.name} run` : 'the next deployment';
-  const fix = `apply the patch to ${files.join(', ')} in your repository, or ${next} brings the fault back`;
-  return { ...origin, fix: owner?.kind === 'job' ? `${fix}. Also ${advice}` : fix, patch };
+  if (!built.ok) return owner?.kind === 'tool' ? explainNoPatch(origin, built.why) : origin;
+  const threat = owner?.kind === 'tool' ? `the next ${owner.name} run` : 'the next deployment';
+  const offered = await offerPatch(origin, { patch: built.value, threat, subject: groups[0] ?? node }, repository);
+  return owner?.kind === 'job' ? { ...offered, fix: `${offered.fix}. Also ${advice}` } : offered;
 }

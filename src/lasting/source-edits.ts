@@ -24,6 +24,23 @@ export interface SourceEdit {
   readonly text: string;
 }
 
+/** A file, and the text that it should have. */
+export interface Rewrite {
+  readonly file: SourceFile;
+  readonly text: string;
+}
+
+export function applyEdits(edits: readonly SourceEdit[]): readonly Rewrite[] {
+  return [...new Set(edits.map(({ file }) => file))].map((file) => {
+    // Two fields can have one source. Later edits are applied first, so that the offsets of the others stay valid.
+    const own = new Map(edits.flatMap((edit) => (edit.file === file ? [[`${edit.start} ${edit.text}`, edit]] : [])));
+    const text = [...own.values()]
+      .sort((a, b) => a.start - b.start)
+      .reduceRight((old, edit) => old.slice(0, edit.start) + edit.text + old.slice(edit.end), file.text);
+    return { file, text };
+  });
+}
+
 export interface Deployment {
   /** The file's path on the host. */
   readonly path: string;
@@ -160,7 +177,7 @@ function editVariable(
   );
 }
 
-function formatValue(value: string, quote: string): string {
+export function formatValue(value: string, quote: string): string {
   if (quote === "'") return `'${value.replaceAll("'", "''")}'`;
   // Unquoted, YAML 1.1 reads `on` as a boolean and `0644` as an octal number.
   const isPlain = /^-?[\w./]([\w./:@-]*\w)?$/.test(value) && !/^(on|off|yes|no|null|0\d+)$/i.test(value);

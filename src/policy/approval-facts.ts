@@ -56,7 +56,7 @@ export function buildApprovalFacts({
 export function buildChangeFacts(input: ApprovalFactsInput): ApprovalFacts {
   const { step, influence } = input;
   const digest = createHash('sha256')
-    .update(toCanonicalJson([step.call, step.change]))
+    .update(toCanonicalJson([step.call, step.publish ?? step.change]))
     .digest('hex');
   const context =
     influence.takesAway.length > 0

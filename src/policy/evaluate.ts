@@ -81,6 +81,7 @@ export interface StepEvaluation {
 /** This is pure, so the same input gives the same decision when proposing and again just before acting. */
 export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   if (input.step.patch) return evaluatePatchPolicy(input);
+  if (input.step.publish) return evaluatePublishPolicy(input);
   if (input.step.change) return evaluateChangePolicy(input, input.step.change);
   const { call, target, action } = input.step;
   const classified = action === null ? classifyChosenCall(call, input.rules, 'step') : classify(call, input.rules);
@@ -137,6 +138,19 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
     commands: [],
     margin: '',
     stops: undefined,
+    rate: null,
+  };
+}
+
+/** No policy can pre-approve this. It changes nothing that runs, so the cluster state does not matter. */
+function evaluatePublishPolicy(input: StepPolicyInput): StepEvaluation {
+  const needsApproval: PolicyDecision = { kind: 'needs-approval', reason: 'a change in Git always needs approval' };
+  return {
+    ruling: applyObserveOnly(checkPhase(input) ?? needsApproval, input),
+    approvalFacts: buildChangeFacts({ ...input, influence: { touches: [], takesAway: [] } }),
+    commands: [],
+    margin: '',
+    stops: [],
     rate: null,
   };
 }

@@ -6,7 +6,7 @@ import { redact } from '../domain/text/redact.js';
 import { writeAtomically } from '../evidence/write-atomically.js';
 import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
-import { createOwnHost } from '../host/own-host.js';
+import { createOwnHost, pickGitLogin } from '../host/own-host.js';
 import type { Env } from '../util/env.js';
 import { quote } from '../util/quote.js';
 import { locateRepository, type RepositoryPlace, writeGitDir } from './view.js';
@@ -28,16 +28,12 @@ export interface MirrorOptions {
 const FETCH_TIMEOUT_MS = 60_000;
 /** Names the checkout that the mirror was filled for. */
 const FILLED_FOR = 'medic-checkout';
-/** Besides the home folder and the SSH agent, these tell git how this machine logs in. */
-const LOGIN_VARIABLE =
-  /^(GIT_(SSH|SSH_COMMAND|ASKPASS|CONFIG_GLOBAL|SSL_\w+)|XDG_CONFIG_HOME|SSL_CERT_\w+|(https?|all|no)_proxy)$/i;
 
 export function openMirror({ repository, dir, env, timeoutMs = FETCH_TIMEOUT_MS }: MirrorOptions): Mirror {
-  const logins = Object.entries(env).flatMap(([name, value]) => (LOGIN_VARIABLE.test(name) ? [[name, value]] : []));
   const host = createOwnHost({
     env,
     also: {
-      ...Object.fromEntries(logins),
+      ...pickGitLogin(env),
       GIT_DIR: dir,
       GIT_TERMINAL_PROMPT: '0',
       // The other transports run a program that the URL names.

@@ -6,8 +6,9 @@ import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { NeighbourChanges } from '../domain/drift/comparison.js';
 import type { RecoveredNode } from '../domain/drift/recovery.js';
 import type { ChangeSign } from '../domain/episodes/signs.js';
-import type { Instant, Target } from '../domain/ids.js';
+import type { Instant, Target, TicketId } from '../domain/ids.js';
 import type { FileOrigin, ReturnedChange } from '../domain/lasting/origin.js';
+import type { MergeState, Publication, PublishResult } from '../domain/lasting/publication.js';
 import type { RestartReview, RestartWarning } from '../domain/lasting/restart-warning.js';
 import type { CheckResult, Violation } from '../domain/monitor/violation.js';
 import type { ProfileName } from '../domain/profile.js';
@@ -156,10 +157,30 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   getAlertTarget?(alert: Violation): Target | null;
 }
 
+export interface TracedOrigin extends FileOrigin {
+  /** Set if the patch can be published. It has `sync` if a direct change would be undone, or cannot be made. */
+  readonly publication?: Publication;
+  /** Says how the patch differs from what the plan asked for. */
+  readonly remark?: string;
+}
+
+export interface Publisher extends Pick<Publication, 'repository' | 'commandSha'> {
+  read(id: string): Promise<PublishResult>;
+  /** Runs the team's command, unless it has ever been started for this publication. */
+  publish(publication: Publication, ticket: TicketId, signal: AbortSignal): Promise<PublishResult>;
+  readMerge(publication: Publication): Promise<MergeState>;
+}
+
 /** Knows where the files that Medic repairs come from, and which of those repairs did not last. */
 export interface FileRepairs {
-  /** Finds what writes the files that a plan changes, and how to correct them there. */
-  trace(steps: readonly Step[], signal?: AbortSignal): Promise<readonly FileOrigin[]>;
+  /**
+   * Finds what writes the files and objects that a plan changes, and how to correct them there.
+   *
+   * @param revertCommit - The commit that the plan blames.
+   */
+  trace(steps: readonly Step[], signal?: AbortSignal, revertCommit?: string): Promise<readonly TracedOrigin[]>;
+  /** Omitted unless `configSource` has a `publish` command. */
+  readonly publisher?: Publisher;
   /** Says why a person must decide, if a recent ticket has already made one of these repairs. */
   explainRepeat(steps: readonly Step[]): Promise<string | undefined>;
   /** Records the repairs of a resolved ticket. It is safe to repeat. */

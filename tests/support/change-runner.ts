@@ -54,6 +54,7 @@ interface RunnerOptions {
   readonly self?: Partial<SelfScope>;
   readonly preApproved?: PolicyFile['preApproved'];
   readonly recentRuns?: number;
+  readonly autonomy?: PolicyFile['autonomy'];
   /** Stands in for the inspection of the hosts. */
   readonly prepareChanges?: () => Promise<ReadonlyMap<number, Step>>;
 }
@@ -64,14 +65,22 @@ interface RunnerOptions {
  */
 export function createChangeRunner(
   context,
-  { home, target = 'db-1', self, preApproved = [], recentRuns = 0, prepareChanges }: RunnerOptions,
+  {
+    home,
+    target = 'db-1',
+    self,
+    preApproved = [],
+    recentRuns = 0,
+    autonomy = 'playbooks',
+    prepareChanges,
+  }: RunnerOptions,
 ) {
   const ticket = ticketId(context.subject.name, 1);
   const cause = { class: 'other', target };
   const deps = {
     subjectContexts: new Map([[context.subject.name, context]]),
     dispatcher: { countRecentRuns: async () => recentRuns },
-    policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved }),
+    policy: async () => ({ version: 1, environment: 'lab', autonomy, preApproved }),
     agent: async () => ({ name: 'agent', actions: preApproved.map(({ action }) => action) }),
     authority: async () => EMPTY_AUTHORITY,
     self: { ...EMPTY_SELF_SCOPE, ...self },
@@ -85,7 +94,7 @@ export function createChangeRunner(
   const inActivity = <T>(work: () => Promise<T>): Promise<T> =>
     new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket', runId: 'run-1' } }).run(work);
 
-  const judgeDrafts = (drafts, { probe, applied, appliedBefore } = {}): Promise<PolicyEvaluation> =>
+  const judgeDrafts = (drafts, { probe, by, applied, appliedBefore } = {}): Promise<PolicyEvaluation> =>
     inActivity(() =>
       createPolicyActivities(deps).judge({
         ticket,
@@ -100,6 +109,7 @@ export function createChangeRunner(
           effect: '',
           risk: '',
           probe,
+          by,
         },
         drafts,
         applied,

@@ -10,7 +10,7 @@ import type { TicketRun } from './run.js';
  * @param earlier - The steps that precede `step` in the pending plan.
  */
 export function isNewAction({ ticket }: TicketRun, step: Step, earlier: readonly Step[]): boolean {
-  if (step.isCheck) return false;
+  if (step.isCheck || (step.publish && earlier.length > 0)) return false;
   const kinds = (ticket.pending?.drafts ?? []).map(({ kind }) => kind);
   if (kinds[earlier.length] === 'change') return kinds.indexOf('change') === earlier.length;
   const action = getPolicyActionName(step.action);

@@ -160,7 +160,11 @@ async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResul
   const done = settled.done === 'yes';
   run.recordEvent({ type: 'settled', journal: settled.journal, done, reason: settled.reason });
   if (done) return { kind: 'applied' };
-  if (settled.done === 'unknown' && settled.entry !== 'none' && (mustKnowEffect(at) || wasCutShort(at, settled)))
+  if (
+    settled.done === 'unknown' &&
+    settled.entry !== 'none' &&
+    (step.publish || mustKnowEffect(at) || wasCutShort(at, settled))
+  )
     return { kind: 'uncertain', reason: settled.reason };
   const neverBegan = settled.entry === 'none' && hasPatch('what-never-began-is-no-act');
   return { kind: 'not-run', reason: settled.reason, ...(neverBegan && { unused: ref }) };
@@ -178,7 +182,8 @@ async function pollUntilFinished(ref: StepRef, step: Step): Promise<StepReconcil
       [{ ...ref, plan: step, isGivenUp: true }],
     );
     const waiting = settled.entry === 'running' || (settled.entry === 'finished' && settled.done !== 'yes');
-    if (!waiting || Date.now() >= until) return settled;
+    // Only its worker can record the result of a `publish` command.
+    if (!waiting || step.publish || Date.now() >= until) return settled;
     await sleep(RECONCILE_POLL_MS, { summary: 'waiting because the command may still be running' });
   }
 }

@@ -1,4 +1,4 @@
-import { uuid4 } from '@temporalio/workflow';
+import { patched, uuid4 } from '@temporalio/workflow';
 import { proposalId } from '../../src/domain/ids.js';
 import { getRemainingPlan, prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import { formatManualRollback, recordAppliedStep } from '../../src/domain/ticket/undo.js';
@@ -8,6 +8,7 @@ import { escalate } from './escalate.js';
 import type { StepResult } from './execute-once.js';
 import { releaseTicketLease } from './gate.js';
 import { dropProposal } from './pending.js';
+import { concludeRepairInGit, reportLastStep } from './publish.js';
 import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
@@ -31,6 +32,13 @@ export async function remediate(run: TicketRun): Promise<void> {
       return stopPlan(run, index, buildStoppedResult(run.stopRequest, index + 1, pending.proposal.steps.length));
     const number = index + 1;
     const end = await runStep(run, pending, { step, number, earlier: pending.proposal.steps.slice(0, index) });
+    if (step.publish && patched('repairs-in-git')) {
+      if (index > 0) {
+        await reportLastStep(run, pending, { step, number, end });
+        continue;
+      }
+      if (hasStarted(run, end)) return concludeRepairInGit(run, pending, { step, number, end });
+    }
     if (end.kind !== 'applied' && end.kind !== 'uncertain') return stopPlan(run, index, end);
     run.updateState(recordAppliedStep(run.ticket, { permit: pending, step, number, at: run.now() }));
     if (end.kind === 'uncertain')
@@ -42,6 +50,12 @@ export async function remediate(run: TicketRun): Promise<void> {
     return run.transition('answered', 'the plan only ran read-only checks');
   run.updateState({ repairedCause: run.ticket.hypotheses.find(({ id }) => id === pending.proposal.hypothesis) });
   run.transition('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
+}
+
+/** A step that the gate, the policy or the journal kept from starting can be decided on again. */
+function hasStarted({ ticket }: TicketRun, end: StepResult): boolean {
+  const last = ticket.trail.events.findLast(({ type }) => type === 'acted' || type === 'moved');
+  return last?.type === 'acted' && !('unused' in end);
 }
 
 /** The step is treated as applied, so that a later rollback includes it. */

@@ -149,7 +149,7 @@ export class TicketRun {
     const to = nextPhase(from, why);
     this.waitsOn = false;
     this.rejected = undefined;
-    const { withheldPage: _withheldPage, restoredAt, ...state } = this.state;
+    const { withheldPage: _withheldPage, gitWait: _gitWait, restoredAt, ...state } = this.state;
     this.state = { ...state, phase: to, ...(restoredAt && isClosed(to) && { restoredAt }) };
     this.recordEvent({ type: 'moved', from, to, why, because });
     this.publishStatus(because);

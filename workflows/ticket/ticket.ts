@@ -43,6 +43,7 @@ import { archiveBeforeNextRun, canContinueAsNew } from './next-run.js';
 import { notify } from './notify.js';
 import { proposeOwnPlan } from './own-plan.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
+import { awaitSync } from './publish.js';
 import { dropQueries } from './query.js';
 import { draftTicketPostMortem, recallPastIncidents } from './recall.js';
 import { getRecoveryCheckOrigin, startRecoveryCheck, verifyRecovery } from './recovery.js';
@@ -65,7 +66,10 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
   proposing: evaluateProposal,
   'awaiting-approval': awaitApproval,
   remediating: remediate,
-  verifying: (run) => (getRecoveryCheckOrigin(run) ? verifyRecovery(run) : verify(run)),
+  verifying(run, inbox) {
+    if (run.ticket.gitWait) return awaitSync(run, inbox);
+    return getRecoveryCheckOrigin(run) ? verifyRecovery(run) : verify(run);
+  },
   undoing: undo,
   escalated: waitAfterHandover,
 };

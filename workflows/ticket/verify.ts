@@ -239,6 +239,11 @@ async function handleFailedVerification(
   const noHelp = `the repair did not help: ${reason}`;
   switch (outcome) {
     case 'harmful':
+      if (run.ticket.applied.at(-1)?.publish?.sync)
+        return escalate(
+          run,
+          `checks began to fail after the merged repair, which Medic cannot roll back: ${fresh.join(', ')}`,
+        );
       run.transition('worse', `health checks that started failing after the repair: ${fresh.join(', ')}`);
       return suspendPreApprovals(run, fresh);
     case 'ineffective':

@@ -130,6 +130,7 @@ export const StructuredSummary = named(
           text: z.string(),
           fix: z.string().nullable(),
           patch: z.object({ revision: z.string(), diff: z.string() }).nullable(),
+          link: z.string().optional().describe('What the `publish` command printed, such as a pull request.'),
         }),
       ),
       notes: listOf(

@@ -7,11 +7,12 @@ import { renderDiff, renderFold, renderProse } from './parts.js';
 /** Says who owns the files that the ticket repairs, and offers the fix at their source. */
 export const renderOrigins = ({ ticket, structuredSummary: { origins } }: TicketDetail): Html =>
   html`${origins.map(
-    ({ owner, text, fix, patch }, at) =>
+    ({ owner, text, fix, patch, link }, at) =>
       html`<p class="note mt-2">${owner && renderProse(text)} ${fix && html`<b>To make the repair last:</b> ${renderProse(fix)}`}</p>
-${patch && renderFold(`patch-${at}`, `Patch for commit ${patch.revision}`, renderPatch(ticket, patch.diff))}`,
+${link && /^https?:/.test(link) && html`<p class="note text-break"><b>Published:</b> <a href="${link}" rel="noreferrer">${link}</a></p>`}
+${patch && fix && !link && renderFold(`patch-${at}`, `Patch for commit ${patch.revision}`, renderPatch(ticket, patch.diff))}`,
   )}`;
 
 const renderPatch = (ticket: string, diff: string): Html =>
   html`${renderDiff(diff.trimEnd().split('\n').slice(1))}
-<p><a href="${getTicketPath(ticket)}/patch" download>Download the patch</a> and run <code>git apply</code>. Medic never pushes it.</p>`;
+<p><a href="${getTicketPath(ticket)}/patch" download>Download the patch</a> and run <code>git apply</code>.</p>`;

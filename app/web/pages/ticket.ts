@@ -109,7 +109,7 @@ function renderNow(detail: TicketDetail, viewer: Viewer): Html {
     const doing = verification && detail.phase === 'verifying' ? verification : `Waiting for ${detail.waitsFor}.`;
     return renderCard(
       'Medic is working on it',
-      html`<p class="mb-0">${renderSentence(doing)}</p>${renderRunbooks(detail)}${renderNotes(notes)}`,
+      html`<p class="mb-0">${renderSentence(doing)}</p>${renderRunbooks(detail)}${detail.phase === 'verifying' && renderOrigins(detail)}${renderNotes(notes)}`,
     );
   }
   const hasAdvice = handover.options.length > 0;

@@ -5,6 +5,7 @@ import type { Cause } from '../diagnosis/cause.js';
 import type { Probe } from '../diagnosis/probe.js';
 import type { Call } from '../diagnosis/query.js';
 import type { EvidenceId, HypothesisId, Instant, ProposalId, Target } from '../ids.js';
+import type { Publication } from '../lasting/publication.js';
 import type { Disruption } from './disruption.js';
 import type { Patch } from './patch.js';
 
@@ -42,6 +43,8 @@ export interface AlternativeCause {
 export type StepDraft = StepRequest & {
   /** The service that `target` belongs to. Omitted for the ticket's own. */
   readonly service?: string;
+  /** The commit in the service's `configSource` that set the faulty value. Medic checks that before it reverts it. */
+  readonly revertCommit?: string;
 };
 
 type StepRequest =
@@ -96,6 +99,8 @@ export interface Step {
   readonly runsAs?: 'root';
   /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
+  /** Set if the step publishes a patch of the team's configuration. `call` then only identifies it in the journal. */
+  readonly publish?: Publication;
   /** Set if the step is a change of a known kind, such as a file edit. `call` and `inverse` are derived from it. */
   readonly change?: PreparedChange;
 }
@@ -122,6 +127,8 @@ export interface Proposal extends Omit<ProposalDraft, 'playbook' | 'steps'> {
   readonly hypothesis: HypothesisId;
   /** What the probe showed on the target and on a healthy peer before the repair. */
   readonly probeResult?: string;
+  /** Set if a repair in Git has taken the place of the drafted steps. `title` and `effect` then describe that. */
+  readonly isInGit?: true;
   readonly steps: readonly Step[];
 }
 

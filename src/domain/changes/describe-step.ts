@@ -1,12 +1,18 @@
 import type { Step } from '../approval/proposal.js';
 import { describeCall } from '../diagnosis/query.js';
+import { formatPublication } from '../lasting/publication.js';
 
 /** A typed change on a host, or a statement, shows its description instead of its long script. */
-export function describeStep(step: Pick<Step, 'call' | 'change' | 'describe' | 'service' | 'runsAs'>): string {
+export function describeStep(
+  step: Pick<Step, 'call' | 'change' | 'describe' | 'service' | 'runsAs' | 'publish'>,
+): string {
   const { call, change, describe, service, runsAs } = step;
-  if (change?.change.kind === 'run-statement') return service ? `${service}: ${describe}` : describe;
+  if (step.publish || change?.change.kind === 'run-statement') return service ? `${service}: ${describe}` : describe;
   if (change?.object) return `${service ? `${service} in ` : ''}namespace ${change.object.namespace}: ${describe}`;
   const shown = runsAs && call.kind === 'shell' ? { ...call, host: `${runsAs}@${call.host}` } : call;
   const text = change?.site ? `${change.site.host}: ${describe}` : describeCall(shown);
   return service ? `${service} on ${text}` : text;
 }
+
+export const listDiff = ({ change, publish }: Pick<Step, 'change' | 'publish'>): readonly string[] =>
+  publish ? formatPublication(publish) : (change?.diff ?? []);

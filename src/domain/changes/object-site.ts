@@ -30,6 +30,8 @@ export interface ObjectSite extends ObjectIdentity {
   readonly reach?: string;
   /** Why the change is only advice. */
   readonly refusal?: { readonly code: ErrorCode; readonly reason: string };
+  /** Set if the only reason for `refusal` is that Medic's role may not write the object. */
+  readonly isReadOnly?: true;
 }
 
 /** With neither `scalesDownTo` nor `rollout`, the workload only gains pods. */

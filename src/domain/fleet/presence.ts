@@ -20,7 +20,9 @@ export function describePresence(ticket: Ticket, unitMs: number): Presence & { r
   const onNodes = symptoms.flatMap(({ target, host }) => (target && target !== CLUSTER ? { target, host } : []));
   const steps = [...(pending?.proposal.steps ?? []), ...applied];
   const ran =
-    phase === 'verifying' || phase === 'resolved' ? proposals.findLast(({ end }) => end === 'ran') : undefined;
+    (phase === 'verifying' && !ticket.gitWait) || phase === 'resolved'
+      ? proposals.findLast(({ end }) => end === 'ran')
+      : undefined;
   return {
     ticket: ticket.id,
     environment: ticket.environment,

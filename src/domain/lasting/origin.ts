@@ -24,8 +24,10 @@ export interface FileOrigin {
   readonly path: string;
   readonly owner: Omit<FileOwner, 'stop' | 'fix'> | null;
   readonly fix: string | null;
-  /** Corrects the team's repository. Only a person applies it. */
+  /** Corrects the team's repository. Only a person applies or merges it. */
   readonly patch: Patch | null;
+  /** What the team's `publish` command printed for the patch, such as the address of a pull request. */
+  readonly link?: string;
 }
 
 /** A change that came back after a ticket had reverted it. */

@@ -6,7 +6,7 @@ import {
   type StepPolicyDecision,
   toDisplayName,
 } from '../approval/proposal.js';
-import { describeStep } from '../changes/describe-step.js';
+import { describeStep, listDiff } from '../changes/describe-step.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { getConfidence } from '../diagnosis/hypotheses.js';
@@ -141,7 +141,7 @@ function buildStepSection(name: string, step: Step, stepDecision: StepPolicyDeci
   const remark = (text: string) => ({ text: `  ${text}`, isRemark: true });
   const lines = [
     code(call),
-    ...(step.change?.diff ?? []).map((line) => code(`    ${line}`)),
+    ...listDiff(step).map((line) => code(`    ${line}`)),
     ...(isFlat ? [] : commands.map((command, i) => code(`  runs ${i + 1}. ${command}`))),
     ...(stepDecision ? [remark(formatPolicyDecision(stepDecision.ruling))] : []),
     ...(stepDecision?.trial

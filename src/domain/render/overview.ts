@@ -175,10 +175,11 @@ function buildPlan({ pending, phase }: Ticket, { number, title, steps, risks, ch
 
 const buildOrigins = ({ id }: Ticket, { origins }: TicketSummary): readonly Section[] => [
   ['Owner', origins.flatMap(({ owner, text }) => (owner ? text : []))],
+  ['Published', origins.flatMap(({ link }) => link ?? [])],
   [
     'To last',
-    origins.flatMap(({ fix, patch }) =>
-      fix ? `${fix}${patch ? ` Get it with \`./medic ticket patch ${id}\`.` : ''}` : [],
+    origins.flatMap(({ fix, patch, link }) =>
+      fix ? `${fix}${patch && !link ? ` Get it with \`./medic ticket patch ${id}\`.` : ''}` : [],
     ),
   ],
 ];

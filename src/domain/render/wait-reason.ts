@@ -11,6 +11,7 @@ export function describeWaitReason(ticket: Ticket): string {
     case 'escalated':
       return taken ? `${taken.by}, who took over` : 'a person';
     case 'verifying':
+      if (ticket.gitWait) return `the ${ticket.gitWait.awaits} of the published repair, until ${ticket.gitWait.until}`;
       return isAwaitingAlerts(ticket) ? 'an alert to resolve' : 'verification';
     case 'remediating':
     case 'undoing':

@@ -9,13 +9,14 @@ export interface ShownOrigin extends FileOrigin {
 }
 
 export const listOrigins = ({ origins = [] }: Ticket): readonly ShownOrigin[] =>
-  origins.map(({ node, path, owner, fix, patch }) => ({
+  origins.map(({ node, path, owner, fix, patch, link }) => ({
     node,
     path,
     owner,
     text: `${describeOwner(path, owner)}.`,
     fix: fix && toSentence(fix),
     patch,
+    ...(link && { link }),
   }));
 
 /** Joins the patches of a ticket's files. Returns `null` if there is none. */

@@ -45,7 +45,7 @@ const CURRENT_STAGE: Partial<Record<Phase, number>> = {
 
 function listStages(ticket: Ticket, outcome: Outcome | null, now?: Instant): Progress['stages'] {
   const { phase, trail, openedAt, agentRun, firstActAt } = ticket;
-  const current = CURRENT_STAGE[phase];
+  const current = CURRENT_STAGE[ticket.gitWait ? 'remediating' : phase];
   const isUnrepaired = outcome ? outcome.approvers === null : phase === 'verifying' && firstActAt === null;
   if (current === undefined || agentRun || isUnrepaired) return [];
   const plan = trail.events.findLast((event) => event.type === 'proposed');
@@ -62,8 +62,8 @@ function listStages(ticket: Ticket, outcome: Outcome | null, now?: Instant): Pro
 }
 
 /** The reason for a denial is left out, because it is one of the ticket's notes. */
-function listPastPlans({ proposals }: Ticket, outcome: Outcome | null): readonly string[] {
-  const fix = outcome?.approvers && proposals.findLast(({ end }) => end === 'ran');
+function listPastPlans({ proposals, gitWait }: Ticket, outcome: Outcome | null): readonly string[] {
+  const fix = (outcome?.approvers || gitWait) && proposals.findLast(({ end }) => end === 'ran');
   return proposals
     .filter((plan) => plan.end !== null && plan !== fix)
     .map(
@@ -78,6 +78,8 @@ function describeVerification(ticket: Ticket, now?: Instant): string | null {
   const { phase, proof, trail, restoredAt } = ticket;
   // An earlier plan's result would look like that of the plan that waits. `tried` has it.
   if (phase === 'awaiting-approval') return null;
+  if (ticket.gitWait)
+    return `${ticket.gitWait.text}. At ${formatUtcTime(ticket.gitWait.until, now)}, Medic hands the ticket over.`;
   if (isAwaitingAlerts(ticket))
     return `${REPAIRED_NOT_VERIFIED}: ${describeUnclearedAlerts(listUnclearedAlerts(ticket))}`;
   if (phase !== 'verifying') return proof && `${proof.result}; cause gone: ${CAUSE_GONE_LABELS[`${proof.causeGone}`]}`;

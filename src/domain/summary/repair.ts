@@ -1,6 +1,6 @@
 import type { Step } from '../approval/proposal.js';
 import { describeChange } from '../changes/describe.js';
-import { describeStep } from '../changes/describe-step.js';
+import { describeStep, listDiff } from '../changes/describe-step.js';
 import { getEffectiveOperation } from '../changes/prepared.js';
 import { formatPlanTitle } from '../render/proposal-lines.js';
 import type { PendingProposal } from '../ticket/ticket.js';
@@ -63,9 +63,9 @@ export function summariseStep(step: Step): RepairStep {
     host: change?.site?.host ?? (call.kind === 'shell' ? call.host : null),
     command,
     isFreeForm: isFreeForm(step),
-    diff: change?.diff ?? [],
+    diff: listDiff(step),
   };
 }
 
-const isFreeForm = ({ action, change }: Step): boolean =>
-  change ? change.change.kind === 'run-statement' : action === null;
+const isFreeForm = ({ action, change, publish }: Step): boolean =>
+  change ? change.change.kind === 'run-statement' : action === null && !publish;

@@ -65,9 +65,10 @@ export function listAdvice(ticket: Ticket): readonly string[] {
   const leading = getLeadingHypothesis(hypotheses);
   // Advice about a cause that was found says more than advice about its symptom.
   const isFound = leading !== null && leading.status !== 'open' && !leading.isSymptom;
-  // After a repair has been undone, built-in advice would only repeat it.
+  // After a repair has been undone or published, built-in advice would only repeat it.
+  const isRepaired = ticket.returned || ticket.gitWait || ticket.origins?.some(({ link }) => link);
   const all = [...(isFound ? [leading, worst] : [worst, leading]), ...others].flatMap((one) =>
-    one?.advice !== undefined && ((!pending && !found && !ticket.returned) || one.isOwnAdvice) ? one.advice : [],
+    one?.advice !== undefined && ((!pending && !found && !isRepaired) || one.isOwnAdvice) ? one.advice : [],
   );
   return [...new Set([...(found ? [found] : []), ...all])].slice(0, MAX_ADVICE);
 }

@@ -28,9 +28,9 @@ export function describeRisk(plan: RiskInput, isByModel = false): readonly Risk[
   const reach = findReach(plan);
   const parts: readonly (Risk | null)[] = [
     ruling?.kind === 'unproven' ? { about: 'policy', tone: 'bad', text: toSentence(ruling.reason) } : null,
-    describeStops(reach),
+    describeSync(proposal.steps) ?? describeStops(reach),
     describeOthers(reach),
-    describeUndo(proposal.steps),
+    withPublication(describeUndo(proposal.steps), proposal.steps),
     describeOpinion(proposal, isByModel),
   ];
   return parts.filter((part) => part !== null);
@@ -106,6 +106,22 @@ function listUnits(steps: readonly Step[], decisions: readonly StepPolicyDecisio
     for (const unit of decisions[at]?.disruption?.units ?? []) units.set(`${unit.name} ${unit.host}`, unit);
   }
   return [...units.values()];
+}
+
+/** What a repair in Git does, it does later and through the reconciler. */
+function describeSync(steps: readonly Step[]): Risk | null {
+  const sync = steps[0]?.publish?.sync;
+  if (!sync) return null;
+  const pods = sync.workloads.length > 0 ? `, which stops pods of ${joinWithAnd(sync.workloads)}` : '';
+  const text = `Nothing changes until someone merges this. ${sync.owner} then applies it${pods}.`;
+  return { about: 'stops', tone: pods ? 'warning' : 'neutral', text };
+}
+
+function withPublication(undo: Risk, steps: readonly Step[]): Risk {
+  if (!steps.some(({ publish }) => publish)) return undo;
+  const text = 'Medic cannot withdraw what it publishes, or roll back a merged change.';
+  if (undo.tone === 'neutral') return { ...undo, tone: 'warning', text };
+  return { ...undo, text: `${undo.text} ${text}` };
 }
 
 function describeStops({ units, nodes, mayStop, isComplete }: Reach): Risk | null {

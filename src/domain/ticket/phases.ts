@@ -47,7 +47,7 @@ export const TRANSITIONS = {
   proven: { from: ['verifying'], to: 'resolved' },
   notBetter: { from: ['verifying'], to: 'investigating' },
   recovered: { from: ['investigating', 'escalated'], to: 'verifying' },
-  recoveredWithoutRepair: { from: ['investigating', 'escalated'], to: 'verifying' },
+  recoveredWithoutRepair: { from: ['investigating', 'verifying', 'escalated'], to: 'verifying' },
   fixedByHand: { from: ['verifying'], to: 'resolved' },
   recoveryProven: { from: ['verifying'], to: 'self-cleared' },
   ineffective: { from: ['verifying'], to: 'undoing' },

@@ -28,6 +28,7 @@ export function buildCommonStatus(ticket: Ticket) {
     spent: ticket.spent,
     proof: ticket.proof,
     ...(ticket.restoredAt && { restoredAt: ticket.restoredAt }),
+    ...(ticket.gitWait && { gitWait: { awaits: ticket.gitWait.awaits } }),
     brief: ticket.brief,
     ...(ticket.agentRun && { isErrand: true as const }),
     ...(isAnsweredQuestion(ticket) && { isAnswered: true as const }),
@@ -50,6 +51,7 @@ interface StatusFacts {
   readonly isStuck?: true;
   readonly proof?: { readonly blockedBy?: string } | null;
   readonly restoredAt?: string;
+  readonly gitWait?: { readonly awaits: string };
   readonly effectOf?: string;
 }
 
@@ -65,9 +67,11 @@ export function describeStatus({
   isStuck,
   proof,
   restoredAt,
+  gitWait,
   effectOf,
 }: StatusFacts): string {
   if (isStuck) return 'stuck';
+  if (phase === 'verifying' && gitWait) return `awaiting ${gitWait.awaits}`;
   if (phase === 'verifying' && proof?.blockedBy === 'alert') return REPAIRED_NOT_VERIFIED;
   if (phase === 'verifying' && restoredAt) return SERVICE_RESTORED;
   if (phase === 'investigating' && effectOf) return `effect of ${effectOf}`;

@@ -21,6 +21,7 @@ import type { Episodes } from '../episodes/state.js';
 import { ALONE, type Place } from '../fleet/members.js';
 import type { Instant, ProposalId, TicketId } from '../ids.js';
 import type { FileOrigin, ReturnedChange } from '../lasting/origin.js';
+import type { GitWait } from '../lasting/publication.js';
 import { findWorst, type Severity, type Violation } from '../monitor/violation.js';
 import type { AppliedRetry, ManualWork, RetryRequest } from './interventions.js';
 import type { Limits, TicketUsage } from './limits.js';
@@ -112,6 +113,8 @@ export interface Ticket {
     /** Set if evidence ended the verification before its full window had passed. */
     readonly isEarly?: true;
   } | null;
+  /** Set while verification waits for a published repair to be merged and synced. */
+  readonly gitWait?: GitWait;
   /** When verification first saw the service healthy. It is withdrawn if a later sample is not. */
   readonly restoredAt?: Instant;
   /** The last proposal that was verified again because the service recovered after the first verification. */

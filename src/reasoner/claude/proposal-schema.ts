@@ -4,7 +4,7 @@ import { MAX_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
 import { MAX_PLAN_STEPS, type StepDraft } from '../../domain/approval/proposal.js';
 import { describeChange } from '../../domain/changes/describe.js';
 import { MAX_PROBE_TEXT_LENGTH } from '../../domain/diagnosis/probe.js';
-import { SOURCE_HOST } from '../../policy/readers/git.js';
+import { CONFIG_SOURCE_HOST, SOURCE_HOST } from '../../policy/readers/git.js';
 import type { Catalogue } from './catalogue.js';
 import {
   buildCauseSchema,
@@ -52,12 +52,17 @@ export function buildProposalSchema(catalogue: Catalogue) {
   });
 }
 
+const Commit = z.string().regex(/^[0-9a-f]{7,64}$/);
+
 function buildStepSchema(catalogue: Catalogue) {
   const { actions, hosts } = catalogue;
   const service = buildServiceField(catalogue);
+  const field = { revertCommit: Commit.optional() };
+  const blame = (hosts.includes(CONFIG_SOURCE_HOST) ? field : {}) as typeof field;
   const Change = z.strictObject({
     kind: z.literal('change'),
     ...service,
+    ...blame,
     target: Target,
     describe: Line.optional(),
     change: ChangeSchema.meta({ title: 'a described change' }),
@@ -73,6 +78,7 @@ function buildStepSchema(catalogue: Catalogue) {
   const Action = z.strictObject({
     kind: z.literal('action'),
     ...service,
+    ...blame,
     action: nameFrom(
       catalogue,
       actions.map(({ name }) => name),
@@ -84,7 +90,7 @@ function buildStepSchema(catalogue: Catalogue) {
     .strictObject({
       kind: z.literal('patch'),
       describe: Line,
-      revision: z.string().regex(/^[0-9a-f]{7,64}$/),
+      revision: Commit,
       diff: z.string().min(1).max(MAX_PATCH_CHARACTERS),
       target: Target,
     })

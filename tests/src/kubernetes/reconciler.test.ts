@@ -44,6 +44,7 @@ const syncing = (revision: string, sync = {}) => ({
 
 it("reads an Application's source without its credentials, and a sync that has not succeeded", async () => {
   expect(await read({ 'argocd/applications/shop': buildApplication(syncing(NEW)) }, trackedBy('shop'))).toEqual({
+    isSelfHealing: false,
     tool: 'Argo CD',
     kind: 'Application',
     name: 'shop',

@@ -1,3 +1,4 @@
+import { failure } from '../../../../src/domain/result.js';
 import type { KeyedHash } from '../../../../src/drift/snapshot/keyed-hash.js';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import { forbid, reject } from '../../../../src/policy/changes/refusal.js';
@@ -6,6 +7,7 @@ import { listTargets } from '../lookup.js';
 import { mayInclude } from '../observe/workload-refs.js';
 import { type ChangeContext, FORBIDDEN } from '../repair/patch.js';
 import type { WithPods } from '../state.js';
+import { findCorrection, readSync } from './correction.js';
 import { type Kind, parseObjectName, readLive } from './kinds.js';
 import { prepareObjectChange } from './prepare.js';
 import { readEffect } from './run.js';
@@ -30,6 +32,14 @@ export function openObjectChanges(
       readWorkloads(request.signal)
         .then((workloads) => prepareObjectChange(change, { ...context, ...request, workloads }))
         .catch(toRefusal),
+    findCorrection: (change, request) =>
+      readWorkloads(request.signal)
+        .then((workloads) => findCorrection(change, { ...context, ...request, workloads }))
+        .catch((error: unknown) => failure(toRefusal(error).reason)),
+    readSync: (object, signal) =>
+      Promise.all([readWorkloads(signal), context.getHash()])
+        .then(([workloads, hash]) => readSync(object, { ...context, signal, workloads, hash }))
+        .catch(() => 'unknown'),
     readEffect: (id, signal) => readEffect(id, { ...context, signal }).catch(() => 'unknown'),
     async listUsers({ name, namespace, uid }, signal) {
       const ref = parseObjectName(name);

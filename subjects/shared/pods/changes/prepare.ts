@@ -43,7 +43,7 @@ export async function prepareObjectChange(
   if (!desired.ok) return reject(desired.why);
   const misfit = change.kind === 'replace-claim' && before && checkReplacement(ref, before, desired.value);
   if (misfit) return misfit;
-  const { after, obstacle } = await tryChange(change, desired.value, survey, request);
+  const { after, obstacle, isDenied } = await tryChange(change, desired.value, survey, request);
   const compare = (to: KubernetesObject): ShownChange => {
     const fields = listEdits(before ?? getTypeFields(ref.kind), to);
     return { before, after: to, fields, secrets: request.secrets, hidesVariables: change.kind === 'roll-back' };
@@ -58,6 +58,7 @@ export async function prepareObjectChange(
   const effects = findEffects(after, survey);
   const verdict = judge(change, { ...shown, after }, survey, request);
   const refusal = verdict.ok ? (obstacle ?? (await checkEffect(effects.apply, survey, request))) : forbid(verdict.why);
+  const isReadOnly = isDenied && verdict.ok && !(await checkEffect(effects.apply, survey, request));
   // The step is in the ticket's history, where a plain checksum would let anyone test a guess at a secret.
   const version = before ? hash(getVersion(before)) : getVersion(null);
   const site: ObjectSite = {
@@ -72,6 +73,7 @@ export async function prepareObjectChange(
     ...effects,
     ...(verdict.ok && verdict.value),
     ...(refusal && { refusal }),
+    ...(isReadOnly && { isReadOnly }),
   };
   if (!refusal) await store(site, { ...values, version: getVersion(before) }, request);
   return { change, before: version, diff: [...diff, ...listRemarks(site, users)], object: site };
@@ -81,7 +83,18 @@ export async function prepareObjectChange(
 const isMedic = ({ definition }: ObjectUser): boolean =>
   /(^|-)medic(-|$)/.test(definition.metadata?.labels?.['app.kubernetes.io/name'] ?? '');
 
-async function tryChange(change: ObjectChange, desired: KubernetesObject, survey: Survey, request: Request) {
+interface Trial {
+  readonly after: KubernetesObject;
+  readonly obstacle: Refusal | null;
+  readonly isDenied?: true;
+}
+
+async function tryChange(
+  change: ObjectChange,
+  desired: KubernetesObject,
+  survey: Survey,
+  request: Request,
+): Promise<Trial> {
   const { ref, users, current } = survey;
   const advise = (why: string) => ({ after: desired, obstacle: forbid(why) });
   if (users.length === 0)
@@ -92,7 +105,9 @@ async function tryChange(change: ObjectChange, desired: KubernetesObject, survey
     return { after: desired, obstacle: null };
   } catch (error) {
     if (!(error instanceof KubernetesError) || error.status !== FORBIDDEN) throw error;
-    return advise(`Kubernetes refused the dry run (${error.message})`);
+    // A quota or an admission policy answers with the same status, and would refuse a reconciler too.
+    const isDenied = / cannot patch resource /.test(error.message);
+    return { ...advise(`Kubernetes refused the dry run (${error.message})`), ...(isDenied && { isDenied }) };
   }
 }
 
