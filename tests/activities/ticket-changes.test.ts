@@ -112,6 +112,30 @@ const HIDDEN: readonly Entry[] = [
 ];
 
 describe("a ticket's changes", () => {
+  it("show an earlier ticket's repair in one line", async () => {
+    const step = (ticket: number, summary: string, minutes: number): Entry => {
+      const at = minutesBefore(minutes);
+      return {
+        service: 'mysql',
+        host: 'db-1',
+        kind: 'repair',
+        author: 'ana',
+        ticket: ticketId('mysql', ticket),
+        summary,
+        at,
+      };
+    };
+    const { listLines } = await openEstate([
+      step(1, 'repair: restore my.cnf', 9),
+      step(1, 'repair: reload mysql', 8),
+      step(2, 'repair: reload mysql', 3),
+    ]);
+    expect(await listLines()).toEqual([
+      'mysql: repair: reload mysql (db-1; approved by ana; for mysql/2)',
+      'mysql: repair: restore my.cnf; repair: reload mysql (db-1; approved by ana; for mysql/1)',
+    ]);
+  });
+
   it('are those of its service, hosts, dependencies, clients and environment, and then undeclared services', async () => {
     const { listLines } = await openEstate([
       ...HIDDEN,

@@ -8,7 +8,7 @@ export function describeChange(change: Omit<RelatedChange, 'id' | 'at'>): string
   const { service, hosts, summary, hasRestart, restarts, ticket } = change;
   const where = formatFirst(hosts);
   const owner = service ?? where;
-  const notes = [service && where, describeSource(change), ticket && !summary.includes(ticket) && `by ${ticket}`];
+  const notes = [service && where, describeSource(change), ticket && !summary.includes(ticket) && `for ${ticket}`];
   return [
     owner && !`${summary} `.startsWith(`${owner} `) && !summary.startsWith(`${owner}:`) && `${owner}: `,
     restarts ? `${restarts} restarts from then on` : summary,
@@ -19,8 +19,8 @@ export function describeChange(change: Omit<RelatedChange, 'id' | 'at'>): string
     .join('');
 }
 
-function describeSource({ source, author }: Pick<RelatedChange, 'source' | 'author'>): string {
-  const by = author ? `by ${author}` : '';
+function describeSource({ kind, source, author }: Pick<RelatedChange, 'kind' | 'source' | 'author'>): string {
+  const by = author ? `${kind === 'repair' ? 'approved ' : ''}by ${author}` : '';
   if (source === 'report') return `reported ${by}`.trim();
   return [source === 'Medic' ? '' : source, by].filter(Boolean).join(', ');
 }

@@ -78,7 +78,10 @@ const isRestart = ({ kind }: LoggedChange): boolean => kind === 'restart';
 const getOwner = ({ service, host }: LoggedChange): string => (service ?? host ?? '').toLowerCase();
 const getEarliestTime = ({ at, notBefore }: LoggedChange): Instant => notBefore ?? at;
 
-/** Joins a change on several hosts, the restart that follows it, and a service's other restarts on each side of the symptom. */
+/**
+ * Joins a change on several hosts, the steps of a ticket, the restart that follows a change, and a service's other
+ * restarts on each side of the symptom.
+ */
 function foldChanges(changes: readonly LoggedChange[], symptomAt: Instant): Line[] {
   const oldestFirst = changes.toSorted((a, b) => a.at.localeCompare(b.at));
   const lines: Line[] = [];
@@ -104,6 +107,7 @@ function isSameChange({ entries }: Line, change: LoggedChange): boolean {
   const [first] = entries;
   if (first.service?.toLowerCase() !== change.service?.toLowerCase()) return false;
   if (msBetween(first.at, change.at) > ROLLOUT_MS) return false;
+  if (first.kind === 'repair' && change.kind === 'repair') return first.ticket === change.ticket;
   if (entries.some(({ source, host }) => source === change.source && host === change.host)) return false;
   if (first.source === change.source) return first.summary === change.summary;
   return first.service !== undefined && isSameRevision(first.revision, change.revision);
@@ -132,11 +136,12 @@ function toRelatedChange({ entries, restarts }: Line): RelatedChange {
   const [first] = entries;
   const best = entries.find(({ source }) => source !== 'Medic') ?? first;
   const { environment: _environment, host: _host, ...change } = { ...first, ...best };
+  const steps = first.kind === 'repair' ? [...new Set(entries.map(({ summary }) => summary))] : [change.summary];
   return {
     ...change,
     at: first.at,
     notBefore: first.notBefore,
-    summary: truncateText(change.summary, MAX.summary),
+    summary: truncateText(steps.join('; '), MAX.summary),
     hosts: [...new Set([...entries, ...restarts].flatMap(({ host }) => host ?? []))].slice(0, MAX.hosts),
     ...(restarts.length > 0 && first.kind !== 'reboot' && { hasRestart: true }),
     ...(isRestart(first) && entries.length > 1 && { restarts: entries.length }),
