@@ -25,7 +25,7 @@ import { openFileRepairs } from '../../src/lasting/repairs.js';
 import { openPublisher } from '../../src/lasting/source-publish.js';
 import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../src/reasoner/playbooks-first.js';
-import { createGitHost } from '../../src/source/git-host.js';
+import { createGitHost, type GitHost } from '../../src/source/git-host.js';
 import { attachConfigSource, openSource } from '../../src/source/open.js';
 import { attach } from '../../src/subject/attach.js';
 import type { OpenDeps, OpenSubject } from '../../src/subject/type.js';
@@ -226,9 +226,12 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     );
   }
 
+  // Reads and repairs share a service's view and mirror, also after the service is reopened.
+  const gitHosts = new Map<string, GitHost>();
   function openConfigSource(name: string, { publish: command, ...source }: NonNullable<FleetSubject['configSource']>) {
     const dir = join(stateDir, 'source', `${name}.config`);
-    const git = createGitHost({ ...source, dir, env, path: env.PATH || '/usr/bin:/bin' });
+    const git = gitHosts.get(name) ?? createGitHost({ ...source, dir, env, path: env.PATH || '/usr/bin:/bin' });
+    gitHosts.set(name, git);
     const repository = { ...source, git, secrets: deps.secrets };
     if (command === undefined) return repository;
     const journal = createHttpJournal({ objects: openHomeStore(settings.home), now: deps.now });
@@ -280,13 +283,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
 
   /** This comes last, so that no check or comparison takes the repository for one of the service's hosts. */
   function addCommits(open: OpenSubject, { configSource }: Partial<FleetSubject> = {}): OpenSubject {
-    if (!configSource) return open;
-    const view = {
-      dir: join(stateDir, 'source', `${open.subject.name}.commits`),
-      env,
-      path: env.PATH || '/usr/bin:/bin',
-    };
-    return attachConfigSource(open, { ...configSource, git: createGitHost({ ...configSource, ...view }) });
+    return configSource ? attachConfigSource(open, openConfigSource(open.subject.name, configSource)) : open;
   }
 
   const add = (context: SubjectContext) => subjectContexts.set(context.subject.name, dependencies.attach(context));
