@@ -160,7 +160,12 @@ function listFileSignals(
   const isStartFile = dependencies.startFiles.includes(file.name);
   const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;
   if (isStartFile && isPending)
-    return [{ points: 0, reason: 'the file changed after the process started, so the edit may not be in effect yet' }];
+    return [
+      {
+        points: 0,
+        reason: 'the file changed after the process started, so the edit is in effect only if it was reloaded',
+      },
+    ];
   const named = findStrongest(clues, (clue) => {
     const { text, label, paths, isFatal } = clue;
     // If the file cannot be opened, its content is not the problem.

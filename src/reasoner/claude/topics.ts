@@ -114,8 +114,11 @@ function listNeighbourReaches(
     if (call.kind === 'shell') return hosts.includes(call.host) ? [] : ['hosts', 'units'];
     if (service === undefined && call.api !== ESTATE_API) return [];
     const declared: Reach[] = ['console', 'settings', 'admin-calls', 'operations'];
-    if (call.api === DIFF_API) return [...declared, 'hosts', 'units', 'pods'];
+    if (call.api === DIFF_API) return [...declared, 'hosts', 'units'];
     return call.api === 'kubernetes' || call.api === 'workloads' ? [...declared, 'pods'] : declared;
   });
-  return comparisons.some(({ container }) => container) ? [...reaches, 'containers'] : reaches;
+  if (comparisons.some(({ container }) => container)) reaches.push('containers');
+  // The comparison of a workload has no host.
+  if (comparisons.some(({ host }) => host === null)) reaches.push('pods');
+  return reaches;
 }

@@ -63,6 +63,14 @@ describe('the instructions', () => {
     expect(await instruct(prompt, {}, {}, '{"managedBy":"Flux Kustomization shop"}')).toContain('fix is in Git');
   });
 
+  it("have steps for Kubernetes on a host's ticket only once it has compared a workload", async () => {
+    const prompt = await build({}, ['hall']);
+    const evidence = [buildQueryEvidence(3, { call: buildDiffCall('db-1'), service: 'db' })];
+    const list = async (host: string | null) => listChanges(await instruct(prompt, { host }, { turn: 2, evidence }));
+    expect(await list('db-1')).not.toContain('patch-object');
+    expect(await list(null)).toContain('patch-object');
+  });
+
   it("stay within the hosts' access level", async () => {
     const list = async (stepAccess: 'read' | 'restart') =>
       listChanges(await instruct(await build({ stepAccess }, ['hall']), {}, { turn: 2 }));
