@@ -25,7 +25,7 @@ export const Intake = z
       '`ADDRESS:PORT`, or a port on loopback. The default is `127.0.0.1:9465`.',
     ),
     token: SecretSource.meta({
-      markdownDescription: 'The bearer token that senders of alerts and files must present.',
+      markdownDescription: 'The bearer token that senders of alerts, changes and files must present.',
     }),
     github: SecretSource.optional().describe('The secret with which GitHub signs its webhooks.'),
     pagerduty: SecretSource.optional().describe('The secret with which PagerDuty signs its webhooks.'),

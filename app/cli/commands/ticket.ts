@@ -43,7 +43,7 @@ export function addTicketCommands(parent: ParentCommand, { screen, done, run }: 
   ticket
     .command('ask <ticket> [question]')
     .summary('Ask about the ticket; its plan and approvals stay')
-    .description('Ask about an open or closed ticket, in at most 1000 characters, or list its questions and answers')
+    .description('Ask the model about an open or closed ticket, in at most 1000 characters, or list the questions')
     .addOption(byOption())
     .addOption(homeOption())
     .addOption(jsonOption())
