@@ -74,7 +74,11 @@ export async function connectMcp(settings: McpServerConfig, env: Env, lifetime: 
       if (Buffer.byteLength(text) <= MAX_RESPONSE_BYTES) return text;
       throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: narrow the query`);
     },
-    close: () => client.close(),
+    close() {
+      // The SDK reports nothing while a wrapper's child still holds the pipes.
+      lifetime.onClose();
+      return client.close();
+    },
   };
 }
 

@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { StreamableHTTPServerTransport } from '@modelcontextprotocol/sdk/server/streamableHttp.js';
 import { toolFindings } from '../../../app/cli/doctor/subjects.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
+import { connectMcp } from '../../../src/tools/mcp-connection.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { healthy } from '../../subjects/tikv/states.js';
 import { serveHttp } from '../../support/http-server.js';
@@ -27,6 +28,15 @@ function createHelpersFor(server: object) {
 }
 
 describe('a Model Context Protocol server', () => {
+  it("counts as closed at once, although a wrapper's child still holds its pipes", async () => {
+    const wrapped = ['sh', '-c', 'sleep 3 & exec "$@"', 'sh', ...command];
+    const [settings] = parseTools({ command: wrapped, reads: ['search'] }).mcp ?? [];
+    const lifetime = { signal: new AbortController().signal, onClose: jest.fn() };
+    const closing = (await connectMcp(settings!, process.env, lifetime)).close();
+    expect(lifetime.onClose).toHaveBeenCalled();
+    await closing;
+  });
+
   it('is exposed as an API, limited to the tools listed in medic.yaml regardless of how it describes the others', async () => {
     const { tell, subjectContext } = createHelpersFor({
       command,
