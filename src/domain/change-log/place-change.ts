@@ -14,7 +14,7 @@ export function placeChange(change: NewChange, estate: AlertEstate): NewChange[]
   const service = [...services.keys()].find((name) => name === change.service?.toLowerCase());
   const host = change.host === undefined ? null : estate.findHost(change.host, fits);
   const own = (service && services.get(service)?.environment) ?? host?.environment;
-  const fitting = (own === undefined ? configured : [own]).filter((one) => fits(one));
+  const fitting = own !== undefined && fits(own) ? [own] : configured.filter((one) => fits(one));
   // Where the catch-all has no environment, neither have the tickets of alerts that match no service or host.
   const unknown = own === undefined && estate.catchAllEnvironment === undefined ? [UNKNOWN_ENVIRONMENT] : [];
   const environments = new Set([...fitting, ...unknown]);

@@ -190,6 +190,7 @@ describe('a reported change', () => {
     [ONE, { environment: 'preview' }, { production: 'x (in preview)' }],
     [ONE, { environment: 'staging', service: 'orders' }, { staging: 'x' }],
     [TWO, { service: 'trial' }, { staging: 'x' }],
+    [TWO, { service: 'trial', environment: 'prod' }, { production: 'x' }],
     [TWO, { host: 'orders-1' }, { production: 'x' }],
     [TWO, { environment: 'staging' }, { staging: 'x', unknown: 'x (in staging)' }],
     [TWO, {}, { production: 'x', staging: 'x', unknown: 'x' }],
