@@ -123,7 +123,7 @@ export async function answerChangesQuery(
     .catch((error: Error) => error);
   if (read instanceof Error) return noResponse(describeUnreadableLog(read.message));
   const found = read.changes
-    .filter(openChangeSight(subjectContexts, own))
+    .flatMap(openChangeSight(subjectContexts, own))
     .map((change) => formatLine({ ...change, hosts: change.host ? [change.host] : [] }))
     .filter((line) => line.toLowerCase().includes(match));
   const omitted = describeOmitted({ omitted: found.length - MAX_LINES, ...(read.isCut && { isCut: true }) });

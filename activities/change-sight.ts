@@ -1,17 +1,22 @@
 import type { LoggedChange } from '../src/domain/change-log/logged-change.js';
 import type { Relation } from '../src/domain/change-log/related-changes.js';
 import { listHostLabels, listUnitLabels, parseHost, readServiceLabel } from '../src/domain/dispatch/alert-labels.js';
-import { isImplicitSubject } from '../src/domain/ids.js';
+import { getTicketSubject, isImplicitSubject } from '../src/domain/ids.js';
 import { findNamedWorkload, type Violation } from '../src/domain/monitor/violation.js';
 import { findVisibleService, listVisibleServices } from './estate.js';
 import { surveyHosts } from './host-sight.js';
 import type { HostAccess, SubjectContext, SubjectContexts } from './subject-context.js';
 
+const OUTSIDE_SOURCES = ['report', 'GitHub'];
+
 const toNames = (names: readonly (string | null | undefined)[]): Set<string> =>
   new Set(names.flatMap((name) => name?.toLowerCase() || []));
 
-/** Builds the test of whether a ticket may see an entry of its environment's log. */
-export function openChangeSight(contexts: SubjectContexts, own: SubjectContext): (change: LoggedChange) => boolean {
+/** Returns a function that gives what a ticket may see of an entry of its environment's log, for use with `flatMap`. */
+export function openChangeSight(
+  contexts: SubjectContexts,
+  own: SubjectContext,
+): (change: LoggedChange) => LoggedChange[] {
   const from = own.subject.name;
   const ownHosts = toNames(own.configuredHosts ?? []);
   const { isOpen } = surveyHosts(contexts, from);
@@ -28,9 +33,20 @@ export function openChangeSight(contexts: SubjectContexts, own: SubjectContext):
     accesses.some((access) =>
       access.hostSettings?.some(({ name, address }) => toNames([name, address]).has(host) && !isOpen(access, name)),
     );
-  return ({ service, host }) => {
+  // Medic watches only declared services. One that has been renamed or removed may have been private.
+  const isGone = (name: string) => !isImplicitSubject(name) && !name.includes('/') && !contexts.get(name);
+  const isHidden = ({ service, host, source }: LoggedChange) => {
     const name = service?.toLowerCase();
-    return name === from || !((name && isHiddenService(name)) || (host && isClosedHost(host.toLowerCase())));
+    if (name === from) return false;
+    if (name && (isHiddenService(name) || (!OUTSIDE_SOURCES.includes(source) && isGone(name)))) return true;
+    return host !== undefined && isClosedHost(host.toLowerCase());
+  };
+  return (change) => {
+    if (isHidden(change)) return [];
+    const subject = change.ticket ? getTicketSubject(change.ticket) : from;
+    return [
+      subject !== from && (isHiddenService(subject) || isGone(subject)) ? { ...change, ticket: undefined } : change,
+    ];
   };
 }
 

@@ -67,11 +67,10 @@ async function readRelated(deps: ChangeLogDeps, { ticket, symptomAt, violations 
   const hasMoreNames = Math.max(services.length, hosts.length) > LIMITS.names;
   const lists = [all, ...nearest];
   const changes = new Map(lists.flatMap((one) => one.changes.map((change) => [change.id, change] as const)));
-  const isVisible = openChangeSight(contexts, own);
   // The ticket shows its own repairs already.
-  const isLead = (change: LoggedChange) => change.ticket !== ticket && isVisible(change);
+  const leads = [...changes.values(), ...unlogged].filter((change) => change.ticket !== ticket);
   return {
-    ...selectChanges([...changes.values(), ...unlogged].filter(isLead), symptomAt, relate),
+    ...selectChanges(leads.flatMap(openChangeSight(contexts, own)), symptomAt, relate),
     ...((nearest.some(({ isCut }) => isCut) || (all.isCut && hasMoreNames)) && { isCut: true }),
     ...unread,
     ...describeDamage(lists),

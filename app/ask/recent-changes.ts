@@ -95,7 +95,7 @@ async function readLog(
   const isSeen = (at: Instant) => seen.some((one) => one.at && Math.abs(msBetween(one.at, at)) <= SAME_TIME_MS);
   return {
     changes: changes
-      .filter(openChangeSight(subjectContexts, own))
+      .flatMap(openChangeSight(subjectContexts, own))
       .filter((change) => relate(change) !== null && !(change.ticket && getTicketSubject(change.ticket) === subject))
       .filter((change) => !(change.source === 'Medic' && relate(change) === 'own' && isSeen(change.at)))
       .map((change) => ({

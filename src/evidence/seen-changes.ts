@@ -1,6 +1,6 @@
 import pTimeout from 'p-timeout';
 import type { NewChange } from '../domain/change-log/logged-change.js';
-import { instant } from '../domain/ids.js';
+import { instant, isImplicitSubject } from '../domain/ids.js';
 import type { ChangeLog } from './change-log.js';
 
 /** A change that Medic has seen itself. Its `key` need only be unique within the service. */
@@ -15,7 +15,7 @@ export interface SeenChange extends Omit<NewChange, 'environment' | 'source' | '
   readonly series?: string;
 }
 
-/** Never throws. Returns `false` if the log could not be written. */
+/** Never throws, and waits only briefly. Returns `false` if the log could not be written in that time. */
 export type LogSeen = (changes: readonly SeenChange[]) => Promise<boolean>;
 
 interface Scope extends Pick<NewChange, 'environment' | 'service'> {
@@ -33,12 +33,13 @@ const CLOCK_SLACK_MS = 2_000;
 const MAX_UNCERTAINTY_MS = 60_000;
 const MAX_STEP_MS = 60 * 60_000;
 const MAX_STEPS = 100;
-const STEP_WRITE_TIMEOUT_MS = 3_000;
+/** Samples, comparisons and steps wait for the log. */
+const WRITE_TIMEOUT_MS = 3_000;
 
 type StepTime = Pick<NewChange, 'service' | 'host' | 'ticket' | 'notBefore' | 'at'>;
 
 /** A step is logged when it ends, and its effects can be seen before that. */
-const runningSteps = new WeakMap<ChangeLog, Set<Omit<StepTime, 'at'>>>();
+const runningSteps = new WeakMap<ChangeLog, Set<Omit<StepTime, 'at'> & Pick<NewChange, 'environment'>>>();
 
 /** Opens the log for what Medic sees of one service. It tells the effects of Medic's own steps from other changes. */
 export function openSeenLog(log: ChangeLog, { environment, service, now, warn }: Scope): LogSeen {
@@ -49,7 +50,9 @@ export function openSeenLog(log: ChangeLog, { environment, service, now, warn }:
     const [fromMs, toMs] = [Date.parse(change.notBefore ?? change.at), Date.parse(change.at)];
     if (change.source || (change.changedBy ?? 'medic') !== 'medic' || toMs - fromMs > MAX_UNCERTAINTY_MS)
       return undefined;
-    const running = [...(runningSteps.get(log) ?? [])].map((step) => ({ ...step, at: instant(now()) }));
+    const running = [...(runningSteps.get(log) ?? [])]
+      .filter((step) => step.environment === environment)
+      .map((step) => ({ ...step, at: instant(now()) }));
     const { changes } = await log.list({
       environment,
       ...(change.host ? { hosts: [change.host] } : { services: [service ?? ''] }),
@@ -57,43 +60,41 @@ export function openSeenLog(log: ChangeLog, { environment, service, now, warn }:
       untilMs: toMs + MAX_STEP_MS,
       limit: MAX_STEPS,
     });
+    // A service's step is not credited with what happens to its neighbour. A host's own ticket can change either.
+    const mayExplain = (step: StepTime) =>
+      !service || change.isHostWide || step.service === service || isImplicitSubject(step.service ?? '');
     return [...running, ...changes.filter(({ kind }) => kind === 'repair')].find(
       (step) =>
-        (change.host ? step.host === change.host : step.service === service) &&
+        (change.host ? step.host === change.host && mayExplain(step) : step.service === service) &&
         Date.parse(step.notBefore ?? step.at) - CLOCK_SLACK_MS <= toMs &&
         fromMs <= Date.parse(step.at) + CLOCK_SLACK_MS,
     );
   }
 
-  function countInSeries({ series: name, host }: SeenChange): number {
-    for (const [key, { atMs }] of series) if (now() - atMs > SERIES_GAP_MS) series.delete(key);
-    if (name === undefined) return 1;
-    const count = (series.get(`${host} ${name}`)?.count ?? 0) + 1;
-    series.set(`${host} ${name}`, { count, atMs: now() });
-    return count;
-  }
-
   async function record(change: SeenChange): Promise<void> {
-    const { isHostWide, changedBy, series: _, source = 'Medic', ...fields } = change;
+    const { isHostWide, changedBy, series: name, source = 'Medic', ...fields } = change;
     const step = await findStep(change);
     // The step's own entry already says so.
     if (step && change.kind === 'restart' && (!service || step.service === service)) return;
-    const count = countInSeries(change);
-    if (count > MAX_IN_SERIES) return;
-    const cause = step ? ` (during Medic's repair for ${step.ticket})` : changedBy ? ` (by ${changedBy})` : '';
+    for (const [key, { atMs }] of series) if (now() - atMs > SERIES_GAP_MS) series.delete(key);
+    const count = (series.get(`${change.host} ${name}`)?.count ?? 0) + 1;
+    const cause = step ? " (during Medic's repair)" : changedBy ? ` (by ${changedBy})` : '';
     const owner = isHostWide ? undefined : service;
-    await log.record({
-      ...fields,
-      key: JSON.stringify(['seen', owner, change.host, change.kind, change.key]),
-      summary: change.summary + cause + (count === MAX_IN_SERIES ? '. It keeps changing; repeats are not logged' : ''),
-      environment,
-      source,
-      service: owner,
-      ticket: step?.ticket,
-    });
+    if (count <= MAX_IN_SERIES)
+      await log.record({
+        ...fields,
+        key: JSON.stringify(['seen', owner, change.host, change.kind, change.key]),
+        summary:
+          change.summary + cause + (count === MAX_IN_SERIES ? '. It keeps changing; repeats are not logged' : ''),
+        environment,
+        source,
+        service: owner,
+        ticket: step?.ticket,
+      });
+    if (name !== undefined) series.set(`${change.host} ${name}`, { count, atMs: now() });
   }
 
-  return async (changes) => {
+  async function recordAll(changes: readonly SeenChange[]): Promise<boolean> {
     try {
       for (const change of changes) {
         const key = `${change.host} ${change.kind} ${change.key}`;
@@ -107,6 +108,19 @@ export function openSeenLog(log: ChangeLog, { environment, service, now, warn }:
       warn(`could not log a change: ${String(error)}`);
       return false;
     }
+  }
+
+  let overdue = 0;
+  return async (changes) => {
+    // While the store hangs, further writes would only pile up.
+    if (overdue > 0) return false;
+    const writing = recordAll(changes);
+    const giveUp = () => {
+      overdue += 1;
+      void writing.then(() => (overdue -= 1));
+      return false;
+    };
+    return pTimeout(writing, { milliseconds: WRITE_TIMEOUT_MS, fallback: giveUp });
   };
 }
 
@@ -125,7 +139,7 @@ export function beginStep(
   return async (summary) => {
     if (summary !== null)
       await pTimeout(log.record({ ...begun, at: instant(now()), kind: 'repair', source: 'Medic', summary }), {
-        milliseconds: STEP_WRITE_TIMEOUT_MS,
+        milliseconds: WRITE_TIMEOUT_MS,
       }).catch((error: unknown) => warn?.(`could not log a step of ${step.ticket}: ${String(error)}`));
     running.delete(begun);
   };

@@ -29,6 +29,8 @@ export interface DeployWatch {
 
 /** Interval at which the deploy history is saved when nothing new was deployed. */
 const SAVE_INTERVAL_MS = 60_000;
+/** The releases that are kept for another attempt while the change log cannot be written. */
+const MAX_UNLOGGED = 20;
 
 const DEPLOY_HISTORY_SCHEMA = z.array(
   z.strictObject({
@@ -49,6 +51,7 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   let pendingPoll: Promise<void> | null = null;
   let lastPolledAt = Number.NEGATIVE_INFINITY;
   let confirmedAt: Instant | undefined;
+  let unlogged: readonly SeenChange[] = [];
   let keptAt = Number.NEGATIVE_INFINITY;
 
   const pollRevisions = async (): Promise<void> => {
@@ -77,7 +80,10 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
         const releases = listReleases(listRunningDeploys(deploys), running, { ...options, confirmedAt });
         confirmedAt = running.observedAt;
         deploys = updateDeploys(deploys, { at: instant(now()), revisions: running.value, isWell });
-        if (releases.length > 0) await options.logSeen?.(releases);
+        unlogged = [...unlogged, ...releases].slice(-MAX_UNLOGGED);
+        const sent = unlogged;
+        if (sent.length > 0 && (await options.logSeen?.(sent)))
+          unlogged = unlogged.filter((one) => !sent.includes(one));
         keep(newest);
       }
       return { running, deploys, changed: await compare(deploys), provenMs, source };

@@ -104,6 +104,7 @@ const restart = (service: string, host: string, minutes: number): Entry => ({
 
 const HIDDEN: readonly Entry[] = [
   { service: 'payroll', host: 'web-2', summary: 'hidden release' },
+  { service: 'payroll-before-renaming', summary: 'hidden rollout' },
   report({ service: 'Payroll', summary: 'hidden report' }),
   { kind: 'package', host: 'hr-1', summary: 'hidden package' },
   report({ service: 'cron', host: 'wiki-1', summary: 'hidden on a host of staging' }),
@@ -112,6 +113,13 @@ const HIDDEN: readonly Entry[] = [
 ];
 
 describe("a ticket's changes", () => {
+  it("name no private service's ticket", async () => {
+    const { listLines } = await openEstate([
+      { service: 'mysql', kind: 'repair', summary: 'repair: reload mysql', ticket: ticketId('payroll', 3) },
+    ]);
+    expect(await listLines()).toEqual(['mysql: repair: reload mysql']);
+  });
+
   it("show an earlier ticket's repair in one line", async () => {
     const step = (ticket: number, summary: string, minutes: number): Entry => {
       const at = minutesBefore(minutes);

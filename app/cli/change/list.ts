@@ -53,8 +53,12 @@ export async function listChanges(options: ListOptions, screen: Screen): Promise
 /** A change that was logged in several environments gets one row. */
 function printChanges(changes: readonly LoggedChange[], screen: Screen): void {
   const rows = [...groupBy(changes, ({ id, at, summary }) => [id, at, summary].join()).values()].map((copies) => {
-    const { at, service, host, source, summary, revision, author } = copies[0] as LoggedChange;
-    const details = [revision?.replace(/^([0-9a-f]{7})[0-9a-f]{33}$/, '$1'), author && `by ${author}`].filter(Boolean);
+    const { at, service, host, source, summary, revision, author, ticket } = copies[0] as LoggedChange;
+    const details = [
+      revision?.replace(/^([0-9a-f]{7})[0-9a-f]{33}$/, '$1'),
+      author && `by ${author}`,
+      ticket && `for ${ticket}`,
+    ].filter(Boolean);
     return [
       screen.isTty ? formatUtcTime(at, instant(Date.now())) : at,
       copies.map(({ environment }) => environment).join(','),

@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { instant, ticketId } from '../../../src/domain/ids.js';
 import { beginStep, openSeenLog, type SeenChange } from '../../../src/evidence/seen-changes.js';
 import { EMPTY_OUTCOME } from '../../../src/host/host.js';
@@ -37,6 +37,41 @@ it('credits what happens during a step to its ticket, but not what happens later
   ]);
 });
 
+it('credits a step with no change of a neighbour, or of another environment', async () => {
+  const { log, clock, open, see } = createRig();
+  const step = { key: 'step', host: 'web-1' };
+  beginStep(log, { ...step, environment: 'production', service: 'payroll', ticket: ticketId('payroll', 1) }, clock);
+  beginStep(log, { ...step, environment: 'staging', service: 'shop', ticket: ticketId('shop', 1) }, clock);
+  await open('shop')(see('release'));
+  expect((await log.listAll()).map(({ summary, ticket }) => [summary, ticket])).toEqual([['release', undefined]]);
+});
+
+it('logs an edit once the store works again, however often it failed', async () => {
+  const { log, clock, see } = createRig();
+  let failures = 9;
+  const record = (change) => (failures-- > 0 ? Promise.reject(new Error('disk full')) : log.record(change));
+  const logSeen = openSeenLog({ ...log, record }, { ...clock, warn() {}, environment: 'production', service: 'shop' });
+  const results = [];
+  for (let n = 0; n < 10; n++) results.push(await logSeen(see('edit', { series: 'app.conf' })));
+  expect(results).toEqual([...Array(9).fill(false), true]);
+  expect(await log.listAll()).toMatchObject([{ summary: 'edit' }]);
+});
+
+it('holds up one reading briefly, and no further one, while the store hangs', async () => {
+  jest.useFakeTimers();
+  try {
+    const { log, clock, see } = createRig();
+    const list = jest.fn(() => new Promise<never>(() => {}));
+    const logSeen = openSeenLog({ ...log, list }, { ...clock, environment: 'production', service: 'shop' });
+    const first = logSeen(see('edit'));
+    await jest.advanceTimersByTimeAsync(3_000);
+    expect([await first, await logSeen(see('release'))]).toEqual([false, false]);
+    expect(list).toHaveBeenCalledTimes(1);
+  } finally {
+    jest.useRealTimers();
+  }
+});
+
 it('logs a reboot once for all the services on a host', async () => {
   const { log, open, see } = createRig();
   for (const service of ['shop', 'orders']) await open(service)(see('reboot', { isHostWide: true }));
@@ -60,7 +95,7 @@ it('stops logging a crash loop, until it has been quiet for half an hour', async
   ]);
 });
 
-it('logs a revision that was deployed while Medic was down, but not the first that it saw', async () => {
+it('logs a revision that was deployed while Medic was down, but not the first that it saw, even if a write fails', async () => {
   const { log, clock, open } = createRig();
   let stored: unknown = null;
   for (const revision of ['a', 'b', 'b'].map((digit) => digit.repeat(40))) {
@@ -72,6 +107,7 @@ it('logs a revision that was deployed while Medic was down, but not the first th
         return { ...EMPTY_OUTCOME, exitCode: 0, head: text, bytes: text.length };
       },
     };
+    const logSeen = jest.fn(open('shop')).mockResolvedValueOnce(false);
     const watch = await watchDeploys({
       ...clock,
       source: { repository: '', running: 'version', configuration: [], schema: [] },
@@ -82,11 +118,12 @@ it('logs a revision that was deployed while Medic was down, but not the first th
           stored = value;
         },
       },
-      logSeen: open('shop'),
+      logSeen,
       provenMs: 60_000,
       everyMs: 15_000,
     });
     await watch.poll('now');
+    await watch.recordHealth(true);
     await watch.recordHealth(true);
     clock.nowMs += 600_000;
   }

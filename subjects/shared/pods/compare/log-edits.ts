@@ -44,7 +44,8 @@ export async function logEdits(
     ([name, copy]) => name in reading.objects && !isDeepStrictEqual(copy, healthy.objects[name]),
   );
   const next = { at: reading.at, objects: Object.fromEntries(differing) };
-  await memory.update((old) => ({ ...old, edited: { ...old.edited, [workload]: next } }));
+  // A full disk must not fail the comparison. The next reading finds the same edits, which are logged only once.
+  await memory.update((old) => ({ ...old, edited: { ...old.edited, [workload]: next } })).catch(() => {});
 }
 
 function listEdit(name: string, before: ObjectSnapshot, reading: ObjectReading, since?: Instant): SeenChange[] {

@@ -38,7 +38,8 @@ export function createRolloutLogger(logSeen: LogSeen, { client, memory, now }: D
       await logSeen(listRollouts(history, now(), last?.atMs));
       const maxAgeMs = isNew ? FRESH_MS : ROUTINE_MS;
       const reconciler = await readReconciler(client, history.object.metadata, { now, maxAgeMs });
-      if (reconciler) await logSyncs(reconciler);
+      // A full disk must not fail the sample. The next reading tries again.
+      if (reconciler) await logSyncs(reconciler).catch(() => {});
       dueAtMs = now() + ROUTINE_MS;
     }
     last = { revisions: history.revisions, atMs: now() };
