@@ -139,13 +139,14 @@ function buildCatalogue(
   const hasApi = (name: string) =>
     files.agentFile !== contentFiles().agentFile || (subject.httpClassifiers?.some(({ api }) => api === name) ?? true);
   const actionsInScope = listActionsInScope(agent, subject);
+  const hasOnlyPods = subject.assessPodEffect !== undefined && hosts.every(isGitHost);
   return {
     causes: subject.modes.map(({ id, title, isCheck }) => ({ class: id, ...(!isCheck && { title }) })),
     upstream: subject.upstream,
     actions: [
       ...listPromptPlaybooks(subject).map((playbook) => ({ ...playbook, capacity: false })),
       ...subject.actions
-        .filter(({ name }) => actionsInScope.includes(name))
+        .filter(({ name, needsHost }) => actionsInScope.includes(name) && !(needsHost && hasOnlyPods))
         .map((action) => ({
           name: action.name,
           cures: action.cures,

@@ -49,6 +49,8 @@ export interface Action<P> {
   readonly removesBlock?: true;
   /** Set if the action reads only the facts in a `DecisionScope`, so that its policy decision waits for no others. */
   readonly readsOnlyMembers?: true;
+  /** Set if the action runs on a node's host, so that it is not offered for a service that has only pods. */
+  readonly needsHost?: true;
   readonly playbookStep?: PlaybookStep<P>;
 }
 

@@ -37,6 +37,7 @@ const disableSystemdOverride: ChangeAction<TikvState> = {
   name: 'put-back-setting',
   usage: 'set a recently changed systemd drop-in aside, and start the node; the target is "NODE PATH"',
   cures: ['crash-loop'],
+  needsHost: true,
   precondition: checkSettingPresent,
   changes: [
     (target) => ({ kind: 'move', path: getTargetItem(target) }),

@@ -7,8 +7,11 @@ PD lags: a dead store is Up at first, Disconnected after two missed heartbeats, 
 - Stopped on request: leave it, and say who would know why.
 
 The target of pd-quorum-lost and pd-stale is pd. Pending peers after a loss, and leaders that return slowly, are normal.
+<!-- units -->
+Repair what a dead store's errors name, and start it in the same plan. If they name nothing, only start it, unless systemd is about to. If it died again after a start, find out why. Allow a frozen one four missed heartbeats. Restore all dead or frozen PD members, one step each. A start needs no spare quorum.
+<!-- end -->
 <!-- repair -->
-Repair what a dead store's errors name, and start it in the same plan. If they name nothing, only start it. If it died again after a start, find out why. Allow a frozen one four missed heartbeats. Restore all dead or frozen PD members, one step each, but escalate if a member's data is gone. A start needs no spare quorum. Never remove a store, move replicas or change PD's timeouts to clear an alert.
+Escalate if a PD member's data is gone. Never remove a store, move replicas or change PD's timeouts to clear an alert.
 <!-- end -->
 
 <!-- repair foreign-scheduler|scheduling-stopped|store-offline -->

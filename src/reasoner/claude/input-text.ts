@@ -6,6 +6,7 @@ import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diag
 import { KNOWLEDGE_API, RUNBOOK_VERDICTS } from '../../domain/diagnosis/runbook.js';
 import type { Violation } from '../../domain/monitor/violation.js';
 import { describeEarlierEpisode } from '../../domain/summary/episodes.js';
+import { isQuestion } from '../../domain/ticket/inquiry.js';
 import type { ToolListing } from '../../subject/queries.js';
 import { type EvidenceOptions, renderEvidence } from './evidence-text.js';
 import { formatToolListings } from './tool-listings.js';
@@ -40,7 +41,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
       `TURN ${reasonerInput.turn} of ticket ${reasonerInput.ticket}, subject ${reasonerInput.subject}, environment ${reasonerInput.environment}, ${reasonerInput.at}`,
       reasonerInput.reopenedAt === undefined ? '' : `REOPENED at ${reasonerInput.reopenedAt} ${REOPENED_NOTE}`,
       ...formatRetry(reasonerInput),
-      reasonerInput.running?.length ? RUNNING_NOTE : '',
+      reasonerInput.running?.length ? describeRunning(reasonerInput) : '',
       reasonerInput.memory?.isSearchable && !wasShown?.(DOCUMENTS_GUIDE) ? DOCUMENTS_GUIDE : '',
       changesGuide && !wasShown?.(changesGuide) ? changesGuide : '',
       reasonerInput.followUp && !wasShown?.(FOLLOW_UP_GUIDE) ? FOLLOW_UP_GUIDE : '',
@@ -156,8 +157,12 @@ function formatFollowUp({ followUp }: ReasonerInput): string[] {
 const FOLLOW_UP_GUIDE =
   'FOLLOW-UP The question is about THE TICKET, and may build on EARLIER QUESTIONS. Only the cluster state and your own queries are current, so look again if it asks about now, or about something that the evidence does not show. Put everything in answer, in at most four plain sentences, without Markdown, advice or diagnosis. Cite evidence ids in brackets after what they show, as in (e7, e12). Say so if the diagnosis or the plan is wrong. If no query can tell, set unknown, and say what is missing instead of guessing. Your answer changes nothing: if the person asks for a change or tells you something new, say that they can send this as a hint.';
 
-const RUNNING_NOTE =
-  'The queries that are still running will be sent in a later turn: do not repeat or cite them. Propose now only if the plan does not depend on them, since an accepted plan cancels them. Otherwise look at something else, or wait, which ends when they do. Do not conclude or escalate yet.';
+function describeRunning(reasonerInput: ReasonerInput): string {
+  const next = isQuestion(reasonerInput)
+    ? 'Do not answer yet. Look at something else, or wait, which ends when they do.'
+    : 'Propose now only if the plan does not depend on them, since an accepted plan cancels them. Otherwise look at something else, or wait, which ends when they do. Do not conclude or escalate yet.';
+  return `The queries that are still running will be sent in a later turn: do not repeat or cite them. ${next}`;
+}
 
 const REOPENED_NOTE =
   'for a new, worse or returning symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';

@@ -41,7 +41,7 @@ const TOPIC_SIGNS = {
   'changed-settings': ['setting'],
 };
 
-export const TOPICS = [...Object.keys(TOPIC_SIGNS), 'gitops'];
+export const TOPICS = [...Object.keys(TOPIC_SIGNS), 'gitops', 'other-tickets', 'earlier-attempts'];
 
 /** Matches Medic's names for these tools, and the labels that they set. */
 const GITOPS = /"managedBy": ?"(?:Argo CD|Flux)|argocd\.argoproj\.io\/|toolkit\.fluxcd\.io\//;
@@ -67,17 +67,34 @@ export async function findTopics(input: ReasonerInput, sources: TopicSources): P
   const stateText = state.kind === 'body' ? state.body : '';
   const comparisons = await readComparisons(input.evidence, body);
   const isGitOps = [stateText, ...input.evidence.map(({ head }) => head)].some((text) => GITOPS.test(text));
-  const found = [...listNeighbourReaches(input.evidence, comparisons, catalogue), ...(isGitOps ? ['gitops'] : [])];
+  const found = [
+    ...listNeighbourReaches(input.evidence, comparisons, catalogue),
+    ...listTicketTopics(input),
+    ...(isGitOps ? ['gitops'] : []),
+  ];
   if (input.turn > 1 || stateText === '' || !sources.listSuspects)
     return [...found, ...Object.keys(TOPIC_SIGNS), ...listCauseNames(catalogue)];
 
   const causes = [...sources.listSuspects(stateText, input), ...input.violations.map(({ invariant }) => invariant)];
   const signs = new Set([...causes, ...comparisons.flatMap(listSigns)]);
-  if (comparisons.length === 0 || comparisons.some(lacksSnapshot)) signs.add(NO_SNAPSHOT);
+  const hasUncomparedFiles =
+    comparisons.length > 0 ? comparisons.some(lacksHostSnapshot) : input.evidence.some(mayConcernFile);
+  if (hasUncomparedFiles) signs.add(NO_SNAPSHOT);
   const topics = Object.entries(TOPIC_SIGNS).filter(([, own]) => own.some((sign) => signs.has(sign)));
   const listed = listCauseNames(catalogue).filter((name) => causes.includes(name));
   return [...found, ...topics.map(([topic]) => topic), ...listed];
 }
+
+const listTicketTopics = ({ others, refusals, proposals }: ReasonerInput): string[] => [
+  ...(others.length > 0 ? ['other-tickets'] : []),
+  ...(refusals.length + proposals.length > 0 ? ['earlier-attempts'] : []),
+];
+
+const ABSOLUTE_PATH = /(?<![\w/])\/[a-z]/i;
+
+/** A change to a file needs its path. Without one, the model has to look first. */
+const mayConcernFile = ({ call, head, tail }: Evidence): boolean =>
+  call?.kind === 'shell' && [call.command, head, tail].some((text) => ABSOLUTE_PATH.test(text));
 
 async function readComparisons(evidence: readonly Evidence[], body: ReasonerTools['body']): Promise<Comparison[]> {
   const answered = evidence.filter(({ call, exit }) => call?.kind === 'http' && call.api === DIFF_API && exit !== null);
@@ -85,8 +102,8 @@ async function readComparisons(evidence: readonly Evidence[], body: ReasonerTool
   return texts.flatMap((text) => (text.kind === 'body' && parseComparisonBody(text.body)) || []);
 }
 
-const lacksSnapshot = (comparison: Comparison): boolean =>
-  comparison.snapshotAt === null || getInterruption(comparison) !== null;
+const lacksHostSnapshot = (comparison: Comparison): boolean =>
+  comparison.host !== null && (comparison.snapshotAt === null || getInterruption(comparison) !== null);
 
 /** An error class lists its likeliest kind of cause first. */
 const listErrorSigns = ({ kinds, settings }: ErrorClass): string[] =>

@@ -51,7 +51,7 @@ must reread a ConfigMap. You may patch resources, env, ports, probes (also type 
 enableServiceLinks, DNS options, anti-affinity and spread, and mount a new emptyDir, but not over or under a data, Secret or host mount. Two approvers are needed
 for a new image, command or ConfigMap mount, nodeSelector, other affinity, tolerations, name servers, hostAliases, autoscaler metrics, and an exposed Service's
 targetPort or selector. Quotas, limit ranges, network policies, pod labels and annotations, priority and Secret references can only be restored. RBAC, security
-contexts, service accounts, bound claims, host access and exposing a Service are refused. For another service's object, set the step's service.
+contexts, service accounts, bound claims, host access and exposing a Service are refused.
 <!-- end -->`;
 
 /** Causes come before the symptoms that they explain. */
@@ -155,8 +155,7 @@ function refuseAction(action: NamedAction<WithPods>, state: WithPods, target: Ta
   if (!found || action.playbookStep) return null;
   if (POD_ACTIONS.some((name) => name === action.name))
     return found.workload.kind === 'pod' ? refuseToReplace(found.pod.name) : null;
-  // The actions that read only members start or resume a process, and have no command without a host.
-  return 'changes' in action || action.readsOnlyMembers || action.call(target, state)?.kind === 'shell'
+  return 'changes' in action || action.needsHost || action.call(target, state)?.kind === 'shell'
     ? refuseForGood(`${target} runs in a pod, so Kubernetes manages its process`, 'use an action for pods')
     : null;
 }

@@ -70,6 +70,7 @@ function buildStartAction<P>(role: ProcessRole<P>): Action<P> {
     isDone: (state, node) => checkProcess([role], state, node, isRunning),
     timeoutMs: start.timeoutMs ?? 30_000,
     readsOnlyMembers: true,
+    needsHost: true,
   });
 }
 
@@ -84,6 +85,7 @@ const buildResumeAction = <P>(name: string, roles: readonly ProcessRole<P>[]): A
     needsNoRollback: RESTORATIVE,
     isDone: (state, node) => checkProcess(roles, state, node, isRunning),
     readsOnlyMembers: true,
+    needsHost: true,
   });
 
 const RESTORATIVE = 'the action only returns a node to service';

@@ -95,6 +95,7 @@ const defineMove = <P extends HostsState>(view: HostView<P>): ChangeAction<P> =>
   name: 'move-file-aside',
   usage: 'move a large stray file to another disk; the target is "NODE PATH"',
   cures: ['disk-full'],
+  needsHost: true,
   precondition(state, target) {
     const [node, file] = [getTargetNode(target), getTargetItem(target)];
     if (getHostState(state, node) === null) return unknown(`the disk usage of ${node} is not known`);

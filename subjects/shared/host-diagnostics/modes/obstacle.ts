@@ -193,6 +193,7 @@ export function defineRemoval(kind: ObstacleKind): Action<HostsState> {
     usage: `delete a ${what} that the cluster state lists; the target is its text in backticks there`,
     cures: [kind.id],
     removesBlock: true,
+    needsHost: true,
     precondition(state, target) {
       if (find(state, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
       const harm = isHarmful(state, target);

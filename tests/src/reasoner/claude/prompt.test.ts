@@ -7,6 +7,7 @@ import type { ReasonerInput } from '../../../../src/domain/diagnosis/reasoner-in
 import { buildDiffCall } from '../../../../src/domain/drift/comparison.js';
 import { ticketId } from '../../../../src/domain/ids.js';
 import { isQuestion } from '../../../../src/domain/ticket/inquiry.js';
+import { renderReasonerInput } from '../../../../src/reasoner/claude/input-text.js';
 import { buildPrompt, type Prompt } from '../../../../src/reasoner/claude/prompt.js';
 import { findTopics } from '../../../../src/reasoner/claude/topics.js';
 import { rollBack } from '../../../../src/source/roll-back.js';
@@ -71,6 +72,38 @@ describe('the instructions', () => {
     expect(await list(null)).toContain('patch-object');
   });
 
+  it.each([
+    ['open("/etc/lamp.conf") failed', true],
+    ['2027/01/01 lost http://hall:80/status', false],
+  ])('describe changes to files without a comparison only if a path is known: %s', async (head, isDescribed) => {
+    const prompt = await build({}, ['hall']);
+    const input = buildReasonerInput({ evidence: [buildQueryEvidence(2, { head })] });
+    const topics = await findTopics(input, { ...prompt, body: async () => '{}', listSuspects: () => [] });
+    expect(listChanges(prompt.listGuides(topics).join('\n')).includes('edit-file')).toBe(isDescribed);
+  });
+
+  it.each<[string, object, Partial<ReasonerInput>]>([
+    ['NOT CARRIED OUT', {}, { refusals: ['not a read'] }],
+    ['OTHER OPEN TICKETS', {}, { others: [{ ticket: ticketId('lamps', 3), target: 'lamp-2' }] }],
+    ['on every node that has it', { differences: [{ kind: 'setting' }] }, {}],
+  ])('mention "%s" only where it applies', async (text, comparison, input) => {
+    const prompt = await build({}, ['hall']);
+    expect(await instruct(prompt)).not.toContain(text);
+    expect(await instruct(prompt, comparison, input)).toContain(text);
+  });
+
+  it('name no step of a ticket while the queries of a question are running', () => {
+    const { id, at } = buildQueryEvidence(2);
+    const input = buildReasonerInput({
+      ticket: ticketId('lamps', 900_001),
+      hints: [{ by: 'ana', text: 'why?', at }],
+      running: [{ id, call: buildDiffCall('lamp-1') }],
+    });
+    const { instructions } = renderReasonerInput(input, { detail: 'lines', seenUpTo: 0 });
+    expect(instructions).toContain('still running');
+    expect(instructions).not.toMatch(/propose|conclude|escalate/i);
+  });
+
   it("stay within the hosts' access level", async () => {
     const list = async (stepAccess: 'read' | 'restart') =>
       listChanges(await instruct(await build({ stepAccess }, ['hall']), {}, { turn: 2 }));
@@ -105,6 +138,15 @@ describe.each(SUBJECT_TYPES.map((type) => [type.name, type] as const))('the prom
       expect(text).toContain(JSON.stringify(`${action.name}: ${action.title}`).slice(1, -1));
     }
     expect(text).not.toContain('<!--');
+  });
+
+  it('offers no action on a host if the nodes are pods', async () => {
+    const own = await type.describe();
+    const pods = contributePods(own, () => ({}) as WithPods);
+    const prompt = await build(extendService<unknown, WithPods>(own, pods), []);
+    const text = await instruct(prompt, { host: null }, { turn: 2 });
+    expect(text).toContain('- restart-pod:');
+    expect(text).not.toMatch(/^- (start-|resume-process|delete-|move-file|put-back)|Start a node|only start it/m);
   });
 
   it('has nothing about plans with a question', async () => {
