@@ -70,6 +70,14 @@ describe("a cause in the model's own words", () => {
     expect(shown).toContain('{kind=move, path, to?}');
   });
 
+  it('has facts without a final colon, because screens add their own', () => {
+    const facts = [{ text: 'its log says:', evidence: 'e2' }];
+    const diagnosis = { cause, claim: 'it was changed', confidence: 0.8, evidence: ['e2'], facts };
+    expect(respond('escalate', { why: 'its owner must decide', diagnosis })).toMatchObject({
+      updates: [{ facts: [{ text: 'its log says' }] }],
+    });
+  });
+
   it('is named in an escalation', () => {
     const diagnosis = { cause, claim: 'it was changed on purpose', confidence: 0.8, evidence: ['e2'] };
     expect(respond('escalate', { why: 'its owner must decide', diagnosis })).toMatchObject({

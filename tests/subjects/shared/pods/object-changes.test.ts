@@ -293,7 +293,7 @@ describe('a change to a Kubernetes object', () => {
     });
     const repairs = openFileRepairs(open, { ...createDeps(), groups: [], addresses: new Map(), now: deps.now });
     const origin = { path: WEB, owner: { name: 'Helm release shop' } };
-    expect(await repairs.trace([step])).toMatchObject([origin]);
+    expect(await repairs.trace([step])).toMatchObject([{ ...origin, fix: expect.stringContaining('same change in') }]);
     await send(step);
     await repairs.remember({
       id: 'web/1',
