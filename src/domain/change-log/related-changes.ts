@@ -90,7 +90,7 @@ function foldChanges(changes: readonly LoggedChange[], symptomAt: Instant): Line
   for (const change of oldestFirst.filter((one) => !isRestart(one)))
     add(
       change,
-      lines.findLast((line) => isSameChange(line, change)),
+      lines.findLast((line) => isSameChange(line, change) && msBetween(line.entries[0].at, change.at) <= ROLLOUT_MS),
     );
   for (const restart of oldestFirst.filter(isRestart)) {
     const isLike = ({ entries: [first] }: Line) =>
@@ -106,7 +106,6 @@ function foldChanges(changes: readonly LoggedChange[], symptomAt: Instant): Line
 function isSameChange({ entries }: Line, change: LoggedChange): boolean {
   const [first] = entries;
   if (first.service?.toLowerCase() !== change.service?.toLowerCase()) return false;
-  if (msBetween(first.at, change.at) > ROLLOUT_MS) return false;
   if (first.kind === 'repair' && change.kind === 'repair') return first.ticket === change.ticket;
   if (entries.some(({ source, host }) => source === change.source && host === change.host)) return false;
   if (first.source === change.source) return first.summary === change.summary;
