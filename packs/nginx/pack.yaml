@@ -33,8 +33,10 @@ sources:
   errors:
     readOnly: true
     command: |
-      log=$(tail -n 500 {{pack.logFile}}) && echo "$log" |
-        awk -v since="$(date -d '-30 sec' '+%Y/%m/%d %H:%M:%S')" '/^[0-9]+\/[0-9]/ && ($1 " " $2) >= since' |
+      log=$(tail -n 500 {{pack.logFile}}) || exit
+      [ -z "$log" ] || log=$(echo "$log" |
+        awk -v since="$(date -d '-30 sec' '+%Y/%m/%d %H:%M:%S')" '/^[0-9]+\/[0-9]/ && ($1 " " $2) >= since')
+      [ -z "$log" ] || echo "$log" |
         {{pack.shortenErrors}}
   # `changed` is a file that is newer than the oldest worker, and `error` is what `nginx -t` objects to.
   # That test opens logs and creates temporary folders, so it runs only if nginx is down or its files have changed.
@@ -48,12 +50,12 @@ sources:
       master=${master#*=}
       if [ "$master" = 0 ]; then echo running:no; else
         echo running:yes
-        age=$(ps -o etimes=,args= --ppid "$master" | grep 'worker process *$' | sort -n | tail -n 1 | grep -oE '[0-9]+') || exit 1
+        age=$(ps -o etimes=,args= --ppid "$master" | awk '/worker process *$/ && (!n++ || $1 > age) { age = $1 } END { print age; exit !n }') || exit 1
         now=$(date +%s.%N)
         new=$(find -L {{pack.configDir}} -printf '%C@ %p\n' 2>/dev/null | awk -v now="$now" -v age="$age" '$1 > now - age + 1 { print $2 }')
       fi
+      if [ "$master" != 0 ] && [ -z "$new" ]; then echo changed:; echo error:; exit 0; fi
       echo "changed:$(echo "$new" | grep -E '\.conf$|\.d$|-enabled(/[^./][^/]*)?$' | tail -n 1)"
-      if [ "$master" != 0 ] && [ -z "$new" ]; then echo error:; exit 0; fi
       result=$(sudo -n /usr/sbin/nginx -t 2>&1)
       case "$result" in sudo:* | sudo-rs:*) result=$(sudo -n bash -c '/usr/sbin/nginx -t' 2>&1) ;; esac
       case "$result" in

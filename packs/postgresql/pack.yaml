@@ -20,7 +20,7 @@ snippets:
       sudo -n bash -c 'cd {{pack.dataDir}} && file=$(sed -n "s/^stderr //p" current_logfiles) &&
         runuser -u postgres -- tail -n 60 -- "$file"' 2>/dev/null; } ||
       tail -n 60 {{pack.logFile}}) || exit 1
-    if echo "$log" | tail -n 1 | grep 'Future log output will'; then exit 1; fi
+    case $log in *'Future log output will'*) if echo "$log" | tail -n 1 | grep 'Future log output will'; then exit 1; fi ;; esac
   # Runs $sql. Debian's wrapper takes three times the CPU of psql, and is not needed if the only socket is this cluster's.
   runSql: |
     set -- /var/run/postgresql/.s.PGSQL.*[0-9]; port=${1##*.}

@@ -7,7 +7,9 @@ sources:
     readOnly: true
     every: 30s
     command: |
-      log=$(tail -n 5000 {{pack.logFile}}) && echo "$log" |
+      log=$(tail -n 5000 {{pack.logFile}}) || exit
+      case $log in *'exited on signal'*) ;; *) exit 0 ;; esac
+      echo "$log" |
         awk -v since="$(date -d '-5 min' '+%Y/%m/%d %H:%M:%S')" '$3 == "[alert]" && $5 == "worker" && /exited on signal/ && ($1 " " $2) >= since' | tail -n 100
 when: crashes != '' && size(crashes.split('\n')) >= params.crashes
 show:

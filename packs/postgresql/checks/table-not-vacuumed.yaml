@@ -9,8 +9,9 @@ sources:
     every: 2m
     timeout: 60s
     command: |
-      names=$({{pack.psql}} -XAtwc "select 'dbname=' || regexp_replace(datname, '(\W)', chr(92) || chr(92) || '\1', 'g') from pg_database
-        where datallowconn and not datistemplate and not pg_is_in_recovery() and has_database_privilege(oid, 'connect') and datname !~ '\n'") || exit
+      sql="select 'dbname=' || regexp_replace(datname, '(\W)', chr(92) || chr(92) || '\1', 'g') from pg_database
+        where datallowconn and not datistemplate and not pg_is_in_recovery() and has_database_privilege(oid, 'connect') and datname !~ '\n'"
+      names=$({{pack.runSql}}) || exit
       rows=$(printf '%s' "$names" | tr '\n' '\0' | xargs -r -0 -n 1 {{pack.psql}} -XAtwc "select case when current_setting('autovacuum') = 'off'
           or reloptions::text ~* 'autovacuum_enabled=(f|of|n|0)' then 'off' else 'on' end
           || format(' %s dead rows in %I.%I of %s', n_dead_tup, schemaname, s.relname, current_database())
