@@ -1,12 +1,14 @@
 # shellcheck shell=bash
 # Functions that find the directories and mounts that a node uses. They add them to $dirs and $mounts.
 
-# Prints the words of the main process's command line, one per line.
-list_arguments() {
-  if [ -n "$pid" ]; then
-    timeout 1 head -c 8192 "/proc/$pid/cmdline" | tr '\0 ' '[\n*]'
-  fi
-  echo
+# Sets $arguments to the words of the main process's command line, one per line.
+read_arguments() {
+  local word
+  arguments=''
+  [ -n "$pid" ] || return
+  while IFS='' read -r -d '' word || [ -n "$word" ]; do
+    arguments+=${word// /$'\n'}$'\n'
+  done < <(exec timeout 1 head -c 8192 "/proc/$pid/cmdline")
 }
 
 # Adds the directories that the unit, its name or its command line suggests.
@@ -67,36 +69,56 @@ list_cgroup_files() {
 # Prints the writable mounts on which these processes have a file open, even a deleted one, and the first one's working
 # directory. It reads only /proc, so a file system that hangs cannot block it. It may run in the root shell.
 list_open_mounts() {
-  local one open_ids id device point options rest cwd folders=()
-  local -A first_point=() is_visible=()
+  local one infos open_ids='' row fields device point seen rest cwd folders=() their_rows=() own_rows=()
   for one in "$@"; do
     folders+=("/proc/$one/fd")
   done
-  open_ids=$(
-    timeout 3 find "${folders[@]}" -lname '/*' \( ! -lname '/dev/*' -o -lname '/dev/shm/*' \) -printf '%hinfo/%f\n' |
-      xargs -r grep -h ^mnt_id: |
-      sort -u
-    [ "${PIPESTATUS[0]}" != 124 ]
-  ) || echo unlisted
+  infos=$(exec timeout 3 find "${folders[@]}" -lname '/*' \( ! -lname '/dev/*' -o -lname '/dev/shm/*' \) \
+    -printf '%hinfo/%f\n')
+  if [ $? = 124 ]; then
+    echo unlisted
+  fi
+  # Bash reads about 100 of these files in the time that it takes to start the programs.
+  if ((${#infos} > 2000)); then
+    open_ids=$(echo "$infos" | xargs grep -h ^mnt_id: | sort -u)
+  else
+    for one in $infos; do
+      while read -r rest; do
+        if [[ $rest == mnt_id:* ]]; then
+          open_ids+=$rest$'\n'
+          break
+        fi
+      done < "$one"
+    done
+  fi
 
   if [ -n "$open_ids" ]; then
-    # Note where this shell sees each device.
-    while read -r _ _ device _ point options rest; do
-      is_visible[$device$point]=1
-      if [[ $options == rw* && ($rest != *'- overlay '* || $point == /) ]]; then
-        first_point[$device]=${first_point[$device]:-$point}
-      fi
-    done < /proc/self/mountinfo
-
-    while read -r id _ device _ point options rest; do
-      [[ $open_ids$'\n' == *$'\t'$id$'\n'* && $options == rw* && ! $point =~ ^/(proc|sys)(/|$) ]] || continue
-      # A mount that only the processes can see is reached through /proc/PID/root.
-      if [ -z "${is_visible[$device$point]}" ]; then
-        point=${first_point[$device]:-/proc/$1/root$point}
-      fi
-      echo "mount $point"
-    done < "/proc/$1/mountinfo"
+    # `read` would make the kernel format the table again for each line.
+    mapfile -t own_rows < /proc/self/mountinfo
+    mapfile -t their_rows < "/proc/$1/mountinfo"
   fi
+  # shellcheck disable=SC2206 # Splits a row. The device, mount point and options are at 2, 4 and 5.
+  for row in "${their_rows[@]}"; do
+    [[ $open_ids$'\n' == *$'\t'${row%% *}$'\n'* ]] || continue
+    fields=($row)
+    device=${fields[2]}
+    point=${fields[4]}
+    [[ ${fields[5]} == rw* && $point/ != /proc/* && $point/ != /sys/* ]] || continue
+    # Find where this shell sees the device, preferably at the same place.
+    seen=''
+    for one in "${own_rows[@]}"; do
+      [[ $one == *" $device "* ]] || continue
+      fields=($one)
+      if [ "${fields[4]}" = "$point" ]; then
+        seen=$point
+        break
+      elif [[ ${fields[5]} == rw* && ($one != *' - overlay '* || ${fields[4]} == /) ]]; then
+        seen=${seen:-${fields[4]}}
+      fi
+    done
+    # A mount that only the processes can see is reached through /proc/PID/root.
+    echo "mount ${seen:-/proc/$1/root$point}"
+  done
 
   cwd=$(readlink "/proc/$1/cwd")
   if [[ $cwd != / && $cwd != *$'\n'* && $cwd -ef /proc/$1/cwd ]]; then
@@ -157,7 +179,7 @@ find_mounts() {
   done
   # Open it outside the subshell, so that the other nodes can use it.
   if [ -n "$is_denied" ]; then
-    open_root_shell
+    prepare_as_root list_open_mounts
   fi
   while read -r key value; do
     echo "$key $value"

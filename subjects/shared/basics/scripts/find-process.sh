@@ -15,6 +15,10 @@ export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
 set -f
 exec 2> /dev/null < /dev/null
 
+unit_properties=MainPID,ControlGroup,NRestarts,StateDirectory,LogsDirectory,WorkingDirectory
+# Those properties, for each system unit that has been read ahead.
+declare -A properties_of
+
 # Succeeds if a command needs sudo, and sudo allows it.
 may_sudo() {
   [ "$EUID" != 0 ] && [ -n "$use_sudo" ] && sudo -n -l "$@" > /dev/null
@@ -29,11 +33,16 @@ find_process() {
   case $runner in
     container) inspect_container ;;
     unknown) find_listener ;;
-    *)
-      read_properties systemctl ${is_user_unit:+--user} show \
-        -p MainPID,ControlGroup,NRestarts,StateDirectory,LogsDirectory,WorkingDirectory -- "$name.service"
-      ;;
+    *) inspect_unit ;;
   esac
+}
+
+inspect_unit() {
+  local text=${properties_of[$name.service]}
+  if [[ -z $text || -n $is_user_unit ]]; then
+    text=$(exec timeout 3 systemctl ${is_user_unit:+--user} show -p "$unit_properties" -- "$name.service")
+  fi
+  read_properties "$text"
 }
 
 # Asks the engine, in the format of systemd's properties.
@@ -44,7 +53,7 @@ inspect_container() {
   if may_sudo "${command[@]}"; then
     command=(sudo -n "${command[@]}")
   fi
-  read_properties "${command[@]}"
+  read_properties "$(exec timeout 3 "${command[@]}")"
 }
 
 # Sets $pid to the process that listens on the node's port.
@@ -54,12 +63,13 @@ find_listener() {
   fi
 }
 
-# Runs a command that prints lines of KEY=VALUE.
+# Takes lines of KEY=VALUE. A here-string may need space on a disk.
 # shellcheck disable=SC2034 # Not every script needs all the results.
 read_properties() {
-  local key value word
-  while IFS='=' read -r key value; do
-    case $key in
+  local line value word IFS=$'\n'
+  for line in $1; do
+    value=${line#*=}
+    case ${line%%=*} in
       MainPID)
         if [ "$value" != 0 ]; then
           pid=$value
@@ -68,17 +78,17 @@ read_properties() {
       ControlGroup) cgroup=$value ;;
       NRestarts) restarts=$value ;;
       StateDirectory)
-        for word in $value; do
+        for word in ${value// /$IFS}; do
           named+=("/var/lib/$word")
         done
         ;;
       LogsDirectory)
-        for word in $value; do
+        for word in ${value// /$IFS}; do
           named+=("/var/log/$word")
         done
         ;;
       # systemd puts `!` before a working directory that may be missing.
       WorkingDirectory | Volume) named+=("${value#[!/]}") ;;
     esac
-  done < <(exec timeout 3 "$@")
+  done
 }

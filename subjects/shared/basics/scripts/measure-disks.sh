@@ -44,13 +44,20 @@ measure_dirs() {
 # Fills $usage_of with one df for all the nodes. Whatever is missing from it, as after a timeout, each node measures for
 # itself. The pipe has a timeout too, because a signal cannot end a process that waits for a disk.
 measure_all_dirs() {
-  local type size used free inodes taken left point directory rest
+  local table='' row IFS=$'\n'
   ((${#all_dirs[@]} > 0)) || return
-  while read -r -t 1 type size used free inodes taken left point directory rest; do
-    if [[ $directory == /* && -z $rest ]]; then
-      usage_of[$directory]="space $type $size $used $free 0% $point"$'\n'"inodes $type $inodes $taken $left 0% $point"
+  # df prints nothing until it has measured everything. A `read` with a timeout is slow, so it takes only one byte.
+  if read -r -t 1 -N 1 _; then
+    IFS='' read -r -N 1000000 table
+  fi < <(exec timeout 1 df -k --output=fstype,size,used,avail,itotal,iused,iavail,target,file -- "${!all_dirs[@]}")
+  for row in $table; do
+    IFS=' '
+    # shellcheck disable=SC2086 # Splits the nine columns. There are more if a name has a space.
+    set -- $row
+    if [[ $# == 9 && $9 == /* ]]; then
+      usage_of[$9]="space $1 $2 $3 $4 0% $8"$'\n'"inodes $1 $5 $6 $7 0% $8"
     fi
-  done < <(exec timeout 1 df -k --output=fstype,size,used,avail,itotal,iused,iavail,target,file -- "${all_dirs[@]}")
+  done
 }
 
 # Runs a command only for the first node that asks for it, and gives the others the same answer.
@@ -64,7 +71,7 @@ once() {
 
 # Prints the usage of the node's mounts and directories.
 read_disks() {
-  local directory point unmeasured=()
+  local directory point printed='' unmeasured=()
   local -A is_measured=()
   for point in "${mounts[@]}"; do
     if [ -z "${is_measured[$point]}" ]; then
@@ -74,10 +81,11 @@ read_disks() {
   done
   for directory in "${dirs[@]}"; do
     find_visible "$directory" || continue
-    if [ -n "${usage_of[$visible]}" ]; then
-      echo "${usage_of[$visible]}"
-    else
+    if [ -z "${usage_of[$visible]}" ]; then
       unmeasured+=("$visible")
+    elif [ "${usage_of[$visible]}" != "$printed" ]; then
+      printed=${usage_of[$visible]}
+      echo "$printed"
     fi
   done
   if ((${#unmeasured[@]} > 0)); then

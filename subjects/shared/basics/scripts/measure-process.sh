@@ -15,8 +15,12 @@ read_start() {
 # Prints the memory that the node's cgroup uses, and its limit. The page cache is left out, because the kernel reclaims
 # it before it kills a process.
 read_memory() {
-  local controllers path group key value used=0 limit=''
-  while IFS=: read -r _ controllers path; do
+  local line lines=() controllers path group key value used=0 limit=''
+  mapfile -t lines < "/proc/$pid/cgroup"
+  for line in "${lines[@]#*:}"; do
+    [[ $line == :* || $line == memory:* ]] || continue
+    controllers=${line%%:*}
+    path=${line#*:}
     if [ "$runner" != container ]; then
       [[ $path == *"/$name.service"* ]] || continue
       path=${path%%"/$name.service"*}/$name.service
@@ -24,11 +28,11 @@ read_memory() {
     if [ "$controllers" = memory ]; then
       group=/sys/fs/cgroup/memory$path
       read -r limit < "$group/memory.limit_in_bytes" && break
-    elif [ -z "$controllers" ]; then
+    else
       group=/sys/fs/cgroup$path
       read -r limit < "$group/memory.max" && break
     fi
-  done < "/proc/$pid/cgroup"
+  done
   [[ $limit == [0-9]* ]] || return
   while read -r key value; do
     case $controllers:$key in
@@ -38,14 +42,14 @@ read_memory() {
   echo "cgroup $used $limit"
 }
 
-# Prints the host's total and available memory.
+# Sets $host_memory to the lines for the host's total and available memory.
 read_host_memory() {
   local key value
   while read -r key value _; do
     if [ "$key" = MemTotal: ]; then
-      echo "MemTotal $value"
+      host_memory="MemTotal $value"
     elif [ "$key" = MemAvailable: ]; then
-      echo "MemAvailable $value"
+      host_memory+=$'\n'"MemAvailable $value"
       break
     fi
   done < /proc/meminfo

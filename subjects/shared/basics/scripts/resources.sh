@@ -22,11 +22,32 @@ source ./measure-process.sh
 # Lists what to measure for a node. It reads only /proc, so that one node's hung file system cannot block the nodes
 # before it.
 plan_node() {
-  all_dirs+=("${dirs[@]}")
+  local directory
+  for directory in "${dirs[@]}"; do
+    all_dirs[${directory:-/}]=1
+  done
+  if [[ -n $searches && $runner == systemd && -z $is_user_unit ]]; then
+    all_units[$name.service]=1
+  fi
   if [ -n "$run" ]; then
     find_family "${run%% *}"
     all_pids+=("${family[@]}")
   fi
+}
+
+# Fills $properties_of. A node that is missing from it, as when its name is an alias, asks for itself.
+show_all_units() {
+  local rest block id=$'\nId=([^\n]+)'
+  ((${#all_units[@]} > 1)) || return
+  rest=$(exec timeout 1 systemctl show -p "Id,$unit_properties" -- "${!all_units[@]}") || return
+  rest+=$'\n\n'
+  while [[ $rest == *$'\n\n'* ]]; do
+    block=${rest%%$'\n\n'*}
+    rest=${rest:${#block}+2}
+    if [[ $'\n'$block =~ $id ]]; then
+      properties_of[${BASH_REMATCH[1]}]=$block
+    fi
+  done
 }
 
 # Sets $pid and $restarts from the previous read, and succeeds if that process is still running.
@@ -52,7 +73,7 @@ read_node() {
     echo "restarts $restarts"
   fi
   if [ -n "$searches" ]; then
-    arguments=$(list_arguments)
+    read_arguments
     find_dirs
     find_mounts
     find_data_mount
@@ -62,13 +83,16 @@ read_node() {
     read_memory
     read_files
   fi
-  read_host_memory
+  echo "$host_memory"
 }
 
-# The first pass lists what to measure, so that one df and one stat serve all the nodes.
-all_dirs=()
+# The first pass lists what to measure, so that one df, one stat and one systemctl serve all the nodes.
+declare -A all_dirs
 all_pids=()
+declare -A all_units
 visit=plan_node visit_nodes > /dev/null
 measure_all_dirs
+show_all_units
+read_host_memory
 read_fd_sizes "${all_pids[@]}"
 visit=read_node visit_nodes

@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Functions that read as root. All the nodes share one root shell, because sudo logs several lines each time.
 
+root_function=''
+
 # Opens the shell unless it is open, with its output on descriptor 5 and its input on 6. Fails if sudo does not allow it.
 open_root_shell() {
   [ -n "$use_sudo" ] || return
@@ -17,7 +19,16 @@ open_root_shell() {
   root_shell_pid=$!
   exec 5<&"${COPROC[0]}"- 6>&"${COPROC[1]}"-
   trap 'exec 5<&- 6>&-; wait "$root_shell_pid"' EXIT
+  echo 'set -f' >&6
   root_status=0
+}
+
+# Opens the shell and defines the function $1 there, for several calls. That shell reads its input a byte at a time.
+prepare_as_root() {
+  if [ "$1" != "$root_function" ] && open_root_shell; then
+    declare -f "$1" >&6
+    root_function=$1
+  fi
 }
 
 # as_root FUNCTION ARGUMENT... calls a function in the root shell. The function cannot call any other.
@@ -25,8 +36,9 @@ as_root() {
   local line
   open_root_shell || return
   {
-    echo 'set -f'
-    declare -f "$1"
+    if [ "$1" != "$root_function" ]; then
+      declare -f "$1"
+    fi
     printf '%q ' "$@"
     echo '< /dev/null; echo "status $?"'
   } >&6

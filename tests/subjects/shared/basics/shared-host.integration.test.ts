@@ -79,3 +79,23 @@ for word in 'a b' c; do echo $(as_root say "$word"; echo $?); done`;
   const outcome = await createLocalHost({ name: 'here', path: '/usr/bin:/bin' }).run({ command, timeoutMs: 30_000 });
   expect(outcome).toMatchObject({ head, exitCode: 0, leftover: false });
 });
+
+it.each([
+  ['with one systemctl', 'b', 1],
+  ['if a name is an alias', 'other', 2],
+])("reads each node's own unit %s", async (_, id, runs) =>
+  withHome(async (folder) => {
+    const systemctl = `#!/bin/sh\necho >> ${folder}/runs
+case $* in *a.service*) printf 'NRestarts=1\nId=a.service\n\n' ;; esac
+printf 'Id=${id}.service\nNRestarts=2\n'`;
+    writeFileSync(join(folder, 'systemctl'), systemctl, { mode: 0o755 });
+    const nodes = ['a', 'b'].map((name) => {
+      const node = { ...NODE, name, runner: { kind: 'systemd', name, isUserUnit: false } } as const;
+      return { node, dirs: [], mounts: [], searches: true, run: '' };
+    });
+    const host = createLocalHost({ name: 'here', path: `${folder}:/usr/bin:/bin` });
+    const { head } = await host.run({ command: buildResourceScript(buildResourceCalls(nodes)), timeoutMs: 30_000 });
+    expect(head.split(/^end$/m, 2).map((section) => parseUsage(section).restarts)).toEqual([1, 2]);
+    expect(readFileSync(join(folder, 'runs'), 'utf8')).toHaveLength(runs);
+  }),
+);
