@@ -1,4 +1,5 @@
-# Summarises the output of `ss -tne`. The listeners must come first. It prints:
+# Summarises the output of `ip -o address` and `ss -tne`. The listeners must come before the connections. It prints:
+#   address ADDRESS              for an address of the host
 #   listen ADDRESS:PORT CGROUP   for a listener
 #   out ADDRESS:PORT CGROUP      for the far end of a connection that the host made
 #   in ADDRESS:PORT CLIENT       for a connection that the host accepted and has closed
@@ -12,6 +13,12 @@ function show(line) {
     seen[line]
     print line
   }
+}
+
+$1 ~ /^[0-9]+:$/ {
+  sub(/\/.*/, "", $4)
+  print "address", $4
+  next
 }
 
 {

@@ -12,8 +12,15 @@ echo "medic ${SSH_CONNECTION%% *}"
 if [ -e /proc/1/ns/net ] && [ ! /proc/1/ns/net -ef /proc/self/ns/net ]; then
   echo isolated
 fi
-ip -o address | awk '{ sub(/\/.*/, "", $4); print "address", $4 }'
+mapfile -t groups < /proc/self/cgroup
+own=''
+for group in "${groups[@]}"; do
+  if [[ $group == 0::* ]]; then
+    own=${group#0::}
+  fi
+done
 {
+  ip -o address
   timeout 1 ss -ltne
-  timeout 2 ss -tne state connected
-} | awk -v own="$(sed -n 's/^0:://p' /proc/self/cgroup)" "$summarise"
+  exec timeout 2 ss -tne state connected
+} | awk -v own="$own" "$summarise"

@@ -3,8 +3,9 @@ import type { NodeDescription } from '../../subject/members.js';
 import { Records } from './records.js';
 import { type RunOptions, runScript, type ScriptResult } from './run-script.js';
 
-/** The outputs that the script leaves out for `part: 'node'`. They are the same for every node on a host. */
-const HOST_WIDE = 'route address routing-rule neighbour interface qdisc iptables nftables ipset sysctl'.split(' ');
+/** The outputs that a routine snapshot leaves out for `part: 'node'`. They are the same for every node on a host. */
+const HOST_WIDE =
+  'route address routing-rule neighbour interface qdisc iptables nftables ipset sysctl listeners mount'.split(' ');
 
 /** The latest reading, by whether it was made with sudo. Its records are `null` if it was incomplete. */
 const getReadings = keepPerLogin(
@@ -16,7 +17,7 @@ export interface SharingOptions extends RunOptions {
   readonly hostFactsAfterMs?: number;
 }
 
-/** Reads a node, and the network configuration and sysctls of its host unless a recent snapshot has them. */
+/** Reads a node, and the listeners, mounts, network and sysctls of its host unless a recent snapshot has them. */
 export async function readNodeAndHost(
   node: NodeDescription,
   { hostFactsAfterMs, ...options }: SharingOptions,
@@ -27,7 +28,8 @@ export async function readNodeAndHost(
   const latest = getReadings(host).get(node.sudo);
   const shared = latest && latest.atMs > hostFactsAfterMs && (await latest.records);
   if (shared) {
-    const own = await runScript(node, { ...options, part: 'node', isPeriodic: true }, deps);
+    const hasRootShell = shared.output('uid') === '0';
+    const own = await runScript(node, { ...options, part: 'node', isPeriodic: true, hasRootShell }, deps);
     own.records.copyOutputs(shared, HOST_WIDE);
     return own;
   }
@@ -40,6 +42,6 @@ export async function readNodeAndHost(
 function selectHostWide({ records, failure }: ScriptResult): Records | null {
   if (failure !== null || records.output('late') !== undefined) return null;
   const selected = new Records('');
-  selected.copyOutputs(records, HOST_WIDE);
+  selected.copyOutputs(records, [...HOST_WIDE, 'uid']);
   return selected;
 }

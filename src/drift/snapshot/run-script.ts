@@ -23,7 +23,6 @@ export interface RunOptions extends ScriptOptions {
    * - `full`: if it runs out of time now, it is also asked again, because the caller cannot use part of an answer.
    */
   readonly patience?: 'none' | 'full';
-  readonly isPeriodic?: boolean;
   readonly signal?: AbortSignal;
 }
 

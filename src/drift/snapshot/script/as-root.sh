@@ -4,11 +4,12 @@
 # Inputs:
 #   script         The text of main.sh, with its inputs.
 #   seconds        Its time limit.
+#   is_allowed     Set if sudo has just allowed a root shell. Otherwise it is asked first, because it reports a refusal.
 #   read_as_root   The command that starts a root shell.
-declare script seconds
+declare script seconds is_allowed
 declare -a read_as_root
 
-if [ "$EUID" != 0 ] && sudo -n -l bash > /dev/null 2>&1; then
+if [ "$EUID" != 0 ] && { [ -n "$is_allowed" ] || sudo -n -l bash > /dev/null 2>&1; }; then
   # The script goes to standard input, to keep it out of sudo's log. `timeout` runs as root, because the login user
   # cannot signal a root process. `cat` reads the script, because Bash would read it a byte at a time.
   # shellcheck disable=SC2016 # The root shell expands it.

@@ -43,6 +43,10 @@ export interface ScriptOptions {
   readonly part?: 'network' | 'node' | 'outline';
   /** The only kind of fact that the caller needs. Slow searches for other kinds are then skipped. */
   readonly kind?: FactKind;
+  /** Set for a routine snapshot. Its part `node` also leaves out the host's listeners and mounts. */
+  readonly isPeriodic?: boolean;
+  /** Set if sudo has just allowed a root shell, and so need not be asked first. */
+  readonly hasRootShell?: boolean;
 }
 
 /** The time that the script gets on a host that is not known to be slow. */
@@ -63,6 +67,7 @@ export function buildCollectCommand(node: NodeDescription, options: ScriptOption
     part: options.part ?? '',
     wanted: options.kind ?? '',
     reads_errors: options.readsErrors,
+    is_routine: options.isPeriodic ?? false,
     time_factor: timeFactor,
     ...listKnownInputs(node, options.known),
     churning: CHURNING_NAME.source,
@@ -76,6 +81,7 @@ export function buildCollectCommand(node: NodeDescription, options: ScriptOption
   return buildShellScript('src/drift/snapshot/script/as-root.sh', {
     script,
     seconds: SCRIPT_SECONDS * timeFactor,
+    is_allowed: options.hasRootShell ?? false,
     read_as_root: READ_AS_ROOT.split(' '),
   });
 }

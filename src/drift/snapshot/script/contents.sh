@@ -9,6 +9,8 @@ max_total_text_bytes=524288
 max_checksum_bytes=8388608
 
 total_text_bytes=0
+# What report_program has printed, by the path without links. A unit often names a link to its program.
+declare -A program_of
 
 # Sets $real to the path $1 without links. Most paths have none, and testing for one needs no new process.
 resolve_links() {
@@ -47,7 +49,7 @@ may_read() {
 # Sets $text without a new process, if the file is short text. This has no timeout of its own, so it is not used on a
 # failing node, or outside the system's own folders, where a file system is more likely to hang.
 read_directly() {
-  [[ -z $reads_errors && $real =~ ^/(etc|usr)/ ]] || return
+  [[ -z $reads_errors && ($real == /etc/* || $real == /usr/*) ]] || return
   # `read` succeeds only if it stops early, at a NUL byte or at the limit.
   if IFS='' read -r -d '' -n "$max_text_bytes" text < "$1"; then
     return 1
@@ -61,7 +63,7 @@ read_directly() {
 report_program() {
   local checksum status
   if [ "$2" -le "$max_checksum_bytes" ]; then
-    checksum=$(timeout 2 cksum -- "$1")
+    checksum=$(exec_within 2 cksum -- "$1")
   else
     checksum=$(
       set -o pipefail
@@ -70,7 +72,8 @@ report_program() {
   fi
   status=$?
   if ((status == 0)); then
-    emit program "$1" "$2 bytes, checksum ${checksum%% *}"
+    program_of[$real]="$2 bytes, checksum ${checksum%% *}"
+    emit program "$1" "${program_of[$real]}"
   else
     report_unread "$status" "$1" 'the file could not be read'
   fi
@@ -80,14 +83,18 @@ report_program() {
 read_file() {
   local size text
   may_read "$1" || return
+  if [ -x "$1" ]; then
+    has_role["program$1"]=1
+  fi
+  if [ -n "${program_of[$real]}" ]; then
+    emit program "$1" "${program_of[$real]}"
+    return
+  fi
   if read_directly "$1"; then
     size=$((${#text} - 1))
   else
     text=''
     size=$(stat -Lc %s -- "$1") || return
-  fi
-  if [ -x "$1" ]; then
-    has_role["program$1"]=1
   fi
   if [ "$size" -gt "$max_text_bytes" ]; then
     report_program "$1" "$size"

@@ -32,20 +32,20 @@ find_unusual_modes() {
 
 # Adds the entries of the directory $1 that are immutable or append-only.
 find_unusual_attributes() {
-  local line
+  local line lines
+  split_lines "$(timeout 1 find -H "$1" -mindepth 1 -maxdepth 4 -xdev \( -type f -o -type d \) ! -path $'*\n*' |
+    head -n 2000)"
+  ((${#lines[@]} > 0)) || return
   while IFS='' read -r line; do
     add_outlier "${line#* }"
-  done < <(timeout 1 find -H "$1" -mindepth 1 -maxdepth 4 -xdev \( -type f -o -type d \) ! -path $'*\n*' |
-    head -n 2000 |
-    timeout 1 xargs -r -d '\n' lsattr -d |
-    grep -aE '^[^ ]*[ia][^ ]* /' |
-    head -n 20)
+  done < <(timeout 1 lsattr -d "${lines[@]}" | grep -aE -m 20 '^[^ ]*[ia][^ ]* /')
 }
 
 # Adds the outliers of every data directory.
 find_outliers() {
   local directory has_other_owner=() account=${known_user:-${process_user:-$unit_user}}
-  if [[ -n $account && $account != root ]] && id -- "$account" > /dev/null; then
+  ((${#data_dirs[@]} > 0)) || return
+  if [[ -n $account && $account != root ]] && is_account "$account"; then
     has_other_owner=(! -user "$account" -o)
   fi
   for directory in "${data_dirs[@]}"; do
@@ -100,20 +100,26 @@ report_lock_holders() {
 
 # Reports the processes that lock a file in a data directory, or one of the node's other lock files.
 find_locks() {
-  local kind holder device inode file locks=() inode_tests=() lock_files=()
+  local kind holder device inode file row rows=() locks=() inode_tests=() lock_files=()
   [[ ${#data_dirs[@]} -gt 0 && -r /proc/locks ]] || return
   for file in "${paths[@]}"; do
     if [[ ${file,,} == *[^a-z]lock* && -f $file ]] && ! is_in_data_dir "$file"; then
       lock_files+=("$file")
     fi
   done
-  while read -r _ kind _ _ holder inode _; do
+  mapfile -t -n 200 rows < /proc/locks
+  for row in "${rows[@]}"; do
+    # shellcheck disable=SC2086 # Splits the columns.
+    set -- $row
+    kind=$2
+    holder=$5
+    inode=$6
     # An arrow marks a process that only waits for the lock.
     if [[ $kind != '->' && $inode =~ ^[0-9a-f]+:[0-9a-f]+:[0-9]+$ ]]; then
       locks+=("$holder $inode")
       inode_tests+=(-o -inum "${inode##*:}")
     fi
-  done < <(head -n 200 /proc/locks)
+  done
 
   if ((${#locks[@]} > 0)); then
     while IFS=' ' read -r -d '' device inode file; do

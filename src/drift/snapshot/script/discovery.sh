@@ -70,18 +70,19 @@ add_named() {
     word=${base%/}/$word
   fi
 
+  # Bash compiles a regular expression at each use, so a glob rules out most words first.
   if [[ $word == *\** ]]; then
     if [[ ${word%/*} != *\** ]]; then
       add_matches "${word%/*}" "${word##*/}"
     fi
   elif [[ $before == '!includedir'* ]]; then
     add_matches "${word%/}" '*.cnf'
-  elif [[ $before =~ $data_key ]]; then
+  elif [[ ($before == *dir* || $before == *path*) && $before =~ $data_key ]]; then
     add_data_dir "$word"
-  elif [[ $before =~ $cd_key ]]; then
+  elif [[ $before == *cd* && $before =~ $cd_key ]]; then
     add_role named "$word"
     script_cwd=$word
-  elif [[ $before =~ $input_key && -f $word ]]; then
+  elif [[ -f $word && $before =~ $input_key ]]; then
     add_start_file "$word"
   elif [[ $before =~ $log_key && $word != *.pid ]]; then
     add_log "$word"
@@ -103,10 +104,10 @@ scan() {
   [[ $1 == */* ]] || return
   split_lines "$1"
   for line in "${lines[@]}"; do
-    [[ $line == */* && ! $line =~ ^[[:space:]]*[#\;] ]] || continue
+    [[ $line == */* && $line != "${line%%[![:space:]]*}"[#\;]* ]] || continue
     ((scanned++ < 200)) || break
     line=${line:0:2000}
-    while [[ $line =~ $path_pattern ]] && ((count++ < 200)); do
+    while [[ $line == */* && $line =~ $path_pattern ]] && ((count++ < 200)); do
       word=${BASH_REMATCH[2]}
       before=${line%%"${BASH_REMATCH[0]}"*}${BASH_REMATCH[1]}
       line=${line#*"${BASH_REMATCH[0]}"}

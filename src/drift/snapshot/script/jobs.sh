@@ -5,13 +5,15 @@ max_jobs=100
 
 # Sets $text to the unit or cron file $1, and the executable scripts outside the system's own directories that it names.
 read_job() {
-  local file rest count=0 system='^/((usr/)?s?bin|proc|sys|dev)/'
+  local file rest count=0
   IFS='' read -r -N 65536 rest < "$1"
   text=$rest
   while ((count < 4)) && [[ $rest =~ (/[A-Za-z0-9_./-]+)(.*) ]]; do
     file=${BASH_REMATCH[1]}
     rest=${BASH_REMATCH[2]}
-    [[ ! $file =~ $system ]] || continue
+    case $file in
+      /bin/* | /sbin/* | /usr/bin/* | /usr/sbin/* | /proc/* | /sys/* | /dev/*) continue ;;
+    esac
     count=$((count + 1))
     if [[ -f $file && -x $file && -z ${has_role[start$file]} ]]; then
       text+=$(head -c 65536 -- "$file" | grep -I '')$'\n'

@@ -17,8 +17,9 @@ declare -a engine
 #   part           network, node or outline. If it is empty, everything is read.
 #   wanted         The only kind of fact that is needed, if any.
 #   reads_errors   Set to also read the logs and whatever else explains a failure.
+#   is_routine     Set for the periodic snapshot of a healthy node.
 #   time_factor    Multiplies every time limit.
-declare part wanted reads_errors time_factor
+declare part wanted reads_errors is_routine time_factor
 
 # Inputs from earlier snapshots. These are read again, even if the process no longer uses them.
 #   healthy_at     When the node's latest healthy process was first seen, in seconds.
@@ -57,7 +58,7 @@ source ./errors.sh
 
 # A slow host may not get to the end, so what most often explains a failure comes first.
 main() {
-  emit out clock "$(date '+%s.%N %z') $(< /proc/uptime)"
+  read_host_clock
   export TZ=UTC
   emit out uid "$EUID"
   local boot
@@ -87,6 +88,18 @@ main() {
       ;;
   esac
   emit out end ''
+}
+
+# Prints the time, its zone and the uptime. Bash 5 needs no process for that.
+read_host_clock() {
+  local now uptime
+  if [ -n "$EPOCHREALTIME" ]; then
+    printf -v now '%s000 %(%z)T' "$EPOCHREALTIME" -1
+  else
+    now=$(date '+%s.%N %z')
+  fi
+  read -r uptime < /proc/uptime
+  emit out clock "$now $uptime"
 }
 
 # Succeeds unless the node is in a lab, or this shell is in its container.
@@ -147,6 +160,10 @@ read_startup() {
 # Reads the host's listeners, mounts, network and kernel parameters.
 read_host() {
   is_whole_host || return
+  # A neighbour's snapshot has read all of it.
+  if [[ -n $is_routine && $part == node ]]; then
+    return
+  fi
   if [ "$part" != network ]; then
     if [ "$runner" != unknown ]; then
       read_listeners
@@ -216,5 +233,10 @@ read_rest() {
   fi
 }
 
-main < /dev/null 2> /dev/null
+# Bash writes each line by itself, and sshd would send a packet for each. `head` writes blocks. Its limit is above Medic's.
+if [[ -n $is_routine && $time_factor == 1 ]]; then
+  main | head -c 8000000
+else
+  main
+fi < /dev/null 2> /dev/null
 exit 0

@@ -34,12 +34,21 @@ read_links() {
   done
 }
 
+# Adds what each path resolves to.
+add_link_targets() {
+  local file
+  while IFS='' read -r -d '' file; do
+    # Most paths resolve to themselves.
+    if [ -z "${is_added[$file]}" ]; then
+      add_path "$file"
+    fi
+  done < <(exec_within 2 realpath -ezq -- "${paths[@]}")
+}
+
 # Prints the metadata of every path that was added, and of the targets of links.
 read_metadata() {
   local file present=() plain=() links=()
-  while IFS='' read -r -d '' file; do
-    add_path "$file"
-  done < <(timeout 2 realpath -ezq -- "${paths[@]}")
+  add_link_targets
 
   for file in "${paths[@]}" "${outliers[@]}"; do
     if [ -L "$file" ]; then
@@ -61,7 +70,7 @@ read_metadata() {
   fi
   read_stats "${present[@]}"
   if type -P lsattr > /dev/null; then
-    emit out attributes "$(timeout 2 lsattr -d -- "${plain[@]}")"
+    emit out attributes "$(exec_within 2 lsattr -d -- "${plain[@]}")"
   else
     emit skip attributes 'lsattr is not installed'
   fi

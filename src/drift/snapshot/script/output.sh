@@ -17,6 +17,15 @@ if [ "$time_factor" != 1 ]; then
   }
 fi
 
+# exec_within SECONDS COMMAND... replaces a subshell with a command that is quick unless it hangs. A routine snapshot has
+# no use for part of an answer, so it relies on the script's own limit. If it reaches that, the host counts as slow.
+exec_within() {
+  if [[ -n $is_routine && $time_factor == 1 ]]; then
+    exec "${@:2}"
+  fi
+  exec timeout $(($1 * time_factor)) "${@:2}"
+}
+
 # report_unread STATUS WHAT WHY reports that something was not read. WHY applies unless the status is that of a timeout.
 report_unread() {
   if [ "$1" = 124 ]; then
@@ -36,7 +45,7 @@ capture() {
     return 1
   fi
   text=$(
-    timeout 3 "$@" | head -c 200000
+    exec_within 3 "$@" | head -c 200000
     exit "${PIPESTATUS[0]}"
   )
   status=$?

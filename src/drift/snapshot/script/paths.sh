@@ -20,6 +20,9 @@ logs=()
 add_path() {
   path=$1
   [[ $path == /* && ${#path} -le 1024 ]] || return
+  if [[ -n ${is_added[$path]} && -z $inside ]]; then
+    return 0
+  fi
   if [[ $path == /*[^/]/ ]]; then
     path=${path%/}
   fi
@@ -87,12 +90,10 @@ is_in_data_dir() {
 
 # Prints the names for list_directory. A final `/` shows that the list is complete.
 print_entries() {
-  {
+  if [ "$2" = all ]; then
     timeout 1 find -H "$1" -mindepth 1 -maxdepth 1 -printf '%f\0' && printf '/\0'
-  } | if [ "$2" = all ]; then
-    exec cat
   else
-    exec grep -azvE "$churning"
+    exec grep -azvE "$churning" < <(print_entries "$1" all)
   fi
 }
 

@@ -86,10 +86,10 @@ add_own() {
   done
 }
 
-# Prints the PIDs in the unit's cgroup. It runs in a subshell.
+# Prints the cgroup file of each process in the unit. It runs in a subshell.
 list_unit_processes() {
   set +f
-  timeout 1 grep -lsF "/$name.service" /proc/[0-9]*/cgroup | tr -dc '0-9\n'
+  exec_within 1 grep -lsF "/$name.service" /proc/[0-9]*/cgroup
 }
 
 # report_largest TYPE MINIMUM reads lines of AMOUNT and PID, and reports the other processes with the largest amounts.
@@ -190,10 +190,10 @@ describe_processes() {
     fi
   done
   ((${#folders[@]} > 0)) || return
-  emit out 'process users' "$(timeout 1 stat -c '%n %U' "${folders[@]}")"
-  emit out 'process units' "$(timeout 1 grep -sHE '^(0:|[0-9]+:name=systemd):' "${folders[@]/%//cgroup}")"
+  emit out 'process users' "$(exec_within 1 stat -c '%n %U' "${folders[@]}")"
+  emit out 'process units' "$(exec_within 1 grep -sHE '^(0:|[0-9]+:name=systemd):' "${folders[@]/%//cgroup}")"
   # Reading a command line can block.
-  emit out 'process commands' "$(timeout 1 grep -asHz -m 24 '' "${folders[@]/%//cmdline}" |
+  emit out 'process commands' "$(exec_within 1 grep -asHz -m 24 '' "${folders[@]/%//cmdline}" |
     tr '\n\0' ' \n' |
     cut -c 1-1000 |
     head -c 500000)"
@@ -201,8 +201,9 @@ describe_processes() {
 
 # Reports the node's processes and, for a comparison, the holders.
 read_processes() {
-  local at unusual=() usual=() listed
-  page_kib=$(($(getconf PAGESIZE || echo 4096) / 1024))
+  local at page_bytes unusual=() usual=() listed
+  page_bytes=$(getconf PAGESIZE) || page_bytes=4096
+  page_kib=$((page_bytes / 1024))
   # The use of CPU cannot be measured over a shorter time.
   read_uptime
   if ((uptime - scanned_at < 20)); then
@@ -213,8 +214,9 @@ read_processes() {
     add_own "$pid"
   fi
   if [ "$runner" = systemd ]; then
-    # shellcheck disable=SC2046 # A list of PIDs.
-    add_own $(list_unit_processes)
+    for at in $(list_unit_processes); do
+      add_own "${at//[^0-9]/}"
+    done
   fi
   emit out 'own processes' "${!own[*]}"
 

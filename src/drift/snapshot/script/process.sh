@@ -2,6 +2,8 @@
 # Functions that read a node's main process, $pid.
 
 open_files=()
+# What `id` has printed for each account.
+declare -A ids_of
 
 # Prints a lab node's state, and sets $pid.
 inspect_lab_node() {
@@ -29,7 +31,8 @@ inspect_process() {
   if [[ $runner == container && -z $inside ]]; then
     return
   fi
-  if user=$(ps -o user:64= -p "$pid" || stat -c %U "/proc/$pid"); then
+  # With -p, `ps` reads every process. Older versions lack -q.
+  if user=$(ps -o user:64= -q "$pid") || user=$(ps -o user:64= -p "$pid" || stat -c %U "/proc/$pid"); then
     process_user=${user// /}
   fi
   if link=$(readlink "/proc/$pid/cwd"); then
@@ -82,22 +85,22 @@ add_open_files() {
 
 # A lock file is needed at every start, even if its name has a number.
 add_lock_files() {
-  local info file
-  while IFS='' read -r info; do
+  local info file count=0
+  while ((count++ < 20)) && IFS='' read -r info; do
     if file=$(readlink "/proc/$pid/fd/${info##*/}") && [ -f "$file" ]; then
       add_role named "$file"
     fi
-  done < <(timeout 1 grep -rls '^lock:' "/proc/$pid/fdinfo" | head -n 20)
+  done < <(timeout 1 grep -rls '^lock:' "/proc/$pid/fdinfo")
 }
 
 # The loader opens a library by its major version, and that name survives a package upgrade.
 add_libraries() {
-  local file
-  while IFS='' read -r file; do
+  local file count=0
+  while ((count++ < 20)) && IFS='' read -r file; do
     if [ -f "$file" ]; then
       add_role named "$file"
     fi
-  done < <(timeout 1 grep -aoE '/[^ ]+/lib[^/ ]+[.]so[.][0-9]+' "/proc/$pid/maps" | sort -u | head -n 20)
+  done < <(exec_within 1 grep -aoE '/[^ ]+/lib[^/ ]+[.]so[.][0-9]+' "/proc/$pid/maps" | sort -u)
 }
 
 # Adds the paths on the command line.
@@ -112,7 +115,7 @@ add_arguments() {
       add_named "$previous " "$word" "$cwd"
     fi
     previous=$word
-  done < <(timeout 1 head -c 8192 "/proc/$pid/cmdline")
+  done < <(exec_within 1 head -c 8192 "/proc/$pid/cmdline")
 }
 
 # Prints the node's user, and the IDs and groups of that user and of the known one.
@@ -120,11 +123,16 @@ read_accounts() {
   local account
   emit out user "${process_user:-$unit_user}"
   for account in "$known_user" "${process_user:-$unit_user}"; do
-    [ -n "$account" ] || continue
-    text=$(timeout 2 id -- "$account")
+    [[ -n $account && -z ${ids_of[$account]} ]] || continue
+    text=$(exec_within 2 id -- "$account")
     # `id` exits with 1 if there is no such user.
     if (($? <= 1)); then
       emit account "$account" "$text"
+      ids_of[$account]=$text
     fi
   done
+}
+
+is_account() {
+  [ -n "${ids_of[$1]}" ] || id -- "$1" > /dev/null
 }
