@@ -310,7 +310,10 @@ console:
   user: postgres
   timeout: 10m
   # psql sends the text of -c to the server as it is. A statement that waits for a lock blocks all those behind it.
+  # A concurrent index build blocks no client, and has to outwait the very queries that are slow without the index.
   command: >-
+    statement=$(cat); lock_wait=30s;
+    if printf %s "$statement" | tr -s '[:space:]' ' ' | grep -qiE '^(create (unique )?index|drop index|reindex[a-z() ]*) concurrently '; then lock_wait=0; fi;
     PGCLIENTENCODING=UTF8 PGAPPNAME=medic {{pack.psql}} -XAtqw -v ON_ERROR_STOP=1 -c "\\connect \"${CONSOLE_DATABASE:-postgres}\""
-    -c "set statement_timeout = $CONSOLE_TIMEOUT_MS; set lock_timeout = '30s'; set default_transaction_read_only = off" -c "$(cat)"
+    -c "set statement_timeout = $CONSOLE_TIMEOUT_MS; set lock_timeout = '$lock_wait'; set default_transaction_read_only = off" -c "$statement"
   error: "^WARNING: +(.*skipping|PID [0-9]+ is not)"

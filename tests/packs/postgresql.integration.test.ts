@@ -147,6 +147,26 @@ function testPack(build: Build) {
     expect(inShop("select reltuples from pg_class where relname = 'orders'")).toBe('1');
   });
 
+  it('limits the wait for locks, unless an index is built or dropped concurrently', () => {
+    const params = { psql: `${server.params.psql} -U postgres` };
+    const client = resolvePack({ use: 'postgresql', params })?.defaults.console as ConsoleSettings;
+    admin('create database waits');
+    const inConsole = (statement: string) => runStatement(client, statement, 'waits');
+    inConsole(`create table t (email text);
+      create function tell() returns event_trigger language plpgsql as
+        $$ begin raise notice 'waits=%', current_setting('lock_timeout'); end $$;
+      create event trigger tell on ddl_command_end execute function tell()`);
+    const waits = [
+      'CREATE INDEX CONCURRENTLY a ON t (lower(email))',
+      'create unique index\n  concurrently b on t (email)',
+      'drop index concurrently a',
+      "create index c on t (email) where email = '\ncreate index concurrently '",
+      'drop index b',
+    ].map((statement) => /waits=(\w+)/.exec(inConsole(statement).output)?.[1]);
+    admin('drop database waits');
+    expect(waits).toEqual(['0', '0', '0', '30s', '30s']);
+  });
+
   it('can apply the setup again, as after one that failed halfway', async () => {
     admin(sql.free!.setup);
     expect(await run('select 1')).toMatchObject({ exit: 200 });
