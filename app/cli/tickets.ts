@@ -121,10 +121,12 @@ export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Ta
 
 /** Returns text such as `you, 29 m left` for a pending approval, and otherwise the ticket's own words. */
 function describeWaitingFor(
-  { pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>,
+  { phase, pending, waitsFor: words }: Pick<TicketRow, 'phase' | 'pending' | 'waitsFor'>,
   now: number,
 ): string {
-  return pending?.expiresAt ? `you, ${formatAge(Date.parse(pending.expiresAt) - now)} left` : words;
+  return phase === 'awaiting-approval' && pending?.expiresAt
+    ? `you, ${formatAge(Date.parse(pending.expiresAt) - now)} left`
+    : words;
 }
 
 const listStops = (gate: GateView | null): string[] => gate?.stops.map(describeStop) ?? [];

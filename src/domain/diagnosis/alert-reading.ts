@@ -65,7 +65,7 @@ function describeGraph(graph: AlertGraph): string {
   if (spanMs === 0) return `value ${last}${fires}`;
   const isNew = onset?.kind === 'appeared';
   const sparkline = drawSparkline(isNew ? values : values.slice(values.findIndex((value) => value !== null)));
-  return `${sparkline} from ${format(isNew ? null : start?.value)} to ${last} in ${formatAge(spanMs)}${fires}`;
+  return `${sparkline} from ${format(isNew && values.at(-1) !== null ? null : start?.value)} to ${last} in ${formatAge(spanMs)}${fires}`;
 }
 
 export function formatAlertValue(value: number, unit?: AlertUnit): string {

@@ -139,7 +139,11 @@ function formatEffects({ incident }: TicketSummary): readonly string[] {
 function formatImpact({ impact, outcome }: TicketSummary, now?: Instant): readonly string[] {
   if (!impact) return [];
   const line = describeImpact(impact);
-  return [outcome ? `At ${formatUtcTime(impact.at, now)}: ${line}` : withAge(line, impact.at, now)];
+  if (!outcome) return [withAge(line, impact.at, now)];
+  // An alert's measurement comes first, and has its own time.
+  const measured = impact.alert?.text ?? '';
+  const rest = line.slice(measured.length).trim();
+  return [rest ? `${measured} At ${formatUtcTime(impact.at, now)}: ${rest}`.trim() : measured];
 }
 
 /** If `crash-loop` ruled out `process-dead`, a reader would wrongly conclude that the process did not die. */

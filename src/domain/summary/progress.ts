@@ -50,9 +50,13 @@ function listStages(ticket: Ticket, outcome: Outcome | null, now?: Instant): Pro
   if (current === undefined || agentRun || isUnrepaired) return [];
   const plan = trail.events.findLast((event) => event.type === 'proposed');
   const isAsked = trail.events.some(({ type, seq }) => type === 'asked' && seq > (plan?.seq ?? 0));
+  // A later fault on the same ticket has stages of its own.
+  const reopenedAt = ticket.episodes?.restartedAt.at(-1);
+  const start = formatUtcTime(reopenedAt ?? getIncidentStart(ticket), now);
+  const diagnosisMs = plan ? msBetween(reopenedAt ?? openedAt, plan.at) : -1;
   return [
-    ['', `Detected ${formatUtcTime(getIncidentStart(ticket), now)}`],
-    ['Diagnosis', plan ? `Diagnosed in ${formatAge(msBetween(openedAt, plan.at))}` : 'Diagnosed'],
+    ['', `${reopenedAt ? 'Reopened' : 'Detected'} ${start}`],
+    ['Diagnosis', diagnosisMs >= 0 ? `Diagnosed in ${formatAge(diagnosisMs)}` : 'Diagnosed'],
     ['Approval', isAsked ? 'Approved' : 'Pre-approved'],
     ['Repair', 'Repair ran'],
     ['Verification', 'Verified'],

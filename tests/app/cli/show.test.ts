@@ -271,6 +271,16 @@ describe('medic tickets', () => {
     ]);
   });
 
+  it('no longer waits for you once the plan is running', () => {
+    const running = {
+      ...CLOSED,
+      phase: 'remediating',
+      waitsFor: 'a command',
+      pending: { expiresAt: EXPIRES } as never,
+    };
+    expect(pipedTicketTable([running], NOW).rows[0]?.at(-1)).toBe('a command');
+  });
+
   it('uses the wait reason from the ticket when no approval is pending', () => {
     expect(pipedTicketTable([{ ...CLOSED, waitsFor: 'the proof' }], NOW).rows[0]?.at(-1)).toBe('the proof');
   });

@@ -3,11 +3,13 @@ import { renderChart } from '../../../app/web/pages/chart.js';
 import { findOnset } from '../../../src/domain/diagnosis/alert-onset.js';
 import { describeAlertReading } from '../../../src/domain/diagnosis/alert-reading.js';
 import type { AlertGraph } from '../../../src/domain/diagnosis/evidence.js';
+import { getEpisodes } from '../../../src/domain/episodes/episodes.js';
 import { instant } from '../../../src/domain/ids.js';
 import type { Statement } from '../../../src/domain/monitor/health.js';
 import { createValueHistory } from '../../../src/domain/monitor/value-history.js';
 import { buildOverview } from '../../../src/domain/render/overview.js';
 import { buildTicketGraph } from '../../../src/domain/summary/graph.js';
+import { summariseProgress } from '../../../src/domain/summary/progress.js';
 import { summariseTicket } from '../../../src/domain/summary/summary.js';
 import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
 import { inferUnit } from '../../../src/tools/alert-rules/unit.js';
@@ -63,6 +65,7 @@ it.each<[string, AlertGraph, [string, number] | null]>([
 it.each([
   [[0.01, 0.01, 0, 0.4, 0.77], 'from 0% to 77% in 2 min, fires at > 5%'],
   [[null, null, 0.3275, 0.32, 0.3143], 'from no data to 31.43% in 2 min, fires at > 5%'],
+  [[null, null, 0.3275, 0.32, null], 'from 32.75% to no data in 2 min, fires at > 5%'],
   [[null, 0.5], 'value 50%, fires at > 5%'],
 ])('describes %j from where it began', (values, text) => {
   expect(describeAlertReading(toReading(buildGraph(values)))[0]).toContain(text);
@@ -109,6 +112,15 @@ describe("the impact of an alert's ticket", () => {
     expect(show(buildTicket(RISE), { tone: 'bad', text: 'Writes fail.' })).toMatch(/77%.* Writes fail\./);
   });
 
+  it('gives each fact of a closed ticket its own time', () => {
+    const ticket = buildTicket([0.5, 0.5]);
+    const impact = { clients: UNMEASURED, quorum: { tone: 'ok', text: '1 of 1 is up.' } };
+    const events = [...ticket.trail.events, { type: 'picture', at: minute(4), seq: 9, lines: [], impact }];
+    expect(show({ ...ticket, phase: 'resolved', trail: { events, nextSeq: 10 } } as Ticket)).toMatch(
+      /^Errors measured 50% at 03:01:00 UTC\. At [\d:]+ UTC: 1 of 1 is up\.$/,
+    );
+  });
+
   it('follows the verification, until the ticket closes', () => {
     const ticket = buildTicket(RISE);
     const sample = { ...goodSample(), at: minute(6), alerts: [{ fingerprint: 'f', state: 'over', values: [0] }] };
@@ -133,4 +145,15 @@ describe("the graph of an alert's ticket", () => {
   });
 
   it('is left out if it is flat', () => expect(draw([1, 1, 1])).toBeNull());
+});
+
+it("times a later fault's diagnosis from when the ticket was reopened", () => {
+  const ticket = buildTicket([0.5]);
+  const events = [...ticket.trail.events, { type: 'proposed', at: minute(32), seq: 9 }];
+  const episodes = { ...getEpisodes(ticket), restartedAt: [minute(30)] };
+  const later = { ...ticket, episodes, phase: 'awaiting-approval', trail: { events, nextSeq: 10 } } as Ticket;
+  expect(summariseProgress(later, null, minute(33)).stages.slice(0, 2)).toMatchObject([
+    { text: 'Reopened 03:30:00 UTC' },
+    { text: 'Diagnosed in 2 min' },
+  ]);
 });
