@@ -83,6 +83,8 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
     : buildCommand(input.plan, key, subjectContext, deps);
   if (!command.ok) return refused(command.why);
 
+  const { call } = input.plan;
+  if (call.kind === 'shell') subjectContext.hosts.get(call.host)?.logInForSteps?.();
   const current = await recheckPolicy(deps, subjectContext, input);
   if (!current.ok) return refused(current.why);
   const seen = getStepApprovalFacts(input.basis, input.step);

@@ -17,7 +17,7 @@ export async function inspectChange(
   signal?: AbortSignal,
 ): Promise<Inspection> {
   const { command } = buildInspectCall(input, options);
-  const { all, first, problem } = await runReport(host, { command }, signal);
+  const { all, first, problem } = await runReport(host, { command, canShareConnection: true }, signal);
   return {
     journal: first('journal'),
     realPath: first('path'),
@@ -64,10 +64,14 @@ export async function readEffect(
 /** Runs a change's script, and reads the `name=value` lines and the errors that it prints. */
 export async function runReport(
   host: Host,
-  { command, timeoutMs = INSPECT_TIMEOUT_MS }: { command: string; timeoutMs?: number },
+  request: { command: string; timeoutMs?: number; canShareConnection?: boolean },
   signal?: AbortSignal,
 ) {
-  const { outcome, output } = await runAndCollect(host, { command, timeoutMs, maxBytes: MAX_OUTPUT_BYTES }, signal);
+  const { outcome, output } = await runAndCollect(
+    host,
+    { timeoutMs: INSPECT_TIMEOUT_MS, maxBytes: MAX_OUTPUT_BYTES, ...request },
+    signal,
+  );
   const lines = output.trimEnd().split('\n');
   const all = (name: string, separator = '=') =>
     lines.filter((line) => line.startsWith(name + separator)).map((line) => line.slice((name + separator).length));

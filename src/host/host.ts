@@ -15,6 +15,8 @@ export interface Host {
   readonly control?: HostControl;
   /** The shared SSH connections that this process has opened, oldest first. */
   readonly listOwnLogins?: () => readonly OwnLogin[];
+  /** Starts a new login in the background, which the repair steps of the next few seconds share. */
+  readonly logInForSteps?: () => void;
   /**
    * Runs one command line with `bash --noprofile --norc -c`, exactly as the policy parsed it. Never throws because of
    * the command: exit codes, signals, timeouts and a missing bash are all reported in the outcome.
@@ -49,6 +51,8 @@ export interface ShellRequest {
   readonly sinkBytes?: number;
   /** Lets the command use Medic's shared SSH connection to the host. Set it only for queries. */
   readonly canShareConnection?: boolean;
+  /** Marks a step that the host's journal runs at most once. It may use the login that `logInForSteps` started. */
+  readonly isStep?: boolean;
   /** Marks a scheduled read, which may wait a moment for the shell that the shared connection keeps open. */
   readonly isPeriodic?: boolean;
   /**

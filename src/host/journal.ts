@@ -122,7 +122,7 @@ export function createJournal({ host, dir: ofThisMachine }: { host: Host; dir: s
       const chunks: Uint8Array[] = [];
       const script = buildReportingWrapperScript({ ...all, entry, command });
       const run = await host.run(
-        { command: script, timeoutMs, killAfterMs, sink: (chunk) => chunks.push(chunk) },
+        { command: script, timeoutMs, killAfterMs, isStep: true, sink: (chunk) => chunks.push(chunk) },
         signal,
       );
       const reported = run.exitCode === 0 ? parseEntry(chunks, all.headBytes) : null;

@@ -14,6 +14,8 @@ import { LOGIN_SHELL } from './supervised.js';
 
 /** How long a connection accepts new commands. This also limits how long a revoked key keeps working. */
 const LIFETIME_MS = 5 * 60_000;
+/** The same for the connection that a plan's steps share. A revoked key must not be able to start a repair. */
+const STEP_LIFETIME_MS = 10_000;
 /** How long commands log in by themselves after a connection has failed to open. */
 const RETRY_MS = 60_000;
 /**
@@ -45,7 +47,7 @@ interface Login {
   readonly env: Readonly<Record<string, string>>;
 }
 
-interface Command extends Pick<ShellRequest, 'canShareConnection' | 'isPeriodic' | 'timeoutMs'> {
+interface Command extends Pick<ShellRequest, 'canShareConnection' | 'isPeriodic' | 'isStep' | 'timeoutMs'> {
   /** Commands with the same value enter the host in the same way, so if one cannot start, neither can the others. */
   readonly entry: string;
   readonly signal?: AbortSignal;
@@ -66,7 +68,7 @@ class Master {
   #wasOpen = false;
   #isExpired = false;
 
-  constructor({ buildLogin, env }: Login, onLogin: (login: OwnLogin) => void) {
+  constructor({ buildLogin, env }: Login, lifetimeMs: number, onLogin: (login: OwnLogin) => void) {
     const dir = mkdtempSync(join(tmpdir(), 'medic-ssh-'));
     this.socket = join(dir, 's');
     this.#endMark = join(dir, 'ended');
@@ -89,10 +91,11 @@ class Master {
       this.#isExpired = true;
       child.stdin.end();
     };
+    const retryMs = Math.min(RETRY_MS, lifetimeMs);
     setTimeout(() => {
-      if (this.getState() === 'open') setTimeout(expire, LIFETIME_MS - RETRY_MS).unref();
+      if (this.getState() === 'open') setTimeout(expire, lifetimeMs - retryMs).unref();
       else expire();
-    }, RETRY_MS).unref();
+    }, retryMs).unref();
   }
 
   /** A `closed` connection may be replaced. An `unused` one never opened, and is not tried again until it expires. */
@@ -114,6 +117,7 @@ class Connections {
   readonly #login: Login;
   readonly #logins: Set<Command>;
   #master: Master | null = null;
+  #stepMaster: Master | null = null;
   #refusal: { readonly entry: string; readonly outcome: CommandOutcome } | null = null;
 
   constructor(login: Login) {
@@ -122,7 +126,13 @@ class Connections {
     loginsByServer.set(login.server, this.#logins);
   }
 
+  /** This login is not one of `ownLogins`, so evidence still shows what a repair did. */
+  logInForSteps(): void {
+    this.#stepMaster = this.#renew(this.#stepMaster, STEP_LIFETIME_MS, () => {});
+  }
+
   async run(command: Command): Promise<CommandOutcome> {
+    if (command.isStep && this.#stepMaster) return this.#runStep(this.#stepMaster, command);
     const { canShareConnection, entry, signal, timeoutMs } = command;
     const earlier = this.#refusal;
     if (canShareConnection && this.#master?.isRenewable) this.#openMaster();
@@ -139,23 +149,32 @@ class Connections {
     return this.#logIn(command);
   }
 
+  /** An earlier step may have broken the connection. The host's journal keeps a second try from running the step twice. */
+  async #runStep(master: Master, command: Command): Promise<CommandOutcome> {
+    while (master.getState() === 'connecting' && !command.signal?.aborted) await pause(POLL_MS);
+    const alone = { ...command, isStep: false };
+    if (master.getState() !== 'open') return this.run(alone);
+    return this.#tryRoute((onStart) => runInSession(master, command, onStart), alone);
+  }
+
   /** Starts a command on the shared connection, or returns `null` if it has to wait. */
   #share(master: Master, command: Command, waitedMs: number): Promise<CommandOutcome> | null {
     const { shell, sessions } = master;
-    if (command.isPeriodic && shell.isIdle) return this.#runInShell(shell, command);
+    if (command.isPeriodic && shell.isIdle)
+      return this.#tryRoute((onStart) => command.run('', onStart, shell), { ...command, isPeriodic: false });
     const maxWaitMs = command.isPeriodic ? Math.min(SHELL_WAIT_MS, command.timeoutMs / 2) : 0;
     if (Math.max(waitedMs, shell.busyMs) < maxWaitMs) return null;
     return sessions < MAX_SESSIONS ? runInSession(master, command) : null;
   }
 
   /** If the connection turns out to be lost, the command takes the usual way, which also finds out why. */
-  async #runInShell(shell: PollShell, command: Command): Promise<CommandOutcome> {
+  async #tryRoute(start: (onStart: () => void) => Promise<CommandOutcome>, usual: Command): Promise<CommandOutcome> {
     let hasStarted = false;
     const onStart = () => {
       hasStarted = true;
     };
-    const outcome = await command.run('', onStart, shell);
-    return hasStarted || outcome.timedOut || outcome.canceled ? outcome : this.run({ ...command, isPeriodic: false });
+    const outcome = await start(onStart);
+    return hasStarted || outcome.timedOut || outcome.canceled ? outcome : this.run(usual);
   }
 
   #expectsSession({ entry }: Command, waitedMs: number): boolean {
@@ -181,22 +200,27 @@ class Connections {
   }
 
   #openMaster(): void {
-    if (this.#master && this.#master.getState() !== 'closed') return;
+    this.#master = this.#renew(this.#master, LIFETIME_MS, (login) => {
+      this.ownLogins = [...this.ownLogins, login].slice(-MAX_OWN_LOGINS);
+    });
+  }
+
+  #renew(master: Master | null, lifetimeMs: number, onLogin: (login: OwnLogin) => void): Master | null {
+    if (master && master.getState() !== 'closed') return master;
     try {
-      this.#master = new Master(this.#login, (login) => {
-        this.ownLogins = [...this.ownLogins, login].slice(-MAX_OWN_LOGINS);
-      });
+      return new Master(this.#login, lifetimeMs, onLogin);
     } catch {
       // Without a writable temporary directory, each command logs in separately.
+      return null;
     }
   }
 }
 
 /** If the shared connection has closed or the host refuses another session on it, ssh logs in again. */
-async function runInSession(master: Master, command: Command): Promise<CommandOutcome> {
+async function runInSession(master: Master, command: Command, onStart?: () => void): Promise<CommandOutcome> {
   master.sessions += 1;
   try {
-    return await command.run(`-o ControlMaster=no -S ${quote(master.socket)}`);
+    return await command.run(`-o ControlMaster=no -S ${quote(master.socket)}`, onStart);
   } finally {
     master.sessions -= 1;
   }
@@ -205,7 +229,7 @@ async function runInSession(master: Master, command: Command): Promise<CommandOu
 const connectionsByLogin = new Map<string, Connections>();
 
 /** All the services in this process that log in to a host in the same way get the same connections. */
-export function getConnections(login: Login): Pick<Connections, 'run' | 'ownLogins'> {
+export function getConnections(login: Login): Pick<Connections, 'run' | 'logInForSteps' | 'ownLogins'> {
   const key = JSON.stringify([login.buildLogin('', 1), login.env]);
   const connections = connectionsByLogin.get(key) ?? new Connections(login);
   connectionsByLogin.set(key, connections);

@@ -64,6 +64,7 @@ export function createSshHost({
     ...plain,
     unshared: { ...plain, run: (request, signal) => create('-o ControlPath=none').run(request, signal) },
     listOwnLogins: connections && (() => connections.ownLogins),
+    logInForSteps: connections && (() => connections.logInForSteps()),
     run(request, signal) {
       if (!connections) return create('').run(request, signal);
       // A container is entered anew for each command, because it may have been replaced.

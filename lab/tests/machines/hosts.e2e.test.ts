@@ -246,6 +246,24 @@ describeMachines('a host transport', () => {
     60_000,
   );
 
+  it("shares a new login between a plan's steps, lets a step outlast it, and then notices a revoked key", async () => {
+    root('useradd -m -p "*" steps; cp -r ~medic/.ssh ~steps; chown -R steps ~steps');
+    const host = as('steps');
+    const shared = await waitForSharing(host);
+    const runStep = async (command = '') => {
+      host.logInForSteps?.();
+      const result = await act(host, `echo $SSH_CONNECTION; ${command}`);
+      return result.kind === 'ran' ? result.outcome.head : null;
+    };
+    const first = await runStep();
+    expect(first).toMatch(/^[\d. ]+\n$/);
+    expect(first).not.toBe(shared);
+    expect(await runStep('rm ~/.ssh/authorized_keys; sleep 11; echo done')).toBe(`${first}done\n`);
+    expect(await runStep('touch ~/ran')).toBeNull();
+    expect(root('ls ~steps')).not.toContain('ran');
+    expect(await identifyConnection(host)).toBe(shared);
+  }, 90_000);
+
   it('shares one connection between the services on a host', async () => {
     const shared = await waitForSharing(as('zsh'));
     const used = await Promise.all([1, 2, 3, 4].map(() => identifyConnection(as('zsh'))));
