@@ -22,7 +22,6 @@ import { classify, parseCommand } from '../src/policy/classify.js';
 import { listDestinations } from '../src/policy/destinations.js';
 import { describeArgv } from '../src/policy/display.js';
 import { findUnitControls, type UnitUse } from '../src/policy/unit-commands.js';
-import { reuseRecentResponses } from '../src/subject/attach.js';
 import { findAction } from '../src/subject/plan.js';
 import { resolveHosts, traceUnplaced } from './remote-reach.js';
 import {
@@ -169,7 +168,12 @@ function readFiles(survey: Survey, resident: Resident): Promise<NodeFiles> {
 }
 
 async function listFiles(survey: Survey, { service, node }: Resident): Promise<NodeFiles> {
-  const observer = cacheResponses(reuseRecentResponses(service).observer);
+  const observer = cacheResponses({
+    http: async (call, signal) =>
+      service.recallResponse?.(call) ??
+      (node && (await service.compareFiles?.(node.name, signal))) ??
+      service.observer.http(call, signal),
+  });
   const readData = async () => {
     const placements = listPlacements(service, await service.observer.observe('vitals', survey.signal));
     const placement = placements.find((one) => one.node === node?.name);

@@ -211,6 +211,13 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
       const found = api === DIFF_API ? compared.get(path) : undefined;
       return found && isRecent(found) ? found.response : null;
     },
+    async compareFiles(name, signal) {
+      const target = await findNode(name, signal);
+      const result = target && (await comparer.compareFiles(target, signal));
+      return (
+        result && { status: 200, node: name, body: serializeComparison(result, [...secrets, ...nodeSecrets.list()]) }
+      );
+    },
     async planRestoration(name, path, signal) {
       const target = await findNode(name, signal);
       return target ? comparer.planRestoration(target, path, signal) : failure(`${name} has no snapshots`);

@@ -97,6 +97,8 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   saveHistory?(): Promise<void>;
   /** Returns a costly query's latest response, if it is no older than the policy allows a cluster state to be. */
   recallResponse?(call: HttpCall): HttpResult | null;
+  /** A cheaper comparison of a node, which has all its files but no logs. Returns `null` if they cannot be read. */
+  compareFiles?(node: Target, signal?: AbortSignal): Promise<HttpResult | null>;
   /** The names of the declared queries. */
   readonly queryNames?: readonly string[];
   readonly fileRepairs?: FileRepairs;

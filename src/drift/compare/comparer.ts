@@ -214,6 +214,12 @@ export class NodeComparer {
     return describeToNeighbours(limitComparison(this.#describe(target, reading)), reading.collection);
   }
 
+  /** Compares a node's process and files, but not its logs, settings or network. Returns `null` unless they were read. */
+  async compareFiles(target: NodeInCluster, signal?: AbortSignal): Promise<Comparison | null> {
+    const reading = await this.#read(target, signal, { part: 'node', patience: 'full' });
+    return reading.collection.failure === null ? limitComparison(this.#describe(target, reading)) : null;
+  }
+
   async checkFact(
     target: NodeInCluster,
     { fact, line, faulty, isPeerCheck }: FactRequest,
