@@ -81,8 +81,9 @@ export interface Inquiry {
   /**
    * Returns the cluster state. The first call for a service retries, up to a limit, until every health check can be
    * evaluated. Some checks have no result until this session has seen a few of the cluster's heartbeats.
+   * With `waits: false`, the first state is returned as it is.
    */
-  observeState(subject: string): Promise<StateObservation>;
+  observeState(subject: string, options?: { readonly waits: boolean }): Promise<StateObservation>;
   think(reasonerInput: ReasonerInput): Promise<ReasonerResult>;
 }
 
@@ -162,12 +163,12 @@ function createInquiry(
     settings,
     knowledge,
     query: (subject, call) => runInActivityContext(run, () => look({ ...next(subject), call })),
-    async observeState(subject) {
+    async observeState(subject, { waits } = { waits: true }) {
       const see = () => runInActivityContext(run, () => lookAtPicture(next(subject)));
       let seen = await see();
       const isNew = !met.has(subject);
       met.add(subject);
-      for (let more = isNew ? MAX_OBSERVATIONS - 1 : 0; more > 0 && seen.unknown.length > 0; more--) {
+      for (let more = isNew && waits ? MAX_OBSERVATIONS - 1 : 0; more > 0 && seen.unknown.length > 0; more--) {
         await pause(getSubjectContext(deps.subjectContexts, subject).watch.sampleMs);
         seen = await see();
       }

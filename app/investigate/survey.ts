@@ -141,8 +141,9 @@ async function buildComplaint(inquiry: Inquiry, { text, words }: Selector, estat
 
 /** The rules start from a check, so they get those that fail, or else the one that the words suggest. */
 async function assumeFailure(inquiry: Inquiry, name: string, text: string) {
-  const { subject } = getSubjectContext(inquiry.subjectContexts, name);
-  const { evidence } = await inquiry.observeState(name);
+  const { subject, reasoner } = getSubjectContext(inquiry.subjectContexts, name);
+  // A model is told which checks have no result yet, and can wait for those that matter.
+  const { evidence } = await inquiry.observeState(name, { waits: reasoner.name === 'rules' });
   const clusterState = parseState(subject, await inquiry.evidence.get(evidence.sha256));
   const target = findNamedTarget(text, subject, clusterState);
   const broken = listViolations(subject, clusterState, evidence.at).filter((one) => !target || one.target === target);

@@ -1,4 +1,6 @@
+import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { findLastHandover } from '../../src/domain/ticket/manual-fix.js';
+import type { StateObservation } from '../activity-contract.js';
 import type { TicketInput } from '../contract.js';
 import { escalate } from './escalate.js';
 import { dropProposal } from './pending.js';
@@ -20,6 +22,12 @@ export const createInquiryStages = ({ by, question }: NonNullable<TicketInput['i
     run.transition('closedByPerson', `${by} asked only for an explanation, so nothing was changed`);
   },
 });
+
+/** An inquiry has only just begun to sample its service, so checks of rates and heartbeats may not have a result. */
+export const noteUnknownChecks = ({ ticket }: TicketRun, { unknown, asksEarly }: StateObservation): string[] =>
+  isInquiry(ticket.id) && asksEarly && unknown.length > 0
+    ? [`Checks without a result, which may need more samples: ${unknown.join(', ')}`]
+    : [];
 
 const NEVER_ACTS = '`medic investigate` changes nothing';
 

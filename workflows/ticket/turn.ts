@@ -31,6 +31,7 @@ import { readChanges } from './changes.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './inbox.js';
 import { runInitialQueries } from './initial-queries.js';
+import { noteUnknownChecks } from './inquiry.js';
 import { canVerifyAgain, verifyAgain } from './late-recovery.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
 import { draftProposal } from './propose.js';
@@ -195,7 +196,10 @@ function buildReasonerInput(run: TicketRun, { observation, others, changeLog }: 
     episode: episodes?.earlier.length
       ? { errorsFrom: episodes.investigation.errorsFrom, earlier: episodes.earlier }
       : undefined,
-    picture: { evidence: observation.evidence.id, lines: observation.lines },
+    picture: {
+      evidence: observation.evidence.id,
+      lines: [...observation.lines, ...noteUnknownChecks(run, observation)],
+    },
     expected: observation.expected,
     ...(observation.neighbours && { neighbours: observation.neighbours }),
     others: others.filter((other) => effects.every((effect) => effect.ticket !== other.ticket)),

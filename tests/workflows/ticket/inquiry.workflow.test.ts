@@ -27,6 +27,26 @@ it('gives the plan for an observed host as advice, and asks for no approval', ()
 });
 
 describe('a ticket that only explains', () => {
+  it('tells a model which checks have no result yet', () => {
+    const mocks = createMockActivities(createActivityCalls());
+    const requests: unknown[] = [];
+    const activities: AllActivities = {
+      ...mocks,
+      lookAtPicture: async (input) => ({ ...(await mocks.lookAtPicture(input)), unknown: ['a-rate'], asksEarly: true }),
+      think(input) {
+        requests.push(input.digest.picture.lines.at(-1));
+        return mocks.think(input);
+      },
+    };
+    const base = ticketInput();
+    const filing = { ...base.filing, id: ticketId('tikv', FIRST_INQUIRY_NUMBER) };
+    const input = { ...base, filing, inquiry: { by: 'ana', question: 'why?' } };
+    return withVirtualTicket({ activities, input }, async ({ advance }) => {
+      await advance(60_000);
+      expect(requests[0]).toMatch(/without a result.*: a-rate$/);
+    });
+  });
+
   it.each(['pre-approved', 'needs-approval'] as const)(
     'closes with a %s plan as advice, and notifies no one',
     (ruling) => {
