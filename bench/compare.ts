@@ -11,17 +11,18 @@ import { measureGuest } from './compare/guest.js';
 import { measureLink } from './compare/link.js';
 import { measureObserve } from './compare/observe.js';
 import { measureRepair } from './compare/repair.js';
+import { measureResponse } from './compare/response.js';
 
 /*
  * Benchmarks this checkout of Medic against another one, by running the CLI of each. Run `npm run setup` in both
  * first. Each measurement is also broken down, by phase or by process.
  *
- *     node dist/bench/compare.js --against DIR [--parts fresh,start,observe,guest,proposal,repair,link] [--runs 3]
- *         [--out FILE] [--note TEXT] [--pd-server FILE --tikv-server FILE]
+ *     node dist/bench/compare.js --against DIR [--parts fresh,start,observe,guest,response,proposal,repair,link]
+ *         [--runs 3] [--out FILE] [--note TEXT] [--pd-server FILE --tikv-server FILE]
  *
- * The clusters are simulated, unless the parts `repair` and `link` are given the real binaries. They, `guest` and
- * `proposal` need root, because they run test hosts in local Linux containers. Parts left out of `--parts` keep their
- * earlier results in the output file.
+ * The clusters are simulated, unless the parts `repair` and `link` are given the real binaries. They, `guest`,
+ * `response` and `proposal` need root, because they run test hosts in local Linux containers. Parts left out of
+ * `--parts` keep their earlier results in the output file.
  */
 
 const PARTS: Readonly<Record<string, (checkouts: Checkouts) => Promise<Figures>>> = {
@@ -29,6 +30,7 @@ const PARTS: Readonly<Record<string, (checkouts: Checkouts) => Promise<Figures>>
   start: measureWarmStart,
   observe: measureObserve,
   guest: measureGuest,
+  response: measureResponse,
   proposal: measureProposal,
   repair: (checkouts) => measureRepair(checkouts, resolvePrograms()),
   link: (checkouts) => measureLink(checkouts, resolvePrograms()),

@@ -1,63 +1,33 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { getSshConfigPath, USER } from '../../lab/machines/access.js';
 import { runInMachine } from '../../lab/machines/machine-exec.js';
-import { startMachines } from '../../lab/machines/machines.js';
-import { planNetwork } from '../../lab/machines/network.js';
 import { findInitPid } from '../../lab/machines/processes.js';
 import { type Checkouts, type Figures, mapPair, pairFigures } from './figures.js';
+import { SETUPS, withServiceHosts } from './service-hosts.js';
 
 const WARM_UP_MS = 75_000;
 /** One period of the slowest routine work: each node's snapshot, and the renewal of the SSH connection. */
 const WINDOW_MS = 5 * 60_000;
 
-/** The same as in the lab's tests, so that their cached image is used. */
-const PACKAGES = ['etcd-server', 'etcd-client', 'postgresql', 'nginx', 'patroni', 'python3-etcd'];
-const APP_PORTS = [8001, 8002, 8003];
-const APPS = APP_PORTS.map((port) => ({ type: 'service', unit: `app${port}`, port }));
-
-/** The same five programs, declared by unit and port, or with the packs that also query nginx and PostgreSQL. */
-const SETUPS = {
-  units: [
-    ...APPS,
-    { type: 'service', use: 'none', unit: 'nginx', port: 80 },
-    { type: 'service', use: 'none', unit: 'postgresql@15-main', port: 5432 },
-  ],
-  packs: [...APPS, { use: 'nginx' }, { use: 'postgresql' }],
-};
 const SIDES = { current: 'current', baseline: 'baseline' } as const;
 const CONTROL = 'control';
-const HOSTS = [CONTROL, ...Object.keys(SIDES).flatMap((side) => Object.keys(SETUPS).map((one) => `${one}-${side}`))];
-
-const START_SERVICES = `cd /
-for port in ${APP_PORTS.join(' ')}; do
-  printf '%s\n' [Service] User=www-data StateDirectory=app$port WorkingDirectory=/var/lib/app$port \
-    "ExecStart=/usr/bin/python3 -m http.server $port" > /etc/systemd/system/app$port.service
-done
-echo "listen_addresses = '*'" > /etc/postgresql/15/main/conf.d/listen.conf
-systemctl daemon-reload
-systemctl start ${SETUPS.units.map(({ unit }) => unit).join(' ')}`;
+const HOSTS = [
+  CONTROL,
+  ...Object.keys(SIDES).flatMap((side) => Object.keys(SETUPS).map((one) => `${one}-${side}`)),
+] as const;
 
 /**
  * Measures the journal lines and CPU time that each checkout causes on an idle host with five services. Identical hosts
  * run side by side, and the figures of one that nobody monitors are subtracted.
  */
-export async function measureGuest(checkouts: Checkouts): Promise<Figures> {
-  const dir = mkdtempSync(join(tmpdir(), 'medic-guest-'));
-  const network = planNetwork(dir);
-  const getAddress = (name: string) => `${network.prefix}.${11 + HOSTS.indexOf(name)}`;
-  const machines = HOSTS.map((name) => ({ name, address: getAddress(name) }));
-  const stopMachines = await startMachines({ dir, network, machines, packages: PACKAGES, onProgress: console.error });
-  try {
-    const configs = mapPair(SIDES, (side) => writeConfig(dir, side, getAddress));
-    const flags = ['--config', configs.current, '--host', 'packs-current', '--user', USER];
-    const access = await execa(join(checkouts.current, 'medic'), ['access', 'repair', ...flags]);
-    const setUp = ['bash', '-ec', `${START_SERVICES}\n${access.stdout}`, 'bash', 'packs-current'];
-    for (const name of HOSTS) await runInMachine(dir, name, setUp);
-    const medics = Object.values(SIDES).map((side) => startMedic(checkouts[side], configs[side], join(dir, side)));
+export function measureGuest(checkouts: Checkouts): Promise<Figures> {
+  return withServiceHosts(HOSTS, async ({ dir, listServices, writeConfig }) => {
+    const medics = Object.values(SIDES).map((side) => {
+      const subjects = [...listServices(`units-${side}`, 'units'), ...listServices(`packs-${side}`, 'packs')];
+      return startMedic(checkouts[side], writeConfig(side, { subjects }), join(dir, side));
+    });
     try {
       await sleep(WARM_UP_MS);
       const figures = await measureWindow(dir);
@@ -66,23 +36,7 @@ export async function measureGuest(checkouts: Checkouts): Promise<Figures> {
     } finally {
       await Promise.all(medics.map(({ stop }) => stop()));
     }
-  } finally {
-    await stopMachines();
-    rmSync(dir, { recursive: true, force: true });
-  }
-}
-
-function writeConfig(dir: string, side: string, getAddress: (host: string) => string): string {
-  const [file, config] = [join(dir, `${side}.yaml`), join(dir, 'ssh', 'defaults')];
-  // A real host has OpenSSH's default key exchange, not the lab's cheaper one.
-  writeFileSync(config, readFileSync(getSshConfigPath(dir), 'utf8').replace(/.*KexAlgorithms.*/, ''));
-  const subjects = Object.entries(SETUPS).flatMap(([setup, services]) => {
-    const name = `${setup}-${side}`;
-    const hosts = [{ name, address: getAddress(name), transport: 'ssh', sudo: true, ssh: { config } }];
-    return services.map((service, at) => ({ name: `${setup}-${at}`, environment: 'staging', hosts, ...service }));
   });
-  writeFileSync(file, JSON.stringify({ version: 1, subjects }));
-  return file;
 }
 
 function startMedic(checkout: string, config: string, home: string) {

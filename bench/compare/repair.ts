@@ -1,5 +1,6 @@
 import { type Checkouts, type Figures, pairFigures } from './figures.js';
 import { serveScriptedModel } from './scripted-model.js';
+import { repairStore } from './store-script.js';
 import { flattenResults, type Programs, roundToHundredths, runTrials, type Trial, type TrialResult } from './trials.js';
 
 const REPAIR_TRIALS: readonly Trial[] = [
@@ -18,7 +19,7 @@ export async function measureRepair(checkouts: Checkouts, programs: Programs): P
 }
 
 async function measureCheckout(checkout: string, programs: Programs): Promise<Record<string, number>> {
-  const model = await serveScriptedModel();
+  const model = await serveScriptedModel(repairStore);
   const results = await runTrials({ checkout, programs, modelUrl: model.url }, REPAIR_TRIALS).finally(model.close);
   const describeRequests = ({ ticket, openedMs, endedMs }: TrialResult) => {
     const own = model.requests.filter((one) => one.ticket === ticket && one.atMs >= openedMs && one.atMs <= endedMs);
