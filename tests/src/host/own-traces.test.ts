@@ -47,6 +47,7 @@ it.each([
       'root  400 399  0 20:07 ?  00:00:00 sudo -n bash /dev/shm/medic-read.abcde12345/functions confine',
       'root  401 399  0 20:07 ?  00:00:00 sudo -n bash -s medic-read',
       `root  402 401  0 20:07 ?  00:00:00 timeout -k 1 8 bash --noprofile --norc -c runner=${'x'.repeat(900)}`,
+      `medic 403 130  0 20:07 ?  00:00:00 bash --noprofile --norc -c script='runner=${'x'.repeat(900)}`,
     ],
     others: [
       'medic 310 301 99 20:07 ?  00:10:00 bash --noprofile --norc',
