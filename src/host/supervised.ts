@@ -31,6 +31,7 @@ export const LOGIN_SHELL: HostShell = { enter: 'bash --noprofile --norc' };
 
 /** Resource limits for any command on a cluster host, so that the command cannot starve the monitored service. */
 const RESOURCE_LIMITS: ResourceLimits = { memoryMib: 1_024, processes: 250 };
+const LARGE_SCRIPT_CHARS = 8 * 1024;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
 /** If the connection stays open this long after the exit, a process that left the group presumably holds it. */
@@ -165,9 +166,12 @@ function buildScript({ input, timeoutMs, killAfterMs, ...request }: Request, mar
     mark,
     has_input: input !== undefined,
   });
-  return `{ ${script}\n}`;
+  const block = `{ ${script}\n}\n`;
+  // Bash reads a script from a pipe a byte at a time, but `read -N` takes it in blocks. The poll shell does that itself.
+  const reader = `LC_ALL=C IFS='' read -r -N ${Buffer.byteLength(block)} medic_script && eval "$medic_script"; exit`;
+  return request.isPeriodic || block.length < LARGE_SCRIPT_CHARS ? block : `${reader}\n${block}`;
 }
 
 /** The command's input follows the script. Each line is sent as a comment, so that bash can never run it. */
 const encodeInput = (input: string | undefined): string =>
-  input === undefined ? '' : `\n#${input.replaceAll('\n', '\n#')}`;
+  input === undefined ? '' : `#${input.replaceAll('\n', '\n#')}`;

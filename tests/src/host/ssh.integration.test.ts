@@ -46,6 +46,14 @@ describe('an SSH host', () => {
     }),
   );
 
+  it.each([10, 5_000])('keeps a script of %i words apart from its input', (count) =>
+    withSsh(async ({ host }) => {
+      const text = 'é\\✓ '.repeat(count);
+      const request = { command: `printf %s '${text}' | wc -c; cat`, input: 'echo one\ntwo', timeoutMs: 10_000 };
+      expect(await host().run(request)).toMatchObject({ exitCode: 0, head: `${7 * count}\necho one\ntwo\n` });
+    }),
+  );
+
   it("keeps the action journal in the remote user's home directory, and runs each action once", () =>
     withSsh(async ({ host, home }) => {
       const journal = createJournal({ host: host(), dir: '/a/folder/of/this/machine' });
