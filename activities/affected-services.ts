@@ -3,7 +3,7 @@ import { listDisruptedMembers } from '../src/changes/effects.js';
 import { readComparison } from '../src/changes/healthy-state.js';
 import { listPlacements } from '../src/changes/placement.js';
 import { cacheResponses } from '../src/changes/prepare.js';
-import type { AffectedService, Step } from '../src/domain/approval/proposal.js';
+import type { AffectedService, Step, StepDraft } from '../src/domain/approval/proposal.js';
 import type { ObjectIdentity } from '../src/domain/changes/object-site.js';
 import {
   type ChangeSite,
@@ -102,6 +102,19 @@ export async function findAffectedServices(
     const marks = { ...(isInUnit && { isInUnit }), ...(hasUnknownData && { hasUnknownData }) };
     return { service: name, host: all[0]?.host ?? call.host, nodes, effect, ...marks };
   });
+}
+
+/** Starts to list the neighbours' files for a plan's edits, so that this overlaps with the plan's other checks. */
+export async function readFilesAhead(
+  deps: { readonly subjectContexts: SubjectContexts; readonly self: SelfScope },
+  own: SubjectContext,
+  draft: StepDraft,
+  files: FileCache,
+): Promise<void> {
+  if (draft.kind !== 'change' || !isPathChange(draft.change)) return;
+  const survey = { ...deps, own, files, ...limitSurvey(SURVEY_MS) };
+  const node = (await readInTime(survey, own.listNodes?.(survey.signal)))?.find(({ name }) => name === draft.target);
+  await readInTime(survey, node && readNeighbourFiles(survey, node.host));
 }
 
 async function findObjectUsers(contexts: SubjectContexts, own: SubjectContext, object: ObjectIdentity) {

@@ -27,7 +27,7 @@ import {
 import { buildActionStep, findAction } from '../src/subject/plan.js';
 import type { TracedOrigin } from '../src/subject/type.js';
 import type { PolicyActivities, PolicyEvaluation, PolicyEvaluationInput } from '../workflows/activity-contract.js';
-import { type FileCache, findAffectedServices } from './affected-services.js';
+import { type FileCache, findAffectedServices, readFilesAhead } from './affected-services.js';
 import { hashApprovalFacts, withCardHash } from './approval-facts-hash.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listUpstreamCauses } from './capacity.js';
@@ -136,6 +136,8 @@ async function prepareAndEvaluate(
   const signal = getCancellationSignal();
   const planId = `${getCurrentRunId()} ${proposal.id}`;
   const options = { ...deps, open, others, planId, applied, appliedBefore, signal };
+  const files: FileCache = new Map();
+  for (const draft of drafts) void readFilesAhead(deps, getOwner(owners, draft), draft, files);
   const changes = await (deps.prepareChanges ?? prepareChanges)(drafts, options);
   if ('code' in changes) {
     if (others.size > 0 || !drafts.some(({ kind }) => kind === 'action')) return refuseProposal(input, changes);
@@ -155,7 +157,7 @@ async function prepareAndEvaluate(
   );
   const unbuilt = shares.find(({ decided }) => !decided);
   if (unbuilt) return refuseProposal(input, withFittingActions(unbuilt.ruling, unbuilt.actions));
-  return combineShares(deps, owners, input, shares);
+  return combineShares(deps, { ...owners, files }, input, shares);
 }
 
 async function decideShare(
@@ -265,14 +267,13 @@ async function consultOtherServices(
 
 async function combineShares(
   deps: PolicyActivityDeps,
-  owners: PlanOwners,
+  owners: PlanOwners & { readonly files: FileCache },
   input: PolicyEvaluationInput,
   shares: readonly DecidedShare[],
 ): Promise<PolicyEvaluation> {
   const own = getActionSubject(input);
   const ordered = shares.flatMap(({ decided = [] }) => decided).sort((a, b) => a.at - b.at);
-  const files: FileCache = new Map();
-  const decided = await Promise.all(ordered.map((one) => consultOtherServices(deps, { ...owners, files }, input, one)));
+  const decided = await Promise.all(ordered.map((one) => consultOtherServices(deps, owners, input, one)));
   const [steps, decisions] = [decided.map(({ step }) => step), decided.map(({ decision }) => decision)];
   const { ruling, approvalFacts } = combineStepEvaluations(decided.map((one) => ({ ...one, ...one.decision })));
   const empty = input.isUnderway || ruling.kind === 'forbidden' ? null : checkEmptyPlan(steps, decisions);
