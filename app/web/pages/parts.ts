@@ -43,7 +43,9 @@ const BADGE_COLOURS: Readonly<Record<string, string>> = {
 export function renderBadge(label: string): Html {
   const colour = BADGE_COLOURS[label] ?? 'secondary';
   const classes = label === 'critical' ? 'text-bg-danger' : `bg-${colour}-subtle text-${colour}-emphasis`;
-  return html`<span class="badge rounded-pill ${classes}">${label.replaceAll('-', ' ')}</span>`;
+  // A label of several words may name a ticket, whose ID must stay as it is typed.
+  const text = label.includes(' ') ? label : label.replaceAll('-', ' ');
+  return html`<span class="badge rounded-pill ${classes}">${text}</span>`;
 }
 
 /** Shows text in backticks as code. Everything stays text. */

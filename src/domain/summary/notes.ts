@@ -47,9 +47,11 @@ export function listNotes(ticket: Ticket): readonly Note[] {
   ];
 }
 
-/** Beside a pending plan, such a note would look like an approval of that plan. */
-const approvesEarlierPlan = ({ event }: Response, { pending }: Ticket): boolean =>
-  event.type === 'decided' && event.answer !== 'deny' && pending !== null && event.proposal < pending.proposal.number;
+/** Beside a pending plan or a later fault, such a note would look like an approval of what is shown. */
+const approvesEarlierPlan = ({ event }: Response, { pending, episodes }: Ticket): boolean =>
+  event.type === 'decided' &&
+  event.answer !== 'deny' &&
+  (pending ? event.proposal < pending.proposal.number : event.at < (episodes?.restartedAt.at(-1) ?? ''));
 
 function toNote(response: Response, ticket: Ticket, isCarried: boolean): Note {
   const { event, plan } = response;
