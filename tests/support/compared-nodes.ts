@@ -40,6 +40,7 @@ export interface ComparedNodes {
   compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
   /** Returns the comparison that the check of a plan would reuse. */
   recall(node: string): Comparison | null;
+  compareFiles(node: string): Promise<Comparison | null>;
   /** Checks one file, setting or similar item for drift. Returns `same`, `differs`, or `null` for no response. */
   checkFact(
     node: string,
@@ -80,6 +81,7 @@ export function openComparedNodes({ dir, hosts, nodes, http, logSeen }: Compared
       return JSON.parse(redact(body, { known: [] }).text);
     },
     recall: (node) => JSON.parse(open.recallResponse?.(buildLoneDiffCall(node))?.body ?? 'null'),
+    compareFiles: async (node) => JSON.parse((await open.compareFiles?.(node))?.body ?? 'null'),
     async checkFact(node, fact, { isPeerCheck = false, line, faulty } = {}) {
       const call = buildFactCall(node, fact, line);
       const path = call.path + (faulty ? `&faulty=${encodeURIComponent(faulty)}` : '');

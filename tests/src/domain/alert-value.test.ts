@@ -9,6 +9,7 @@ import type { Statement } from '../../../src/domain/monitor/health.js';
 import { createValueHistory } from '../../../src/domain/monitor/value-history.js';
 import { buildOverview } from '../../../src/domain/render/overview.js';
 import { buildTicketGraph } from '../../../src/domain/summary/graph.js';
+import { listNotes } from '../../../src/domain/summary/notes.js';
 import { summariseProgress } from '../../../src/domain/summary/progress.js';
 import { summariseTicket } from '../../../src/domain/summary/summary.js';
 import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
@@ -156,4 +157,13 @@ it("times a later fault's diagnosis from when the ticket was reopened", () => {
     { text: 'Reopened 03:30:00 UTC' },
     { text: 'Diagnosed in 2 min' },
   ]);
+});
+
+it("shows no approval of an earlier fault's plan on a later fault", () => {
+  const ticket = buildTicket([0.5]);
+  const approval = { type: 'decided', at: minute(10), seq: 9, proposal: 1, answer: 'approve', by: 'ana', note: 'ok' };
+  const trail = { events: [...ticket.trail.events, approval], nextSeq: 10 };
+  const count = (restartedAt: string[]) =>
+    listNotes({ ...ticket, trail, episodes: { ...getEpisodes(ticket), restartedAt } } as Ticket).length;
+  expect([count([]), count([minute(30)])]).toEqual([1, 0]);
 });

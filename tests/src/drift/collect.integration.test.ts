@@ -248,6 +248,18 @@ it('gets the edit and the error from a slow host first, and the rest when it ask
   expect(nodes.recall('cache')).toMatchObject({ at: whole.at });
 });
 
+it("finds a node's files, also a new one, without a whole comparison", async () => {
+  fs.writeFileSync(at('conf/more.conf'), 'timeout 5\n');
+  fs.appendFileSync(at('conf/redis.conf'), `include ${at('conf/more.conf')}\n`);
+
+  const found = (await nodes.compareFiles('cache'))?.dependencies;
+  const { startFiles, dataDirs, paths } = (await nodes.compare('cache', { isUp: true })).dependencies;
+
+  expect(found?.startFiles).toContain(at('conf/more.conf'));
+  expect(found).toMatchObject({ startFiles, dataDirs, paths });
+  expect(await nodes.compareFiles('other')).toBeNull();
+});
+
 it('asks a slow host again for a single fact, and does not take it for unchanged', async () => {
   fs.chmodSync(at('data'), 0o770);
   [isSlow, limitsMs] = [true, []];
