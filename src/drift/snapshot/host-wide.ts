@@ -3,9 +3,8 @@ import type { NodeDescription } from '../../subject/members.js';
 import { Records } from './records.js';
 import { type RunOptions, runScript, type ScriptResult } from './run-script.js';
 
-/** The outputs that a routine snapshot leaves out for `part: 'node'`. They are the same for every node on a host. */
-const HOST_WIDE =
-  'route address routing-rule neighbour interface qdisc iptables nftables ipset sysctl listeners mount'.split(' ');
+/** The outputs that the script leaves out for `part: 'node'`. They are the same for every node on a host. */
+const HOST_WIDE = 'route address routing-rule neighbour interface qdisc iptables nftables ipset sysctl'.split(' ');
 
 /** The latest reading, by whether it was made with sudo. Its records are `null` if it was incomplete. */
 const getReadings = keepPerLogin(
@@ -17,7 +16,7 @@ export interface SharingOptions extends RunOptions {
   readonly hostFactsAfterMs?: number;
 }
 
-/** Reads a node, and the listeners, mounts, network and sysctls of its host unless a recent snapshot has them. */
+/** Reads a node, and the network configuration and sysctls of its host unless a recent snapshot has them. */
 export async function readNodeAndHost(
   node: NodeDescription,
   { hostFactsAfterMs, ...options }: SharingOptions,

@@ -16,12 +16,10 @@ export class Records {
     this.#byType.set(type, (this.#byType.get(type) ?? new Map<string, string>()).set(name, value));
   }
 
-  /** Copies the outputs of commands that have not run here, or why there are none, and the processes that they name. */
+  /** Copies the outputs of some commands, or the reasons why there are none. */
   copyOutputs(from: Records, names: readonly string[]): void {
-    const missing = names.filter((name) => !this.all('out').has(name) && !this.all('skip').has(name));
     for (const type of ['out', 'skip'])
-      for (const [name, value] of from.all(type)) if (missing.includes(name)) this.#set(type, name, value);
-    for (const [pid, value] of from.all('holder')) if (!this.all('holder').has(pid)) this.#set('holder', pid, value);
+      for (const [name, value] of from.all(type)) if (names.includes(name)) this.#set(type, name, value);
   }
 
   all(type: string): ReadonlyMap<string, string> {

@@ -19,7 +19,7 @@ function openNode(folder: string, programs: Record<string, string>) {
   };
 }
 
-it("takes a neighbour's listeners and mounts for a routine snapshot, but not for a comparison", () =>
+it("reads a node's ports anew for each routine snapshot, although the host's network is shared", () =>
   withHome(async (folder) => {
     const listen = (port: number) =>
       writeFileSync(join(folder, 'table'), `LISTEN 0 5 *:${port} *:* users:(("app",pid=${process.pid},fd=3))`);
@@ -28,11 +28,8 @@ it("takes a neighbour's listeners and mounts for a routine snapshot, but not for
     const first = await collect(node, { ...ROUTINE, readsErrors: false }, deps);
     listen(82);
     const second = await collect(node, { ...ROUTINE, readsErrors: false }, deps);
-    const compared = await collect(node, { part: 'node', patience: 'full', readsErrors: false }, deps);
 
-    expect([first, second, compared].map(({ snapshot }) => snapshot.dependencies.ports)).toEqual([[81], [81], [82]]);
-    expect(second.records.all('holder')).toEqual(first.records.all('holder'));
-    expect(second.records.output('mount')).toBe(first.records.output('mount'));
+    expect([first, second].map(({ snapshot }) => snapshot.dependencies.ports)).toEqual([[81], [82]]);
   }));
 
 it('gives each command a time limit once one has hung in a routine snapshot', () =>

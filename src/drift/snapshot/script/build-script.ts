@@ -43,7 +43,7 @@ export interface ScriptOptions {
   readonly part?: 'network' | 'node' | 'outline';
   /** The only kind of fact that the caller needs. Slow searches for other kinds are then skipped. */
   readonly kind?: FactKind;
-  /** Set for a routine snapshot. Its part `node` also leaves out the host's listeners and mounts. */
+  /** Set for a routine snapshot. */
   readonly isPeriodic?: boolean;
   /** Set if sudo has just allowed a root shell, and so need not be asked first. */
   readonly hasRootShell?: boolean;

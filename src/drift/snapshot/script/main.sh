@@ -160,10 +160,6 @@ read_startup() {
 # Reads the host's listeners, mounts, network and kernel parameters.
 read_host() {
   is_whole_host || return
-  # A neighbour's snapshot has read all of it.
-  if [[ -n $is_routine && $part == node ]]; then
-    return
-  fi
   if [ "$part" != network ]; then
     if [ "$runner" != unknown ]; then
       read_listeners
