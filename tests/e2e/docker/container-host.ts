@@ -13,6 +13,7 @@ import { openContainerHost, openMachineHost } from '../../support/docker/contain
 import type { DockerEngine } from '../../support/docker/engine.js';
 import { busyboxLayer, redisLayer } from '../../support/images/layers.js';
 import { EXPECTED_LIFECYCLE, runProcessLifecycle } from '../../support/process-lifecycle.js';
+import { until } from '../../support/until.js';
 
 const IMAGE = 'localhost/db:1';
 const IN_IMAGE = '/usr/local/etc/db/db.conf';
@@ -20,6 +21,7 @@ const MOUNTED = '/etc/extra.conf';
 const RULE = '-A INPUT -s 10.9.9.9/32 -j DROP';
 const SERVICE = { node: 'db-1', host: 'machine', name: 'listed', sudo: false, engine: 'docker' } as const;
 const TIMEOUT_MS = 120_000;
+const WAIT = { deadlineMs: 60_000, everyMs: 200 };
 
 export function describeContainerHost(getEngine: () => DockerEngine): void {
   describe('a container without a shell, as a host', () => {
@@ -78,6 +80,28 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
         await query(changes.map((change) => `${change}; sudo -n ${change}`).join('\n'));
         await query('docker pause db', openMachineHost(getEngine()));
         expect(await query(`${state}; echo $MEDIC_READ_ENFORCED`)).toBe(`${before}\nyes`);
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      'counts a container that keeps crashing as failing, also while it briefly runs',
+      async () => {
+        await getEngine().loadImage({ name: 'localhost/loop:1', layers: [await busyboxLayer()] });
+        const script = 'echo >> /starts; [ $(wc -l < /starts) -lt 3 ] || sleep 4; exit 1';
+        await docker('run', '--detach', '--name=loop', '--restart=always', 'localhost/loop:1', 'sh', '-c', script);
+        const inspect = () => docker('inspect', '--format', '{{.State.Status}} {{.RestartCount}}', 'loop');
+        try {
+          await until('a late start', async () => /^running ([2-9]|\d\d)/.test(await inspect()) || undefined, WAIT);
+          const looping = openContainerHost(getEngine(), 'loop');
+          const context = createHostContext(looping);
+          context.subject.nodes = () => [{ name: 'db-1', parameters: { host: looping.name, unit: 'loop' } }];
+          const runner = createChangeRunner(context, { home: folder });
+          const { proposal } = await runner.judge({ kind: 'control-unit', operation: 'restart' });
+          expect(proposal.steps[0].change.site.unit.status).toBe('failing');
+        } finally {
+          await docker('rm', '--force', 'loop');
+        }
       },
       TIMEOUT_MS,
     );
