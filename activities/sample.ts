@@ -11,7 +11,7 @@ import type { VerificationSample } from '../src/domain/ticket/verification.js';
 import { isDiffCall } from '../src/drift/diff-api.js';
 import { listSuspects } from '../src/drift/rules/explain.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
-import type { CheckVerdict } from '../src/subject/health-check.js';
+import type { CauseVerdict } from '../src/subject/health-check.js';
 import type { QueryActivities } from '../workflows/activity-contract.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import { getCancellationSignal } from './cancellation.js';
@@ -137,6 +137,7 @@ export function createSampleActivities({
         ...(broken.length > 0 && !withoutRepair && { violations: broken.slice(0, MAX_VIOLATIONS) }),
         broken: listed.map((v) => v.fingerprint),
         causeGone: gone.verdict,
+        needsFurtherStep: gone.needsFurtherStep,
         reason: [
           ...broken.slice(0, MAX_VIOLATIONS).map((v) => v.message),
           ...(broken.length > MAX_VIOLATIONS ? [`${broken.length - MAX_VIOLATIONS} more failures`] : []),
@@ -256,7 +257,7 @@ function checkCauseGone(
   state: unknown,
   cause: { class: string; target: string },
   probed: ProbeRun | undefined,
-): CheckVerdict {
+): CauseVerdict {
   const own = context.subject.modes.find(({ id }) => id === cause.class)?.isGone(state, cause.target);
   if (!probed) return own ?? { verdict: 'unknown', reason: `there is no check for the cause ${cause.class}` };
   const byProbe = { verdict: IS_GONE[probed.showsFault], reason: describeProbeSample(probed) };

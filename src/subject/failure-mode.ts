@@ -4,7 +4,7 @@ import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { NamedAction } from './action.js';
 import type { Assessment, CandidateCause, Facts } from './candidate.js';
-import type { CheckVerdict, HealthCheck } from './health-check.js';
+import type { CauseVerdict, HealthCheck } from './health-check.js';
 import type { Members } from './members.js';
 
 /** One way in which a service fails: its symptom, evidence, cause, repair and proof. All its functions are pure. */
@@ -32,7 +32,7 @@ export interface FailureMode<P> {
   /** The name of a playbook that repairs this cause, whether or not its `cures` lists it. */
   readonly playbook?: string;
   /** Checks whether the cause is gone after a repair, using every source that Medic has access to. */
-  isGone(state: P, target: Target): CheckVerdict;
+  isGone(state: P, target: Target): CauseVerdict;
   /**
    * Set if this cause can make another, healthy component look overloaded. A query must rule it out before a healthy
    * component is restarted, moved or scaled up.

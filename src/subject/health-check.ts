@@ -57,6 +57,12 @@ export interface CheckVerdict {
   readonly reason: string;
 }
 
+/** Whether a cause is gone after a repair. */
+export interface CauseVerdict extends CheckVerdict {
+  /** Set if the correction is in place, but cannot reach the node without a further step. */
+  readonly needsFurtherStep?: true;
+}
+
 /**
  * Uses a health check as the proof that a cause is gone.
  *

@@ -172,7 +172,7 @@ export function createTicketHelpers(
           const answer =
             status?.phase === 'awaiting-approval' &&
             (await cli('approve', ticket, '--reason', 'the diagnosis is right'));
-          seen = { phase: status?.phase, brief: status?.brief, answer };
+          seen = { phase: status?.phase, waitsFor: status?.waitsFor, brief: status?.brief, answer };
           return status?.phase === phase ? status : undefined;
         },
         { deadlineMs: DEADLINE_MS, everyMs: 1_000, seen: () => seen },

@@ -22,7 +22,7 @@ export interface RepairFacts {
  * - `harmful`: something new fails, and the repair has nothing to show for it. It is rolled back.
  * - `ineffective`: nothing changed for the better. A plan of typed changes is rolled back.
  * - `new-failure`: the cause is gone, and something else fails. The repair stays.
- * - `helped`: the cause is gone and the service improved, but it is not healthy. The repair stays.
+ * - `helped`: the service is not healthy, but has improved or only needs a further step. The repair stays.
  * - `not-better`: there is no sign of improvement, and no reason to roll back.
  */
 export type RepairOutcome = 'harmful' | 'ineffective' | 'new-failure' | 'helped' | 'not-better';
@@ -33,6 +33,7 @@ export type RepairOutcome = 'harmful' | 'ineffective' | 'new-failure' | 'helped'
  */
 export function judgeFailedRepair(repair: RepairFacts, samples: readonly VerificationSample[]): RepairOutcome {
   const last = samples.at(-1);
+  if (last?.needsFurtherStep && !last.hasHarmedOthers && !hasNewFailureElsewhere(repair, last)) return 'helped';
   const removed = samples.filter(showsCauseGone);
   const hasHelped = removed.some(({ healthy, hasImproved }) => !repair.hasProbe || healthy === 'yes' || hasImproved);
   if (listNewViolations(repair.before, samples).length === 0) {
@@ -60,12 +61,16 @@ const showsCauseGone = ({ causeGone, isProbeClear }: VerificationSample): boolea
 const hasNewFailureOnTarget = ({ before, target }: RepairFacts, sample: VerificationSample): boolean =>
   listNewViolations(before, [sample]).some((one) => one.endsWith(`:${target}`));
 
+const hasNewFailureElsewhere = ({ before, target }: RepairFacts, sample: VerificationSample): boolean =>
+  listNewViolations(before, [sample]).some((one) => !one.endsWith(`:${target}`));
+
+const SAMPLES_TO_FAIL = 3;
 /** One exit may be a start that was already under way when the repair ran. */
 const EXITS_TO_FAIL = 2;
 
 /**
- * Checks whether waiting for the deadline is pointless, because the repaired node's process has exited or because the
- * cause is gone and the ticket has a different failure to investigate.
+ * Checks whether waiting for the deadline is pointless: the repair needs a further step, the repaired node's process
+ * has exited, or the cause is gone and the ticket has a different failure to investigate.
  */
 export function isFailureSettled(
   repair: RepairFacts,
@@ -74,6 +79,7 @@ export function isFailureSettled(
 ): boolean {
   const last = samples.at(-1);
   if (last?.healthy !== 'no') return false;
+  if (samples.slice(-SAMPLES_TO_FAIL).filter((one) => one.needsFurtherStep).length === SAMPLES_TO_FAIL) return true;
   const wasHealthy = samples.some(({ healthy }) => healthy === 'yes');
   // A process that was already down before the repair may still be started by its service manager.
   const hasExitedSince = (sample: VerificationSample) =>
@@ -89,8 +95,6 @@ export function isFailureSettled(
 }
 
 const mayBeRestarting = ({ isTyped, hasRestarted }: RepairFacts): boolean => hasRestarted || !isTyped;
-
-const SAMPLES_TO_FAIL = 3;
 
 /**
  * Checks whether the probe has shown the fault for so long after the plan that waiting is pointless. A probe that asks a

@@ -17,6 +17,8 @@ export interface VerificationSample {
   readonly consequences?: readonly string[];
   /** Whether the diagnosed cause is gone, or `unknown` if Medic could not check. */
   readonly causeGone: Verdict;
+  /** Set if the correction is in place, but cannot reach the node without a further step. */
+  readonly needsFurtherStep?: true;
   /** The reason for a negative or unknown result, in one line. */
   readonly reason: string;
   /** A one-line summary of the health of the service's clients. Omitted if there is no such data. */

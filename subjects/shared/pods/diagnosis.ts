@@ -5,7 +5,7 @@ import type { QuorumState } from '../../../src/policy/quorum-state.js';
 import type { NamedAction } from '../../../src/subject/action.js';
 import type { Assessment } from '../../../src/subject/candidate.js';
 import type { FailureMode, Inquiry, ModeCandidate } from '../../../src/subject/failure-mode.js';
-import type { CheckVerdict } from '../../../src/subject/health-check.js';
+import type { CauseVerdict } from '../../../src/subject/health-check.js';
 import { findErrorLine, findLastLine, shortenLogLine } from '../processes/log-errors.js';
 import { addClues, type Clue, tooEarly, undecided } from '../verdicts/assessment.js';
 import { no, unknown, yes } from '../verdicts/verdict.js';
@@ -21,7 +21,7 @@ import {
 import type { PodActionName } from './names.js';
 import { buildReportQuery, getPodFacts, listLogQueries, type PodFacts } from './queries.js';
 import { buildRepairPlan, describeDefinition } from './repair/describe.js';
-import { type PlannedRepair, planRepair } from './repair/plan.js';
+import { isRolloutStuck, type PlannedRepair, planRepair } from './repair/plan.js';
 import type { Pod, PodEvent, PodHealth, WithPods, Workload } from './state.js';
 
 /** A failure mode that Kubernetes data can reveal, whichever service runs in the pod. */
@@ -136,10 +136,16 @@ function findUnresponsiveNode(target: Target, { members }: QuorumState): string 
 }
 
 /** A Deployment's replacement pod has a different name, so all of the Deployment's pods must then be ready. */
-export function checkReady(state: WithPods, target: Target): CheckVerdict {
+export function checkReady(state: WithPods, target: Target): CauseVerdict {
   const { workloads } = state.kubernetes;
   if (!workloads.known) return unknown(`Kubernetes cannot be read: ${workloads.reason}`);
-  const own = findPod(state, target)?.pod;
+  const found = findPod(state, target);
+  // A repair evicts such a pod itself, unless its worker dies first or Kubernetes refuses.
+  if (found && isRolloutStuck(found)) {
+    const reason = `${formatWorkload(found.workload)} was corrected, but has not replaced pod ${found.pod.name}`;
+    return { ...no(reason), needsFurtherStep: true };
+  }
+  const own = found?.pod;
   const pods = own ? [own] : listAffectedWorkloads(state, target).flatMap((workload) => workload.pods);
   if (pods.length === 0) return unknown(`${target} has no pod`);
   for (const pod of pods) {

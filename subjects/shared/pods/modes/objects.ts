@@ -10,7 +10,7 @@ import type { Target } from '../../../../src/domain/ids.js';
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
 import type { Facts, RepairPlan } from '../../../../src/subject/candidate.js';
 import type { FailureMode } from '../../../../src/subject/failure-mode.js';
-import type { CheckVerdict } from '../../../../src/subject/health-check.js';
+import type { CauseVerdict } from '../../../../src/subject/health-check.js';
 import { open, supported, withFacts } from '../../verdicts/assessment.js';
 import { no, unknown } from '../../verdicts/verdict.js';
 import { checkReady, SYMPTOM } from '../diagnosis.js';
@@ -68,7 +68,7 @@ function listSignals(facts: Facts<WithPods>, target: Target): readonly Signal[] 
   return [...own, { text, isCausedBy: (object, field) => object === `configmap/${missing}` && field === '' }];
 }
 
-function checkServing(state: WithPods, target: Target): CheckVerdict {
+function checkServing(state: WithPods, target: Target): CauseVerdict {
   const workloads = listAffectedWorkloads(state, target);
   const [signal] = workloads.flatMap((one) => listWorkloadSignals(state, formatWorkload(one)));
   const error = workloads.find(({ servicesError }) => servicesError?.isDenied === false)?.servicesError;

@@ -139,3 +139,22 @@ it.each([
   expect(isCheckSettled('f', samples, { deadlineMs: 180_000 })).toBe(isSettled);
   expect(isCheckSettled('another', samples, { deadlineMs: 180_000 })).toBe(false);
 });
+
+describe('a correction that has not reached its node', () => {
+  const stuck = failing([SYMPTOM], { causeGone: 'no', needsFurtherStep: true });
+
+  it('ends the verification after three samples in a row', () => {
+    const isSettled = (...samples: VerificationSample[]) => isFailureSettled(EDIT, samples, { violations: [SYMPTOM] });
+    expect(isSettled(stuck, stuck)).toBe(false);
+    expect(isSettled(stuck, failing([SYMPTOM]), stuck, stuck)).toBe(false);
+    expect(isSettled(stuck, stuck, stuck)).toBe(true);
+  });
+
+  it.each([
+    ['helped', [SYMPTOM]],
+    ['helped', [SYMPTOM, CRASH]],
+    ['harmful', [SYMPTOM, ELSEWHERE]],
+  ])('stays in place unless another node has begun to fail (%s)', (outcome, violations) => {
+    expect(judgeFailedRepair(EDIT, [{ ...stuck, broken: failing(violations).broken }])).toBe(outcome);
+  });
+});

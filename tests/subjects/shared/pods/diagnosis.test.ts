@@ -167,6 +167,14 @@ describe('a rollout', () => {
     expect(causes.find(({ name }) => name === 'bad-rollout')?.status).toBe('refuted');
   });
 
+  it('that was rolled back without evicting its broken pod needs a further step', async () => {
+    const { subject, observer } = await openWeb(new MockCluster({ 'web-0': {}, 'web-1': onNew(crashing()) }));
+    const mode = subject.modes.find(({ id }) => id === 'bad-rollout');
+    const state = await observer.observe('placement');
+    expect(mode.isGone(state, 'web-1')).toMatchObject({ verdict: 'no', needsFurtherStep: true });
+    expect(mode.isGone(state, 'web-0').needsFurtherStep).toBeUndefined();
+  });
+
   it('that a person has undone needs only a restart of the pod that was left behind', async () => {
     const cluster = new MockCluster({ 'web-0': {}, 'web-1': onNew(crashing()) });
     const [cause] = await diagnose(await openWeb(cluster), cluster);
