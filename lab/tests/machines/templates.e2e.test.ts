@@ -129,7 +129,16 @@ describeMachines('the service packs and Redis, with the real programs', () => {
   /** Promotes the replica while a plan to start the primary waits for approval, and approves that plan at once. */
   async function expectOldPrimaryKeptDown() {
     await signal(1, POSTGRESQL_UNIT, 'KILL');
-    const ticket = await medic.waitForProposal('postgresql', { class: 'process-dead', target: 'pg-1' });
+    // The replica may have a ticket with the same plan, which rightly clears when the replica is promoted.
+    const { ticket } = await medic.waitForTicket(
+      'postgresql',
+      "a plan on the primary's ticket",
+      ({ phase, pending, violations }) =>
+        phase === 'awaiting-approval' &&
+        pending?.proposal.cause.class === 'process-dead' &&
+        pending.proposal.cause.target === 'pg-1' &&
+        violations.some(({ target }) => target === 'pg-1'),
+    );
     await hosts.run(2, "runuser -u postgres -- psql -Atc 'select pg_promote()'");
     const { brief } = await medic.approveUntil(ticket, 'escalated');
     expect(brief).toMatch(/unsafe to start or resume pg-1.*pg-2/);
