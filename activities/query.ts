@@ -149,7 +149,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
 /** Medic answers these itself, so no service's formatting applies. */
 const readsRecords = (call: Call): boolean => isKnowledgeQuery(call) || isChangesQuery(call);
 
-const usesModel = ({ reasoner }: SubjectContext): boolean => reasoner.name === 'claude';
+export const usesModel = ({ reasoner }: SubjectContext): boolean => reasoner.name === 'claude';
 
 const listSecrets = async (deps: QueryDeps, route: Route, call: Call | null) => [
   ...deps.secrets,

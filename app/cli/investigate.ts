@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import pLimit from 'p-limit';
 import pTimeout from 'p-timeout';
 import { describeUnknownSeverities } from '../../src/domain/dispatch/alert-severity.js';
@@ -14,7 +13,6 @@ import type { Incident } from '../investigate/incidents.js';
 import { awaitFindings, markOpenTickets } from '../investigate/open-tickets.js';
 import { parseSelector, type Selector } from '../investigate/selector.js';
 import { type Survey, survey } from '../investigate/survey.js';
-import { createTemporaryServer, type TemporaryServer } from '../investigate/temporary-server.js';
 import type { RunnerOptions, RunTicket } from '../investigate/ticket-runner.js';
 import { getAuthorName } from './author.js';
 import type { CliOptions } from './cli-options.js';
@@ -69,9 +67,6 @@ async function explain(args: readonly string[], options: InvestigateOptions, scr
     throw new MedicError('MEDIC_USAGE', 'Medic does not know where your alerts are', 'Add `--prometheus URL`.');
   for (const warning of config?.warnings ?? []) screen.err(`warning: ${warning}`);
   const choice = await selectReasoner(options);
-  const server = createTemporaryServer(resolve(home), screen.err);
-  // A question always needs a ticket, so the server starts while the alerts and the service are read.
-  if (selector.words.length > 1) void server.start();
   return withSession({ home }, (session) => {
     const budget = choice.reasoner.kind === 'claude' && getSessionBudget(session, { home, claude: choice.claude });
     const thinking = budget ? { ...choice, budget } : undefined;
@@ -79,7 +74,7 @@ async function explain(args: readonly string[], options: InvestigateOptions, scr
     return withInquiry(
       { home, configFile, config, thinking, keepsEvidence: true, warn: screen.err },
       async (inquiry) => {
-        const search = { inquiry, session, server, limit: options.limit, screen, signal };
+        const search = { inquiry, session, limit: options.limit, screen, signal };
         const found = await findIncidents(selector, isWatched, search);
         const print = options.json ? screen.err : screen.out;
         if (!found.question) print(describeSurvey(found, args));
@@ -92,7 +87,7 @@ async function explain(args: readonly string[], options: InvestigateOptions, scr
         return chooseExitCode(report);
       },
     );
-  }).finally(server.stop);
+  });
 }
 
 function chooseExitCode({ unreadable, incomplete, incidents }: InvestigationReport): number {
@@ -127,14 +122,13 @@ async function findIncidents(selector: Selector, isWatched: boolean, { inquiry, 
 interface Search extends Pick<InvestigateOptions, 'limit'> {
   readonly inquiry: Inquiry;
   readonly session: Session;
-  readonly server: TemporaryServer;
   readonly screen: Screen;
   readonly signal: AbortSignal;
 }
 
-/** Needs Temporal only if some incident has no open ticket. */
+/** Starts Temporal only if some incident has no open ticket. */
 async function findCauses({ incidents, question }: Survey, search: Search): Promise<readonly Finding[]> {
-  const { inquiry, session, server, limit, screen, signal } = search;
+  const { inquiry, session, limit, screen, signal } = search;
   const fresh = incidents.filter((one) => !one.openTicket).slice(0, limit);
   const turns = pLimit(MAX_CONCURRENT);
   async function find(incident: Incident, run?: RunTicket): Promise<Finding> {
@@ -153,7 +147,6 @@ async function findCauses({ incidents, question }: Survey, search: Search): Prom
     if (text) screen.err(toOneLine(`${id}: ${text.replace(/^hand off to a person.*/s, 'done')}`, 120));
   };
   const asked = { by: getAuthorName(undefined), question };
-  void server.start();
   const { withTicketRunner } = await import('../investigate/ticket-runner.js');
-  return withTicketRunner(inquiry, { server, asked, onEvent, onProgress: screen.err, signal }, findAll);
+  return withTicketRunner(inquiry, { asked, onEvent, onProgress: screen.err, signal }, findAll);
 }

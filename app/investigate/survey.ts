@@ -1,4 +1,5 @@
 import { listViolations } from '../../activities/health.js';
+import { usesModel } from '../../activities/query.js';
 import { getSubjectContext } from '../../activities/subject-context.js';
 import { readAlerts } from '../../src/agents/events/alertmanager.js';
 import { type Alert, getReasonToIgnore } from '../../src/domain/dispatch/alert.js';
@@ -141,9 +142,10 @@ async function buildComplaint(inquiry: Inquiry, { text, words }: Selector, estat
 
 /** The rules start from a check, so they get those that fail, or else the one that the words suggest. */
 async function assumeFailure(inquiry: Inquiry, name: string, text: string) {
-  const { subject, reasoner } = getSubjectContext(inquiry.subjectContexts, name);
+  const context = getSubjectContext(inquiry.subjectContexts, name);
+  const { subject } = context;
   // A model is told which checks have no result yet, and can wait for those that matter.
-  const { evidence } = await inquiry.observeState(name, { waits: reasoner.name === 'rules' });
+  const { evidence } = await inquiry.observeState(name, { waits: !usesModel(context) });
   const clusterState = parseState(subject, await inquiry.evidence.get(evidence.sha256));
   const target = findNamedTarget(text, subject, clusterState);
   const broken = listViolations(subject, clusterState, evidence.at).filter((one) => !target || one.target === target);

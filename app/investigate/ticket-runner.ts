@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
@@ -16,15 +17,18 @@ import { createPayloadCodec } from '../client/payload-codec.js';
 import { openKeyring } from '../client/payload-keys.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
 import { loadMedicConfig } from '../config/medic.js';
+import { NAMESPACE, prepareStage } from '../instance/instance-handle.js';
+import { devServerAddress, devServerChild, devServerReadiness } from '../instance/process/dev-server.js';
+import { claimPort } from '../instance/process/ports.js';
+import { createSupervisor } from '../instance/process/supervisor.js';
+import { temporalCli } from '../instance/temporal-cli/provide.js';
 import { createDiagnosisActivities } from '../worker/activities.js';
 import { createNarrativeSink, type TicketEventListener } from '../worker/narrative-sink.js';
 import { createFailureRedactor } from '../worker/redact-failures.js';
 import { readWorkflowBundle } from '../worker/workflow-bundle.js';
 import type { Incident } from './incidents.js';
-import type { TemporaryServer } from './temporary-server.js';
 
 export interface RunnerOptions {
-  readonly server: TemporaryServer;
   readonly asked: NonNullable<TicketInput['inquiry']>;
   readonly onEvent: TicketEventListener;
   readonly onProgress: (message: string) => void;
@@ -35,20 +39,28 @@ export interface RunnerOptions {
 export type RunTicket = (incident: Incident) => Promise<Ticket>;
 
 const TASK_QUEUE = 'inquiry';
+/** Far from the usual port, which a Medic that starts meanwhile should get. */
+const PREFERRED_PORT = 17_233;
 const MAX_WALL_MS = 300_000;
 
 /**
- * Runs tickets on a Temporal server of their own. Their worker has no activity that acts or notifies. Only their
- * evidence and archive go to the home directory.
+ * Runs tickets on a Temporal server of their own, which keeps nothing on disk, so no later Medic can resume them. Their
+ * worker has no activity that acts or notifies. Only their evidence and archive go to the home directory.
  */
 export async function withTicketRunner<T>(
   inquiry: Inquiry,
   options: RunnerOptions,
   use: (run: RunTicket) => Promise<T>,
 ): Promise<T> {
-  const endpoint = await options.server.start();
-  const ends: (() => unknown)[] = [];
+  const { path: cli } = await temporalCli({ onProgress: options.onProgress });
+  const { port, release } = await claimPort({ option: "the investigation's Temporal port", preferred: PREFERRED_PORT });
+  const endpoint = { address: devServerAddress({ port }), namespace: NAMESPACE };
+  const supervisor = createSupervisor({ report: () => {} });
+  const ends: (() => unknown)[] = [release, supervisor.stop];
   try {
+    const logFile = join(prepareStage(inquiry.settings.home, 'kept'), 'logs', 'investigate.log');
+    const server = devServerChild({ cli, port, isDisposable: true, logFile });
+    await supervisor.start(server, { ...devServerReadiness(endpoint), port });
     const { client, connection } = await connectClient(endpoint);
     ends.push(() => connection.close());
     installRuntime(options.onProgress);
