@@ -2,7 +2,7 @@ import { patched } from '@temporalio/workflow';
 
 /**
  * The patches that `ticket-baseline-1` implies. Version 0.3.0 records that baseline, so this list must not grow: its runs
- * were recorded without any later change. Guard a later change with Temporal's own `patched()`, or with a second baseline.
+ * were recorded without any later change. Guard a later change with Temporal's own `patched()`, or with a new baseline.
  */
 type BaselinePatch =
   | 'a-row-of-a-proof-ends'
@@ -52,16 +52,34 @@ type BaselinePatch =
   | 'working-repairs-are-kept'
   | 'worse-symptoms-reopen';
 
-/** Temporal gives each workflow run its own copy of module state. */
-let hasBaseline = false;
+/** The patches that `ticket-baseline-2` adds. Version 0.5.0 records that baseline, so this list must not grow either. */
+const SECOND_BASELINE = [
+  'alternative-is-optional',
+  'blames-in-memo',
+  'episodes',
+  'futile-rollback-is-skipped',
+  'lost-reads-are-repeated',
+  'plan-outlasts-thresholds',
+  'repaired-cause-is-kept',
+  'repairs-in-git',
+] as const;
+
+type Patch = BaselinePatch | (typeof SECOND_BASELINE)[number];
+
+/** The run's baseline, or 0. Temporal gives each workflow run its own copy of module state. */
+let baseline = 0;
 
 /**
  * Records one marker in place of one for each patch, because every marker is a row in the Temporal UI. Call it first in
  * a run: a run that began on older code must not gain the baseline halfway.
  */
 export function recordBaseline(): void {
-  hasBaseline = patched('ticket-baseline-1');
+  if (patched('ticket-baseline-2')) baseline = 2;
+  else if (patched('ticket-baseline-1')) baseline = 1;
 }
 
 /** Like Temporal's `patched()`. A run without the baseline records and replays each patch separately. */
-export const hasPatch = (id: BaselinePatch): boolean => hasBaseline || patched(id);
+export function hasPatch(id: Patch): boolean {
+  const impliedBy = SECOND_BASELINE.some((one) => one === id) ? 2 : 1;
+  return baseline >= impliedBy || patched(id);
+}

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import { DIFF_API } from '../../src/domain/drift/comparison.js';
@@ -7,6 +6,7 @@ import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { listPassing } from '../../src/domain/ticket/passing.js';
 import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import type { StateObservation } from '../activity-contract.js';
+import { hasPatch } from '../patches.js';
 import { runQueries } from './query.js';
 import type { TicketRun } from './run.js';
 
@@ -34,7 +34,7 @@ export async function runInitialQueries(
   );
   const asked = new Set([...fresh, ...run.queries].flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   const isDue = (call: Call) =>
-    asksEarly && mayAnswerNow(run, call, fresh, observation) && patched('lost-reads-are-repeated');
+    asksEarly && mayAnswerNow(run, call, fresh, observation) && hasPatch('lost-reads-are-repeated');
   const unasked = calls.filter((call) => !asked.has(serializeCall(call)) || isDue(call));
   if (unasked.length > 0 && getRemainingLimits(limits, spent).looks > 0)
     await runQueries(run, unasked, 'initial queries for this symptom', asksEarly && GRACE_MS);

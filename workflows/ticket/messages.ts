@@ -1,4 +1,4 @@
-import { defineQuery, patched, setHandler } from '@temporalio/workflow';
+import { defineQuery, setHandler } from '@temporalio/workflow';
 import type { Amendment } from '../../src/domain/approval/amendment.js';
 import { validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
@@ -234,7 +234,7 @@ function handleViolationUpdate(run: TicketRun, { at, added, cleared, refreshed, 
   const isTriaged = run.openPhase !== null && hasPatch('worse-symptoms-reopen');
   // A ticket of an earlier version begins to count episodes once a symptom joins it after another has cleared.
   const mayReturn = isTriaged && added.length > 0 && run.ticket.cleared.length > 0 && !run.ticket.agentRun;
-  if (!run.ticket.episodes && mayReturn && patched('episodes')) run.updateState({ episodes: getEpisodes(run.ticket) });
+  if (!run.ticket.episodes && mayReturn && hasPatch('episodes')) run.updateState({ episodes: getEpisodes(run.ticket) });
   run.updateState({
     ...(isTriaged && { episodes: noteSymptoms(run.ticket, added, at) }),
     ...(isTriaged && triageSymptoms(run.ticket, { at, added, cleared })),

@@ -1,4 +1,4 @@
-import { patched, upsertSearchAttributes } from '@temporalio/workflow';
+import { upsertSearchAttributes } from '@temporalio/workflow';
 import { formatTarget } from '../../src/domain/diagnosis/cause.js';
 import { toSymptomKey } from '../../src/domain/dispatch/dispatcher.js';
 import { isLeftToPerson } from '../../src/domain/episodes/reopen.js';
@@ -64,7 +64,7 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   if (run.ticket.phase === 'awaiting-approval' && isPlanStillCurrent(run.ticket) && hasPatch('plan-outlasts-symptoms'))
     return run.updateState({ symptomLog: markHandled(run.ticket, []) });
   const isOnlyWorse =
-    run.ticket.phase === 'awaiting-approval' && isSameFaultWorse(run.ticket) && patched('plan-outlasts-thresholds');
+    run.ticket.phase === 'awaiting-approval' && isSameFaultWorse(run.ticket) && hasPatch('plan-outlasts-thresholds');
   if (
     isOnlyWorse ||
     (mayBeSameOutage(run.ticket) && (await compareFault(run)).likeness === 'same' && mayBeSameOutage(run.ticket))

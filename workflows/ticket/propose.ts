@@ -1,4 +1,4 @@
-import { patched, uuid4 } from '@temporalio/workflow';
+import { uuid4 } from '@temporalio/workflow';
 import { listMissingJustification } from '../../src/domain/approval/justification.js';
 import type { Proposal, ProposalDraft } from '../../src/domain/approval/proposal.js';
 import type { Cause } from '../../src/domain/diagnosis/cause.js';
@@ -22,7 +22,7 @@ export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promi
   run.transition('proposed', draft.title);
   const probed = draft.probe && (await checkProbe(run, draft.probe, draft.cause));
   const { ticket } = run;
-  const needsAlternative = !draft.probe && !draft.alternative && !patched('alternative-is-optional');
+  const needsAlternative = !draft.probe && !draft.alternative && !hasPatch('alternative-is-optional');
   const grounds = { ...ticket, evidence: listCurrentEvidence(ticket), needsAlternative };
   const missing = [...listMissingJustification(draft, grounds), ...(probed?.objections ?? [])];
   if (missing.length > 0) return returnDraft(run, draft, { missing, also: await listStepObjections(run, draft) });

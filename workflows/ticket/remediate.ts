@@ -1,4 +1,4 @@
-import { patched, uuid4 } from '@temporalio/workflow';
+import { uuid4 } from '@temporalio/workflow';
 import { proposalId } from '../../src/domain/ids.js';
 import { getRemainingPlan, prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import { formatManualRollback, recordAppliedStep } from '../../src/domain/ticket/undo.js';
@@ -32,7 +32,7 @@ export async function remediate(run: TicketRun): Promise<void> {
       return stopPlan(run, index, buildStoppedResult(run.stopRequest, index + 1, pending.proposal.steps.length));
     const number = index + 1;
     const end = await runStep(run, pending, { step, number, earlier: pending.proposal.steps.slice(0, index) });
-    if (step.publish && patched('repairs-in-git')) {
+    if (step.publish && hasPatch('repairs-in-git')) {
       if (index > 0) {
         await reportLastStep(run, pending, { step, number, end });
         continue;

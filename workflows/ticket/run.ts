@@ -1,10 +1,4 @@
-import {
-  type CancellationScope,
-  patched,
-  proxySinks,
-  setCurrentDetails,
-  upsertSearchAttributes,
-} from '@temporalio/workflow';
+import { type CancellationScope, proxySinks, setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
@@ -177,7 +171,7 @@ export class TicketRun {
       ...(!hasPatch('headline-in-memo') && { headline: undefined }),
       ...(!isCurrentListed && { current: undefined }),
       ...(!isSeverityListed && { severity: undefined, taken: undefined }),
-      ...(row.blames && !patched('blames-in-memo') && { blames: undefined }),
+      ...(row.blames && !hasPatch('blames-in-memo') && { blames: undefined }),
     });
   }
 

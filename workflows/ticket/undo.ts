@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { AppliedStep } from '../../src/domain/ticket/ticket.js';
 import {
@@ -60,7 +59,7 @@ async function keepIfRollbackIsFutile(
   const plan = proposals.find(({ number }) => number === permits?.at(-1)?.proposal.number);
   const changedPaths = listRestoredPaths(steps);
   if (run.stopRequest || retryRequest || !plan?.probe || changedPaths.length === 0) return false;
-  if (!patched('futile-rollback-is-skipped')) return false;
+  if (!hasPatch('futile-rollback-is-skipped')) return false;
   const { cause } = plan;
   const probe = { ...plan.probe, id: run.allocateEvidenceId() };
   const sample = await catchActivityFailure(

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import { listTouchedServices } from '../../src/domain/approval/services.js';
 import { listAlertQuestions } from '../../src/domain/diagnosis/alert-reading.js';
 import { type Cause, formatCause, formatTarget } from '../../src/domain/diagnosis/cause.js';
@@ -212,7 +211,7 @@ function updateLastRepair(run: TicketRun, part: Partial<PastProposal>): void {
 /** A turn after the repair finds the cause gone, and so drops or refutes the hypothesis that turns out to be right. */
 function restoreRepairedCause(run: TicketRun): void {
   const { hypotheses, repairedCause } = run.ticket;
-  if (repairedCause && !hypotheses.includes(repairedCause) && patched('repaired-cause-is-kept'))
+  if (repairedCause && !hypotheses.includes(repairedCause) && hasPatch('repaired-cause-is-kept'))
     run.updateState({ hypotheses: restoreHypothesis(hypotheses, repairedCause) });
 }
 
