@@ -41,7 +41,7 @@ export const Runbook = z
     verdict: z.enum(RUNBOOK_VERDICTS),
     note: Text.transform((note) => toOneLine(note, 400)),
   })
-  .meta({ title: 'see DOCUMENTS' })
+  .meta({ title: 'only if you read a runbook' })
   .optional();
 
 const OneLine = Line.transform((text) => toOneLine(text, 400));
