@@ -307,6 +307,7 @@ console:
   description: >-
     It is psql, as the superuser, with 8 minutes for a statement. End a session with `select pg_terminate_backend(PID)`.
     After ALTER SYSTEM, add a step with `select pg_reload_conf()`.
+    If a sequence is behind its table, skip 1000 or more IDs with `select setval('NAME', nextval('NAME') + N)`.
   user: postgres
   timeout: 10m
   # psql sends the text of -c to the server as it is. A statement that waits for a lock blocks all those behind it.

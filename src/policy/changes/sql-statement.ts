@@ -57,6 +57,12 @@ const PURGE_BY_AGE = matchWhole(
   'purge (?:binary|master) logs before (?:date_sub \\()?(?:now \\(\\)|curdate \\(\\)|current_date)(?:,| -) interval (\\d+) day\\)?',
 );
 
+/**
+ * Moves a sequence ahead, by more than other sessions can draw between the two calls. `max(id)` would be exact, but a
+ * superuser who reads an application's table or view may run that application's functions.
+ */
+const SKIP_IDS = matchWhole("select setval ?\\('([\\w.]+)', ?nextval ?\\('\\1'\\) ?\\+ ?[1-9]\\d{3,6}\\)");
+
 const SET_GLOBAL = matchWhole(`set (?:(?:global|persist) |@@(?:global|persist)\\.)([\\w.]+) = (${VALUE})`);
 const ALTER = 'alter (?:system|(?:database|role|user) \\w+(?: in database \\w+)?)';
 const ALTER_SET = matchWhole(`${ALTER} set ([\\w.]+) (?:=|to) (${VALUE}(?:, ${VALUE})*)`);
@@ -79,6 +85,7 @@ export function recogniseSql(statement: string): 'routine' | 'unknown' | null {
   if (/["`#$&]|--|\/\*|[^ -~]/.test(text) || text.replaceAll("''", '').includes("'")) return null;
   const strings = [...statement.toLowerCase().matchAll(/'((?:[^']|'')*)'/g)].map(([, content = '']) => content);
   if (ROUTINE.test(text) || Number(PURGE_BY_AGE.exec(text)?.[1]) >= MIN_LOG_DAYS) return 'routine';
+  if (SKIP_IDS.test(statement)) return 'unknown';
   const index = recogniseIndex(text);
   if (index) return index;
   if (isAdminCall(text)) return mayEndAllSessions(text, strings) ? 'unknown' : 'routine';
