@@ -22,7 +22,7 @@ import {
   type DispatcherState,
   getMaintenanceState,
   isOutdated,
-  listLateSymptoms,
+  listLeftSymptoms,
   listOpenTickets,
   pruneDispatcherState,
   summarizeReport,
@@ -174,8 +174,8 @@ async function handleClosure(handling: ReportContext, closure: TicketClosed): Pr
   const { get, update, subject } = handling.context;
   const { ticket, at, duplicateOf } = closure;
   const violations = get().tickets.find(({ id }) => id === ticket)?.active ?? [];
-  const late = listLateSymptoms(get(), closure);
-  if (late.length > 0) update((state) => updateTicket(state, ticket, (open) => withoutViolations(open, late)));
+  const { left, late } = listLeftSymptoms(get(), closure);
+  if (left.length > 0) update((state) => updateTicket(state, ticket, (open) => withoutViolations(open, left)));
   update((dispatcher) => closeTicket(dispatcher, closure));
   if (closure.wasEffect) update((dispatcher) => uncountTicket(dispatcher, ticket));
   const other = listOpenTickets(get()).find(({ id }) => id === duplicateOf);

@@ -77,6 +77,7 @@ async function withService({ ruling, symptom = violation() }, work) {
       sendNotice: async ({ kind, text }) => void (isPage(kind) && service.pages.push(text)),
     }),
     compareFault,
+    sample: async (input) => ({ ...(await mocks.sample(input)), ...service.sample?.(input) }),
     admit: async (fault) => ({
       ...admission,
       times,
@@ -267,5 +268,21 @@ describe('a further symptom of a node that is down', () => {
         headline: 'the second cause',
         proposals: [{ end: 'expired' }, { end: null }],
       });
+    }));
+});
+
+describe('an alert whose expression shows the repair before its sender does', () => {
+  const symptom = { ...violation('alert:Backlog'), alert: { labels: { alertname: 'Backlog' } } };
+
+  it('opens no second ticket until it fires again', () =>
+    withService({ ruling: 'needs-approval', symptom }, async (service) => {
+      service.sample = () => ({ at: now(), alerts: [{ fingerprint: symptom.fingerprint, state: 'over' }] });
+      await service.fail(1);
+      await service.decide('approve');
+      await service.wait(2);
+      expect((await service.show()).phase).toBe('resolved');
+      expect(service.investigations).toHaveLength(1);
+      await service.fail(1);
+      expect((await service.show(2)).phase).toBe('awaiting-approval');
     }));
 });

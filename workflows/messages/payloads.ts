@@ -226,6 +226,7 @@ export const closed = objectOf<TicketClosed>({
   duplicateOf: optional(text),
   wasEffect: optional(flag),
   standing: optional(texts),
+  endedAlerts: optional(objectOf<NonNullable<TicketClosed['endedAlerts']>>({ fingerprints: texts, at: time })),
 });
 
 export const reopened = objectOf<TicketReopened>({ ticket, openedAt: time });

@@ -14,6 +14,7 @@ import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { resumeTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { getHeadline } from '../../src/domain/summary/diagnosis.js';
+import { findEndedAlerts } from '../../src/domain/ticket/alerts.js';
 import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { describeManualFix, findLastHandover, hasRecoveredAfterRepair } from '../../src/domain/ticket/manual-fix.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
@@ -263,6 +264,7 @@ async function finish(run: TicketRun): Promise<TicketResult> {
     fingerprints: listAllViolations(ticket).map((v) => v.fingerprint),
     target: getTicketTarget(ticket),
     standing: ticket.episodes && ticket.violations.map(toSymptomKey),
+    endedAlerts: findEndedAlerts(ticket),
     ...(ticket.duplicateOf && { duplicateOf: ticket.duplicateOf }),
     ...(ticket.incident?.lead && { wasEffect: true }),
   };

@@ -165,14 +165,22 @@ export interface TicketClosure {
   readonly wasEffect?: true;
   /** The symptoms that it had when it closed, from `toSymptomKey`. Older versions omit this field. */
   readonly standing?: readonly string[];
+  /** The alerts whose expressions had stopped matching at this time. Their sender reports that up to minutes later. */
+  readonly endedAlerts?: { readonly fingerprints: readonly string[]; readonly at: Instant };
 }
 
 export const toSymptomKey = ({ fingerprint, severity }: Violation): string => `${fingerprint} ${severity}`;
 
-/** Lists the symptoms that reached a ticket, or got worse, after it had decided to close. No one has looked at them. */
-export function listLateSymptoms({ tickets }: DispatcherState, { ticket, standing }: TicketClosure): Violation[] {
+/**
+ * Lists the symptoms that the dispatcher still has for a ticket, although the ticket closed without them. The `late` ones
+ * reached it, or got worse, after it had decided to close, so no one has looked at them.
+ */
+export function listLeftSymptoms({ tickets }: DispatcherState, { ticket, standing, endedAlerts }: TicketClosure) {
   const { active = [] } = tickets.find(({ id }) => id === ticket) ?? {};
-  return standing ? active.filter((one) => !standing.includes(toSymptomKey(one))) : [];
+  const left = standing ? active.filter((one) => !standing.includes(toSymptomKey(one))) : [];
+  const hasEnded = ({ fingerprint, since, firedAgainAt = since }: Violation) =>
+    endedAlerts?.fingerprints.includes(fingerprint) && firedAgainAt <= endedAlerts.at;
+  return { left, late: left.filter((one) => !hasEnded(one)) };
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { TicketClosure } from '../dispatch/dispatcher.js';
 import { isAlert, type Violation } from '../monitor/violation.js';
 import type { Ticket } from './ticket.js';
 
@@ -6,6 +7,14 @@ export function listUnclearedAlerts({ violations, cleared }: Pick<Ticket, 'viola
   const ended = new Map(cleared.map(({ violation }) => [violation.fingerprint, violation]));
   for (const { fingerprint } of violations) ended.delete(fingerprint);
   return [...violations, ...[...ended.values()].filter(({ expired }) => expired)].filter(isAlert);
+}
+
+/** Returns the alerts whose expressions did not match in the last sample of a successful verification. */
+export function findEndedAlerts({ trail, proof }: Ticket): TicketClosure['endedAlerts'] {
+  const sample = trail.events.findLast((event) => event.type === 'sampled')?.sample;
+  if (!sample?.alerts || proof?.result !== 'healthy') return undefined;
+  const ended = sample.alerts.filter(({ state }) => state === 'over');
+  return { fingerprints: ended.map(({ fingerprint }) => fingerprint), at: sample.at };
 }
 
 export const describeUnclearedAlerts = (alerts: readonly Violation[]): string =>
