@@ -142,7 +142,7 @@ check_unit() {
     return 0
   fi
   if [[ $operation == *start && $(property Type) == oneshot ]]; then
-    fail "$unit runs a one-time job, which cannot be rolled back"
+    fail "$unit runs a one-time job, which cannot be rolled back: start it with a command instead, which needs two approvers"
   fi
   if [[ $operation == stop || $operation == restart ]]; then
     must_be_safe_to_stop
