@@ -12,6 +12,7 @@ import type { Target } from '../domain/ids.js';
 import type { Host } from '../host/host.js';
 import { addsExecutedText, type ChangedFile, holdsProgram } from '../policy/changes/executed-text.js';
 import { predictContent, traceFile } from '../policy/changes/file-history.js';
+import { tightensMode } from '../policy/changes/path-guard.js';
 import { type Refusal, reject } from '../policy/changes/refusal.js';
 import { SECRET_PATTERNS } from '../policy/classifiers/restricted-paths.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
@@ -182,6 +183,7 @@ function completeSite(draft: ChangeSite, inspection: Inspection, request: HostCh
     ...(journal && { journal }),
     ...(realPath && { realPath }),
     ...(realTo && { realTo }),
+    ...(change.kind === 'set-mode' && tightensMode(inspection.state, change.mode) && { tightensMode: true }),
     ...(aliases.length > 0 && { aliases }),
     ...(toAliases.length > 0 && { toAliases }),
     ...(named && { unit: { ...named, ...(status && { status }) } }),

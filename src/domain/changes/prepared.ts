@@ -43,6 +43,8 @@ export interface ChangeSite {
   readonly identity?: string;
   /** Set if `realPath` is a program or a folder with programs, so that whatever takes its place may be executed. */
   readonly holdsProgram?: true;
+  /** Set if a change of mode only takes permissions away from the file's group and from other users. */
+  readonly tightensMode?: true;
   /**
    * For a recursive change, the keys and other secrets that it leaves alone: a regular expression for file names, and
    * globs for paths. Omitted if the change gives the folder back to the service, which must be able to read its keys.

@@ -22,8 +22,10 @@ export function checkPathChange(change: PathChange, site: ChangeSite, limits: Pa
   // A lab's folders may be on a bind mount, and so have other paths outside the lab.
   const ignoresAliases = change.kind === 'mount' || limits.confinedTo !== undefined;
   const isRemount = change.kind === 'mount' && change.operation === 'remount';
+  // Until the host has been inspected, the file's mode is unknown.
+  const mayBeKey = change.kind === 'set-mode' && (realPath === undefined || site.tightensMode === true);
   const protectedPath = (ignoresAliases ? distinct(change.path, realPath, to, realTo) : [...paths, ...destinations])
-    .map((path) => checkProtectedPath(path, { isDeep: isDeep(change) && !isRemount, site, limits }))
+    .map((path) => checkProtectedPath(path, { isDeep: isDeep(change) && !isRemount, mayBeKey, site, limits }))
     .find((refusal) => refusal !== null);
   return protectedPath ?? checkMode(change, paths, site) ?? checkData(change, { paths, destinations }, site);
 }
@@ -46,10 +48,34 @@ const SYSTEM_PATHS = [
 const SYSTEM_DIRECTORY = /^\/(usr|(usr\/)?(s?bin|lib\w*)|etc|var|run|home|root)?$/;
 const MEDIC_PATH = /\/\.local\/state\/medic(\/|$)|^\/run\/medic-mounts(\/|$)/;
 
-function checkProtectedPath(
-  path: string,
-  { isDeep, site, limits }: { readonly isDeep: boolean; readonly site: ChangeSite; readonly limits: PathLimits },
-): Refusal | null {
+const KEY_FILE = /(\.(key|p12|pfx|jks|keystore)|key\d*\.pem)$/i;
+const KEY_FOLDERS = ['/etc/ssl/private', '/etc/letsencrypt'];
+
+/** Leaves out the keys in other protected folders, such as `.ssh`. */
+function isServiceKey(path: string): boolean {
+  const folder = path.slice(0, path.lastIndexOf('/'));
+  const isOpen = getPathAccess(literal(folder)) === 'open' && !SYSTEM_PATHS.some((one) => isWithin(folder, one));
+  return KEY_FILE.test(path) && (isOpen || KEY_FOLDERS.some((one) => isWithin(folder, one)));
+}
+
+const GROUP_AND_OTHERS = 0o077;
+
+/** Checks whether a new mode only takes permissions away from a file's group and from other users. */
+export function tightensMode(before: string | undefined, after: string): boolean {
+  if (!before) return false;
+  const [old, wanted] = [Number.parseInt(before, 8), Number.parseInt(after, 8)];
+  return (old & (wanted | ~GROUP_AND_OTHERS)) === wanted;
+}
+
+interface PathUse {
+  readonly isDeep: boolean;
+  /** Servers refuse a key that others can access, and taking that access away exposes nothing. */
+  readonly mayBeKey: boolean;
+  readonly site: ChangeSite;
+  readonly limits: PathLimits;
+}
+
+function checkProtectedPath(path: string, { isDeep, mayBeKey, site, limits }: PathUse): Refusal | null {
   const { self, confinedTo } = limits;
   const reaches = (other: string) => isWithin(path, other) || (isDeep && isWithin(other, path));
   if (confinedTo)
@@ -60,6 +86,7 @@ function checkProtectedPath(
   const ownPaths = [...self.paths.map(normalisePath), ...(site.journal ? [site.journal] : [])];
   if (isUnitFile || MEDIC_PATH.test(path) || ownPaths.some(reaches))
     return forbidSelf(`the change affects Medic's own files through ${path}`);
+  if (mayBeKey && isServiceKey(path)) return null;
   if (
     getPathAccess(literal(path)) === 'secret' ||
     SYSTEM_PATHS.some(reaches) ||

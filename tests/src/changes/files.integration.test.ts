@@ -300,3 +300,31 @@ describe('prompt injection through a change', () => {
     expect(listHost()).toBe(before);
   });
 });
+
+describe('the mode of a private key', () => {
+  beforeEach(() => {
+    sh(`mkdir .ssh; ln -s ../.ssh/login.key conf/link.key
+      for file in conf/tls.key conf/password .ssh/login.key medic/own.key; do echo x > $file; chmod 660 $file; done`);
+  });
+
+  it('can be tightened, and rolled back', async () => {
+    const plan = await runner.apply(setMode('conf/tls.key', '640'));
+    expect(sh('stat -c %a conf/tls.key')).toBe('640\n');
+    await runner.undoStep(plan);
+    expect(sh('stat -c %a conf/tls.key')).toBe('660\n');
+  });
+
+  it.each([
+    ['conf/tls.key', ['644']],
+    ['conf/tls.key', ['040']],
+    ['conf/tls.key', ['600', '640']],
+    ['conf/password', ['600']],
+    ['conf/link.key', ['600']],
+    ['.ssh/login.key', ['600']],
+    ['medic/own.key', ['600']],
+  ])('is left to a person for %s and %j', async (path, modes) => {
+    const before = listHost();
+    expect((await runner.judge(...modes.map((mode) => setMode(path, mode)))).ruling.kind).toBe('forbidden');
+    expect(listHost()).toBe(before);
+  });
+});
