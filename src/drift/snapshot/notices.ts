@@ -24,7 +24,8 @@ export function listNotices(records: Records, secrets: readonly string[]): reado
   const diskErrors = records
     .outputLines('disk errors')
     .filter((line) => DISK_ERROR.test(line))
-    .slice(-MAX_DISK_ERRORS)
+    .slice(0, MAX_DISK_ERRORS)
+    .reverse()
     .map((line): Notice => ({ kind: 'disk-error', source: 'journal', text: redact(line, { known: secrets }).text }));
   return [...notes, ...diskErrors].map((notice) => ({ ...notice, text: shortenLine(notice.text, MAX_NOTICE_CHARS) }));
 }

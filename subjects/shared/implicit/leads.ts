@@ -39,14 +39,15 @@ function listHostLeads(state: ImplicitState, violations: readonly Violation[]): 
   const { host } = state;
   if (!host || !getSurvey(state)) return [];
   const on = (command: string): Call => ({ kind: 'shell', host: host.name, command });
-  const readJournal = (source: string, options: string): Lead => ({
-    call: on(`journalctl -q --no-pager -o short-iso ${options}`),
+  // With `--since`, systemd 252 counts `-n` from the oldest line, unless it reads backwards.
+  const readJournal = (source: string, options: string, filters = ''): Lead => ({
+    call: on(`journalctl -q --no-pager -o short-iso -r ${options} | tac${filters}`),
     read: ({ body }) => quoteLog(`${source} logged`, body.match(/^\d{4}-.*/gm) ?? []),
   });
   const [unit] = [...listNamedUnits(state, violations).map(({ name }) => name), ...listLabelledUnits(violations)];
   return [
     ...(unit ? [readJournal(unit, `--since=-1d -n 30${getUserFlag(host)} -u ${unit}`)] : []),
-    readJournal(host.name, `--since=-1h -n 2000 | grep -aiE '${TROUBLE}' | grep -avE '${LOGINS}' | tail -n 30`),
+    readJournal(host.name, '--since=-1h -n 2000', ` | grep -aiE '${TROUBLE}' | grep -avE '${LOGINS}' | tail -n 30`),
     ...listNodeUnits(state)
       .filter(({ name }) => name === unit)
       .map(

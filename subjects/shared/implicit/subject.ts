@@ -63,7 +63,7 @@ const ALERT: Symptom<ImplicitState> = {
 
 const ALERTS: Contribution<ImplicitState> = {
   name: 'alerts',
-  rulesVersion: 'implicit-2',
+  rulesVersion: 'implicit-3',
   promptContext: PROMPT,
   symptoms: [ALERT],
   summary: summarize,

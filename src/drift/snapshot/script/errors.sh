@@ -63,9 +63,10 @@ read_container_log() {
   emit out 'container log' "$(timeout 3 "${engine[@]}" logs --timestamps --tail 150 "$name" 2>&1 | tail -c 65536)"
 }
 
+# Prints the latest first. Otherwise systemd 252 would count the lines from the start of the day.
 read_disk_errors() {
   if [[ $EUID == 0 && -d /run/systemd/journal ]]; then
-    capture 'disk errors' journalctl -q --no-pager -b -o cat -p warning --since=-1d -n 200 -t kernel -t smartd -t mdadm
+    capture 'disk errors' journalctl -q --no-pager -b -o cat -p warning --since=-1d -rn 200 -t kernel -t smartd -t mdadm
   fi
 }
 
