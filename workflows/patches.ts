@@ -62,6 +62,7 @@ const SECOND_BASELINE = [
   'plan-outlasts-thresholds',
   'repaired-cause-is-kept',
   'repairs-in-git',
+  'unseen-returns-are-episodes',
 ] as const;
 
 type Patch = BaselinePatch | (typeof SECOND_BASELINE)[number];

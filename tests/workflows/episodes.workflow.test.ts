@@ -286,3 +286,34 @@ describe('an alert whose expression shows the repair before its sender does', ()
       expect((await service.show(2)).phase).toBe('awaiting-approval');
     }));
 });
+
+describe('an alert that fires again before Medic has seen it end', () => {
+  const symptom = violation('alert:ProbeFailed');
+
+  it.each([
+    ['the first cause', {}, 1],
+    ['the second cause', SECOND_CAUSE, 2],
+  ])('gets a fresh look, which finds %s', (headline, fault, investigations) =>
+    withService({ symptom }, async (service) => {
+      await service.fail(3);
+      const again = { ...symptom, firedAgainAt: now() };
+      await Object.assign(service, fault).add(again);
+      await service.wait(0.2);
+      await service.add(again);
+      await service.wait(0.2);
+      expect(await service.show()).toMatchObject({ headline, episodes: { count: 2 } });
+      expect(service.investigations).toHaveLength(investigations);
+    }),
+  );
+
+  it('is investigated although a repair is waiting for that alert to resolve', () =>
+    withService({ ruling: 'needs-approval', symptom }, async (service) => {
+      await service.fail(1);
+      await service.decide('approve');
+      await service.wait(2);
+      expect((await service.show()).phase).toBe('verifying');
+      await Object.assign(service, SECOND_CAUSE).add({ ...symptom, firedAgainAt: now() });
+      await service.wait(0.2);
+      expect((await service.show()).headline).toBe('the second cause');
+    }));
+});

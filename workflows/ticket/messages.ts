@@ -3,7 +3,7 @@ import type { Amendment } from '../../src/domain/approval/amendment.js';
 import { validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
-import { getEpisodes, noteSymptoms } from '../../src/domain/episodes/episodes.js';
+import { countUnseenReturn, getEpisodes, noteSymptoms } from '../../src/domain/episodes/episodes.js';
 import { noteUnseenGaps } from '../../src/domain/episodes/gaps.js';
 import type { GateNews } from '../../src/domain/fleet/state.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
@@ -224,6 +224,8 @@ function handleViolationUpdate(run: TicketRun, { at, added, cleared, refreshed, 
   if (!run.openPhase && run.ticket.episodes && added.length > 0) return;
   if (refreshed) {
     run.updateState({ episodes: noteUnseenGaps(run.ticket, refreshed) });
+    const episodes = run.openPhase && countUnseenReturn(run.ticket, refreshed, at);
+    if (episodes && hasPatch('unseen-returns-are-episodes')) run.updateState({ episodes });
     run.updateState(refreshSymptoms(run.ticket, refreshed));
     if (run.openPhase) run.publishSymptoms();
     return;

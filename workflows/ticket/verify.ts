@@ -128,7 +128,7 @@ function createUndoingCheck(run: TicketRun): () => Promise<ReturnedChange | unde
 
 /** The repair did no harm, so it stays. Whether this is the same fault is for fresh evidence to say. */
 function handleReturn(run: TicketRun): void {
-  const reason = 'a symptom came back while the repair was being verified';
+  const reason = 'a symptom began or came back while the repair was being verified';
   run.updateState({ proof: null });
   updateLastRepair(run, { verification: reason, isKept: true });
   run.recordRepairFailure(reason);

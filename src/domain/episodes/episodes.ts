@@ -75,6 +75,21 @@ export function noteSymptoms(ticket: Ticket, added: readonly Violation[], at: In
   return ended ? countEpisode(measured, added, ended.at, at) : measured;
 }
 
+/**
+ * Starts an episode if an alert has begun anew, although Medic did not see it end. Returns nothing otherwise, and while
+ * a stopped node shows that the outage goes on.
+ */
+export function countUnseenReturn(ticket: Ticket, refreshed: readonly Violation[], at: Instant): Episodes | undefined {
+  const { episodes, violations } = ticket;
+  if (!episodes || violations.some(({ isStopped }) => isStopped)) return undefined;
+  // The alerts of one fault begin within moments of each other.
+  const again = refreshed.flatMap(({ firedAgainAt, ...one }) =>
+    firedAgainAt && msBetween(episodes.since, firedAgainAt) > SYMPTOM_WINDOW_MS ? { ...one, since: firedAgainAt } : [],
+  );
+  if (again.length === 0) return undefined;
+  return countEpisode(episodes, again, getLatest(episodes.since, addMs(getStart(again, at), -DETECTION_MS)), at);
+}
+
 /** Checks whether a ticket's fault has come back before, so that a short healthy spell proves little. */
 export function hasComeBack(ticket: Ticket): boolean {
   const { episodes, recurrenceOf, flapping, memory, hypotheses, proposals } = ticket;
