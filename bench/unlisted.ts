@@ -16,7 +16,7 @@ import type { TicketId } from '../src/domain/ids.js';
 import { createArchive } from '../src/evidence/archive.js';
 
 /*
- * Runs one trial of each fault in the given files, and writes the figures that docs/results.md reports for unlisted
+ * Runs one trial of each fault in the given files, and writes the figures for these unlisted
  * faults. Each gets a new, small cluster on test hosts (local Linux containers), so this needs root. Without
  * `--pd-server` and `--tikv-server`, PD and TiKV are simulated. bench/unlisted.yaml runs the regression sets as a campaign.
  *

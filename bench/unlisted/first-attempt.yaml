@@ -1,4 +1,4 @@
-# The new faults of docs/results.md. A model wrote them from public reports, without seeing Medic's code, its documents or
+# Faults that were new to 0.3.0. A model wrote them from public reports, without seeing Medic's code, its documents or
 # the other faults. They need real binaries, and have no `heal`, so that none ends before the operator has finished.
 decoys:
   journal-cap:
