@@ -64,7 +64,7 @@ const GROUP_AND_OTHERS = 0o077;
 export function tightensMode(before: string | undefined, after: string): boolean {
   if (!before) return false;
   const [old, wanted] = [Number.parseInt(before, 8), Number.parseInt(after, 8)];
-  return (old & (wanted | ~GROUP_AND_OTHERS)) === wanted;
+  return wanted !== old && (old & (wanted | ~GROUP_AND_OTHERS)) === wanted;
 }
 
 interface PathUse {
