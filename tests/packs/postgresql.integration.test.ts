@@ -167,17 +167,21 @@ function testPack(build: Build) {
     expect(waits).toEqual(['0', '0', '0', '30s', '30s']);
   });
 
-  it('moves a sequence past imported IDs with the statement that the console describes', () => {
+  it.each([
+    ['moves a sequence past imported IDs', 'increment 1', '5002'],
+    ['leaves a descending sequence alone', 'increment -1 restart 9000', '9000'],
+  ])('%s with the statement that the console describes', (_, options, nextId) => {
     const params = { psql: `${server.params.psql} -U postgres` };
     const client = resolvePack({ use: 'postgresql', params })?.defaults.console as ConsoleSettings;
     admin('create database imported');
     const inConsole = (statement: string) => runStatement(client, statement, 'imported').output.trim();
     inConsole('create table t (id serial primary key); insert into t select generate_series(1, 2000)');
+    inConsole(`alter sequence t_id_seq ${options}`);
     const [described] = /select setval[^`]+/.exec(client.description);
     inConsole(described.replaceAll('NAME', 't_id_seq').replace(/\bN\b/, '5000'));
     const id = inConsole('insert into t default values returning id');
     admin('drop database imported');
-    expect(id).toBe('5002');
+    expect(id).toBe(nextId);
   });
 
   it('can apply the setup again, as after one that failed halfway', async () => {

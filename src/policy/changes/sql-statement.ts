@@ -59,9 +59,13 @@ const PURGE_BY_AGE = matchWhole(
 
 /**
  * Moves a sequence ahead, by more than other sessions can draw between the two calls. `max(id)` would be exact, but a
- * superuser who reads an application's table or view may run that application's functions.
+ * superuser who reads an application's table or view may run that application's functions. The filter
+ * skips a descending sequence, which would go back to IDs that it has already given out.
  */
-const SKIP_IDS = matchWhole("select setval ?\\('([\\w.]+)', ?nextval ?\\('\\1'\\) ?\\+ ?[1-9]\\d{3,6}\\)");
+const SKIP_IDS = matchWhole(
+  'select setval ?\\(seqrelid, ?nextval ?\\(seqrelid\\) ?\\+ ?[1-9]\\d{3,6}\\) from pg_sequence ' +
+    "where seqrelid ?= ?'[\\w.]+'::regclass and seqincrement ?> ?0",
+);
 
 const SET_GLOBAL = matchWhole(`set (?:(?:global|persist) |@@(?:global|persist)\\.)([\\w.]+) = (${VALUE})`);
 const ALTER = 'alter (?:system|(?:database|role|user) \\w+(?: in database \\w+)?)';
