@@ -4,11 +4,15 @@ const PATH_WORD = /[\w.@+-]*(?:\/[\w.@+-]+)+|[\w@+-]+\.[a-z]\w*/g;
 /** Matches the position in a program's own source that many loggers print, such as `[server.rs:41]`. */
 const SOURCE_POSITION = /[\w./-]+\.(?:rs|go|cc?|cpp|h|java|py|[mc]?js):\d+(?::\d+)?/g;
 const DATE = /(?<![\w/])\d{4}\/\d\d\/\d\d(?= )/g;
+/** Matches systemd's exit statuses, such as `200/CHDIR`, and other words that have a slash but are not paths. */
+const NOT_A_PATH = /^(?:\d+\/(?:[A-Z][A-Z\d_]*|\d+|n\/a)|[Ii]\/[Oo]|[Ii]nput\/output|[Rr]ead\/write|n\/a)\.*$/;
 
 /** Lists the absolute paths that a message names. Relative paths are resolved against the working directory. */
 export function listNamedPaths(message: string, workingDirectory: string | null): readonly string[] {
   const words = message.replace(SOURCE_POSITION, '').replace(DATE, '').match(PATH_WORD) ?? [];
-  return words.map((word) => posix.resolve(workingDirectory ?? '/', word.replace(/\.+$/, '')));
+  return words
+    .filter((word) => !NOT_A_PATH.test(word))
+    .map((word) => posix.resolve(workingDirectory ?? '/', word.replace(/\.+$/, '')));
 }
 
 /** Lists the line numbers that a message cites, as in `line 12` or `app.conf:12`. */

@@ -35,6 +35,14 @@ it('reads nothing for an error that is not about a file, or for a secret', async
   expect(await describePaths(`bad value in ${dir}/body`, '/etc/shadow: Permission denied')).toEqual([]);
 });
 
+it.each(['status=200/CHDIR', 'status=10/USR1.', 'status=99/n/a', 'attempt 2/5', 'I/O error', 'Input/output error'])(
+  'does not take `%s` for a path',
+  async (words) => {
+    const lines = await describePaths(`${words} ${dir}/body: Permission denied`);
+    expect(lines).toEqual([expect.stringContaining('/body is a directory')]);
+  },
+);
+
 it('runs nothing that a path contains', async () => {
   await describePaths(`${dir}/$(touch\${IFS}ran)/x: Permission denied`);
   expect(existsSync(join(dir, 'ran'))).toBe(false);
