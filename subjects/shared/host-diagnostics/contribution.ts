@@ -13,7 +13,7 @@ import { LIST_NFT, parseNftables } from './firewall/nftables.js';
 import { isDropRule, listRules, type Ruleset } from './firewall/ruleset.js';
 import { defineDiskFull } from './modes/disk-full.js';
 import { linkFlapping } from './modes/link-flapping.js';
-import { listAffecting, type Obstacle, searchHost } from './modes/obstacle.js';
+import { explainNoRemoval, listAffecting, type Obstacle, searchHost } from './modes/obstacle.js';
 import { FIREWALL_RULE, packetFilter } from './modes/packet-filter.js';
 import { slowQueue, TRAFFIC_SHAPER } from './modes/slow-queue.js';
 import { listShaperNames } from './queue.js';
@@ -101,8 +101,8 @@ function summarizeObstacles(state: HostsState): readonly string[] {
     return [
       ...KINDS.flatMap((kind) =>
         searchHost(kind, state, node).obstacles.map(
-          ({ name, removal }) =>
-            `\`${node} ${name}\` disrupts traffic${removal ? ` (${kind.action})` : ', but Medic must not delete it'}`,
+          (one) =>
+            `\`${node} ${one.name}\` disrupts traffic (${one.removal ? kind.action : explainNoRemoval(kind, one)})`,
         ),
       ),
       ...(doubtful ? [`\`${node} ${doubtful.name}\` was not checked`] : []),

@@ -106,6 +106,22 @@ describe('a firewall rule', () => {
     );
   });
 
+  it.each([
+    [
+      {},
+      'the rule may also block other traffic: if the comparison shows that it is new, revert it with a network change',
+    ],
+    [{ name: 'INPUT -m comment --comment "Do not remove" -j DROP' }, "the rule's comment asks to keep it"],
+    [{ owner: 'firewalld', removal: null }, 'firewalld manages the rule'],
+    [{ removal: null }, 'it could not be rolled back'],
+  ])('that is broad, with %j, has the same reason in the cluster state and in the refusal', (traits, why) => {
+    const rule = { ...BLOCKING_RULE, scope: 'other', ...traits };
+    const state = buildDisconnectedState(hostState({ rules: [rule] }));
+    const reason = `delete-filter-rule does not apply, because ${why}`;
+    expect(TIKV.summary(state).at(-1)).toContain(`disrupts traffic (${reason})`);
+    expect(action.precondition(state, `tikv-2 ${rule.name}`)).toMatchObject({ verdict: 'no', reason });
+  });
+
   it('has no command as a traffic shaper, and the refusal names the action that fits', () => {
     const state = buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }));
     expect(refuse(state, 'delete-queue', target)).toMatchObject({

@@ -41,8 +41,10 @@ export interface Obstacle {
   readonly name: string;
   readonly evidence: string;
   readonly affects: readonly Target[];
-  /** `null` if Medic must not delete it, or could not restore it. */
+  /** `null` if its kind's action must not delete it, or could not restore it. */
   readonly removal: Removal | null;
+  /** Why the action must not delete it, and what else may. */
+  readonly objection?: string;
   /** Replaces the `byHand` of its kind. */
   readonly byHand?: string;
   /** True if deleting it also lets in addresses outside the cluster. */
@@ -173,6 +175,10 @@ function planRemoval({ what, action }: ObstacleKind, found: readonly Obstacle[])
   };
 }
 
+/** A model takes a bare refusal for a ban on every kind of step, so this names the action and the reason. */
+export const explainNoRemoval = ({ action }: ObstacleKind, { objection }: Obstacle): string =>
+  `${action} does not apply, because ${objection ?? 'it could not be rolled back'}`;
+
 /** Defines the action that deletes exactly one obstacle. Its target is a node, a space and the obstacle's name. */
 export function defineRemoval(kind: ObstacleKind): Action<HostsState> {
   const { what } = kind;
@@ -195,7 +201,8 @@ export function defineRemoval(kind: ObstacleKind): Action<HostsState> {
     removesBlock: true,
     needsHost: true,
     precondition(state, target) {
-      if (find(state, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
+      const found = find(state, target);
+      if (found?.removal === null) return no(explainNoRemoval(kind, found));
       const harm = isHarmful(state, target);
       // The command comes from the measurement, so without one there is nothing for a person to approve.
       return harm.verdict === 'unknown'

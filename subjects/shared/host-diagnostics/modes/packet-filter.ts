@@ -7,6 +7,7 @@ import { addClues } from '../../verdicts/assessment.js';
 import { allOf, no } from '../../verdicts/verdict.js';
 import { describeNetworkQuality, getNetworkQuality } from '../network-quality.js';
 import { buildNftQuery } from '../state.js';
+import type { RuleFinding } from '../traffic.js';
 import { findUnit, getHostState, type HostsState, type HostView, type NetworkMode } from '../view.js';
 import {
   checkCleared,
@@ -14,6 +15,7 @@ import {
   diagnoseObstacle,
   leaveUnchecked,
   listForRepair,
+  type Obstacle,
   type ObstacleKind,
   searchHost,
 } from './obstacle.js';
@@ -32,21 +34,36 @@ export const FIREWALL_RULE: ObstacleKind = {
     const unclear =
       rules.find(({ status }) => status === 'suspected') ?? rules.find(({ status }) => status === 'unverified');
     return {
-      obstacles: blocking.map(({ name, evidence, connections, scope, removal, owner, isRandom = false }) => ({
-        node,
-        name,
-        evidence,
-        affects: connections.flatMap(({ from, to }) => [from, to]),
-        removal: scope === 'other' || asksToKeep(name) ? null : removal,
-        ...(owner && { byHand: describeOwnedRule(owner) }),
-        opensPort: scope === 'ports',
-        isIntermittent: isRandom,
-      })),
+      obstacles: blocking.map((rule) => toObstacle(node, rule)),
       doubt:
         rulesGap ?? (unclear ? `the firewall rule \`${unclear.name}\` may block traffic: ${unclear.evidence}` : null),
     };
   },
 };
+
+function toObstacle(node: Target, rule: RuleFinding): Obstacle {
+  const { name, evidence, connections, scope, removal, owner, isRandom = false } = rule;
+  const objection = findObjection(rule);
+  return {
+    node,
+    name,
+    evidence,
+    affects: connections.flatMap(({ from, to }) => [from, to]),
+    removal: objection ? null : removal,
+    objection,
+    ...(owner && { byHand: describeOwnedRule(owner) }),
+    opensPort: scope === 'ports',
+    isIntermittent: isRandom,
+  };
+}
+
+function findObjection({ name, owner, scope, removal }: RuleFinding): string | undefined {
+  if (asksToKeep(name)) return "the rule's comment asks to keep it";
+  if (owner) return `${owner} manages the rule`;
+  return scope === 'other' && removal
+    ? 'the rule may also block other traffic: if the comparison shows that it is new, revert it with a network change'
+    : undefined;
+}
 
 const describeOwnedRule = (owner: string): string =>
   owner === 'firewalld'
