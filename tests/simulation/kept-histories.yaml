@@ -429,12 +429,12 @@ an-alert-that-fires-anew-at-once-is-looked-at:
   workers: 2
   events:
     - { kind: fault, atS: 180, lastsS: 200, node: shop/app-1, cause: vendor, alert: critical HighErrorRate /search }
-    - { kind: fault, atS: 385, lastsS: 600, node: shop/app-1, cause: setting, alert: critical HighErrorRate /search }
+    - { kind: fault, atS: 385, lastsS: 100, node: shop/app-1, cause: setting, alert: critical HighErrorRate /search }
   repairs: 1
 
 an-alert-that-fires-anew-during-a-restart-is-looked-at:
   events:
     - { kind: fault, atS: 180, lastsS: 200, node: shop/app-1, cause: vendor, alert: critical HighErrorRate /search }
     - { kind: restart, atS: 370, lastsS: 60, isKilled: true }
-    - { kind: fault, atS: 400, lastsS: 600, node: shop/app-1, cause: setting, alert: critical HighErrorRate /search }
+    - { kind: fault, atS: 400, lastsS: 150, node: shop/app-1, cause: setting, alert: critical HighErrorRate /search }
   repairs: 1
