@@ -34,10 +34,15 @@ function mark(
 ): HypothesisUpdate {
   if (update.status === 'refuted') return update;
   const source = [
-    ...measured.filter(
-      ({ status, cause }) => status === 'supported' && formatTarget(cause) === formatTarget(update.cause),
-    ),
+    ...measured.filter((one) => bearsOn(one, update)),
     ...earlier.filter(({ cause }) => formatCause(cause) === formatCause(update.cause)),
   ].find(({ returnsWithinMs }) => returnsWithinMs !== undefined);
   return source ? { ...update, returnsWithinMs: source.returnsWithinMs } : update;
+}
+
+/** A model can be sure of a cause of which the rules have seen only the first signs, such as a link's first drop. */
+function bearsOn({ status, cause, for: signs }: HypothesisUpdate, update: HypothesisUpdate): boolean {
+  if (status === 'supported') return formatTarget(cause) === formatTarget(update.cause);
+  const hasFirstSigns = status === 'open' && signs.length > 0;
+  return hasFirstSigns && update.status === 'supported' && formatCause(cause) === formatCause(update.cause);
 }

@@ -9,6 +9,7 @@ const EARLIER = [{ ...MARKED, id: 'H1', confidence: [] }];
 const nextStep = { kind: 'escalate', why: 'the model says so' };
 const rulesFind = (assessment, more = {}) => createEngine(buildCandidate('unplugged', assessment, more));
 const LOOSE = rulesFind({ ...supported, returnsWithinMs: 20_000 });
+const FIRST_SIGNS = rulesFind({ ...supported, status: 'open', tooEarly: true, returnsWithinMs: 20_000 });
 
 function decide(rules, changes = {}, hypotheses = []) {
   const reason = async () => ({ reasoner: 'claude', nextStep, hypotheses: [{ ...HYPOTHESIS, ...changes }] });
@@ -26,10 +27,16 @@ it.each([{}, { status: 'open' }, { cause: { ...cause, class: 'loose-contact' } }
   },
 );
 
+it('marks a cause that the model is sure of while the rules have seen only its first signs', async () => {
+  expect((await decide(FIRST_SIGNS)).hypotheses).toEqual([MARKED]);
+});
+
 it.each([
+  ['first signs that the model is unsure of too', FIRST_SIGNS, { status: 'open' }],
+  ['first signs of another cause', FIRST_SIGNS, { cause: { ...cause, class: 'rebooted' } }],
   ['a steady fault', rulesFind(supported), {}],
   ['a fault that the rules refute', rulesFind(refuted), {}],
-  ['a fault that they only suspect', rulesFind({ status: 'open', returnsWithinMs: 20_000 }), {}],
+  ['a fault that they suspect without evidence', rulesFind({ status: 'open', for: [], returnsWithinMs: 20_000 }), {}],
   ['another node', LOOSE, { cause: { ...cause, target: 'lamp-2' } }],
   ["a neighbour's node of the same name", LOOSE, { cause: { ...cause, service: 'porch' } }],
 ])('does not mark %s', async (_, rules, changes) => {
