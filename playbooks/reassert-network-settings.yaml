@@ -1,6 +1,6 @@
 version: 1
 name: reassert-network-settings
-title: reapply the host's permanent network configuration
+title: remove systemd-networkd's drop-ins in /run, and reapply the permanent network configuration
 subjects: [tikv]
 cures: [link-flapping]
 refutedBy: a stable link, or a link that the permanent configuration takes down

@@ -127,7 +127,7 @@ export const PlaybookSchema = z
   .strictObject({
     version: z.literal(1),
     name: ShortName.describe('The name of the file, without `.yaml`.'),
-    title: Text.describe('The repair, as tickets show it.'),
+    title: Text.describe('What the repair does. Tickets show it, and a model chooses the playbook by it.'),
     subjects: z.array(TypeName).min(1).describe('The types of service that it applies to.'),
     roles: z
       .array(Text)

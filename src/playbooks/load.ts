@@ -121,7 +121,7 @@ const RELEASED_HASHES: ReadonlyMap<string, string> = new Map([
   ],
   // Hashes of reassert-network-settings.yaml.
   [
-    '33b1b0560c826a4d3723f99f6193304a06da212f546b0fb575f01411b8de9680',
+    '4c505acb8d03bcbbb7ca36300dfe1d56693d5e42b9050ebe2a30ab8654d54879',
     '25fd4194017d99af948c09ccc7112ec0735d160fdd806c1b8612089f183e87fa',
   ],
   // Hashes of restart-dead-store.yaml.
