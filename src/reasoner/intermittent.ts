@@ -41,8 +41,8 @@ function mark(
 }
 
 /** A model can be sure of a cause of which the rules have seen only the first signs, such as a link's first drop. */
-function bearsOn({ status, cause, for: signs }: HypothesisUpdate, update: HypothesisUpdate): boolean {
+function bearsOn({ status, cause, tooEarly, for: signs }: HypothesisUpdate, update: HypothesisUpdate): boolean {
   if (status === 'supported') return formatTarget(cause) === formatTarget(update.cause);
-  const hasFirstSigns = status === 'open' && signs.length > 0;
+  const hasFirstSigns = tooEarly === true && signs.length > 0;
   return hasFirstSigns && update.status === 'supported' && formatCause(cause) === formatCause(update.cause);
 }

@@ -67,7 +67,10 @@ export function toHypothesisUpdates<P>(
       for: cited(assessment.for),
       against: cited(assessment.against),
       ...(advice !== undefined && assessment.status !== 'refuted' && { advice, ...(isOwnAdvice && { isOwnAdvice }) }),
-      ...(assessment.returnsWithinMs !== undefined && { returnsWithinMs: assessment.returnsWithinMs }),
+      ...(assessment.returnsWithinMs !== undefined && {
+        returnsWithinMs: assessment.returnsWithinMs,
+        ...(assessment.tooEarly && { tooEarly: true }),
+      }),
     }),
   );
 }

@@ -34,9 +34,10 @@ it('marks a cause that the model is sure of while the rules have seen only its f
 it.each([
   ['first signs that the model is unsure of too', FIRST_SIGNS, { status: 'open' }],
   ['first signs of another cause', FIRST_SIGNS, { cause: { ...cause, class: 'rebooted' } }],
+  ['a wait without any sign', rulesFind({ status: 'open', tooEarly: true, for: [], returnsWithinMs: 20_000 }), {}],
   ['a steady fault', rulesFind(supported), {}],
   ['a fault that the rules refute', rulesFind(refuted), {}],
-  ['a fault that they suspect without evidence', rulesFind({ status: 'open', for: [], returnsWithinMs: 20_000 }), {}],
+  ['a fault that they only suspect', rulesFind({ status: 'open', returnsWithinMs: 20_000 }), {}],
   ['another node', LOOSE, { cause: { ...cause, target: 'lamp-2' } }],
   ["a neighbour's node of the same name", LOOSE, { cause: { ...cause, service: 'porch' } }],
 ])('does not mark %s', async (_, rules, changes) => {
