@@ -308,7 +308,7 @@ console:
     It is psql, as the superuser, with 8 minutes for a statement. End a session with `select pg_terminate_backend(PID)`.
     After ALTER SYSTEM, add a step with `select pg_reload_conf()`.
     If a sequence is behind its table, skip N IDs (1000 to 9999999) with
-    `select setval(seqrelid, nextval(seqrelid) + N) from pg_sequence where seqrelid = 'NAME'::regclass and seqincrement > 0`.
+    `select setval(seqrelid::regclass, nextval(seqrelid::regclass) + N) from pg_sequence where seqrelid = 'NAME'::regclass::oid and seqincrement > 0`.
   user: postgres
   timeout: 10m
   # psql sends the text of -c to the server as it is. A statement that waits for a lock blocks all those behind it.

@@ -177,6 +177,11 @@ function testPack(build: Build) {
     const inConsole = (statement: string) => runStatement(client, statement, 'imported').output.trim();
     inConsole('create table t (id serial primary key); insert into t select generate_series(1, 2000)');
     inConsole(`alter sequence t_id_seq ${options}`);
+    // The superuser must not run an application's overloads.
+    inConsole(`create function nextval(oid) returns bigint language sql as 'select 1::bigint + 99';
+      create function setval(oid, bigint) returns bigint language sql as 'select $2';
+      create function never(oid, regclass) returns boolean language sql as 'select false';
+      create operator = (leftarg = oid, rightarg = regclass, function = never)`);
     const [described] = /select setval[^`]+/.exec(client.description);
     inConsole(described.replaceAll('NAME', 't_id_seq').replace(/\bN\b/, '5000'));
     const id = inConsole('insert into t default values returning id');

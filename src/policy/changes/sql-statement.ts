@@ -60,11 +60,12 @@ const PURGE_BY_AGE = matchWhole(
 /**
  * Moves a sequence ahead, by more than other sessions can draw between the two calls. `max(id)` would be exact, but a
  * superuser who reads an application's table or view may run that application's functions. The filter
- * skips a descending sequence, which would go back to IDs that it has already given out.
+ * skips a descending sequence, which would go back to IDs that it has already given out. The casts match the built-in
+ * signatures exactly, so that PostgreSQL does not prefer an application's overload.
  */
 const SKIP_IDS = matchWhole(
-  'select setval ?\\(seqrelid, ?nextval ?\\(seqrelid\\) ?\\+ ?[1-9]\\d{3,6}\\) from pg_sequence ' +
-    "where seqrelid ?= ?'[\\w.]+'::regclass and seqincrement ?> ?0",
+  'select setval ?\\(seqrelid::regclass, ?nextval ?\\(seqrelid::regclass\\) ?\\+ ?[1-9]\\d{3,6}\\) from pg_sequence ' +
+    "where seqrelid ?= ?'[\\w.]+'::regclass::oid and seqincrement ?> ?0",
 );
 
 const SET_GLOBAL = matchWhole(`set (?:(?:global|persist) |@@(?:global|persist)\\.)([\\w.]+) = (${VALUE})`);
