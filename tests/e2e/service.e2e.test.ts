@@ -73,11 +73,10 @@ describeContainers('services in containers, with a mock model', () => {
   }
 
   const change = (typed: object) => ({ kind: 'change', target: 'worker-1', change: typed });
-  const proposal = buildToolCall('propose', {
+  const proposal = {
     title: 'give worker-1 its threads back',
     cause: getCause('worker-1'),
     hypothesis: { claim: 'worker-1 is configured with no threads', confidence: 0.9 },
-    evidence: ['e2'],
     probe: {
       call: { kind: 'shell', host: 'worker-1', command: `grep threads ${getConfigFile('worker-1')}` },
       faultWhen: { result: 'contains', text: BAD },
@@ -88,7 +87,13 @@ describeContainers('services in containers, with a mock model', () => {
       change({ kind: 'edit-file', path: getConfigFile('worker-1'), edits: [{ old: BAD, new: GOOD }] }),
       change({ kind: 'control-unit', operation: 'restart' }),
     ],
-  });
+  };
+
+  /** Cites the first query that has a result. On a busy machine, Medic asks while the slowest is still running. */
+  function proposeThreads(modelRequest: ReceivedModelRequest): ScriptedResponse {
+    const [, evidence] = /^- (e\d+) .* -> /m.exec(getTurnText(modelRequest)) ?? [];
+    return respondWith(buildToolCall('propose', { ...proposal, evidence: [evidence] }));
+  }
 
   beforeAll(async () => {
     engine = createIsolatedPodman(join(folder, 'podman'));
@@ -125,9 +130,9 @@ subjects:
 `,
     );
     engine.run('mailer', [], ['sleep', 'infinity']);
-    api = await serveMessagesApi((asked) => (isAboutMail(asked) ? proposeRepair(asked) : respondWith(proposal)));
+    api = await serveMessagesApi((asked) => (isAboutMail(asked) ? proposeRepair(asked) : proposeThreads(asked)));
     const env = { PATH: engine.path, ANTHROPIC_API_KEY: 'test-key', ANTHROPIC_BASE_URL: api.origin };
-    medic = await startServicesMedic(folder, { env, reasoner: { kind: 'claude' } });
+    medic = await startServicesMedic(folder, { env, reasoner: { kind: 'claude' }, profile: 'real' });
   }, 240_000);
 
   afterAll(async () => {
