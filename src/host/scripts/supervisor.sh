@@ -19,6 +19,8 @@ start_command() {
   exec 9< <(run_and_report)
   exec 8>&-
   read -r group <&9
+  first_pid=$group
+  last_pid=$group
 }
 
 # Runs in a subshell outside the command's process group. It prints the group's ID, and later the exit code twice. They
@@ -92,13 +94,29 @@ terminate_group() {
   kill_at_ms=$((now_ms + kill_after_ms))
 }
 
+# Sets $first_pid and $last_pid to the range in which the group's processes lie. Reading every process of a busy host
+# would cost more than most commands do. Linux gives out PIDs in rising order, so the range ends at the newest. Once they
+# have wrapped around, or if the kernel does not tell, it covers all.
+find_pid_range() {
+  local newest=0
+  read -r newest < /proc/sys/kernel/ns_last_pid
+  if ((newest >= last_pid)); then
+    last_pid=$newest
+  else
+    first_pid=0
+    last_pid=$((1 << 30))
+  fi
+}
+
 # Sets $why if the group exceeds a limit. Only unshared memory counts, which excludes file-backed pages.
 measure_group() {
   local LC_ALL=C folder stat resident shared count=0 pages=0
   if [ -z "$page_bytes" ]; then
     page_bytes=$(getconf PAGESIZE || echo 4096)
   fi
+  find_pid_range
   for folder in /proc/[0-9]*; do
+    ((${folder:6} >= first_pid && ${folder:6} <= last_pid)) || continue
     read -r stat < "$folder/stat" || continue
     [[ $stat == *" $group "* ]] || continue
     # shellcheck disable=SC2086 # Splits the fields after the program's name. The third is the process group.
