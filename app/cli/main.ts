@@ -1,6 +1,11 @@
+import { setFlagsFromString } from 'node:v8';
 import { runCommandLine } from './command-line.js';
 import { unsetEmptyVariables } from './empty-variables.js';
 import { createScreen } from './screen.js';
+
+// Node 20 spends up to a quarter of a command's CPU time on optimising code that runs only while modules load. This makes
+// it wait 15 times as long, so hot loops are still optimised. Later versions do not have this flag.
+if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1000000');
 
 let hasLostOutput = false;
 process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
