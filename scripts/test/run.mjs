@@ -25,6 +25,9 @@ const V8_FLAGS = [
   '--max-semi-space-size=64',
 ];
 
+/** Trades memory for CPU time in Temporal, Docker, Kubernetes and other Go programs: less frequent GC, no stack shrinking. */
+const GO_ENV = { GOGC: '300', GODEBUG: 'gcshrinkstackoff=1' };
+
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const { jestArgs, jestEnv, leftOut } = planRun(process.argv.slice(2));
 await addPackages('development');
@@ -49,6 +52,7 @@ function runJest(args) {
   const flags = '--experimental-vm-modules --disable-warning=ExperimentalWarning';
   const env = {
     ...moveCertificatesToNpm(process.env),
+    ...GO_ENV,
     ...jestEnv,
     MEDIC_TEST_TIMES: timesLog,
     NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${flags}`.trim(),

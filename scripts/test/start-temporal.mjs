@@ -24,8 +24,6 @@ const DYNAMIC_CONFIG = Object.entries({
   ...LOW_CPU_CONFIG,
   'system.namespaceCacheRefreshInterval': `"${NAMESPACE_REFRESH_MS}ms"`,
 }).flatMap(([key, value]) => ['--dynamic-config-value', `${key}=${value}`]);
-/** Go runtime settings that trade memory for CPU time in the Temporal server: less frequent GC, no stack shrinking. */
-const GO_ENV = { GOGC: '300', GODEBUG: 'gcshrinkstackoff=1' };
 
 export default async function startTemporal() {
   const { devServerAddress, devServerChild, devServerReadiness } = await importBuilt('process/dev-server.js');
@@ -39,7 +37,7 @@ export default async function startTemporal() {
   const server = devServerChild({ cli: (await temporalCli()).path, port, logFile: join(folder, 'temporal.log') });
   const supervisor = createSupervisor({ report: () => undefined });
   await supervisor.start(
-    { ...server, args: [...server.args, ...DYNAMIC_CONFIG], env: { ...server.env, ...GO_ENV } },
+    { ...server, args: [...server.args, ...DYNAMIC_CONFIG] },
     devServerReadiness({ address, namespace: 'default', withinMs: 120_000 }),
   );
 

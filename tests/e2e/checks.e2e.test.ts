@@ -56,7 +56,7 @@ subjects:
         when: increase(metrics.errors_total, '1h') > 0
 `,
   );
-  medic = await startServicesMedic(folder, { env: {} });
+  medic = await startServicesMedic(folder, { env: {}, profile: 'real' });
 }, 240_000);
 
 afterAll(async () => {

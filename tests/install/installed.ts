@@ -117,6 +117,8 @@ export async function createGitRepository(folder: string): Promise<string> {
     ['init', '--quiet'],
     ['add', '--all'],
     [...author, 'commit', '--quiet', '-m', 'as it is now'],
+    // npm clones three times, and each clone would compress loose objects anew.
+    ['repack', '--quiet', '-ad', '--window=0'],
   ])
     await execa('git', args, { cwd: folder });
   return `git+file://${folder}`;

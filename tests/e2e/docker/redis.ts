@@ -50,7 +50,7 @@ async function repairReplica({ host, docker }: DockerEngine, folder: string): Pr
   expect(stderr).toContain('cache: 2 servers, 3 Sentinels, 5 hosts');
   const config = join(folder, 'medic.yaml');
   writeFileSync(config, readFileSync(config, 'utf8').replace('autonomy: observe', 'autonomy: ask'));
-  const medic = await startIsolatedMedic(host, folder);
+  const medic = await startIsolatedMedic(host, folder, { profile: 'real' });
   try {
     await medic.waitForSnapshot('cache', 'replica:6379');
     expect((await medic.cli('diff', 'replica:6379')).stdout).toContain('snapshot of');

@@ -70,7 +70,8 @@ export async function startIsolatedHost(options: { path?: readonly string[]; env
   const folder = mkdtempSync(join(tmpdir(), 'medic-host-'));
   for (const name of ['logs', 'home']) mkdirSync(join(folder, name));
   const PATH = [...(options.path ?? []), ...programs, ...SYSTEM_PATH, dirname(process.execPath)].join(':');
-  const env = { PATH, HOME: join(folder, 'home'), ...options.env };
+  const { GOGC, GODEBUG } = process.env;
+  const env = { PATH, HOME: join(folder, 'home'), GOGC, GODEBUG, ...options.env };
   const cgroups = createCgroups(basename(folder));
   const inCgroups = (command: readonly string[]) => ['-ec', JOIN_CGROUPS, 'join', ...cgroups, '--', ...command];
 
