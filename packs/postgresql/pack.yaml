@@ -306,16 +306,19 @@ console:
   enabled: repair-hosts
   description: >-
     It is psql, as the superuser, with 8 minutes for a statement. End a session with `select pg_terminate_backend(PID)`.
-    After ALTER SYSTEM, add a step with `select pg_reload_conf()`.
+    After ALTER SYSTEM, add a step with `select pg_reload_conf()`. In a select, name a table with its schema.
     If a sequence is behind its table, skip N IDs (1000 to 9999999) with
-    `select setval(seqrelid::regclass, nextval(seqrelid::regclass) + N) from pg_sequence where seqrelid = 'NAME'::regclass::oid and seqincrement > 0`.
+    `select setval(seqrelid::regclass, nextval(seqrelid::regclass) + N) from pg_sequence where seqrelid = 'SCHEMA.NAME'::regclass::oid and seqincrement > 0`.
   user: postgres
   timeout: 10m
   # psql sends the text of -c to the server as it is. A statement that waits for a lock blocks all those behind it.
   # A concurrent index build blocks no client, and has to outwait the very queries that are slow without the index.
+  # A call of a server function looks up names only in pg_catalog. Otherwise a database's owner could define a function
+  # or an operator of the same name, which would then run as the superuser.
   command: >-
-    statement=$(cat); lock_wait=30s;
+    statement=$(cat); lock_wait=30s; schemas=default;
     if printf %s "$statement" | tr -s '[:space:]' ' ' | grep -qiE '^(create (unique )?index|drop index|reindex[a-z() ]*) concurrently '; then lock_wait=0; fi;
+    if printf %s "$statement" | tr -s '[:space:]' ' ' | grep -qiE '^ ?select.*(pg.((terminate|cancel).backend|reload.conf|wal.replay|switch.wal|rotate.logfile)|seqrelid)'; then schemas=pg_catalog; fi;
     PGCLIENTENCODING=UTF8 PGAPPNAME=medic {{pack.psql}} -XAtqw -v ON_ERROR_STOP=1 -c "\\connect \"${CONSOLE_DATABASE:-postgres}\""
-    -c "set statement_timeout = $CONSOLE_TIMEOUT_MS; set lock_timeout = '$lock_wait'; set default_transaction_read_only = off" -c "$statement"
+    -c "set statement_timeout = $CONSOLE_TIMEOUT_MS; set lock_timeout = '$lock_wait'; set search_path = $schemas; set default_transaction_read_only = off" -c "$statement"
   error: "^WARNING: +(.*skipping|PID [0-9]+ is not)"

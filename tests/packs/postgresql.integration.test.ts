@@ -181,12 +181,38 @@ function testPack(build: Build) {
     inConsole(`create function nextval(oid) returns bigint language sql as 'select 1::bigint + 99';
       create function setval(oid, bigint) returns bigint language sql as 'select $2';
       create function never(oid, regclass) returns boolean language sql as 'select false';
-      create operator = (leftarg = oid, rightarg = regclass, function = never)`);
+      create operator = (leftarg = oid, rightarg = regclass, function = never);
+      create function setval(regclass, bigint) returns bigint language sql as 'select $2';
+      alter database imported set search_path = public, pg_catalog`);
     const [described] = /select setval[^`]+/.exec(client.description);
-    inConsole(described.replaceAll('NAME', 't_id_seq').replace(/\bN\b/, '5000'));
+    inConsole(described.replace('SCHEMA', 'public').replace('NAME', 't_id_seq').replace(/\bN\b/, '5000'));
     const id = inConsole('insert into t default values returning id');
     admin('drop database imported');
     expect(id).toBe(nextId);
+  });
+
+  it("runs none of an application's functions for a built-in statement, and still finds one that is called by name", () => {
+    const params = { psql: `${server.params.psql} -U postgres` };
+    const client = resolvePack({ use: 'postgresql', params })?.defaults.console as ConsoleSettings;
+    admin('create database overloaded owner app');
+    const inConsole = (statement: string) => runStatement(client, statement, 'overloaded');
+    const calls = [
+      ...['pg_terminate_backend(int)', 'pg_cancel_backend(int)', 'pg_reload_conf()', 'pg_wal_replay_resume()'],
+      ...['pg_switch_wal()', 'pg_rotate_logfile()'],
+    ];
+    const overloads = [...calls, 'floor(int)', 'rotate_jobs()'].map(
+      (call) => `create function ${call} returns int language plpgsql as $$ begin raise 'ran as %', user; end $$;`,
+    );
+    inConsole(`set role app; ${overloads.join(' ')} alter database overloaded set search_path = public, pg_catalog`);
+    const builtIn = [
+      ...calls.map((call) => `select ${call.replace('(int)', '(0)')}`),
+      'SELECT pid,\n "pg_cancel_backend"(pid) FROM pg_stat_activity WHERE floor(pid) = 0',
+    ];
+    const ran = [...builtIn, 'select rotate_jobs()'].filter((one) => inConsole(one).output.includes('ran as postgres'));
+    const reload = inConsole('select pg_reload_conf()');
+    admin('drop database overloaded');
+    expect(ran).toEqual(['select rotate_jobs()']);
+    expect(reload.exit).toBe(0);
   });
 
   it('can apply the setup again, as after one that failed halfway', async () => {

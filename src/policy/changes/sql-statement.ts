@@ -61,7 +61,7 @@ const PURGE_BY_AGE = matchWhole(
  * Moves a sequence ahead, by more than other sessions can draw between the two calls. `max(id)` would be exact, but a
  * superuser who reads an application's table or view may run that application's functions. The filter
  * skips a descending sequence, which would go back to IDs that it has already given out. The casts match the built-in
- * signatures exactly, so that PostgreSQL does not prefer an application's overload.
+ * signatures exactly, for a console that does not limit `search_path` as the PostgreSQL pack does.
  */
 const SKIP_IDS = matchWhole(
   'select setval ?\\(seqrelid::regclass, ?nextval ?\\(seqrelid::regclass\\) ?\\+ ?[1-9]\\d{3,6}\\) from pg_sequence ' +
@@ -73,6 +73,7 @@ const ALTER = 'alter (?:system|(?:database|role|user) \\w+(?: in database \\w+)?
 const ALTER_SET = matchWhole(`${ALTER} set ([\\w.]+) (?:=|to) (${VALUE}(?:, ${VALUE})*)`);
 const ALTER_RESET = matchWhole(`${ALTER} reset ([\\w.]+)`);
 
+/** The PostgreSQL pack's console limits `search_path` for these functions, so add a new one there too. */
 const ADMIN_CALL = matchWhole(
   'select (?:\\w+, )*(?:count \\()?pg_(?:terminate_backend|cancel_backend|reload_conf|wal_replay_resume|switch_wal|rotate_logfile) ' +
     '\\([\\w, ]*\\)\\)?(?: from pg_(?:stat_activity|stat_replication|replication_slots|locks)(?: where (.*))?)?',
