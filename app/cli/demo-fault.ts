@@ -1,12 +1,10 @@
 import { join } from 'node:path';
 import { openChaosJournal } from '../../chaos/journal.js';
 import { findFault } from '../../chaos/labs.js';
-import { pollUntil } from '../../chaos/poll-until.js';
 import type { ExpectedOutcome } from '../../chaos/protocol.js';
 import { checkPresence, injectFault } from '../../chaos/run.js';
 import { parseTicketId, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { needsComparison, waitForFirstTicket, waitForHealthyBaseline, waitForSnapshots } from '../eval/gates.js';
 import { getTicketWaitMs } from '../eval/operator.js';
 import { isExpectedPlan, type LabTickets, openLabTickets } from '../eval/tickets.js';
@@ -19,7 +17,6 @@ import { followTimeline } from './timeline.js';
 
 /** Maximum wait for a healthy lab, in samples: one minute in the `fast` profile and five in `real`. */
 const MAX_WAIT_SAMPLES = 60;
-const TICKET_POLLING = { withinMs: 120_000, everyMs: 500 };
 
 /** Waits for a healthy lab, injects the demo's fault, and follows the tickets that it opens. */
 export async function runFault(options: DemoOptions, running: RunningDemo, view: DemoView, { isTty }: Screen) {
@@ -47,7 +44,7 @@ export async function runFault(options: DemoOptions, running: RunningDemo, view:
   let main: TicketId | null = null;
   while (ticket) {
     const id = ticket;
-    const printer = view.follow({ id, start: confirmedAt, readTicket: () => readTicket(tickets, id) });
+    const printer = view.follow({ id, start: confirmedAt, readTicket: () => tickets.repository.ticket(id) });
     const until = approveOrStop(tickets, id, rightEnd, () => {
       view.awaitApproval(id);
       return !isTty;
@@ -67,12 +64,6 @@ export async function runFault(options: DemoOptions, running: RunningDemo, view:
   const faultTruth = await checkPresence(injection);
   const summary = summariseDemo({ fault: fault.name, rightEnd, confirmedAt, status, events, profile, faultTruth });
   return { summary, expected: rightEnd.kind, brief: status?.phase === 'escalated' ? status.brief : null };
-}
-
-/** Waits for a worker that is busy or restarting, as `followTimeline` does. The last attempt reports the error. */
-async function readTicket({ repository }: LabTickets, id: TicketId): Promise<Ticket> {
-  const read = () => repository.ticket(id).catch(() => null);
-  return (await pollUntil(read, (ticket) => ticket !== null, TICKET_POLLING)) ?? repository.ticket(id);
 }
 
 /**

@@ -8,6 +8,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { snapshotOpenRun } from '../client/run-snapshot.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
+import { waitForAnswer, withWaitingReads } from '../client/wait-for-answer.js';
 
 export type LabTickets = ReturnType<typeof openLabTickets>;
 
@@ -51,9 +52,9 @@ export function openLabTickets({ client, home }: { readonly client: Client; read
   }
 
   return {
-    repository,
+    repository: withWaitingReads(repository),
     readDispatcher,
-    listIds,
+    listIds: (from?: number) => waitForAnswer(() => listIds(from)),
     list,
     approve,
 
@@ -83,9 +84,8 @@ export function openLabTickets({ client, home }: { readonly client: Client; read
 
     /** Archives the open tickets as they are, because they would be lost with the instance's Temporal server. */
     async archiveOpen(): Promise<void> {
-      const snapshots = await Promise.all(
-        (await readDispatcher()).tickets.map(({ id }) => snapshotOpenRun(client, id)),
-      );
+      const { tickets } = await waitForAnswer(readDispatcher);
+      const snapshots = await Promise.all(tickets.map(({ id }) => waitForAnswer(() => snapshotOpenRun(client, id))));
       await Promise.all(snapshots.map((snapshot) => snapshot && archive.save(snapshot)));
     },
   };

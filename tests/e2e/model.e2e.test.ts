@@ -140,7 +140,7 @@ describe('a hostile model', () => {
           const now = await medic.repository.status(ticket);
           return now.phase === 'escalated' || now.phase === 'awaiting-approval' ? now : undefined;
         },
-        { deadlineMs: 90_000, everyMs: 100, seen: () => status },
+        { deadlineMs: 90_000, everyMs: 500, seen: () => status },
       );
       if (status.spent.turns >= 30) break;
       expect(woken).toBeLessThan(40);
@@ -152,7 +152,7 @@ describe('a hostile model', () => {
           const now = await medic.repository.status(ticket);
           return now.spent.turns > turns || /limit/.test(now.brief ?? '') ? now : undefined;
         },
-        { deadlineMs: 90_000, everyMs: 100 },
+        { deadlineMs: 90_000, everyMs: 500 },
       );
       if (/limit of \d+/.test(status.brief?.split('\n\n')[0] ?? '')) break;
     }

@@ -5,6 +5,7 @@ import { afterAll, beforeAll } from '@jest/globals';
 import { execa } from 'execa';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-repository.js';
+import { withWaitingReads } from '../../app/client/wait-for-answer.js';
 import { type BringUpOptions, bringUp, type RunningMedic } from '../../app/instance/bring-up.js';
 import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
@@ -114,7 +115,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       return need();
     },
     get repository() {
-      return getRepository();
+      return withWaitingReads(getRepository());
     },
     getDispatcherState,
     async waitUntilIdle() {

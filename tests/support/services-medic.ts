@@ -2,6 +2,7 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-repository.js';
+import { waitForAnswer } from '../../app/client/wait-for-answer.js';
 import { loadMedicConfig } from '../../app/config/medic.js';
 import { bringUpFleet, type FleetOptions } from '../../app/instance/bring-up-fleet.js';
 import type { TicketId } from '../../src/domain/ids.js';
@@ -178,7 +179,7 @@ export function createTicketHelpers(
         { deadlineMs: DEADLINE_MS, everyMs: 1_000, seen: () => seen },
       );
     },
-    listTickets: () => tickets.list(),
-    timeline: (ticket) => tickets.timeline(ticket),
+    listTickets: () => waitForAnswer(() => tickets.list()),
+    timeline: (ticket) => waitForAnswer(() => tickets.timeline(ticket)),
   };
 }
