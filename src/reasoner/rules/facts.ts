@@ -47,19 +47,21 @@ export function getLatestEvidence(reasonerInput: ReasonerInput, call: Call): Evi
 
 /** Newest last. Skips results that have expired, or are from before the ticket was reopened. */
 export function listFreshEvidence({ evidence, at, reopenedAt = '' }: ReasonerInput, call: Call): readonly Evidence[] {
+  const isRecent = (readAt: Instant) => {
+    const ageMs = msBetween(readAt, at);
+    if (ageMs <= MAX_RESULT_AGE_MS) return true;
+    return ageMs <= MAX_SLOW_RESULT_AGE_MS && ageMs <= MAX_RESULT_AGE_MS + sumSlowReadsMs(evidence, readAt);
+  };
   return evidence.filter(
-    (one) =>
-      one.call !== null &&
-      isSameQuery(one.call, call) &&
-      msBetween(one.at, at) <= Math.min(MAX_RESULT_AGE_MS + sumSlowReadsMs(evidence, one.at), MAX_SLOW_RESULT_AGE_MS) &&
-      one.at >= reopenedAt,
+    (one) => one.call !== null && isSameQuery(one.call, call) && one.at >= reopenedAt && isRecent(one.at),
   );
 }
 
 /** Reads that ran side by side count once. */
 function sumSlowReadsMs(evidence: readonly Evidence[], since: Instant): number {
   let [totalMs, countedUntilMs] = [0, 0];
-  for (const { at, durationMs } of evidence.toSorted((a, b) => msBetween(b.at, a.at))) {
+  const slow = evidence.filter(({ durationMs }) => durationMs > NORMAL_READ_MS);
+  for (const { at, durationMs } of slow.toSorted((a, b) => msBetween(b.at, a.at))) {
     const startMs = msBetween(since, at);
     const addedMs = startMs + durationMs - Math.max(startMs + NORMAL_READ_MS, countedUntilMs);
     if (addedMs > 0) [totalMs, countedUntilMs] = [totalMs + addedMs, startMs + durationMs];
