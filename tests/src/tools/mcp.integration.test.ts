@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { StreamableHTTPServerTransport } from '@modelcontextprotocol/sdk/server/streamableHttp.js';
 import { toolFindings } from '../../../app/cli/doctor/subjects.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
@@ -31,9 +31,10 @@ describe('a Model Context Protocol server', () => {
   it("counts as closed at once, although a wrapper's child still holds its pipes", async () => {
     const wrapped = ['sh', '-c', 'sleep 3 & exec "$@"', 'sh', ...command];
     const [settings] = parseTools({ command: wrapped, reads: ['search'] }).mcp ?? [];
-    const lifetime = { signal: new AbortController().signal, onClose: jest.fn() };
+    let isClosed = false;
+    const lifetime = { signal: new AbortController().signal, onClose: () => (isClosed = true) };
     const closing = (await connectMcp(settings!, process.env, lifetime)).close();
-    expect(lifetime.onClose).toHaveBeenCalled();
+    expect(isClosed).toBe(true);
     await closing;
   });
 
