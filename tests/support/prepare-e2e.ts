@@ -9,6 +9,9 @@ import { buildMedicImage, PREBUILT_IMAGE } from './images/medic.js';
 import { installKubernetes } from './kubernetes-node/programs.js';
 import { resolveSeaweedFs } from './seaweedfs.js';
 
+/** On idle CPU time, the build can take over ten minutes. If it is cut off, a test has to repeat all of it. */
+const IDLE_BUILD_TIMEOUT_MS = 1_500_000;
+
 /**
  * Downloads and builds the slowest prerequisites of the end-to-end tests. This only saves time: a test
  * downloads or builds whatever is still missing.
@@ -33,7 +36,7 @@ async function buildImageInMemory(tar: string): Promise<void> {
   process.env.TMPDIR = folder;
   try {
     const engine = await startDockerEngine();
-    await buildMedicImage(engine, tar).finally(engine.stop);
+    await buildMedicImage(engine, tar, IDLE_BUILD_TIMEOUT_MS).finally(engine.stop);
   } finally {
     await execa('umount', ['--lazy', folder]);
     rmdirSync(folder);

@@ -45,7 +45,7 @@ export function withMedicImage(): MedicImage {
  * Builds deploy/Dockerfile from this checkout without network access, using a locally built substitute for the base
  * image. Saves the result as `tar`, which Docker creates only once it is complete.
  */
-export async function buildMedicImage(engine: DockerEngine, tar: string): Promise<void> {
+export async function buildMedicImage(engine: DockerEngine, tar: string, timeoutMs = 600_000): Promise<void> {
   const base = await describeNodeImage();
   const builder = { name: 'localhost/builder:1', layers: [...base.layers, await downloadsLayer()] };
   await Promise.all([engine.loadImage(base), engine.loadImage(builder)]);
@@ -54,7 +54,7 @@ export async function buildMedicImage(engine: DockerEngine, tar: string): Promis
     cwd: packageRoot(),
     // Use BuildKit, because Docker's classic builder ignores Dockerfile.dockerignore.
     env: { DOCKER_BUILDKIT: '1' },
-    timeoutMs: 600_000,
+    timeoutMs,
   });
   await engine.docker('save', `--output=${tar}`, MEDIC_IMAGE);
 }
