@@ -36,7 +36,9 @@ export interface ComparedNodes {
   readonly subject: ServiceDefinition<unknown>;
   /** Reports every node as healthy, and waits until Medic has taken a snapshot of each node's files and settings. */
   takeSnapshots(): Promise<void>;
-  /** Returns how a node differs from its healthy snapshot, with secrets redacted. */
+  /** Returns how a node differs from its healthy snapshot, with secrets redacted. A slow host may give only part. */
+  compareOnce(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
+  /** Like `compareOnce`, but asks again if the host needs more time, as `medic service diff` and the rules do. */
   compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
   /** Returns the comparison that the check of a plan would reuse. */
   recall(node: string): Comparison | null;
@@ -65,6 +67,12 @@ export function openComparedNodes({ dir, hosts, nodes, http, logSeen }: Compared
     { subject, observer, hosts, endpoints: () => ({}) },
     { objects, logSeen, secrets: [], watch: { sampleMs: 5_000 }, limit: pLimit(2), now: Date.now, warn: () => {} },
   );
+  const compareOnce: ComparedNodes['compareOnce'] = async (node, { isUp }) => {
+    down = isUp ? null : node;
+    const { body, failure } = await open.observer.http(buildDiffCall(node));
+    if (failure) throw new Error(failure);
+    return JSON.parse(redact(body, { known: [] }).text);
+  };
   return {
     subject: open.subject,
     async takeSnapshots() {
@@ -74,11 +82,10 @@ export function openComparedNodes({ dir, hosts, nodes, http, logSeen }: Compared
       };
       await until('every node has a snapshot', hasAll, { deadlineMs: 60_000 });
     },
-    async compare(node, { isUp }) {
-      down = isUp ? null : node;
-      const { body, failure } = await open.observer.http(buildDiffCall(node));
-      if (failure) throw new Error(failure);
-      return JSON.parse(redact(body, { known: [] }).text);
+    compareOnce,
+    async compare(node, options) {
+      const first = await compareOnce(node, options);
+      return first.needsMoreTime ? compareOnce(node, options) : first;
     },
     recall: (node) => JSON.parse(open.recallResponse?.(buildLoneDiffCall(node))?.body ?? 'null'),
     compareFiles: async (node) => JSON.parse((await open.compareFiles?.(node))?.body ?? 'null'),

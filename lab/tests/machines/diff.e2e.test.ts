@@ -105,12 +105,12 @@ describeMachines('comparing a node on a real machine', () => {
     await removeTree(dir);
   }, 120_000);
 
-  const compareAll = (options: { readonly isUp: boolean }) =>
-    Promise.all([
-      withSudo.compare('n7001', options),
-      withoutSudo.compare('n7001', options),
-      withoutSnapshots.compare('n7001', options),
-    ]);
+  // Each comparison also reads the peers, which never get more time. Together they would run seven scripts at once.
+  const compareAll = async (options: { readonly isUp: boolean }) => [
+    await withSudo.compare('n7001', options),
+    await withoutSudo.compare('n7001', options),
+    await withoutSnapshots.compare('n7001', options),
+  ];
 
   // Compare the healthy node before any test leaves errors in its logs.
   let afterRestart: Awaited<ReturnType<typeof compareAll>>;

@@ -235,9 +235,9 @@ it('gets the edit and the error from a slow host first, and the rest when it ask
   fs.chmodSync(at('data'), 0o500);
   isSlow = true;
 
-  const partial = await nodes.compare('cache', { isUp: false });
+  const partial = await nodes.compareOnce('cache', { isUp: false });
   expect(nodes.recall('cache')).toBeNull();
-  const whole = await nodes.compare('cache', { isUp: false });
+  const whole = await nodes.compareOnce('cache', { isUp: false });
 
   const listNames = (comparison: Comparison) => listOwn(comparison).map(({ name }) => name);
   expect([partial.needsMoreTime, getInterruption(partial)]).toEqual([true, expect.any(String)]);
