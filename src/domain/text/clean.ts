@@ -1,6 +1,6 @@
 import { memoize } from '../memoize.js';
 import { escapeControls } from './plain-text.js';
-import { MASK, redact } from './redact.js';
+import { createRedactor, MASK } from './redact.js';
 import { classifyName, isSecretValue } from './secrets/names.js';
 
 /*
@@ -25,8 +25,10 @@ export const maskSecrets = <T>(value: T, { known }: KnownSecrets): T => mapStrin
 export const sanitizeForDisplay = <T>(value: T, secrets: KnownSecrets = { known: [] }): T =>
   mapStrings(maskSecrets(value, secrets), (text) => escapeControls(text)) as T;
 
-const createMasker = (known: readonly string[]) => (text: string, key: string | null) =>
-  key !== null && isSecretKey(key) && isSecretValue(key, text) ? MASK : redact(text, { known }).text;
+function createMasker(known: readonly string[]): StringMapper {
+  const redact = createRedactor(known);
+  return (text, key) => (key !== null && isSecretKey(key) && isSecretValue(key, text) ? MASK : redact(text).text);
+}
 
 type StringMapper = (text: string, key: string | null) => string;
 

@@ -31,13 +31,23 @@ export interface Redacted {
  * after `MAX_ROUNDS` passes, the whole text is masked. Workflows must not call it: its rules change between releases.
  */
 export function redact(text: string, { known }: { readonly known: readonly string[] }): Redacted {
+  return redactEncodings(text, listAllEncodings(known));
+}
+
+/** Like `redact`, for many texts. It encodes the known values once, which takes longer than checking a short text. */
+export function createRedactor(known: readonly string[]): (text: string) => Redacted {
   const values = listAllEncodings(known);
+  return (text) => redactEncodings(text, values);
+}
+
+function redactEncodings(text: string, values: readonly string[]): Redacted {
   let redactions = 0;
   let current = text;
   for (let round = 0; round < MAX_ROUNDS; round++) {
+    const present = values.filter((value) => current.includes(value));
     const spans = listUnmasked(
       current,
-      findWithCache(current).concat(values.flatMap((value) => findOccurrences(current, value))),
+      findWithCache(current).concat(present.flatMap((value) => findOccurrences(current, value))),
     );
     if (spans.length === 0) return { text: current, redactions };
     redactions += spans.length;

@@ -1,5 +1,5 @@
 import type { Comparison, Difference } from '../../domain/drift/comparison.js';
-import { redact } from '../../domain/text/redact.js';
+import { createRedactor } from '../../domain/text/redact.js';
 import { rankDifferences } from '../rank/rank.js';
 
 const MAX_DIFFERENCES = 60;
@@ -40,10 +40,11 @@ export function limitComparison(comparison: Comparison): Comparison {
  * as Unicode escapes.
  */
 export function serializeComparison(comparison: Comparison, known: readonly string[]): string {
+  const redact = createRedactor(known);
   const text = JSON.stringify(comparison, (_, value: unknown) =>
-    typeof value === 'string' ? redact(value, { known }).text : value,
+    typeof value === 'string' ? redact(value).text : value,
   );
-  if (redact(text, { known }).redactions === 0) return text;
+  if (redact(text).redactions === 0) return text;
   const escapeCharacter = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return text.replace(
     /"(?:[^"\\]|\\.)*"/g,
