@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import { readLedger } from '../../app/budget/budget-client.js';
+import { readPublishedRow } from '../../app/client/open-run.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { MESSAGES } from '../../workflows/contract.js';
@@ -130,34 +131,29 @@ describe('a hostile model', () => {
     const ticket = await medic.waitForNextTicket();
     const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
 
-    let status = await until(`${ticket} to answer`, () => medic.repository.status(ticket).catch(() => undefined), {
-      deadlineMs: 30_000,
-    });
-    for (let woken = 0; status.spent.turns < 30; woken += 1) {
-      status = await until(
+    // This polls the memo, which needs no worker. A query that overtakes a task makes the worker replay the whole history.
+    const waitForHandover = async () => {
+      let phase: string | undefined;
+      await until(
         `${ticket} to be with a person`,
         async () => {
-          const now = await medic.repository.status(ticket);
-          return now.phase === 'escalated' || now.phase === 'awaiting-approval' ? now : undefined;
+          phase = (await readPublishedRow(client, ticket))?.phase;
+          return phase === 'escalated' || phase === 'awaiting-approval' || undefined;
         },
-        { deadlineMs: 90_000, everyMs: 500, seen: () => status },
+        { deadlineMs: 90_000, everyMs: 500, seen: () => phase },
       );
-      if (status.spent.turns >= 30) break;
+      return medic.repository.status(ticket);
+    };
+
+    let status = await waitForHandover();
+    for (let woken = 0; status.spent.turns < 30; woken += 1) {
       expect(woken).toBeLessThan(40);
-      const turns = status.spent.turns;
+      const asked = api.requests.length;
       await handle.signal(MESSAGES.hint, { by: `ana-${woken}`, text: 'look again' });
-      status = await until(
-        `${ticket} to take the hint`,
-        async () => {
-          const now = await medic.repository.status(ticket);
-          return now.spent.turns > turns || /limit/.test(now.brief ?? '') ? now : undefined;
-        },
-        { deadlineMs: 90_000, everyMs: 500 },
-      );
-      if (/limit of \d+/.test(status.brief?.split('\n\n')[0] ?? '')) break;
+      await until(`${ticket} to take the hint`, () => api.requests.length > asked || undefined, { deadlineMs: 90_000 });
+      status = await waitForHandover();
     }
 
-    status = await medic.repository.status(ticket);
     expect(status).toMatchObject({ spent: { acts: 0 } });
     expect(status.spent.turns).toBe(30);
     expect(await processes()).toEqual(before);
