@@ -323,12 +323,13 @@ export class NodeComparer {
     return new Map(peers.map((peer) => [peer.name, this.#readPeer(peer, signal).catch(() => null)]));
   }
 
+  /** A snapshot from before a failover does not show what is normal for a peer's new role, so that peer is read again. */
   async #readPeer(peer: NodeDescription, signal: AbortSignal | undefined): Promise<Baseline | null> {
     const { store, now } = this.#deps;
     const stored = await store.read(peer);
-    if (stored) return stored;
+    if (stored?.latest.role === peer.role) return stored;
     const cached = this.#freshPeers.get(peer.name);
-    if (cached && now() - cached.atMs < PEER_CACHE_MS) return cached.baseline;
+    if (cached?.baseline.latest.role === peer.role && now() - cached.atMs < PEER_CACHE_MS) return cached.baseline;
     const snapshot = await takeSnapshot(peer, this.#deps, { signal, patience: 'none' });
     if (!snapshot) return null;
     if (this.#freshPeers.size >= MAX_CACHED_PEERS) this.#freshPeers.clear();

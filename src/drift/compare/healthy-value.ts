@@ -64,7 +64,8 @@ function findOwnValue(
 ): HealthyValue | null {
   const [atStart, latest] = [baseline.atStart, baseline.latest].map((snapshot): HealthyValue | null => {
     const healthy = getFact(snapshot, fact);
-    return healthy === undefined ? null : { value: healthy, sources: [snapshot], basis: 'snapshot' };
+    if (healthy === undefined || (value === null && marksEarlierRole(fact.name, snapshot, input.current))) return null;
+    return { value: healthy, sources: [snapshot], basis: 'snapshot' };
   });
   if (!atStart || !latest) return atStart ?? latest ?? null;
   const isLatest = isSameValue(fact, latest.value, value);
@@ -75,6 +76,16 @@ function findOwnValue(
   const isOwn = getFact(baseline.latest, { kind: 'owner', name: fact.name }) === baseline.latest.dependencies.user;
   if (!isLatest || (isOwn && input.isHealthy)) return latest;
   return isOwn && input.peers.length === 0 ? { ...atStart, wasHealthyWith: true } : atStart;
+}
+
+/**
+ * An empty file in a data directory can mark a role, as PostgreSQL's `standby.signal` does. A promotion removes it
+ * without a restart, so a snapshot from another role does not show that the node still needs it.
+ */
+function marksEarlierRole(path: string, snapshot: Snapshot, { role }: Snapshot): boolean {
+  const inode = snapshot.inodes[path];
+  const isMarker = inode?.type === 'file' && inode.sizeBytes === 0 && isInDataDir(snapshot, path);
+  return isMarker && role !== null && role !== snapshot.role;
 }
 
 /**

@@ -65,6 +65,22 @@ describe('a node and its own snapshots', () => {
     }
   });
 
+  it.each([
+    ['/data/standby.signal', 0, 'primary', false],
+    ['/data/standby.signal', 0, 'replica', true],
+    ['/data/standby.signal', 0, null, true],
+    ['/data/PG_VERSION', 3, 'primary', true],
+    ['/etc/app/empty.conf', 0, 'primary', true],
+  ])("decides whether a replica's %s (%d bytes) is missed in the role %s", (path, sizeBytes, role, isMissed) => {
+    const inodes = { [path]: { ...buildInode(1), type: 'file', sizeBytes } };
+    const atStart = withFacts({ [`entry ${path}`]: 'file' }, { role: 'replica', inodes });
+    const current = withFacts({ [`entry ${path}`]: null }, { role });
+
+    // Just after a promotion, and once a later snapshot has settled.
+    for (const baseline of [buildBaseline(atStart), buildBaseline(atStart, current)])
+      expect(compare({ current, baseline, isFailing: true }).map(({ name }) => name)).toEqual(isMissed ? [path] : []);
+  });
+
   it('reports a renumbered account, and not the files that lost their owner', () => {
     const baseline = buildBaseline(withFacts({ 'account app': '1000:1000 app', 'owner /data': 'app:app' }));
     const current = withFacts({ 'account app': '2000:1000 app', 'owner /data': 'UNKNOWN:app' });
