@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSupervisedHost } from '../../../src/host/supervised.js';
-import { describeNamespaces } from '../../support/namespaces.js';
+import { describeIsolated } from '../../support/isolated-host/describe.js';
 
 const LAST_PID = '/proc/sys/kernel/ns_last_pid';
 const START_300 = 'for _ in {1..300}; do sleep 100 & done';
@@ -18,7 +18,7 @@ function run(command: string, setUp = '') {
   return host.run({ command, timeoutMs: 60_000 });
 }
 
-describeNamespaces('the limit on the processes of a command', () => {
+describeIsolated('the limit on the processes of a command', () => {
   it.each([
     ['while PIDs rise', '', ''],
     ['after PIDs have wrapped around', `echo 500 > ${LAST_PID}`, ''],
