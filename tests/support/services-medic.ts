@@ -7,7 +7,9 @@ import { loadMedicConfig } from '../../app/config/medic.js';
 import { bringUpFleet, type FleetOptions } from '../../app/instance/bring-up-fleet.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
 import { createArchive } from '../../src/evidence/archive.js';
+import { openHomeStore } from '../../src/evidence/home.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { until } from './until.js';
@@ -105,6 +107,13 @@ export function amendToStop(
     },
     { deadlineMs: DEADLINE_MS, everyMs: 1_000, seen: () => output },
   );
+}
+
+/** Waits until the Medic that runs in `folder` has stored a healthy snapshot of a node. */
+export async function waitForSnapshot(folder: string, subject: string, node: string): Promise<void> {
+  const store = openHomeStore(join(folder, 'home'));
+  const find = async () => (await listNodesWithSnapshots(store, subject)).find((name) => name === node);
+  await until(`a snapshot of ${node}`, find, { deadlineMs: 180_000, everyMs: 250 });
 }
 
 /** Creates an approver's key, and returns the lines that add the approver to medic.yaml. */

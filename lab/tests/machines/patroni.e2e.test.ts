@@ -2,10 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { listNodesWithSnapshots } from '../../../src/drift/snapshot/store.js';
-import { openHomeStore } from '../../../src/evidence/home.js';
-import { amendToStop, type ServicesMedic, startServicesMedic } from '../../../tests/support/services-medic.js';
-import { until } from '../../../tests/support/until.js';
+import {
+  amendToStop,
+  type ServicesMedic,
+  startServicesMedic,
+  waitForSnapshot,
+} from '../../../tests/support/services-medic.js';
 import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 import { type PatroniHosts, startPatroniHosts } from './patroni-hosts.js';
 
@@ -43,9 +45,7 @@ describeMachines('the Patroni pack, with the real Patroni and etcd', () => {
 
   it('opens no ticket for a switchover and one for a failover, and keeps the only synchronous standby', async () => {
     // Medic then remembers each node in a role that it is about to lose.
-    const store = openHomeStore(join(folder, 'home'));
-    const hasSnapshots = async () => (await listNodesWithSnapshots(store, 'orders')).length === 3 || undefined;
-    await until('every node has a snapshot', hasSnapshots, { deadlineMs: 180_000, everyMs: 250 });
+    await Promise.all(['pg-1', 'pg-2', 'pg-3'].map((node) => waitForSnapshot(folder, 'orders', node)));
     await hosts.run(1, 'patronictl -c /etc/patroni/config.yml switchover --force');
     const { leader } = await hosts.waitForMembers(3);
     expect(leader).not.toBe(1);

@@ -4,11 +4,15 @@ import { connectClient } from '../../../app/client/connection.js';
 import { createTicketRepository, type TicketRepository } from '../../../app/client/ticket-repository.js';
 import { NAMESPACE } from '../../../app/instance/instance-handle.js';
 import { temporalCli } from '../../../app/instance/temporal-cli/provide.js';
-import { listNodesWithSnapshots } from '../../../src/drift/snapshot/store.js';
 import { createArchive } from '../../../src/evidence/archive.js';
-import { openHomeStore } from '../../../src/evidence/home.js';
 import { compiledFile, packageRoot } from '../../../src/util/package-root.js';
-import { type CliResult, createApprover, createTicketHelpers, type ServicesMedic } from '../services-medic.js';
+import {
+  type CliResult,
+  createApprover,
+  createTicketHelpers,
+  type ServicesMedic,
+  waitForSnapshot,
+} from '../services-medic.js';
 import { until } from '../until.js';
 import type { IsolatedHost } from './host.js';
 
@@ -68,11 +72,7 @@ export async function startIsolatedMedic(
     cli,
     tickets,
     ...createTicketHelpers(tickets, cli),
-    async waitForSnapshot(subject, node) {
-      const store = openHomeStore(join(folder, 'home'));
-      const find = async () => (await listNodesWithSnapshots(store, subject)).find((name) => name === node);
-      await until(`a snapshot of ${node}`, find, { deadlineMs: 180_000, everyMs: 250 });
-    },
+    waitForSnapshot: (subject, node) => waitForSnapshot(folder, subject, node),
     async killWorker() {
       await host.run('sh', ['-ec', KILL_WORKER, 'kill-worker', pid]);
     },
