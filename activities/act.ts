@@ -1,16 +1,17 @@
 import { type ApprovalFacts, listChangedFacts, type Step } from '../src/domain/approval/proposal.js';
 import { listServiceFacts, listStepServices } from '../src/domain/approval/services.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
+import type { Probe } from '../src/domain/diagnosis/probe.js';
 import type { ShellCall } from '../src/domain/diagnosis/query.js';
 import { MedicError } from '../src/domain/errors.js';
-import { evidenceId, getActionSubject, type Instant, instant } from '../src/domain/ids.js';
+import { evidenceId, getActionSubject, type Instant, instant, type TicketId } from '../src/domain/ids.js';
 import { failure, type Result, success } from '../src/domain/result.js';
 import { getStepApprovalFacts } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
 import { formatJournalKey, type JournalKey, type StepOutcome } from '../src/host/journal.js';
 import { inRequestQueue } from '../src/kubernetes/throttle.js';
-import { listNewDangers, serializeRollback } from '../src/policy/approval-facts.js';
+import { listNewDangers, serializeRollback, withoutStart } from '../src/policy/approval-facts.js';
 import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
 import { joinOutput, MAX_OUTPUT_CHARS, refusedOutcome, toHttpOutcome, toShellOutcome } from './act-outcome.js';
@@ -40,6 +41,8 @@ export interface ActDeps extends PolicyDecisionDeps, Omit<StepLogDeps, 'now'> {
   readonly journalDir: string;
   readonly httpJournal: HttpJournal;
   readonly evidence: DescribeDeps;
+  /** Runs a plan's probe, and says whether it shows the cause now. */
+  readonly showsCause: (ticket: TicketId, probe: Probe) => Promise<boolean>;
   /** Tells the monitor when a step last began or ended on each service. */
   readonly lastStepAt?: Map<string, Instant>;
 }
@@ -69,7 +72,8 @@ export function createActActivities(deps: ActDeps): ActionActivities {
   };
 }
 
-async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOutcome> {
+/** @param isCauseShown - True if the plan's probe has just shown the cause. */
+async function executeStep(deps: ActDeps, input: ActionInput, isCauseShown = false): Promise<ActionOutcome> {
   const subjectContext = getSubjectContext(deps.subjectContexts, input.plan.service ?? getActionSubject(input));
   const key = { run: getCurrentRunId(), proposal: input.proposal, step: input.step, try: input.try };
   const journal = formatJournalKey(key);
@@ -95,8 +99,14 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
   if (input.undoes) {
     if (!isApprovedRollback(seen, input.plan)) return refused('the command does not match the rollback in the plan');
   } else {
-    const changes = listVoidingChanges(input, seen, current.value);
-    if (changes.length > 0) return refused('the conditions under which this step was approved have changed', changes);
+    const changes = listVoidingChanges(input, seen, current.value, isCauseShown);
+    if (changes.length > 0) {
+      const isOnlyRestarted = listVoidingChanges(input, seen, current.value, true).length === 0;
+      // The probe takes time, so everything is checked again after it.
+      if (isOnlyRestarted && input.probe && (await deps.showsCause(input.ticket, input.probe)))
+        return executeStep(deps, input, true);
+      return refused('the conditions under which this step was approved have changed', changes);
+    }
   }
 
   const setting = await checkSetting(subjectContext, input.plan, 'start');
@@ -114,8 +124,15 @@ const isLaterStep = ({ step, undoes }: ActionInput): boolean => step > 1 && !und
 /**
  * Lists the changes that void a step's approval. Once a plan is under way, its target's condition may change. But if the
  * service recovered before the plan began, that was not the plan's doing, and a step that stops a member is now worse.
+ * A restart by someone else counts only because it may have cured the fault.
  */
-function listVoidingChanges(input: ActionInput, seen: ApprovalFacts, { approvalFacts, stops }: Recheck): string[] {
+function listVoidingChanges(
+  input: ActionInput,
+  approved: ApprovalFacts,
+  { approvalFacts: current, stops }: Recheck,
+  isCauseShown: boolean,
+): string[] {
+  const [seen, approvalFacts] = isCauseShown ? [withoutStart(approved), withoutStart(current)] : [approved, current];
   const mayStop = stops?.length !== 0;
   return isLaterStep(input) && (!mayStop || input.beganWithSymptoms)
     ? listNewDangers(seen, approvalFacts, { target: input.plan.target, mayStop })

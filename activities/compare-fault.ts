@@ -1,4 +1,4 @@
-import { showsEffectAtOnce } from '../src/domain/diagnosis/probe.js';
+import { type Probe, showsEffectAtOnce } from '../src/domain/diagnosis/probe.js';
 import { type Call, isSameQuery, listDistinctCalls } from '../src/domain/diagnosis/query.js';
 import { type KnownFault, showsSigns } from '../src/domain/episodes/known-fault.js';
 import { compareSigns, maskNumbers, type SignComparison } from '../src/domain/episodes/signs.js';
@@ -42,6 +42,14 @@ export function createEpisodeActivities(deps: QueryDeps): EpisodeActivities {
     },
   };
 }
+
+/** Creates a function that says whether a plan's probe shows its cause now. One that cannot be run does not. */
+export const createCauseTest = (deps: QueryDeps) => async (ticket: TicketId, probe: Probe) => {
+  // A log's old lines stay after the fault.
+  if (showsSigns(probe.call)) return false;
+  const answer = await createProbeRunner(deps)(ticket, UNNUMBERED, probe).catch(() => null);
+  return answer?.showsFault === 'yes';
+};
 
 /** Leaves out a query that has no answer on one side, so that a failed read never looks like an error that is gone. */
 async function readBothSides(deps: QueryDeps, { ticket, known }: FaultQuestion, initial: readonly Call[]) {

@@ -5,7 +5,7 @@ import { type ActDeps, createActActivities } from '../../activities/act.js';
 import { createAuthoriseActivities } from '../../activities/authorise.js';
 import { createBookkeepingActivities } from '../../activities/bookkeeping.js';
 import { createChangeActivities } from '../../activities/change-queries.js';
-import { createEpisodeActivities } from '../../activities/compare-fault.js';
+import { createCauseTest, createEpisodeActivities } from '../../activities/compare-fault.js';
 import { createDeliverActivities } from '../../activities/deliver.js';
 import { createPolicyActivities } from '../../activities/evaluate-proposal.js';
 import { createExamineActivities } from '../../activities/examine.js';
@@ -334,6 +334,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities & Quest
       journalDir,
       httpJournal,
       lastStepAt: deps.lastStepAt,
+      showsCause: createCauseTest(queryDeps),
       evidence: describeDeps,
       changeLog: deps.changeLog,
       warn: (why) => deps.log.warn(why),

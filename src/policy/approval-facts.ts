@@ -100,6 +100,10 @@ export function listNewDangers(
   return listChangedFacts(approved.filter(counts), now.filter(counts));
 }
 
+/** Leaves out when the target's process started, so that the facts before and after a restart are equal. */
+export const withoutStart = (facts: ApprovalFacts): ApprovalFacts =>
+  facts.map((one) => (one.fact === 'process' ? { ...one, value: String(one.value).replace(/, started .*/, '') } : one));
+
 export function describeQuorumMargin(quorum: QuorumState, victims: readonly Target[]): string {
   const margin = findTightestMargin(quorum, victims);
   if (!margin) return 'no group';

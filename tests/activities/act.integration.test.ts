@@ -42,6 +42,7 @@ const AGENT = {
   runbook: '',
 };
 const CAUSE = { class: 'lamp-dark', target: 'lamp' };
+const PROBE = { call: { kind: 'shell', host: 'lamp', command: 'cat fuse' }, faultWhen: { result: 'succeeds' } };
 
 let folder = '';
 let lamp: Lamp;
@@ -288,6 +289,31 @@ describe('an action', () => {
     const input = buildActionInput(await evaluateAction());
     lamp.serial = 's2';
     expect(await act(input)).toMatchObject({ outcome: 'refused', changes: ['serial: s1 -> s2'] });
+    expect(countRuns()).toBe(0);
+  });
+
+  it.each([
+    ['runs if its probe still shows the cause', { process: 'running, started 10:05' }, true, 'ok'],
+    ['is refused if the probe does not', { process: 'running, started 10:05' }, false, 'refused'],
+    ['is refused if the process is not running again', { process: 'stopped, started 10:05' }, true, 'refused'],
+    ['is refused if something else has changed', { process: 'running, started 10:05', serial: 's2' }, true, 'refused'],
+  ])('after a restart by someone else, %s', async (_, change, isShown, outcome) => {
+    lamp.process = 'running, started 10:00';
+    const input = buildActionInput(await evaluateAction(), { probe: PROBE });
+    Object.assign(lamp, change);
+    const { act } = createActActivities({ ...deps(), showsCause: async () => isShown });
+    expect(await inActivity(() => act(input))).toMatchObject({ outcome });
+    expect(countRuns()).toBe(outcome === 'ok' ? 1 : 0);
+  });
+
+  it('is refused if its target changes while the probe runs', async () => {
+    lamp.process = 'running, started 10:00';
+    const input = buildActionInput(await evaluateAction(), { probe: PROBE });
+    lamp.process = 'running, started 10:05';
+    const showsCause = async () => Boolean(Object.assign(lamp, { serial: 's2' }));
+    expect(await inActivity(() => createActActivities({ ...deps(), showsCause }).act(input))).toMatchObject({
+      changes: ['serial: s1 -> s2'],
+    });
     expect(countRuns()).toBe(0);
   });
 

@@ -12,6 +12,7 @@ export interface Lamp {
   on: boolean | null;
   /** Identity of the lamp. A different serial means a different lamp. */
   serial: string;
+  process?: string;
   /** If true, the lamp goes out again as soon as it is switched on. */
   flickers?: boolean;
   /** Names of other mock lamps, which the quorum check sees as dead cluster members. */
@@ -88,7 +89,10 @@ export const LAMP_SUBJECT = definePlugin<Lamp>({
     gap: null,
     members: broken.map((id) => ({ id, alive: 'no', impaired: 'broken' })),
   }),
-  identity: (lamp) => [{ fact: 'serial', value: lamp.serial, compare: 'equal' }],
+  identity: (lamp) => [
+    { fact: 'serial', value: lamp.serial, compare: 'equal' },
+    ...(lamp.process ? [{ fact: 'process', value: lamp.process, compare: 'equal' as const }] : []),
+  ],
   summary: (lamp) => [`the lamp is ${lamp.on === null ? 'unknown' : lamp.on ? 'on' : 'off'}`],
   promptContext: '',
 });

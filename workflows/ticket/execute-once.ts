@@ -92,6 +92,7 @@ async function executeStep(
           ...describeApprovalRun(run, permit.run),
           undoes,
           beganWithSymptoms,
+          probe: proposal.probe,
         },
       ],
     );
