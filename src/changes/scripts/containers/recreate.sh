@@ -74,7 +74,7 @@ replace_file() {
 # Gives the file on the machine the content of $1.
 write_file() {
   if [ -n "$file" ]; then
-    outside bash -c "$(declare -f replace_file); replace_file \"\$1\"" bash "$file" < "$1"
+    outside bash -c "$(declare -f flush_files replace_file); replace_file \"\$1\"" bash "$file" < "$1"
   fi
 }
 
