@@ -1,5 +1,5 @@
 import { isSecretValue, type NameKind } from './names.js';
-import { LINE_LABEL, measure, readLinePrefix, readQuoted, type Span } from './values.js';
+import { LINE_LABEL, matchAt, measure, readLinePrefix, readQuoted, type Span } from './values.js';
 
 /** An occurrence of a name that suggests a secret. */
 export interface Mention {
@@ -60,11 +60,19 @@ export const accept = ({ text, name, kind }: Mention, span: Span): readonly Span
   measure(LEADING_PLACEHOLDER, text, span[0]) === 0 && isSecretValue(name, text.slice(...span), kind) ? [span] : [];
 
 /** Excludes `=` and `:`, so that text which is passed over is not read again for each name in it. */
-const GENERATED_WORD = /[^\s\0"'`,;&=:()<>[\]{}\\]+={0,2}(?![^\s\0"'`,;&)<\]}\\])/y;
+const GENERATED_WORD_END = /[\s\0"'`,;&=:()<>[\]{}\\]/g;
+const PADDING = /={0,2}(?![^\s\0"'`,;&)<\]}\\])/y;
+
+/** Searches for the end, because a pattern that repeats for each character can run out of stack on a very long word. */
+function findGeneratedEnd(text: string, at: number): number {
+  const end = matchAt(GENERATED_WORD_END, text, at)?.index ?? text.length;
+  const padding = end > at && matchAt(PADDING, text, end);
+  return padding ? end + padding[0].length : at;
+}
 
 /** Reads a value that is a secret only if it looks generated. */
 export function readGenerated(mention: Mention, at: number): readonly Span[] {
   const { text } = mention;
-  const span = readQuoted(text, at) ?? [at, at + measure(GENERATED_WORD, text, at)];
+  const span = readQuoted(text, at) ?? [at, findGeneratedEnd(text, at)];
   return accept({ ...mention, kind: 'possible' }, span);
 }

@@ -73,6 +73,7 @@ export function classifyName(name: string): NameKind | null {
 
 /** A longer value is not examined for signs that it is harmless. This keeps the time linear. */
 const MAX_HARMLESS_LENGTH = 300;
+const MAX_JUDGED_LENGTH = 100_000;
 
 /** Matches a variable, or what documentation and other programs print instead of a secret. */
 export const PLACEHOLDER =
@@ -87,7 +88,9 @@ const METHOD = new RegExp(
   `^(?:-?\\d{1,5}|jwt,.*|${anyOf('simple jwt basic bearer md5 trust password ldap oidc token')})$`,
 );
 
-export function isSecretValue(name: string, value: string, kind = classifyName(name)): boolean {
+export function isSecretValue(name: string, whole: string, kind = classifyName(name)): boolean {
+  // V8 stops optimising patterns once a process has many, and they then run out of stack on megabytes.
+  const value = whole.slice(0, MAX_JUDGED_LENGTH);
   if (kind === null || value === '' || SUBSTITUTION.test(value) || isHarmless(name, kind, value)) return false;
   // TiKV and TiDB print row keys under many names, in upper-case hexadecimal or with one of their own prefixes.
   const isRowKey = /[kK]eys?$/.test(name) && /^(?:[\dA-F]+|(?:6d|7[248a])[\da-f]+)$/.test(value);
