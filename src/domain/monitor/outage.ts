@@ -5,6 +5,7 @@ import { toEffectTopic, toSymptomTopic } from '../paging/facts.js';
 import { findAlertEntry, getSentPages } from '../paging/record.js';
 import { shortHash } from '../text/short-hash.js';
 import { isClosed } from '../ticket/phases.js';
+import { getNewSymptoms } from '../ticket/reopening.js';
 import type { Ticket } from '../ticket/ticket.js';
 import { isAlert, isMoreSevere, isUrgent, type Violation } from './violation.js';
 
@@ -37,7 +38,7 @@ export interface HearingFacts {
 }
 
 export function findHearing({ symptom, ticket, lead, doAlertsPage }: HearingFacts): Hearing {
-  if (hasPersonActed(ticket, symptom.since) || hasPagedFor(ticket, symptom)) return 'told';
+  if (hasPersonActed(ticket, symptom) || hasPagedFor(ticket, symptom)) return 'told';
   if (doAlertsPage && hasAlertTold(ticket, toSymptomTopic(symptom))) return 'covered';
   const leadsPage = lead && findOpenPage(lead);
   const toldAt = [
@@ -59,10 +60,13 @@ function findWithheldAt({ withheldPage, phase, trail }: Ticket): Instant | undef
     ?.at;
 }
 
-function hasPersonActed({ taken, phase, trail }: Ticket, since: Instant): boolean {
+function hasPersonActed(ticket: Ticket, { since, fingerprint }: Violation): boolean {
+  const { taken, phase, trail } = ticket;
+  // No request has shown a symptom that still waits for its look, so an answer says nothing of it.
+  const wasAsked = getNewSymptoms(ticket).every((one) => one.fingerprint !== fingerprint);
   const isEndedByPerson = phase === 'aborted' || phase === 'closed-by-person';
   const hasAnswered = trail.events.some(
-    ({ type, at }) => at >= since && (type === 'decided' || (isEndedByPerson && type === 'moved')),
+    ({ type, at }) => at >= since && ((type === 'decided' && wasAsked) || (isEndedByPerson && type === 'moved')),
   );
   return hasAnswered || (Boolean(taken) && !isClosed(phase));
 }

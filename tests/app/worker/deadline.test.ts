@@ -161,6 +161,22 @@ describe('the deadline', () => {
   });
 
   it.each([
+    ['has been shown', false, 0],
+    ['has not been shown', true, 1],
+  ])('counts an answer on its ticket only for what was asked: the symptom %s', async (_, isNew, pages) => {
+    const { start, fail, failing, setTicket, pass, now, countPages } = createWorld();
+    start();
+    fail('shop');
+    setTicket('shop', {
+      phase: 'verifying',
+      trail: { events: [{ type: 'decided', at: now() }] },
+      symptomLog: { handled: {}, unhandled: isNew ? failing.get('shop') : [] },
+    });
+    await pass(120);
+    expect(countPages()).toBe(pages);
+  });
+
+  it.each([
     ['a second node of a ticket that has paged', 'shop', undefined],
     ['a later failure that only shares a host with its lead', 'till', []],
     ['a later failure that depends on its lead', 'till', ['till', 'shop']],
