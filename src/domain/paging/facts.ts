@@ -47,10 +47,11 @@ function describeAudience(ticket: Ticket): string {
   return `${environment}@${scopes.find(Boolean) ?? ''} ${isUrgent(severity) ? 'urgent' : severity}`;
 }
 
-/** That the evidence contradicts the earlier cause is news, even if no other has been found. */
+/** That a symptom stands although its earlier cause is gone is news, even if no other has been found. */
 function toCauseTopic(ticket: Ticket): string | null {
   const { comparison, restartedAt = [] } = ticket.episodes ?? {};
-  return getCauseKey(ticket) || (comparison?.likeness === 'different' ? `unknown cause ${restartedAt.length}` : null);
+  const isOtherFault = comparison?.likeness === 'different' && ticket.violations.length > 0;
+  return getCauseKey(ticket) || (isOtherFault ? `unknown cause ${restartedAt.length}` : null);
 }
 
 /** A plan is known by its steps. Each further approver is another person to ask. */
