@@ -11,7 +11,7 @@ import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js
 import type { HttpJournal } from '../src/host/http-journal.js';
 import { formatJournalKey, type JournalKey, type StepOutcome } from '../src/host/journal.js';
 import { inRequestQueue } from '../src/kubernetes/throttle.js';
-import { listNewDangers, serializeRollback, withoutStart } from '../src/policy/approval-facts.js';
+import { listNewDangers, serializeRollback, withoutHealth } from '../src/policy/approval-facts.js';
 import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
 import { joinOutput, MAX_OUTPUT_CHARS, refusedOutcome, toHttpOutcome, toShellOutcome } from './act-outcome.js';
@@ -101,9 +101,9 @@ async function executeStep(deps: ActDeps, input: ActionInput, isCauseShown = fal
   } else {
     const changes = listVoidingChanges(input, seen, current.value, isCauseShown);
     if (changes.length > 0) {
-      const isOnlyRestarted = listVoidingChanges(input, seen, current.value, true).length === 0;
+      const mayBeCured = listVoidingChanges(input, seen, current.value, true).length === 0;
       // The probe takes time, so everything is checked again after it.
-      if (isOnlyRestarted && input.probe && (await deps.showsCause(input.ticket, input.probe)))
+      if (mayBeCured && input.probe && (await deps.showsCause(input.ticket, input.probe)))
         return executeStep(deps, input, true);
       return refused('the conditions under which this step was approved have changed', changes);
     }
@@ -124,7 +124,7 @@ const isLaterStep = ({ step, undoes }: ActionInput): boolean => step > 1 && !und
 /**
  * Lists the changes that void a step's approval. Once a plan is under way, its target's condition may change. But if the
  * service recovered before the plan began, that was not the plan's doing, and a step that stops a member is now worse.
- * A restart by someone else counts only because it may have cured the fault.
+ * A restart by someone else, or a change in the target's health, counts only because the cause may be gone.
  */
 function listVoidingChanges(
   input: ActionInput,
@@ -132,7 +132,7 @@ function listVoidingChanges(
   { approvalFacts: current, stops }: Recheck,
   isCauseShown: boolean,
 ): string[] {
-  const [seen, approvalFacts] = isCauseShown ? [withoutStart(approved), withoutStart(current)] : [approved, current];
+  const [seen, approvalFacts] = isCauseShown ? [withoutHealth(approved), withoutHealth(current)] : [approved, current];
   const mayStop = stops?.length !== 0;
   return isLaterStep(input) && (!mayStop || input.beganWithSymptoms)
     ? listNewDangers(seen, approvalFacts, { target: input.plan.target, mayStop })

@@ -590,7 +590,7 @@ export interface ActionInput extends ApprovalRun, StepRef {
   readonly approvals?: readonly Approval[];
   /** True if the ticket still had symptoms when the plan's first step ran, so that a recovery is the plan's doing. */
   readonly beganWithSymptoms?: boolean;
-  /** The plan's query for its cause. If it still shows, a restart since the approval does not void that approval. */
+  /** The plan's query for its cause. While it shows, the approval outlasts a restart and a gap in the symptoms. */
   readonly probe?: Probe;
   /** For a rollback, the time of the original step. Approvals that were valid then also cover the rollback. */
   readonly undoes?: Instant;

@@ -100,9 +100,11 @@ export function listNewDangers(
   return listChangedFacts(approved.filter(counts), now.filter(counts));
 }
 
-/** Leaves out when the target's process started, so that the facts before and after a restart are equal. */
-export const withoutStart = (facts: ApprovalFacts): ApprovalFacts =>
-  facts.map((one) => (one.fact === 'process' ? { ...one, value: String(one.value).replace(/, started .*/, '') } : one));
+/** Leaves out what a restart or a fault that comes and goes changes: when the target started, and whether its checks pass. */
+export const withoutHealth = (facts: ApprovalFacts): ApprovalFacts =>
+  facts
+    .filter(({ fact }) => !fact.endsWith(' alive'))
+    .map((one) => (one.fact === 'process' ? { ...one, value: String(one.value).replace(/, started .*/, '') } : one));
 
 export function describeQuorumMargin(quorum: QuorumState, victims: readonly Target[]): string {
   const margin = findTightestMargin(quorum, victims);

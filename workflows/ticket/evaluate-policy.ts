@@ -14,6 +14,7 @@ import { listOtherServices } from '../../src/domain/approval/services.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
 import { isImplicitSubject, proposalId } from '../../src/domain/ids.js';
+import { isAlert } from '../../src/domain/monitor/violation.js';
 import { buildRationaleSections } from '../../src/domain/render/card.js';
 import { fromStoredPlan, type Plan } from '../../src/domain/stored-keys.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
@@ -21,7 +22,7 @@ import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { listLeftOut, queueSymptoms } from '../../src/domain/ticket/reopening.js';
 import { listAppliedChanges } from '../../src/domain/ticket/rest-of-plan.js';
 import { listCurrentProposals } from '../../src/domain/ticket/retry.js';
-import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
+import { listAllViolations, type PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
 import { selectPolicyActivities } from '../activity-options.js';
 import { followsOldRules, hasPatch } from '../patches.js';
@@ -110,7 +111,11 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
 }
 
 /** A service's problems count as earlier ones until the ticket first acts on it, and again in a new investigation. */
-function listBrokenBefore({ ticket }: TicketRun, own: readonly string[], elsewhere: readonly string[]): string[] {
+function listBrokenBefore({ ticket }: TicketRun, failing: readonly string[], elsewhere: readonly string[]): string[] {
+  // A plan may be judged in a gap of its own fault, whose return is then no new failure.
+  const symptoms =
+    followsOldRules() || failing.length > 0 ? [] : listAllViolations(ticket).filter((one) => !isAlert(one));
+  const own = [...new Set([...failing, ...symptoms.map(({ fingerprint }) => fingerprint)])];
   const isNewInvestigation = (ticket.episodes?.restartedAt.at(-1) ?? '') > (ticket.lastActAt ?? '');
   const known = isNewInvestigation ? [...new Set([...ticket.brokenBefore, ...own])] : ticket.brokenBefore;
   const before = ticket.firstActAt ? known : own;

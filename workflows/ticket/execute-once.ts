@@ -92,7 +92,7 @@ async function executeStep(
           ...describeApprovalRun(run, permit.run),
           undoes,
           beganWithSymptoms,
-          probe: proposal.probe,
+          probe: run.ticket.pending?.proposal.probe,
         },
       ],
     );
