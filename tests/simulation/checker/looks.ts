@@ -123,9 +123,15 @@ const wasShowing = ({ views }: RunRecord, ticket: string, symptom: Symptom, atS:
 function hasOwnLook(record: RunRecord, { symptom, firstS }: Onset, { fromS, toS }: Period): boolean {
   const isInTime = ({ atS }: { readonly atS: number }) => fromS <= atS && atS <= toS;
   const isReturning = record.views.some((view) => view.fromS < firstS && shows(view, symptom));
+  // A closed ticket's evidence is compared before it opens again, so only the result shows.
+  const undoings = record.views
+    .filter(({ text }) => /reverted\s+is\s+back/.test(text))
+    .filter((view) => !record.views.some((one) => one.ticket === view.ticket && isOpen(one) && one.toS === view.fromS))
+    .map(({ ticket, fromS: atS }) => ({ ticket, atS }));
+  const comparisons = [...record.comparisons, ...undoings];
   return (
     record.looks.some((look) => isInTime(look) && includes(record, look.own, symptom)) ||
-    (isReturning && record.comparisons.some((one) => isInTime(one) && wasShowing(record, one.ticket, symptom, one.atS)))
+    (isReturning && comparisons.some((one) => isInTime(one) && wasShowing(record, one.ticket, symptom, one.atS)))
   );
 }
 
