@@ -316,8 +316,9 @@ async function openNewTicket(
       earlier,
     },
   ]);
-  // A change that is back belongs to the ticket that has just given up these symptoms.
-  const recurrence = besides && found?.returned ? undefined : found;
+  // Symptoms that one ticket has given up must not go back to it, or to another that is open.
+  const isReverterOpen = listOpenTickets(get()).some((one) => one.id === found?.returned?.ticket);
+  const recurrence = besides && isReverterOpen ? undefined : found;
   // Only this version's activity returns `episodes`, so older histories keep their grouping without a patch.
   if (episodes && violations.some((one) => one.target === target && one.node === 'replaceable'))
     update((state) => updateTicket(state, id, (one) => ({ ...one, isReplaceable: true })));

@@ -591,3 +591,15 @@ a-step-on-a-neighbour-needs-its-approvers:
 a-repair-that-holds-for-a-moment-is-not-resolved:
   events:
     - { kind: fault, atS: 180, lastsS: 120, node: shop/web-1, cause: deadlock, check: errors-high, undoneAfterS: 10 }
+
+an-approval-outlasts-the-restart-for-another-release:
+  events:
+    - { kind: fault, atS: 180, lastsS: 240, node: orders/app-1, cause: deadlock, alert: critical HighErrorRate /search }
+    - { kind: fault, atS: 200, lastsS: 100, node: orders/app-1, cause: release, alert: critical BackupTooOld /export }
+
+a-new-symptom-leaves-a-handover-alone:
+  repairs: 1
+  maxPages: 2
+  events:
+    - { kind: fault, atS: 180, lastsS: 360, node: shop/web-1, cause: vendor, check: errors-high }
+    - { kind: fault, atS: 300, lastsS: 180, node: shop/web-1, cause: release, alert: warning HighLatency /checkout }

@@ -2,6 +2,7 @@ import { CancellationScope, condition, isCancellation, workflowInfo } from '@tem
 import { foldRepeats, getEpisodes, hasInvestigated } from '../../src/domain/episodes/episodes.js';
 import { getGapEnd, isBetweenEpisodes } from '../../src/domain/episodes/gaps.js';
 import { describeKnownFault, getCauseTestKey, isCauseShown } from '../../src/domain/episodes/known-fault.js';
+import { listUndoneSteps } from '../../src/domain/episodes/reopen.js';
 import {
   chooseResponse,
   getLookStart,
@@ -116,7 +117,7 @@ export async function compareFault(run: TicketRun, symptoms = run.ticket.violati
         symptoms: symptoms.map(withoutDetails),
         errorsFrom: getLookStart(episodes, run.now()),
         hasReturned: episodes.isUnchecked === true,
-        applied: ticket.applied,
+        applied: [...listUndoneSteps(ticket), ...ticket.applied],
         // This spares a run that was never reset a read of its history with each look.
         knownRestart: askAboutRestart(run).knownRestart ?? workflowInfo().originalExecutionRunId,
       },

@@ -5,6 +5,7 @@ import { refreshHandoffSummary, renderHandoffSummary } from '../../src/domain/re
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { findLastHandover } from '../../src/domain/ticket/manual-fix.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { listLastPlanSteps } from '../../src/domain/ticket/undo.js';
 import { notify } from './notify.js';
 import type { TicketRun } from './run.js';
 
@@ -47,7 +48,7 @@ export function returnToPerson(run: TicketRun): void {
 
 /** Hands over a fault whose repair something has undone. Its steps are no longer in effect, so none is rolled back. */
 export function handOverReturn(run: TicketRun, returned: ReturnedChange): Promise<void> {
-  const { episodes, proposals, violations, trail } = run.ticket;
+  const { episodes, proposals, violations, trail, applied } = run.ticket;
   // Unless they had cleared by themselves, these symptoms were away only because of the repair.
   const move = trail.events.findLast((event) => event.type === 'moved');
   const isKept = (key: string) => move?.from === 'self-cleared' || violations.every((one) => one.fingerprint !== key);
@@ -57,6 +58,7 @@ export function handOverReturn(run: TicketRun, returned: ReturnedChange): Promis
     run.updateState({
       returned,
       origins: [returned],
+      ...(applied.length > 0 && { undone: listLastPlanSteps(run.ticket) }),
       applied: [],
       permits: [],
       proof: null,

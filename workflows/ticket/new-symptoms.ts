@@ -1,3 +1,4 @@
+import { getSupportedHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { type Separation, toSymptomKey } from '../../src/domain/dispatch/dispatcher.js';
 import { isLeftToPerson } from '../../src/domain/episodes/reopen.js';
 import {
@@ -59,9 +60,17 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   const change = describeNewSymptoms(run.ticket);
   if (followsOldRules()) {
     if (await keepsOldDiagnosis(run, change)) return;
-  } else if (run.ticket.pending || (run.ticket.phase === 'escalated' && isLeftToPerson(run.ticket)))
-    return separateSymptoms(run);
+  } else if (keepsConclusion(run.ticket)) return separateSymptoms(run);
   await startOver(run, { change: `a ${change}`, limit: episodes && findRateLimit(run.ticket, run.now()) }, allowance);
+}
+
+/** A plan outlasts a new symptom. So does a handover of a change that came back, or one that names what its cause explains. */
+function keepsConclusion(ticket: Ticket): boolean {
+  if (ticket.pending) return true;
+  if (ticket.phase !== 'escalated') return false;
+  const { explains = [], isSymptom } = getSupportedHypothesis(ticket.hypotheses) ?? {};
+  const isFurther = !ticket.taken && getNewSymptoms(ticket).every((one) => !isHandled(ticket, one));
+  return isLeftToPerson(ticket) || (explains.length > 0 && !isSymptom && isFurther);
 }
 
 /**

@@ -8,6 +8,7 @@ import { renewLimits } from '../ticket/reopening.js';
 import type { NewTicketInput, Ticket } from '../ticket/ticket.js';
 import { listAllViolations } from '../ticket/ticket.js';
 import { appendTimelineEvent, type TimelineEventData } from '../ticket/timeline.js';
+import { listLastPlanSteps } from '../ticket/undo.js';
 import { countEpisode, getEpisodes, getStart, listEarlierEpisodes, openEpisodes } from './episodes.js';
 import { addGap, getLongestGapMs, QUICK_RETURN_MS } from './gaps.js';
 import { MAX_INVESTIGATIONS } from './response.js';
@@ -74,6 +75,10 @@ export function followTicket(
 export const isLeftToPerson = ({ returned, retry, hints }: Ticket): boolean =>
   returned !== undefined && [retry, ...hints].every((request) => !request || request.at < returned.at);
 
+/** Lists the steps that Medic does not propose again while their ticket is left to a person. */
+export const listUndoneSteps = (ticket: Ticket): Ticket['applied'] =>
+  ticket.phase === 'escalated' && isLeftToPerson(ticket) ? (ticket.undone ?? []) : [];
+
 /**
  * Opens a closed ticket again, with its diagnosis and history. Its steps no longer count as applied, because their
  * rollbacks describe files that have been rewritten since.
@@ -101,7 +106,7 @@ export function reopenClosed(
     episodes,
     flapping: false,
     returned,
-    ...(returned && { origins: [returned] }),
+    ...(returned && { origins: [returned], undone: listLastPlanSteps(ticket) }),
     // Only a dispatcher of an earlier version reopens a ticket without episodes.
     ...(!returned && !episodes && { hypotheses: [], transcript: null }),
     symptom: message,

@@ -37,7 +37,7 @@ export interface Presence extends Outline {
   /** Set if they did not all fit. Nobody else can then have explained them all. */
   readonly hasFurtherSymptoms?: true;
   readonly diagnosis?: SharedDiagnosis;
-  /** Set while a plan waits, runs or is being verified. */
+  /** Set while a plan waits, runs or is being verified, or has been handed over because it did not last. */
   readonly plan?: SharedPlan;
   /** The ticket that this one's own investigation has found to have its cause, or its plan. */
   readonly explainedBy?: TicketId;

@@ -1,6 +1,7 @@
 import { getSupportedHypothesis } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { isAboutRisk } from '../dispatch/cause-groups.js';
+import { listUndoneSteps } from '../episodes/reopen.js';
 import { CLUSTER } from '../ids.js';
 import { listRootViolations } from '../monitor/consequences.js';
 import { isAlert, sortBySeverity, toSymptomId, type Violation } from '../monitor/violation.js';
@@ -51,7 +52,7 @@ export function describePresence(ticket: Ticket, unitMs: number): LocalPresence 
     })),
     ...(symptoms.length > MAX_SYMPTOMS && { hasFurtherSymptoms: true }),
     diagnosis,
-    plan: describePlan(ticket) ?? describeRepair(ticket),
+    plan: describePlan(ticket) ?? describeRepair(ticket) ?? describeUndoneRepair(ticket),
     explainedBy,
   };
 }
@@ -144,6 +145,15 @@ function describeRepair(ticket: Ticket): LocalPresence['plan'] {
   const steps = listLastPlanSteps(ticket).filter(({ isCheck }) => !isCheck);
   const changes = steps.map((step) => describePlacedChange(step, subject));
   return { title: shorten(repair.title), changes, isPermitted: true };
+}
+
+/** While its fault is back, a repair that did not last keeps other tickets from making the same one. */
+function describeUndoneRepair(ticket: Ticket): LocalPresence['plan'] {
+  const { violations, proposals, subject } = ticket;
+  const repair = proposals.findLast(({ end }) => end === 'ran');
+  const changes = listUndoneSteps(ticket).flatMap((step) => (step.isCheck ? [] : describePlacedChange(step, subject)));
+  if (!repair || changes.length === 0 || violations.length === 0) return undefined;
+  return { title: shorten(`${repair.title} (it did not last)`), changes, isPermitted: true };
 }
 
 /** The gate forgets the tickets that close, but a lead's record keeps them. */

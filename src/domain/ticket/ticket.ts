@@ -50,6 +50,8 @@ export interface Ticket {
   readonly origins?: readonly FileOrigin[];
   /** Set if a change that this or an earlier ticket reverted has come back. The ticket then goes to a person. */
   readonly returned?: ReturnedChange;
+  /** The steps of the repair that `returned` has undone. */
+  readonly undone?: readonly AppliedStep[];
   /** Omitted if the ticket is never grouped with others. */
   readonly incident?: Place;
   /** The ticket that this one's investigation has found to have its cause, or its plan. It then waits for that one. */

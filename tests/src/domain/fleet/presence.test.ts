@@ -31,3 +31,13 @@ it("shares a plan's changes while it is being verified, and no longer", () => {
     undefined,
   ]);
 });
+
+it('shares a repair that did not last while its fault is back, until a person asks for another try', () => {
+  const step = { target: 'mail-1', call: { kind: 'shell', host: 'mail-1', command: 'doveadm reload' } };
+  const undone = { undone: [step], returned: { at: '2026-01-05T00:00:00.000Z' } };
+  const ticket = { ...buildHandedOverTicket(), ...undone, proposals: [{ title: 'reload', end: 'ran' }] };
+  const titles = [{}, { violations: [] }, { hints: [{ at: '2026-01-05T00:01:00.000Z' }] }].map(
+    (change) => describePresence({ ...ticket, ...change }, 60_000).plan?.title,
+  );
+  expect(titles).toEqual(['reload (it did not last)', undefined, undefined]);
+});
