@@ -7,6 +7,7 @@ import { describeFatalError } from '../src/domain/drift/recorded.js';
 import { getTicketSubject, instant, type TicketId } from '../src/domain/ids.js';
 import { fromStoredTicket } from '../src/domain/stored-keys.js';
 import { getTicketTarget, type Ticket } from '../src/domain/ticket/ticket.js';
+import type { ChangeLog } from '../src/evidence/change-log.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import { draftPlaybook } from '../src/playbooks/draft.js';
@@ -22,6 +23,7 @@ export interface MemoryDeps {
   readonly subjectContexts: SubjectContexts;
   readonly knowledge: KnowledgeBase;
   readonly evidence: EvidenceStore;
+  readonly changeLog?: Pick<ChangeLog, 'list'>;
   /** Without `read`, the runbooks of an incident's effects are left out. */
   readonly dispatcher?: Partial<Pick<DispatcherPort, 'read'>>;
   /** Does not throw if the service is not responding. */
@@ -64,7 +66,7 @@ export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
     async learn(input) {
       const closed = fromStoredTicket(input.ticket);
       if (closed.phase === 'duplicate') return { file: null, note: '' };
-      const recovery = await observeRecovery(subjectContexts, closed, now);
+      const recovery = await observeRecovery(subjectContexts, closed, now, deps.changeLog);
       const ticket = { ...closed, recovery };
       const readBody = ({ sha256 }: Evidence) => evidence.get(sha256);
       const { subject, learning } = getSubjectContext(subjectContexts, ticket.subject);

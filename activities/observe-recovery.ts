@@ -12,6 +12,7 @@ import { isInquiry } from '../src/domain/ticket/inquiry.js';
 import { getLastDiagnosis, getLastRecovery } from '../src/domain/ticket/manual-fix.js';
 import { getIncidentStart, listAllViolations, type Ticket } from '../src/domain/ticket/ticket.js';
 import { planRepeat } from '../src/drift/rules/repeat.js';
+import type { ChangeLog } from '../src/evidence/change-log.js';
 import type { WatchedNode } from '../src/subject/type.js';
 import { findVisibleService, listVisibleServices } from './estate.js';
 import { listFailingFingerprints, listUnknownChecks } from './health.js';
@@ -23,6 +24,7 @@ type Named = Pick<Cause, 'service' | 'target'>;
 type Symptoms = Pick<Ticket, 'subject' | 'violations' | 'cleared'>;
 
 const MAX_NODES = 5;
+const MAX_CHANGES = 50;
 const TIMEOUT_MS = 40_000;
 
 const listSuspected = (hypotheses: readonly Pick<Hypothesis, 'status' | 'cause'>[]): Named[] =>
@@ -76,6 +78,7 @@ export async function observeRecovery(
   contexts: SubjectContexts,
   ticket: Ticket,
   now: () => number,
+  changeLog?: Pick<ChangeLog, 'list'>,
 ): Promise<ObservedRecovery | undefined> {
   const own = getSubjectContext(contexts, ticket.subject);
   const signal = AbortSignal.timeout(TIMEOUT_MS);
@@ -109,7 +112,25 @@ export async function observeRecovery(
   );
   const nodes = (await Promise.all(found)).flat();
   const steps = planRepeat(ticket.subject, nodes);
-  return { at: until, nodes: nodes.map(({ recovery }) => recovery), ...(steps && { steps }) };
+  const observed = { at: until, nodes: nodes.map(({ recovery }) => recovery) };
+  const repairs = changeLog ? await listOtherRepairs(changeLog, ticket, fault.since, observed) : [];
+  return { ...observed, ...(repairs.length > 0 && { repairs }), ...(steps && { steps }) };
+}
+
+/** A snapshot shows no reload, and a repair may be of another service on the same host. */
+async function listOtherRepairs(
+  changeLog: Pick<ChangeLog, 'list'>,
+  { id, environment }: Ticket,
+  since: Instant,
+  { at, nodes }: ObservedRecovery,
+): Promise<NonNullable<ObservedRecovery['repairs']>> {
+  const hosts = nodes.flatMap(({ host }) => host ?? []);
+  const query = { environment, hosts, sinceMs: Date.parse(since), untilMs: Date.parse(at), limit: MAX_CHANGES };
+  const listed = await pTimeout(changeLog.list(query), { milliseconds: TIMEOUT_MS }).catch(() => null);
+  return (listed?.changes ?? [])
+    .filter((one) => one.kind === 'repair' && one.ticket !== id)
+    .map(({ ticket, summary, host }) => ({ ticket, summary, host }))
+    .reverse();
 }
 
 const unread = ({ subject: { name } }: SubjectContext, what: string, why: string): RecoveredNode => ({

@@ -224,6 +224,7 @@ export function createDiagnosisActivities(deps: DiagnosisDeps) {
       subjectContexts,
       now,
       evidence,
+      changeLog: deps.changeLog,
       settings: deps.settingsTracker?.listNonDefault ?? (async () => []),
       knowledge,
     }),

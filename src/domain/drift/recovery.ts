@@ -1,4 +1,5 @@
 import type { StepDraft } from '../approval/proposal.js';
+import type { LoggedChange } from '../change-log/logged-change.js';
 import type { Instant, Target } from '../ids.js';
 import type { Comparison, Difference } from './comparison.js';
 import type { HostProcess } from './processes.js';
@@ -8,6 +9,8 @@ export interface ObservedRecovery {
   /** When the last symptom cleared. */
   readonly at: Instant;
   readonly nodes: readonly NodeRecovery[];
+  /** What Medic did to those nodes' hosts for other tickets during the fault, oldest first. */
+  readonly repairs?: readonly Pick<LoggedChange, 'ticket' | 'summary' | 'host'>[];
   /** The typed steps that would repeat it, if all of it can be expressed so. */
   readonly steps?: readonly Extract<StepDraft, { kind: 'change' }>[];
 }

@@ -24,16 +24,17 @@ const MAX_LINE_CHARS = 260;
 export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
   const { recovery, subject } = ticket;
   if (!recovery) return null;
-  const { nodes } = recovery;
+  const { nodes, repairs = [] } = recovery;
   const name = ({ service, node, host }: NodeRecovery) => {
     if (host && isImplicitSubject(service)) return host;
     return service === subject || service === node ? node : `${service}/${node}`;
   };
   const time = (at: Instant) => formatUtcTime(at, recovery.at);
-  const changes = nodes.flatMap((node) => {
+  const observed = nodes.flatMap((node) => {
     const found = listChanges(node);
     return found.length > 0 ? `${joinFirst(found)} on ${(isAboutHost(node) && node.host) || name(node)}` : [];
   });
+  const changes = [...unique(repairs.map((one) => `the repair in ${one.ticket}`)), ...observed];
   const compared = nodes.flatMap((node) => (node.brokenAt ? name(node) : []));
   const edits = unique(nodes.flatMap(({ differences }) => differences.flatMap(showDifference)));
   const events = unique(
@@ -46,7 +47,8 @@ export function summariseRecovery(ticket: Ticket): RecoverySummary | null {
       .map(({ at, text }) => `${time(at)} ${text}`),
   );
   const ended = unique(nodes.flatMap((node) => node.ended.map(({ pid, command }) => `PID ${pid} was ${command}`)));
-  const seen = [...edits, ...ended, ...events].map((line) => toOneLine(line, MAX_LINE_CHARS));
+  const steps = repairs.map(({ host, summary }) => (host ? `${host}: ${summary}` : summary));
+  const seen = [...steps, ...edits, ...ended, ...events].map((line) => toOneLine(line, MAX_LINE_CHARS));
   const [brokenAt] = nodes.flatMap((node) => node.brokenAt ?? []).sort();
   const gaps = nodes.flatMap((node) => {
     const unread = node.notChecked.map(({ what, why }) => `${what} (${why})`);

@@ -13,6 +13,7 @@ import { FaultSnapshots } from '../../../src/drift/recovery/watch.js';
 import { openFolder } from '../../../src/evidence/folder.js';
 import type { Host } from '../../../src/host/host.js';
 import { draftPostMortem } from '../../../src/knowledge/post-mortem.js';
+import { openTestChangeLog } from '../../support/change-log.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
 import { withKnowledge } from '../knowledge/with-knowledge.js';
 
@@ -184,6 +185,21 @@ it('compares the nodes of an effect, unless its lead was repaired', async () => 
     nodes: [{ brokenAt: at(10) }],
   });
   expect(await observeRecovery(openServices(160, []), follow('restart'), Date.now)).toBeUndefined();
+});
+
+it("names another ticket's repair on the node's host, although no snapshot shows it", async () => {
+  const changeLog = openTestChangeLog();
+  const log = (key, part) =>
+    changeLog.record({
+      ...{ key, environment: CLEARED.environment, kind: 'repair', source: 'Medic', host: 'h1', at: at(50) },
+      ...{ ticket: `${key}/1`, summary: 'repair: reload dovecot.service', ...part },
+    });
+  await log('mail', {});
+  await log('elsewhere', { host: 'h2' });
+  await log('later', { at: at(130) });
+  await keepBrokenNodes(openServices(10, []), { ...CLEARED, ticket: CLEARED.id, violations });
+  const recovery = await observeRecovery(openServices(160, []), CLEARED, Date.now, changeLog);
+  expect(summariseOutcome({ ...CLEARED, recovery })?.text).toBe('recovered after the repair in mail/1');
 });
 
 it('gives the next ticket a lead from the post-mortem, and no repair', async () => {
