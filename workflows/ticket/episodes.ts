@@ -41,12 +41,14 @@ interface Duty {
 const getOutlastingLook: Duty['getTime'] = (ticket, stabilityMs) =>
   followsOldRules() ? null : getOutlastTime(ticket, stabilityMs);
 
+/** A comparison can take minutes, and must not hold up the investigation of a symptom that has lost its explanation. */
+const mustGiveWay = (ticket: Ticket, stabilityMs: number): boolean =>
+  getOutlastingLook(ticket, stabilityMs) !== null && !ticket.episodes?.isUnchecked;
+
 const DUTIES: readonly Duty[] = [
   {
     summary: 'waiting to check that the fault is still the same',
-    // A comparison can take minutes, and must not hold up the investigation of a symptom that has lost its explanation.
-    getTime: (ticket, stabilityMs) =>
-      getOutlastingLook(ticket, stabilityMs) && !ticket.episodes?.isUnchecked ? null : getNextLook(ticket),
+    getTime: (ticket, stabilityMs) => (mustGiveWay(ticket, stabilityMs) ? null : getNextLook(ticket)),
     perform: lookAgain,
   },
   {
@@ -151,7 +153,8 @@ export async function lookAgain(run: TicketRun): Promise<void> {
   const respond = followsOldRules() ? chooseOldResponse : chooseResponse;
   let answer = await compareFault(run);
   if (!before.isUnchecked && respond(run.ticket, answer, run.now()).kind !== 'keep') {
-    const isOver = () => isOvertaken() || run.ticket.violations.length === 0;
+    const isOver = () =>
+      isOvertaken() || run.ticket.violations.length === 0 || mustGiveWay(run.ticket, run.times.stabilityMs);
     const summary = 'the evidence has changed: waiting to see whether the symptoms clear';
     if (await condition(isOver, CLEARING_WINDOWS * run.times.stabilityMs, { summary })) return;
     // The first read may have fallen into a gap that was too short for the symptom to clear.
