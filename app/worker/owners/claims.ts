@@ -16,7 +16,7 @@ export interface ClaimOptions {
   readonly taskQueue: string;
   readonly subjects: readonly string[];
   readonly heartbeatMs: number;
-  readonly owners: Pick<Owners, 'all' | 'peers' | 'name' | 'isOwn' | 'getQueues'>;
+  readonly owners: Pick<Owners, 'all' | 'peers' | 'name' | 'term' | 'isOwn' | 'getQueues'>;
   readonly isWatching: (subject: string) => boolean;
   readonly warn: (message: string) => void;
   readonly now: () => number;
@@ -35,6 +35,7 @@ export function createClaims(options: ClaimOptions): () => Promise<void> {
   const { client, taskQueue, subjects, heartbeatMs, owners, isWatching, warn, now } = options;
   /** Who was last known to have each service. */
   let holders: Map<string, string> | undefined;
+  let { term } = owners;
   let awaited = new Map<string, number>();
   let [arrivedAtMs, patienceMs, isClaiming] = [0, PATIENCE_MS.first, false];
 
@@ -59,6 +60,8 @@ export function createClaims(options: ClaimOptions): () => Promise<void> {
   }
 
   async function listDue(): Promise<string[]> {
+    // A worker that has counted as lost joins again as if it were new, because others may have had its services.
+    if (term !== owners.term) [term, holders] = [owners.term, undefined];
     const known = holders ?? (await readHolders());
     holders = known;
     const live = new Set([owners.name, ...owners.peers.map(({ name }) => name)]);
