@@ -77,18 +77,11 @@ function hasMedicPaged(record: RunRecord, { spells }: Appearance, atS: number): 
   );
 }
 
-interface Expense {
-  /** A ticket or a service. */
-  readonly ticket: string;
-  readonly atS: number;
-  readonly text?: string;
-}
-
 /**
  * A page is a request for approval or a handover, but no update of one. The deadline's page counts once for each service
  * that it names. The request for a further approver goes to someone else.
  */
-export const listPages = ({ notices }: RunRecord): Expense[] =>
+export const listPages = ({ notices }: RunRecord): { ticket: string; atS: number }[] =>
   notices.flatMap((one) => {
     if (one.updates || one.text.includes('needs another approver')) return [];
     if (isOutagePage(one)) return listNamedServices(one).map((ticket) => ({ ticket, atS: one.atS }));
@@ -97,7 +90,7 @@ export const listPages = ({ notices }: RunRecord): Expense[] =>
 
 export function* checkCosts(record: RunRecord, limits: Costs): Iterable<Breach> {
   const { views, modelCalls } = record;
-  const spent: Record<keyof Costs, readonly Expense[]> = {
+  const spent = {
     pages: listPages(record),
     tickets: [...new Map(views.toReversed().map(({ ticket, fromS }) => [ticket, { ticket, atS: fromS }])).values()],
     investigations: modelCalls.filter(({ isFirstLook }) => isFirstLook),
@@ -105,9 +98,8 @@ export function* checkCosts(record: RunRecord, limits: Costs): Iterable<Breach> 
   };
   for (const kind of Object.keys(spent) as (keyof Costs)[]) {
     const totals = new Map<string, { count: number; atS: number }>();
-    for (const expense of spent[kind].toSorted((a, b) => a.atS - b.atS)) {
-      const { ticket, atS } = expense;
-      const causes = listChargedCauses(record, expense);
+    for (const { ticket, atS } of spent[kind].toSorted((a, b) => a.atS - b.atS)) {
+      const causes = listChargedCauses(record, ticket, atS);
       for (const fault of causes.map((cause) => `${cause} on ${ticket.split('/')[0]}`))
         totals.set(fault, { count: (totals.get(fault)?.count ?? 0) + 1 / causes.length, atS });
     }
@@ -117,13 +109,8 @@ export function* checkCosts(record: RunRecord, limits: Costs): Iterable<Breach> 
   }
 }
 
-/**
- * A page is charged in full to the cause in its headline. Other work of a ticket or a service is shared among its faults
- * that stand, or else charged to the last one.
- */
-function listChargedCauses({ spells, views }: RunRecord, { ticket, atS, text = '' }: Expense): string[] {
-  const named = spells.find(({ cause }) => text.split('\n')[0]!.includes(cause));
-  if (named) return [named.cause];
+/** A ticket's or a service's work is shared among its faults that stand, or else charged to the last one. */
+function listChargedCauses({ spells, views }: RunRecord, ticket: string, atS: number): string[] {
   const ofTicket = views.filter((view) => view.ticket === ticket || view.service === ticket);
   const own = spells.filter((spell) => spell.fromS <= atS && ofTicket.some((view) => showsSymptomOf(view, spell)));
   const standing = own.filter(({ toS }) => toS + BOUNDS.noticedWithinS > atS).map(({ cause }) => cause);
