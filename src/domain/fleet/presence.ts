@@ -52,7 +52,7 @@ export function describePresence(ticket: Ticket, unitMs: number): LocalPresence 
     })),
     ...(symptoms.length > MAX_SYMPTOMS && { hasFurtherSymptoms: true }),
     diagnosis,
-    plan: describePlan(ticket) ?? describeRepair(ticket) ?? describeUndoneRepair(ticket),
+    plan: describePlan(ticket) ?? describeRepair(ticket),
     explainedBy,
   };
 }
@@ -137,23 +137,22 @@ function describePlan({ pending, phase, subject }: Ticket): LocalPresence['plan'
   return changes.length > 0 ? { title: shorten(proposal.title), changes, isPermitted } : undefined;
 }
 
-/** A plan counts until it has been verified, because another ticket's reasoner may have read the service before it ran. */
+/**
+ * A plan counts until it has been verified, because another ticket's reasoner may have read the service before it ran.
+ * One that did not last counts while its fault is back, which keeps other tickets from making the same repair.
+ */
 function describeRepair(ticket: Ticket): LocalPresence['plan'] {
-  const { phase, gitWait, proposals, subject } = ticket;
+  const { phase, gitWait, violations, proposals, subject } = ticket;
   const repair = proposals.findLast(({ end }) => end === 'ran');
-  if (phase !== 'verifying' || gitWait || !repair) return undefined;
-  const steps = listLastPlanSteps(ticket).filter(({ isCheck }) => !isCheck);
-  const changes = steps.map((step) => describePlacedChange(step, subject));
-  return { title: shorten(repair.title), changes, isPermitted: true };
-}
-
-/** While its fault is back, a repair that did not last keeps other tickets from making the same one. */
-function describeUndoneRepair(ticket: Ticket): LocalPresence['plan'] {
-  const { violations, proposals, subject } = ticket;
-  const repair = proposals.findLast(({ end }) => end === 'ran');
-  const changes = listUndoneSteps(ticket).flatMap((step) => (step.isCheck ? [] : describePlacedChange(step, subject)));
-  if (!repair || changes.length === 0 || violations.length === 0) return undefined;
-  return { title: shorten(`${repair.title} (it did not last)`), changes, isPermitted: true };
+  if (!repair) return undefined;
+  const describe = (title: string, steps: Ticket['applied']) => ({
+    title: shorten(title),
+    changes: steps.flatMap((step) => (step.isCheck ? [] : describePlacedChange(step, subject))),
+    isPermitted: true,
+  });
+  if (phase === 'verifying' && !gitWait) return describe(repair.title, listLastPlanSteps(ticket));
+  const undone = describe(`${repair.title} (it did not last)`, listUndoneSteps(ticket));
+  return undone.changes.length > 0 && violations.length > 0 ? undone : undefined;
 }
 
 /** The gate forgets the tickets that close, but a lead's record keeps them. */

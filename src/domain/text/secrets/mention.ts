@@ -1,5 +1,5 @@
 import { isSecretValue, type NameKind } from './names.js';
-import { LINE_LABEL, matchAt, measure, readLinePrefix, readQuoted, type Span } from './values.js';
+import { findEnd, LINE_LABEL, matchAt, measure, readLinePrefix, readQuoted, type Span } from './values.js';
 
 /** An occurrence of a name that suggests a secret. */
 export interface Mention {
@@ -65,7 +65,7 @@ const PADDING = /={0,2}(?![^\s\0"'`,;&)<\]}\\])/y;
 
 /** Searches for the end, because a pattern that repeats for each character can run out of stack on a very long word. */
 function findGeneratedEnd(text: string, at: number): number {
-  const end = matchAt(GENERATED_WORD_END, text, at)?.index ?? text.length;
+  const end = findEnd(GENERATED_WORD_END, text, at);
   const padding = end > at && matchAt(PADDING, text, end);
   return padding ? end + padding[0].length : at;
 }

@@ -15,7 +15,7 @@ export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecAr
 export const measure = (pattern: RegExp, text: string, at: number): number =>
   matchAt(pattern, text, at)?.[0].length ?? 0;
 
-const findEnd = (terminator: RegExp, text: string, from: number): number =>
+export const findEnd = (terminator: RegExp, text: string, from: number): number =>
   matchAt(terminator, text, from)?.index ?? text.length;
 
 const MAX_PREFIX_LENGTH = 200;
