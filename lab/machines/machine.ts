@@ -14,6 +14,8 @@ export interface MachinePlan {
   /** The machine's host name. */
   readonly name: string;
   readonly address: string;
+  /** A root file system of its own, in place of the lab's. See `ensureRootFsWith`. */
+  readonly rootFs?: string;
   /** Files and directories to bind-mount read-only from the computer that hosts the lab. */
   readonly mounts?: readonly { readonly source: string; readonly target: string }[];
   /** A small in-memory file system mounted at the given directory. */

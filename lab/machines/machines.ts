@@ -47,7 +47,7 @@ export async function startMachines({
     await addBridge(network);
     for (const { files = [], ...machine } of machines) {
       const plan = { ...machine, files: [...access, ...files] };
-      await prepareFileSystem(plan, { dir, rootFs, network });
+      await prepareFileSystem(plan, { dir, rootFs: plan.rootFs ?? rootFs, network });
       // Boot at most one machine per CPU at a time. Booting all at once is no faster, and it starves other processes of
       // CPU.
       await started.at(-availableParallelism())?.ready;

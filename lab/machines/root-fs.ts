@@ -46,14 +46,15 @@ export const ensureRootFs = (onProgress: (what: string) => void): Promise<string
 
 /**
  * Returns a cached copy of the shared root file system with more Debian packages installed. The packages' services are
- * not started during the installation, and are disabled afterwards.
+ * not started during the installation, and are disabled afterwards unless `startsAtBoot` is set.
  */
 export async function ensureRootFsWith(
   packages: readonly string[],
   onProgress: (what: string) => void,
+  { startsAtBoot = false } = {},
 ): Promise<string> {
   const base = await ensureRootFs(onProgress);
-  const script = buildInstallScript(packages);
+  const script = buildInstallScript(packages, startsAtBoot);
   const create = async (root: string) => {
     await runSystemCommand('cp', ['-a', base, root]);
     for (const file of ['/etc/resolv.conf', '/etc/hosts'])
@@ -77,7 +78,7 @@ export async function ensureRootFsWith(
   });
 }
 
-const buildInstallScript = (packages: readonly string[]): string => `set -e
+const buildInstallScript = (packages: readonly string[], startsAtBoot: boolean): string => `set -e
 export DEBIAN_FRONTEND=noninteractive
 printf '#!/bin/sh\\nexit 101\\n' > /usr/sbin/policy-rc.d
 chmod 755 /usr/sbin/policy-rc.d
@@ -86,8 +87,7 @@ cp -a $enabled /tmp/enabled
 apt-get -o Acquire::Retries=3 -o Acquire::Languages=none update
 apt-get -o Acquire::Retries=3 -o Dpkg::Options::=--force-unsafe-io install -y --no-install-recommends ${packages.join(' ')}
 apt-get clean
-rm -r /usr/sbin/policy-rc.d $enabled
-mv /tmp/enabled $enabled`;
+rm -r /usr/sbin/policy-rc.d ${startsAtBoot ? '/tmp/enabled' : '$enabled\nmv /tmp/enabled $enabled'}`;
 
 interface RootFsRecipe {
   readonly create: (root: string) => Promise<void>;
